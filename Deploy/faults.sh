@@ -36,7 +36,7 @@ if [ "${1:-}" = short ]; then
 elif [ "${1:-}" = sickness ]; then
     set -- errorsOnFirst refusalsOnFirst silenceOnFirst crawlOnFirst outage refusedKey refusedTopic errorsOnManagement \
         lostAnswers cutConnections unknownRefusals lostChannel clockAhead clockBehind freezeOwner fullDisk \
-        readOnlyDisk hangingDisk keptLog restoredBackup replace endlessExpiry
+        readOnlyDisk hangingDisk slowDisks keptLog restoredBackup replace endlessExpiry
     cuts=(networkGap missingLink)
 elif [ $# -eq 0 ]; then
     set -- killOwner killCoordinator killReplica freezeOwner emptyDisk restartAll join leave

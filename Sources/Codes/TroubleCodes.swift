@@ -81,7 +81,25 @@ extension Code {
         "Stop the one that waits. If it is to take the place, stop the other one and start this one again, with an "
             + "empty data directory.")
 
+    /// The nodes stand far apart, or the way between them is congested.
+    public static let linkSlow = trouble(
+        126, "link-slow", "Messages between two nodes take so long that leases may not come in time.",
+        "Look for congestion between them. If they stand so far apart, multiply every time in [coordinator] and "
+            + "[membership] by the factor that is named, and restart the nodes: take-overs get as much slower.")
+
     // MARK: The cluster
+
+    /// Bit rot.
+    public static let voteDamaged = trouble(
+        127, "vote-damaged", "The disk of a voter has spoilt its vote or its log, so it does not vote.",
+        "Stop no other voter. If this stays for a minute, start the node with an empty data directory; where it "
+            + "alone votes: carillon cluster recover.")
+    /// They were started before the node that knew better.
+    public static let historiesDiffer = trouble(
+        128, "histories-differ",
+        "Nodes went on with old copies of their data directories; one that has newer data is kept waiting.",
+        "Restart nothing before you have chosen which data to keep: Docs/Backup.md, 'Old copies came first'. Phones "
+            + "may show old states: publish the newest ones again.")
 
     /// Mostly the name server is away.
     public static let namesUnknown = trouble(
@@ -223,6 +241,15 @@ extension Code {
     public static let diskFailing = trouble(
         140, "disk-failing", "The disk of a node takes no writes, or its log cannot be written back and grows.",
         "Make room, or replace the disk. A node that runs goes on by itself; start one that ended.")
+    /// Throttled volumes do that.
+    public static let diskSlow = trouble(
+        171, "disk-slow", "Every write to the disk of a node takes long, so acknowledgements and elections do, too.",
+        "Look for others that use the disk, and at the limits of its volume (IOPS, burst credits).", isWarning: true)
+    /// Found by checksums, at the start.
+    public static let rowsSpoilt = trouble(
+        172, "rows-spoilt", "The disk of a node has spoilt stored rows, which were left out at its start.",
+        "Replace the disk. Other nodes give it their copies; where it is alone, publish the newest states again and "
+            + "let apps register again.", isWarning: true)
     /// Unmounted, moved or deleted under a running node.
     public static let directoryGone = trouble(
         148, "directory-gone", "The data directory of a running node is not where it was: unmounted, moved or deleted.",
@@ -290,13 +317,14 @@ extension Code {
     public static let troubles: [Code] = [
         nodeDoubled, namesUnknown, nodeSilent, nodeStopping, nodeRemoved, nodeForgotten, nodeFlapping, nodeUnlisted,
         linkMissing, nodeUnheard,
-        nodeUnasked, nodeAbsent, linkSick, nodeStranded, clusterUnmade, clustersDiffer, coordinatorMissing,
+        nodeUnasked, nodeAbsent, linkSick, linkSlow, nodeStranded, historiesDiffer, voteDamaged,
+        clusterUnmade, clustersDiffer, coordinatorMissing,
         coordinatorsDiffer, votersMissing, voterAlone, leaseMissing, shardsUnserved, shardsStuck, shardsUnread,
         copiesMissing, copiesFew,
         statesLate, destinationsLate, apnsCutOff, apnsServesNothing, budgetShort, connectionReplaced, tokensRefused,
         tokensDied, eventsRefused, eventRefused, startsSilent, channelsMissing, channelsReplaced, channelsUnmanaged,
         directoryGone, diskFailing, clockWrong, descriptorsShort, keysUnreadable, diskFilling, tokenEnds,
-        clusterRefounded, dataGivenUp, restoredStart, fileRefused,
+        diskSlow, rowsSpoilt, clusterRefounded, dataGivenUp, restoredStart, fileRefused,
         restartNeeded, configurationsDiffer, configurationsChange,
     ]
 }

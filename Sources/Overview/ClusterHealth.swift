@@ -24,11 +24,11 @@ public struct ClusterHealth: Sendable {
         .nodeSilent, .nodeUnheard, .nodeUnasked, .leaseMissing, .votersMissing, .shardsUnserved, .nodeFlapping,
     ]
     /// What is about two nodes.
-    private static let betweenTwo: [Code] = [.linkMissing, .linkSick]
+    private static let betweenTwo: [Code] = [.linkMissing, .linkSick, .linkSlow]
     /// Those that they follow from, when the command itself has seen them or the node says so.
     private static let causes: [Code] = [
         .nodeDoubled, .namesUnknown, .nodeStopping, .nodeRemoved, .clusterUnmade, .directoryGone, .diskFailing,
-        .clockWrong,
+        .clockWrong, .historiesDiffer,
     ]
     /// While one of these is told, what the shards lack follows from it.
     private static let beforeShards: [Code] = [.clusterUnmade, .nodeDoubled, .namesUnknown]

@@ -1,3 +1,4 @@
+internal import Codes
 public import LiveActivity
 
 /// Which nodes may be stopped, or lost with their disks, without anything else being lost or standing still; one at a
@@ -40,9 +41,12 @@ public struct SafeStops: Sendable {
         let voters = leader["voters"]?.array?.compactMap(\.string) ?? []
         let owned = documents.reduce(Int64(0)) { $0 + ($1["shards"]?["active"]?.integer ?? 0) }
         let total = documents.compactMap { $0["shards"]?["total"]?.integer }.max() ?? 0
+        // These nodes answer, and would give no vote.
+        let mute = documents.flatMap(ClusterHealth.troubles(toldBy:)).filter { Self.withoutVote.contains($0.code) }
+        let able = Set(names).subtracting(mute.map(\.about))
         for name in names {
             let shards = Self.needed(name, documents)
-            let left = voters.count { $0 != name && names.contains($0) }
+            let left = voters.count { $0 != name && able.contains($0) }
             if shards > 0 {
                 notSafe.append((name, .copies(shards)))
             } else if left < voters.count / 2 + 1 {
@@ -54,6 +58,8 @@ public struct SafeStops: Sendable {
             }
         }
     }
+
+    private static let withoutVote: [Code] = [.voteDamaged, .historiesDiffer, .diskFailing, .directoryGone]
 
     /// Shards that could not go on without a node, as their owners say.
     private static func needed(_ name: String, _ documents: [JSONValue]) -> Int64 {

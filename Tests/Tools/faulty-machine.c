@@ -1,7 +1,7 @@
 // Stands before libc and lets one process see a machine that is not well. A file says how, in two numbers of eight
 // bytes that can be changed while the process runs: by how many seconds its wall clock is off, and whether its disk
-// refuses writes (1), lets them hang (2), or refuses those to the database itself but not to its log (3). Clocks that
-// count from the start of the machine go on as they are.
+// refuses writes (1), lets them hang (2), refuses those to the database itself but not to its log (3), or takes 0.8 s
+// for each flush (4). Clocks that count from the start of the machine go on as they are.
 // Neither memory nor locks are asked for here: allocators look at the clock while they are being made.
 #define _GNU_SOURCE
 #include <errno.h>
@@ -18,7 +18,7 @@
 #include <unistd.h>
 
 enum { CLOCK_OFF, DISK, NUMBERS };
-enum { DISK_REFUSES = 1, DISK_HANGS = 2, DISK_TAKES_LOG = 3 };
+enum { DISK_REFUSES = 1, DISK_HANGS = 2, DISK_TAKES_LOG = 3, DISK_CRAWLS = 4 };
 
 static int64_t number(int which) {
     static const volatile int64_t *numbers;
@@ -92,6 +92,12 @@ ssize_t pwrite64(int file, const void *bytes, size_t count, off64_t offset) {
     return is_refused(file) ? -1 : syscall(SYS_pwrite64, file, bytes, count, offset);
 }
 
-int fsync(int file) { return is_refused(file) ? -1 : (int)syscall(SYS_fsync, file); }
+static int flush(long call, int file) {
+    struct timespec pause = {0, 800000000};
+    if (number(DISK) == DISK_CRAWLS) syscall(SYS_nanosleep, &pause, NULL);
+    return is_refused(file) ? -1 : (int)syscall(call, file);
+}
 
-int fdatasync(int file) { return is_refused(file) ? -1 : (int)syscall(SYS_fdatasync, file); }
+int fsync(int file) { return flush(SYS_fsync, file); }
+
+int fdatasync(int file) { return flush(SYS_fdatasync, file); }

@@ -27,12 +27,15 @@ extension Consensus {
     /// Asks for votes, or first on trial whether it would get them, which disturbs nobody.
     mutating func campaign(isTrial: Bool, isTransfer: Bool, _ now: Int64, _ effects: inout [ConsensusEffect]) {
         electionDeadline = now + drawElection()
-        guard isEligible else { return }
+        // While a request for votes or a vote waits for the disk, the election that it belongs to has not failed.
+        guard isEligible, !(isTrial && isBallotUnsaved && ballot.vote != nil) else { return }
         role = .candidate
         leader = nil
         self.isTrial = isTrial
-        votes = []
+        trialVotes = []
         if !isTrial {
+            votes = []
+            ballotPace.wait(now: now)
             counters.elections += 1
             enter(term: ballot.term + 1)
             ballot.vote = me
@@ -46,12 +49,19 @@ extension Consensus {
         for voter in configuration.voters where voter != me {
             effects.append(.send(request, to: voter, isAfterSave: !isTrial))
         }
-        if isTrial { count(voteOf: me, now, &effects) }
+        if isTrial { count(voteOf: me, isTrial: true, now, &effects) }
     }
 
-    mutating func count(voteOf voter: NodeID, _ now: Int64, _ effects: inout [ConsensusEffect]) {
-        votes.insert(voter)
-        guard votes.count(where: configuration.voters.contains) >= majority else { return }
+    /// The request for votes, or the vote, leaves only now that it is durable: the time-out counts from here.
+    mutating func beginToWaitForVotes(_ now: Int64) {
+        let patience = ballotPace.saved(now: now)
+        guard leader == nil, ballot.vote != nil, configuration.voters != [me] else { return }
+        electionDeadline = max(electionDeadline, now + settings.electionMilliseconds.lowerBound) + patience
+    }
+
+    mutating func count(voteOf voter: NodeID, isTrial: Bool, _ now: Int64, _ effects: inout [ConsensusEffect]) {
+        if isTrial { trialVotes.insert(voter) } else { votes.insert(voter) }
+        guard (isTrial ? trialVotes : votes).count(where: configuration.voters.contains) >= majority else { return }
         if isTrial {
             campaign(isTrial: false, isTransfer: false, now, &effects)
         } else {
@@ -66,12 +76,13 @@ extension Consensus {
         }
         if vote.isTrial, vote.isGranted {
             guard role == .candidate, isTrial, vote.term == ballot.term + 1 else { return outdated() }
-            return count(voteOf: from, now, &effects)
+            return count(voteOf: from, isTrial: true, now, &effects)
         }
         if vote.term > ballot.term { return follow(term: vote.term, leader: nil, now) }
         guard vote.isGranted else { return }
-        guard role == .candidate, !isTrial, vote.term == ballot.term else { return outdated() }
-        count(voteOf: from, now, &effects)
+        // `votes` is emptied when a term is won or lost, and by a restart: nobody leads one term twice.
+        guard role == .candidate, !isTrial || votes.contains(me), vote.term == ballot.term else { return outdated() }
+        count(voteOf: from, isTrial: false, now, &effects)
     }
 
     /// The leader goes and wants this node to come.
@@ -116,6 +127,7 @@ extension Consensus {
         if isGranted, ballot.vote != from {
             ballot.vote = from
             saveBallot()
+            ballotPace.wait(now: now)
             counters.votesGiven += 1
         }
         if isGranted {

@@ -19,8 +19,10 @@ extension Consensus {
     /// Sends something that claims nothing but the term: at once, when that is durable.
     mutating func sendInTerm(_ message: ConsensusMessage, to target: NodeID, _ effects: inout [ConsensusEffect]) {
         flush(&effects)
-        effects.append(.send(message, to: target, isAfterSave: ballotMark > savedMark))
+        effects.append(.send(message, to: target, isAfterSave: isBallotUnsaved))
     }
+
+    var isBallotUnsaved: Bool { ballotMark > savedMark }
 
     mutating func saveBallot() {
         var kept = ballot

@@ -54,8 +54,12 @@ public struct Consensus: Sendable {
     var isTrial = false
     /// Whether this node may ask for votes. Not while its disk takes no writes: its own would never count.
     var mayStand = true
+    /// Who would vote for this node in the next term.
+    var trialVotes: Set<NodeID> = []
+    /// Who has voted for it in this term. Votes from slow disks still count while it tries out the next one.
     var votes: Set<NodeID> = []
     var voteMark: UInt64 = 0
+    var ballotPace = BallotPace()
 
     // Leading.
     var peers: [NodeID: ConsensusPeer] = [:]
@@ -150,13 +154,14 @@ public struct Consensus: Sendable {
     public mutating func saved(mark: UInt64, now: Int64, into effects: inout [ConsensusEffect]) {
         precondition(mark <= lastMark, "save \(mark) was never asked for; the last one is \(lastMark)")
         let before = standing
+        if isBallotUnsaved, ballotMark <= mark { beginToWaitForVotes(now) }
         savedMark = max(savedMark, mark)
         while let first = saving.first, first.mark <= savedMark {
             durable = max(durable, first.index)
             saving.removeFirst()
         }
         if role == .leader { advanceCommit(now, &effects) }
-        if role == .candidate, !isTrial, voteMark <= savedMark { count(voteOf: me, now, &effects) }
+        if role == .candidate, !isTrial, voteMark <= savedMark { count(voteOf: me, isTrial: false, now, &effects) }
         finish(before, &effects)
     }
 

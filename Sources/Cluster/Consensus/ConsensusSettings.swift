@@ -35,4 +35,8 @@ public struct ConsensusSettings: Hashable, Sendable {
     /// How long after it sent a heartbeat that a majority answered the coordinator may still be sure of itself: the
     /// shortest election time-out less a tenth for clocks that run at different rates.
     var leaseMilliseconds: Int64 { electionMilliseconds.lowerBound * 9 / 10 }
+
+    /// The longest round trip with which the coordinator is sure of itself without gaps, and so gives leases: the
+    /// answer to a heartbeat has to be back while the one before still counts.
+    public var roundTripMax: Int64 { leaseMilliseconds - heartbeatMilliseconds }
 }

@@ -5,10 +5,15 @@ import Wire
 ///
 /// Each run marks its directory every minute and says so, and the coordinator's log keeps the marks. A node that starts
 /// asks the others what their logs say and takes no part before it knows.
+///
+/// Old copies that are started alone believe each other. A node that knows better and comes later is a *witness*: its
+/// log and theirs have gone different ways, so it is kept waiting with its directory untouched, and an operator is told.
 struct DirectoryCheck: Sendable {
     private static let askMilliseconds: Int64 = 200
     /// How long a node that needs nobody to coordinate waits for somebody's word.
     private static let aloneMilliseconds: Int64 = 3_000
+    /// A witness that has said nothing for so long was stopped.
+    private static let witnessMilliseconds: Int64 = 3_000
 
     private var kept: Incarnation
     private let isRestored: Bool
@@ -17,6 +22,8 @@ struct DirectoryCheck: Sendable {
     private let wordsNeeded: Int
     private var giveUpAt: Int64
     private var words: Set<NodeID> = []
+    /// When each witness spoke last, in milliseconds since boot.
+    private var witnessedAt: [NodeID: Int64] = [:]
     private var askAt = Int64.min
     /// The directory is the newest, or nobody can know.
     private(set) var isDone: Bool
@@ -74,5 +81,19 @@ struct DirectoryCheck: Sendable {
         words.insert(node)
         isDone = standing != .unconfirmed || words.count >= wordsNeeded
         return false
+    }
+
+    /// Takes the word of a node that starts when this one has gone on already, as run `generation`.
+    mutating func hearLate(
+        _ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID, generation: UInt64, now: Int64
+    ) {
+        guard standing == .unconfirmed, known > kept, known.generation < generation else { return }
+        witnessedAt = witnessedAt.filter { now - $0.value < Self.witnessMilliseconds }
+        witnessedAt[node] = now
+    }
+
+    /// The witnesses that run.
+    func witnesses(now: Int64) -> [NodeID] {
+        witnessedAt.filter { now - $0.value < Self.witnessMilliseconds }.keys.sorted()
     }
 }

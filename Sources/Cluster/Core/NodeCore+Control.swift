@@ -94,8 +94,7 @@ extension NodeCore {
             guard term == consensus?.term, mayCoordinate(header.sender, now) else { return }
             beginWithLoss(items, into: &effects)
         case .served(let shards): hearServed(shards, now: now)
-        case .directoryAsked: answerDirectory(header.sender, into: &effects)
-        case .directoryKnown where !knowsDirectories(header.sender, now: now.bootMilliseconds): counters.unheard += 1
+        case .directoryAsked: answerDirectory(header.sender, now: now, into: &effects)
         case .directoryKnown(let mark, let standing):
             hearOfDirectory(mark, standing, from: header.sender, now: now, into: &effects)
         case .channelLost(let name):

@@ -30,6 +30,8 @@ extension NodeCore {
 
     private mutating func askAboutDirectory(into effects: inout [NodeEffect]) {
         for row in members where row.member.id != record?.id && row.state == .alive {
+            // The other node may have gone on with an old directory, and asks nobody any more.
+            tellDirectory(of: row.member.id, into: &effects)
             send(.coordination(.directoryAsked), to: row.member.id, into: &effects)
         }
     }
@@ -48,7 +50,11 @@ extension NodeCore {
     }
 
     /// Another node starts and wants to know what the log here says of its directory.
-    mutating func answerDirectory(_ node: NodeID, into effects: inout [NodeEffect]) {
+    mutating func answerDirectory(_ node: NodeID, now: Moment, into effects: inout [NodeEffect]) {
+        if !witnessesOfOldDirectory(now: now).contains(node) { tellDirectory(of: node, into: &effects) }
+    }
+
+    private mutating func tellDirectory(of node: NodeID, into effects: inout [NodeEffect]) {
         let mark = max(appliedMark(of: node), laterMark(of: node))
         send(.coordination(.directoryKnown(mark, standing)), to: node, into: &effects)
     }
@@ -87,7 +93,12 @@ extension NodeCore {
         _ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID, now: Moment,
         into effects: inout [NodeEffect]
     ) {
-        guard !directory.isDone else { return }
+        guard !directory.isDone else {
+            let run = generation
+            guard member(node) != nil else { return }
+            return directory.hearLate(known, standing, from: node, generation: run, now: now.bootMilliseconds)
+        }
+        guard knowsDirectories(node, now: now.bootMilliseconds) else { return counters.unheard += 1 }
         let isOld = directory.hear(known, standing, from: node)
         if isOld, settings.mutant == .oldDirectoryTrusted { directory = DirectoryCheck() }
         if directory.isDone { return keepDirectory(now: now.bootMilliseconds) }

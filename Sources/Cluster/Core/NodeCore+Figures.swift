@@ -73,6 +73,15 @@ extension NodeCore {
     /// A node's clock minus this node's, in milliseconds; nil until it was measured.
     public func clockOffset(of id: NodeID) -> Int64? { membership?.clockOffset(of: id) }
 
+    /// How long a ping to a node takes there and back, in milliseconds; nil until it was measured.
+    public func roundTrip(to id: NodeID) -> Int64? { membership?.roundTrip(to: id) }
+
+    /// Whether the disk has spoilt this node's vote or its copy of the coordinator's log: it neither votes nor stands.
+    public var isVoteDamaged: Bool { consensus?.isDamaged ?? false }
+
+    /// The nodes that wait outside because they know a newer data directory of this node than the one it went on with.
+    public func witnessesOfOldDirectory(now: Moment) -> [NodeID] { directory.witnesses(now: now.bootMilliseconds) }
+
     /// What the coordinator knows of a member's clock; nil on every other node, and for who has not asked for a lease
     /// lately.
     public func memberClock(of id: NodeID, now: Moment) -> MemberClock? {

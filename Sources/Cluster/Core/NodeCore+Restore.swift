@@ -45,6 +45,7 @@ extension NodeCore {
             }
             if !isRead { faults.append(Fault(.rowUnreadable, "kind \(row.kind.rawValue)")) }
         }
+        counters.spoiltRows = UInt64(faults.count)
         disk.write(shards.finishRestore())
         promisedBefore = shards.shards.map(\.promised)
         self.shards = shards

@@ -14,9 +14,12 @@ extension NodeCore {
         guard let refusal, !takesPart || charter == nil || isShutOut(now: now),
             now.bootMilliseconds - refusal.bootMilliseconds < Self.refusalMilliseconds
         else { return nil }
+        if refusal.reason == .nameTaken, isAmongMembers, !hasHeardOfLaterRun { return nil }
         return (refusal.reason, refusal.detail)
     }
 
+    private var isAmongMembers: Bool { membership?.isTwin == false }
+    private var hasHeardOfLaterRun: Bool { laterRun > 0 }
     private func isShutOut(now: Moment) -> Bool { !maySend(now: now) }
 
     /// Somebody does not let this node in.

@@ -299,6 +299,8 @@ public struct NodeCounters: Hashable, Sendable {
     /// Messages about copies that were not taken: too much waited for a disk that took no writes, or this node did not
     /// know yet whether its data directory is an old one.
     public var notTaken: UInt64 = 0
+    /// Stored rows that the disk had spoilt, left out at the start.
+    public var spoiltRows: UInt64 = 0
     /// Log entries that could not be read.
     public var unreadableEntries: UInt64 = 0
 

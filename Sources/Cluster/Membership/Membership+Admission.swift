@@ -100,6 +100,8 @@ extension Membership {
         } else if let index = table.index(of: bearer.id) {
             note(twin: member, of: index, now: now, into: &effects)
         }
+        // Mostly the bearer has just died with its disk, and nobody knows yet: the newcomer asks again.
+        guard twins.contains(where: { $0.isProven && $0.member.isSameRun(as: member) }) else { return }
         refuse(.nameTaken, "\(member.name) is \(bearer.id) and lives", member, into: &effects)
     }
 

@@ -99,7 +99,9 @@ extension Membership {
         let ping = sent.first { $0.sequence == number && $0.node == sender }
         if let ping {
             sent.removeAll { $0.sequence == number }
-            noteClock(of: sender, gossip, roundTrip: now.bootMilliseconds - ping.bootMilliseconds, now, into: &effects)
+            let roundTrip = now.bootMilliseconds - ping.bootMilliseconds
+            if let index = table.index(of: sender) { table[index].note(roundTrip: roundTrip) }
+            noteClock(of: sender, gossip, roundTrip: roundTrip, now, into: &effects)
         }
         if let place = relays.firstIndex(where: { $0.sequence == number && $0.node == sender }) {
             let relay = relays.remove(at: place)

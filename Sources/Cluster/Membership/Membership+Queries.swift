@@ -27,6 +27,9 @@ extension Membership {
         return table.index(of: id).flatMap { table[$0].clock?.offset }
     }
 
+    /// How long a ping to a peer takes there and back, in milliseconds; nil until it was measured.
+    public func roundTrip(to id: NodeID) -> Int64? { table.index(of: id).flatMap { table[$0].roundTrip } }
+
     /// The median of the living members' clocks (this node's among them) minus this node's, in milliseconds; nil while
     /// no peer was measured. Of an even number the middle between the two in the middle counts.
     public var medianOffset: Int64? {

@@ -16,11 +16,14 @@ extension Membership {
             return
         }
         switch message {
-        case .join(let name, let member):
+        case .join(let name, var member):
             guard header.target == .none || header.target == me.id else { return counters.misaddressed += 1 }
+            guard !mayPassOverMember(member, now: now) else { return }
+            member.isTwin = false
             takeJoin(name, member, header, now: now, into: &effects)
         case .refused(let reason, let detail):
             guard header.target == me.id else { return counters.misaddressed += 1 }
+            if reason == .running || reason == .nameTaken { isTwin = true }
             noteRefusal(reason, by: header.sender, detail, now: now, into: &effects)
         default:
             guard admits(header, into: &effects) else { return }

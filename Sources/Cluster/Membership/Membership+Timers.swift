@@ -25,6 +25,7 @@ extension Membership {
     /// Nodes that start together must not probe in step.
     private mutating func start(_ time: Int64) {
         hasStarted = true
+        startedAt = time
         probeDue = time + random.below(settings.probeMilliseconds)
         gossipDue = time
         deadProbeDue = time + random.below(settings.deadProbeMilliseconds)
@@ -120,6 +121,8 @@ extension Membership {
         seedDue = now.bootMilliseconds + seedDelay
         if !isAlone { seedDelay = min(2 * seedDelay, settings.deadProbeMilliseconds) }
         guard !isLeaving else { return }
+        var me = me
+        me.isTwin = isTwin
         var absent = seeds.filter { table.named($0.name)?.isPresent != true }
         for _ in 0..<min(isAlone ? settings.joinSeeds : 1, absent.count) {
             let seed = absent.remove(at: Int(random.below(Int64(absent.count))))

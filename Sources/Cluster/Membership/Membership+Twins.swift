@@ -47,6 +47,15 @@ extension Membership {
         return time < twins[place].freeAt
     }
 
+    /// Whether answering this `join` could make a twin the member. A node that has just started knows nobody, and would
+    /// take whichever of two processes it hears first: so a twin does not answer it, and it lets a twin wait until it
+    /// has heard of the member or that has had its time.
+    func mayPassOverMember(_ joining: Member, now: Moment) -> Bool {
+        guard joining.isTwin else { return isTwin }
+        guard joining.name != me.name, table.named(joining.name) == nil else { return false }
+        return !hasStarted || now.bootMilliseconds - startedAt < Self.successionMilliseconds
+    }
+
     /// It is the member now.
     mutating func forgetTwin(_ member: Member) { twins.removeAll { $0.member.isSameRun(as: member) } }
 
@@ -176,7 +185,7 @@ extension Membership {
 }
 
 extension Member {
-    fileprivate func isSameRun(as other: Member) -> Bool {
+    func isSameRun(as other: Member) -> Bool {
         id == other.id && incarnation.generation == other.incarnation.generation
     }
 

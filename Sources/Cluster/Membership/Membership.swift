@@ -47,7 +47,11 @@ public struct Membership: Sendable {
     /// Who came under the name of a member that lived.
     var twins: [Twin] = []
 
+    /// This process was told that another one has its name, and has been let in nowhere since.
+    var isTwin = false
+
     var hasStarted = false
+    var startedAt: Int64 = 0
     var probeDue: Int64 = 0
     var gossipDue: Int64 = 0
     var deadProbeDue: Int64 = 0
@@ -172,5 +176,6 @@ extension Membership {
             if peer.told != nil, mayTell(of: peer) { hasNews = true }
             if let suspicion = peer.suspicion { earliestSuspicion = min(earliestSuspicion, suspicion.deadline) }
         }
+        if presentCount > 0 { isTwin = false }
     }
 }

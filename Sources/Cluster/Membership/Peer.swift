@@ -21,6 +21,8 @@ struct Peer: Hashable, Sendable {
     var isHearsay = false
     var clock: ClockSample?
     var isClockOff = false
+    /// Of its last answers to pings, in milliseconds.
+    private var roundTrips: [Int64] = []
 
     init(_ member: Member, state: MemberState, cluster: NodeID, accuser: NodeID) {
         self.member = member
@@ -36,6 +38,16 @@ struct Peer: Hashable, Sendable {
     /// Nobody but others says that it exists.
     var isOnlyTalkedAbout: Bool { isHearsay && !knowsUs }
     var isPresent: Bool { state == .alive || state == .suspect }
+
+    /// How long a ping takes there and back, in milliseconds. The fastest of the last five counts, so that a moment's
+    /// stall is not taken for a long way; nil until there are so many.
+    var roundTrip: Int64? { roundTrips.count == Self.roundTripsKept ? roundTrips.min() : nil }
+    private static let roundTripsKept = 5
+
+    mutating func note(roundTrip: Int64) {
+        if roundTrips.count == Self.roundTripsKept { roundTrips.removeFirst() }
+        roundTrips.append(roundTrip)
+    }
 
     /// The row as a piece of gossip.
     var update: MemberUpdate {

@@ -82,7 +82,7 @@ struct ClusterView {
             NodeFacts.MemberFact(
                 name: row.member.name, isHeard: row.state == .alive, link: core.linkTrouble(with: row.member.id),
                 isStranded: row.member.isStranded, isCutOff: row.member.isCutOff,
-                clockOffset: core.clockOffset(of: row.member.id),
+                roundTrip: core.roundTrip(to: row.member.id), clockOffset: core.clockOffset(of: row.member.id),
                 flapMilliseconds: core.flapPenalty(of: row.member.id, now: now))
         }
         (facts.owned, facts.active) = (owned, active)
@@ -90,6 +90,10 @@ struct ClusterView {
         if core.voters.count == 1, facts.members.count > 2, core.coordinatorID == core.id {
             facts.loneVoter = core.knownName(of: core.voters[0])
         }
+        facts.roundTripMax = core.settings.consensus.roundTripMax
+        facts.witnesses = core.witnessesOfOldDirectory(now: now).map { core.knownName(of: $0) ?? "\($0)" }
+        if core.isVoteDamaged, let id = core.id { facts.isVoteDamaged = core.voters.contains(id) }
+        facts.spoiltRows = core.counters.spoiltRows
         facts.diskIsFailing = core.diskTrouble != nil
         return facts
     }
@@ -194,6 +198,7 @@ struct ClusterView {
         json.count("owned", share.owned)
         json.count("copies", share.copies)
         if let offset = core.clockOffset(of: member.id) { json.member("clock_offset_ms", offset) }
+        if let time = core.roundTrip(to: member.id) { json.member("round_trip_ms", time) }
         if let left = core.flapPenalty(of: member.id, now: now) { json.member("flap_penalty_ms", left) }
         json.member("is_voter", core.voters.contains(member.id))
         json.member("is_draining", member.isDraining)

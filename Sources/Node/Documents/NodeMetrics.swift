@@ -87,7 +87,7 @@ public enum NodeMetrics {
         source("carillon_store_commits_total", "Transactions on disk.", [], "store", "commits"),
         source("carillon_store_failed_commits_total", "Transactions that failed.", [], "store", "failed_commits"),
         source(
-            "carillon_store_failed_housekeepings_total", "Times that journal or log could not be written back.", [],
+            "carillon_store_failed_housekeepings_total", "Times that the database could not be tidied.", [],
             "store", "failed_housekeepings"),
     ]
 

@@ -23,6 +23,7 @@ extension CoreLoop {
             let time = now.bootMilliseconds - trouble.since
             facts.logKept = (time, store.statistics().logBytes, trouble.fault.code.slug)
         }
+        facts.commitMilliseconds = store.statistics().usualCommitMicroseconds / 1000
         facts.directoryIsGone = !store.statistics().isInPlace
         facts.room = (store.statistics().freeBytes, store.statistics().volumeBytes)
         facts.endingTokens = (web?.endingTokens ?? []).map { ($0.name, $0.atMilliseconds - now.wallMilliseconds) }
@@ -87,7 +88,7 @@ extension CoreLoop {
         }
     }
 
-    /// Says once that journal and log of the database grow, and once that they do not any more.
+    /// Says once that the database grows because it cannot be tidied, and once that this is over.
     private func watchStore() {
         let statistics = store.statistics()
         let fault = statistics.housekeepingTrouble?.fault
@@ -98,7 +99,7 @@ extension CoreLoop {
             "database not tidied", stage: .replicate,
             [
                 "code": .string(fault.code.id), "error": .text(fault), "log_bytes": .count(statistics.logBytes),
-                "journal_rows": .count(statistics.journalRows),
+                "batch_bytes": .count(statistics.batchBytes),
             ])
     }
 

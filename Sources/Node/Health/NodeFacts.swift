@@ -15,6 +15,8 @@ struct NodeFacts {
         var isStranded = false
         /// It says that it does not reach APNs.
         var isCutOff = false
+        /// How long a ping to it takes there and back, in milliseconds; nil when it was not measured.
+        var roundTrip: Int64?
         /// Its clock minus this node's, in milliseconds; nil when it was not measured.
         var clockOffset: Int64?
         /// How long it still owns nothing because it comes and goes, in milliseconds; the coordinator knows.
@@ -70,6 +72,12 @@ struct NodeFacts {
     var refoundedMilliseconds: Int64?
     /// Names of the configured voters that have not all met; empty when there is a cluster.
     var awaitedVoters: [String] = []
+    /// Nodes that know a newer data directory of this one than the one that it went on with.
+    var witnesses: [String] = []
+    /// It is a voter whose vote or log the disk has spoilt.
+    var isVoteDamaged = false
+    /// The longest round trip that the settings bear, in milliseconds.
+    var roundTripMax: Int64 = 390
     var hasCoordinator = true
     var hasLease = true
     var members: [MemberFact] = []
@@ -91,6 +99,10 @@ struct NodeFacts {
     var directoryIsGone = false
     /// The disk took no write when it was tried last.
     var diskIsFailing = false
+    /// How long the fastest of the last commits took, in milliseconds.
+    var commitMilliseconds: Int64 = 0
+    /// Stored rows that the start had to leave out.
+    var spoiltRows: UInt64 = 0
     /// For how long the log of the database could not be written back, in milliseconds, its size in bytes, and why.
     var logKept: (milliseconds: Int64, bytes: Int, reason: String)?
     /// Bytes that the disk still takes, and its size; 0: not known.

@@ -10,6 +10,8 @@ struct NodeHealth {
     static let lateMilliseconds: Int64 = 15_000
     /// Housekeeping of the database may fail for so long, in milliseconds: it is tried again all the while.
     private static let logMilliseconds: Int64 = 60_000
+    /// A disk is slow when each commit takes longer, in milliseconds.
+    private static let commitMilliseconds: Int64 = 250
     /// A volume with more room than this is not full, however large it is; in bytes.
     private static let roomMin: Int64 = 10 << 30
     /// For how long a new cluster of old nodes is told, in milliseconds.
@@ -104,6 +106,17 @@ struct NodeHealth {
                 return (both, text)
             }
         },
+        Rule(.linkSlow) { facts in
+            facts.members.compactMap { member in
+                guard member.isHeard, let time = member.roundTrip, time > facts.roundTripMax else { return nil }
+                let (both, factor) = (both(facts, member), time / max(1, facts.roundTripMax) + 2)
+                return (both, "a ping between \(both) takes \(time) ms, which needs time-outs \(factor) times as long")
+            }
+        },
+        Rule(.historiesDiffer) { facts in
+            facts.witnesses.map { ($0, "\(facts.name) went on with an older data directory than \($0) knows of it") }
+        },
+        Rule(.voteDamaged, if: \.isVoteDamaged) { "\($0) does not vote: its disk has spoilt its vote or its log" },
         Rule(.nodeStranded) { facts in
             facts.members.filter { $0.isHeard && $0.isStranded }.map { member in
                 let links = (member.name == facts.name ? facts.members : [member]).compactMap(\.link)
@@ -145,6 +158,14 @@ struct NodeHealth {
             let size = "\(log.bytes >> 20) MiB"
             let text = "\(facts.name) could not write back its log, which has \(size), for \(seconds(log.milliseconds))"
             return [(facts.name, "\(text): \(log.reason)")]
+        },
+        Rule(.diskSlow) { facts in
+            guard facts.commitMilliseconds > commitMilliseconds, !facts.diskIsFailing else { return [] }
+            return [(facts.name, "each write to the disk of \(facts.name) takes \(facts.commitMilliseconds) ms or more")]
+        },
+        Rule(.rowsSpoilt) { facts in
+            guard facts.spoiltRows > 0 else { return [] }
+            return [(facts.name, "the disk of \(facts.name) had spoilt \(facts.spoiltRows) of its rows")]
         },
         Rule(.clockWrong) { facts in
             clocksOff(facts.members).map { name, offset in

@@ -145,7 +145,7 @@ extension CoreLoop {
             json.count("rows", statistics.rows)
             json.count("failed_commits", statistics.failedCommits)
             json.count("queue_full", counters.storeFull)
-            json.count("journal_rows", statistics.journalRows)
+            json.count("batch_bytes", statistics.batchBytes)
             json.count("log_bytes", statistics.logBytes)
             json.member("free_bytes", statistics.freeBytes)
             json.count("failed_housekeepings", statistics.failedHousekeepings)

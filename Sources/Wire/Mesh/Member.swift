@@ -31,6 +31,8 @@ public struct Member: Hashable, Sendable {
     public var disk = DiskState.well
     /// Nobody takes a second copy of its changes, because data ports do not answer: others should own what it owns.
     public var isStranded = false
+    /// It was told that another process has its name, and has been let in nowhere since. Only a `join` says so.
+    public var isTwin = false
     /// How often this run has marked its data directory: one that has a lower mark than the cluster's log knows is an
     /// older copy.
     public var mark: UInt32 = 0
@@ -73,17 +75,22 @@ public struct Member: Hashable, Sendable {
     }
 
     /// Whether a byte can be `marks`.
-    public static func areMarks(_ byte: UInt8) -> Bool { byte < 64 && DiskState(rawValue: byte >> 2 & 7) != nil }
+    public static func areMarks(_ byte: UInt8) -> Bool { byte < 128 && DiskState(rawValue: byte >> 2 & 7) != nil }
 
-    /// `isDraining` (1), `isCutOff` (2), `disk` (times 4) and `isStranded` (32) in one byte, as frames and the
-    /// coordinator's log have them.
+    /// `isDraining` (1), `isCutOff` (2), `disk` (times 4), `isStranded` (32) and `isTwin` (64) in one byte, as frames
+    /// and the coordinator's log have them.
     public var marks: UInt8 {
-        get { (isDraining ? 1 : 0) | (isCutOff ? 2 : 0) | disk.rawValue << 2 | (isStranded ? 32 : 0) }
+        get {
+            let low: UInt8 = (isDraining ? 1 : 0) | (isCutOff ? 2 : 0)
+            let high: UInt8 = (isStranded ? 32 : 0) | (isTwin ? 64 : 0)
+            return low | disk.rawValue << 2 | high
+        }
         set {
             isDraining = newValue & 1 != 0
             isCutOff = newValue & 2 != 0
             disk = DiskState(rawValue: newValue >> 2 & 7) ?? .failing
             isStranded = newValue & 32 != 0
+            isTwin = newValue & 64 != 0
         }
     }
 }

@@ -157,4 +157,19 @@ import Wire
         #expect(node.consensus.role == .leader)
         #expect(node.consensus.propose([1], now: node.now, into: &node.effects) != nil)
     }
+
+    @Test func aLateVoteWinsItsTermOnce() {
+        var node = ConsensusDriver()
+        node.tick(after: 1_200)
+        node.hear(.vote(term: 1, isGranted: true, isTrial: true), from: 3)
+        node.save()
+        node.waitOut()
+        node.hear(.vote(term: 1, isGranted: true, isTrial: false), from: 3)
+        #expect(node.consensus.role == .leader && node.consensus.term == 1)
+        node.save()
+        node.tick(after: 1_300)
+        node.waitOut()
+        for voter in [2, 3] { node.hear(.vote(term: 1, isGranted: true, isTrial: false), from: voter) }
+        #expect(node.consensus.role == .candidate, "it has resigned from that term")
+    }
 }

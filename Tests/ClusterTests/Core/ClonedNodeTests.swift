@@ -59,4 +59,17 @@ import Wire
         net.kill("copy")
         #expect(net.until(90_000) { $0.isWhole && $0.maySend("n2") }, "it is let in again by itself")
     }
+
+    /// They know nobody, and the copy is the later run.
+    @Test func nodesThatStartAnewDoNotTakeTheCopyForTheMember() {
+        var net = whole()
+        net.clone("n2", at: "copy")
+        net.advance(3_000)
+        net.isolate("n2")
+        for name in ["n1", "n3"] { net.start(name) }
+        net.advance(1_500)
+        net.cut = []
+        #expect(net.until(20_000) { $0.nodes["n1"]!.core.twins.count == 1 && $0.maySend("n2") })
+        #expect(net.begunAnew == 0 && !net.maySend("copy"))
+    }
 }

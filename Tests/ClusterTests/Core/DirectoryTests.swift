@@ -77,4 +77,18 @@ import Wire
         #expect(net.until(30_000) { $0.isWhole && $0.nodes["n2"]!.core.isValid(shard) })
         #expect(net.nodes["n2"]!.disk[row]?.value != value)
     }
+
+    @Test func aNodeThatKnowsBetterAndComesLateIsNamedAndKeepsItsData() throws {
+        var net = whole()
+        let old = ["n1", "n2"].map { ($0, net.nodes[$0]!.disk) }
+        net.advance(3_000)
+        for name in net.up { net.kill(name) }
+        for (name, disk) in old { net.start(name, from: disk) }
+        #expect(net.until(30_000) { $0.maySend("n1") && $0.maySend("n2") })
+        net.start("n3")
+        net.advance(5_000)
+        let witnesses = net.nodes["n1"]!.core.witnessesOfOldDirectory(now: net.now)
+        let (id, takesPart) = (net.nodes["n3"]!.core.id, net.nodes["n3"]!.core.takesPart)
+        #expect(witnesses.first == id && !takesPart && net.begunAnew == 0)
+    }
 }

@@ -51,6 +51,12 @@ struct NodeNet {
     var sick: [String: DiskState] = [:]
     /// Batches that a disk that hangs has not answered.
     private var hung: [String: [(batch: UInt64, writes: [StoreWrite])]] = [:]
+    /// How long a commit takes on these disks, in milliseconds. One that is under way ends before the next begins.
+    var slow: [String: Int64] = [:]
+    private var commits: [String: (batches: Int, endsAt: Int64)] = [:]
+    /// How long every message takes, in milliseconds.
+    var delayMilliseconds: Int64 = 0
+    private var travelling: [(arrivesAt: Int64, to: String, input: NodeInput)] = []
     let voters: [String]
     /// Whom a node asks when it knows nobody.
     let seeds: [String]
@@ -138,7 +144,25 @@ struct NodeNet {
     }
 
     private mutating func post(_ from: String, _ to: String, _ input: NodeInput) {
-        if !cut.contains([from, to]) { inbox.append((to, input)) }
+        guard !cut.contains([from, to]) else { return }
+        guard delayMilliseconds > 0 else { return inbox.append((to, input)) }
+        travelling.append((now.bootMilliseconds + delayMilliseconds, to, input))
+    }
+
+    /// Lets messages arrive and commits end whose time has come.
+    private mutating func finishWhatIsSlow() {
+        while let first = travelling.first, first.arrivesAt <= now.bootMilliseconds {
+            inbox.append((first.to, travelling.removeFirst().input))
+        }
+        for (name, milliseconds) in slow.sorted(by: { $0.key < $1.key }) {
+            if let commit = commits[name] {
+                guard commit.endsAt <= now.bootMilliseconds else { continue }
+                for item in hung[name]!.prefix(commit.batches) { keep(item.batch, item.writes, name) }
+                hung[name]!.removeFirst(commit.batches)
+            }
+            let waiting = hung[name]?.count ?? 0
+            commits[name] = waiting == 0 ? nil : (waiting, now.bootMilliseconds + milliseconds)
+        }
     }
 
     // MARK: Turns
@@ -148,6 +172,7 @@ struct NodeNet {
         while left > 0 {
             now = now.advanced(byMilliseconds: 10)
             left -= 10
+            finishWhatIsSlow()
             for name in nodes.keys.sorted() where nodes[name]!.isUp { endTurn(name) }
             deliver()
             for name in outdated.sorted() {
@@ -260,17 +285,21 @@ struct NodeNet {
     }
 
     private mutating func store(_ batch: UInt64, _ writes: [StoreWrite], _ name: String) {
-        if sick[name] == .hanging {
+        if sick[name] == .hanging || slow[name] != nil {
             hung[name, default: []].append((batch, writes))
         } else if let cause = sick[name] {
             inbox.append((name, .storeFailed(batch: batch, cause)))
         } else {
-            for write in writes {
-                let row = ConsensusNode.Row(kind: write.kind, key: write.key)
-                nodes[name]?.disk[row] = write.value == nil ? nil : write
-            }
-            inbox.append((name, .stored(batch: batch)))
+            keep(batch, writes, name)
         }
+    }
+
+    private mutating func keep(_ batch: UInt64, _ writes: [StoreWrite], _ name: String) {
+        for write in writes {
+            let row = ConsensusNode.Row(kind: write.kind, key: write.key)
+            nodes[name]?.disk[row] = write.value == nil ? nil : write
+        }
+        inbox.append((name, .stored(batch: batch)))
     }
 
     /// The disk takes writes again, those among them that it has not answered.

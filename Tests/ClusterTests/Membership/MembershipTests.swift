@@ -136,7 +136,7 @@ struct MembershipBench {
         #expect(bench.refusal == .otherCluster)
         bench.effects = []
         bench.join(MembershipBench.member(4, name: "n2"))
-        #expect(bench.refusal == .nameTaken)
+        #expect(bench.refusal == nil, "n2 is asked first whether it still lives")
         bench.effects = []
         bench.join(MembershipBench.member(4, name: "n1"))
         #expect(bench.refusal == .nameTaken)
@@ -145,7 +145,7 @@ struct MembershipBench {
         bench.join(MembershipBench.member(2, generation: 99))
         #expect(bench.refusal == .removed)
         #expect(bench.membership.rows.count == 2)
-        #expect(bench.membership.counters.refusedJoins == 5)
+        #expect(bench.membership.counters.refusedJoins == 4)
     }
 
     /// A node that was removed and has started again, and one that knows only its former run, never stopped answering

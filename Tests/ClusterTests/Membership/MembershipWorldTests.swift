@@ -113,9 +113,9 @@ import Wire
             world.crash(4)
             let new = world.start("n4", seeds: ["n0", "n1"], cluster: Self.cluster)
             world.run(milliseconds: 500)
-            // Its former self still counts as alive.
+            // Its former self still counts as alive, and nobody may call it a second process for that.
             #expect(
-                world.notices.contains { observer, notice in
+                !world.notices.contains { observer, notice in
                     if case .refused(.nameTaken, _) = notice { observer == new } else { false }
                 })
             let all = world.running()

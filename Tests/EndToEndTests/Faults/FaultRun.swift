@@ -197,9 +197,11 @@ final class FaultRun {
         try #require(isHealthy, "not healthy after: \(scenario.rawValue): \(reasons)")
     }
 
-    /// Waits until `carillon status` has said something with these words.
-    func waitUntilSaid(_ words: String) throws {
-        let isSaid = eventually(within: 150_000, pause: 100) { watch.said.contains { $0.contains(words) } }
+    /// Waits until `carillon status` has said something with one of these phrases.
+    func waitUntilSaid(_ words: String...) throws {
+        let isSaid = eventually(within: 150_000, pause: 100) {
+            watch.said.contains { said in words.contains { said.contains($0) } }
+        }
         try #require(isSaid, "status does not say '\(words)' after: \(scenario.rawValue): \(watch.said)")
     }
 

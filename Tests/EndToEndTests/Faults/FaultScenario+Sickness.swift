@@ -14,11 +14,13 @@ extension FaultScenario {
         .errorsOnFirst, .refusalsOnFirst, .silenceOnFirst, .crawlOnFirst, .outage, .refusedKey, .refusedTopic,
         .errorsOnManagement, .networkGap, .clockAhead, .clockBehind, .fullDisk, .readOnlyDisk, .hangingDisk,
         .restoredBackup, .endlessExpiry, .missingLink, .replace, .lostAnswers, .cutConnections, .unknownRefusals,
-        .lostChannel, .keptLog,
+        .lostChannel, .keptLog, .slowDisks,
     ]
 
     /// Whether nodes need machines that can fall ill.
-    var needsMachines: Bool { [.clockAhead, .clockBehind, .readOnlyDisk, .hangingDisk, .keptLog].contains(self) }
+    var needsMachines: Bool {
+        [.clockAhead, .clockBehind, .readOnlyDisk, .hangingDisk, .keptLog, .slowDisks].contains(self)
+    }
 
     func sicken(_ run: FaultRun) async throws {
         switch self {
@@ -40,6 +42,7 @@ extension FaultScenario {
         case .readOnlyDisk: try sicken(run, milliseconds: 30_000, disk: .refuses)
         case .hangingDisk: try sicken(run, milliseconds: 30_000, disk: .hangs)
         case .keptLog: try keepLog(run)
+        case .slowDisks: try electOnSlowDisks(run)
         case .fullDisk: try await fillDisk(run)
         case .restoredBackup: try restoreBackup(run)
         default: try await publishExtremes(run)
@@ -66,7 +69,8 @@ extension FaultScenario {
     /// No answer comes back for what nothing newer follows: it has to arrive all the same.
     private func loseLast(_ faults: [FaultSetting], _ run: FaultRun) throws {
         try run.publishLast(during: faults)
-        try run.waitUntilSaid("APNs has served nothing")
+        // A node whose connections are all closed on it says the latter.
+        try run.waitUntilSaid("APNs has served nothing", "does not reach APNs")
         try run.control.setFaults([.clear, .delayMilliseconds(10)])
         run.ledger.mark()
         try run.waitUntilServed()
@@ -98,6 +102,18 @@ extension FaultScenario {
         try run.waitUntilSaid("could not write back its log")
         try machines.set(owner)
         try run.waitUntilServed()
+    }
+
+    private func electOnSlowDisks(_ run: FaultRun) throws {
+        let coordinator = try run.coordinator()
+        let machines = try #require(run.machines)
+        for node in run.cluster.nodes { try machines.set(node.name, disk: .crawls) }
+        run.ledger.mark()
+        run.cluster.killNode(coordinator)
+        try run.waitUntilSaid("each write to the disk")
+        try run.waitUntilServed()
+        for node in run.cluster.nodes { try machines.set(node.name) }
+        try run.cluster.startNode(coordinator)
     }
 
     /// New names get their channels all the same, within 5 s each.

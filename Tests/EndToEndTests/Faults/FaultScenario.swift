@@ -38,6 +38,7 @@ enum FaultScenario: String, CaseIterable, CustomTestStringConvertible {
     case fullDisk = "the disk of an owner is full for 30 s"
     case readOnlyDisk = "the disk of an owner refuses writes for 30 s"
     case hangingDisk = "the disk of an owner hangs for 30 s"
+    case slowDisks = "all disks take 0.8 s for a flush, and the coordinator is killed"
     case keptLog = "the disk of an owner takes the database's log and not the database"
     case restoredBackup = "the directory of an owner comes back from a backup"
     case endlessExpiry = "events that expire at the end of time, and a restart of all nodes"

@@ -14,6 +14,8 @@ final class FaultyMachine {
         case hangs = 2
         /// The database's log is written, and the database itself is not.
         case takesLog = 3
+        /// Each flush takes longer than an election waits.
+        case crawls = 4
     }
 
     private let prefix: String

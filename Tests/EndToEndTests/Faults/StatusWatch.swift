@@ -22,7 +22,8 @@ final class StatusWatch: Sendable {
     func start() {
         thread.start { [self] in
             while !state.withLock({ $0.isStopping }) {
-                note((try? ask())??["reasons"]?.array?.compactMap(Self.words) ?? [])
+                let status = try? ask()
+                for kind in ["reasons", "warnings"] { note(status?[kind]?.array?.compactMap(Self.words) ?? []) }
                 poll(nil, 0, 700)
             }
         }

@@ -38,6 +38,11 @@ import Wire
             .nodeStranded, "n2",
             facts { ($0.members[1].link, $0.members[1].isStranded) = (.silent, true) }
         ),
+        (.linkSlow, "n1 and n2", facts { $0.members[1].roundTrip = 500 }),
+        (.historiesDiffer, "n3", facts { $0.witnesses = ["n3"] }),
+        (.voteDamaged, "n1", facts { $0.isVoteDamaged = true }),
+        (.diskSlow, "n1", facts { $0.commitMilliseconds = 800 }),
+        (.rowsSpoilt, "n1", facts { $0.spoiltRows = 2 }),
         (.coordinatorMissing, "", facts { $0.hasCoordinator = false }),
         (.votersMissing, "n3", facts { $0.unsettledVoters = ["n3"] }),
         (.voterAlone, "n1", facts { $0.loneVoter = "n1" }),
