@@ -11,7 +11,7 @@ enum StorageBenchmark {
     static func run(_ arguments: [String]) -> Int32 {
         let parent = arguments.first ?? "."
         print(
-            "batch   rows    rows/s    commit p50 µs   p99 µs   worst µs   (writer: folding and checkpoints included)")
+            "batch   rows    rows/s    commit p50 µs   p99 µs   worst µs   (writer: sweeps and checkpoints included)")
         for (batch, commits) in [(1, 5_000), (50, 2_000), (200, 1_000), (1_000, 300)] {
             let directory = "\(parent)/carillon-bench-\(getpid())-\(batch)"
             defer { remove(directory) }

@@ -3,8 +3,8 @@ internal import Codes
 /// Housekeeping that failed and has not gone well since. Nobody waits for it, so nobody would notice.
 struct Chores: Sendable {
     enum Kind: Sendable, CaseIterable {
-        /// Journal rows go into the latest values.
-        case folding
+        /// Replaced entries are taken out of the batches.
+        case sweeping
         /// The write-ahead log is written back.
         case writingBack
     }

@@ -71,9 +71,6 @@ final class Database {
         return try statement.step() ? statement.integer(0) : 0
     }
 
-    /// Rows changed by the last insert, update or delete.
-    var changes: Int { Int(sqlite3_changes(connection)) }
-
     /// Whether a transaction is open; some errors end it by themselves.
     var isInTransaction: Bool { sqlite3_get_autocommit(connection) == 0 }
 

@@ -13,16 +13,30 @@ enum DirectoryName {
         let file = crl_open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
         guard file >= 0 else { throw Fault(.storageUnusable, "cannot open: \(DirectoryLock.reason())", at: path) }
         defer { close(file) }
+        guard try !bears(name, file, directory) else { return }
+        let text = Array("\(name)\n".utf8)
+        // A full disk says so when the database is opened; the next start writes the name.
+        if pwrite(file, text, text.count, 0) == text.count { fsync(file) } else { ftruncate(file, 0) }
+    }
+
+    /// Fails as `claim` would, and writes nothing.
+    static func check(_ directory: String, for name: String) throws(Fault) {
+        let file = crl_open(directory + "/node.name", O_RDONLY | O_CLOEXEC, 0)
+        guard file >= 0 else { return }
+        defer { close(file) }
+        _ = try bears(name, file, directory)
+    }
+
+    /// False when the file is empty; fails when it has another name.
+    private static func bears(_ name: String, _ file: Int32, _ directory: String) throws(Fault) -> Bool {
+        let path = directory + "/node.name"
         var bytes = [UInt8](repeating: 0, count: bytesMax)
         let count = pread(file, &bytes, bytes.count, 0)
         guard count >= 0 else { throw Fault(.storageUnusable, "cannot read: \(DirectoryLock.reason())", at: path) }
         let owner = String(decoding: bytes.prefix(count).prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
-        guard owner.isEmpty else {
-            guard owner != name else { return }
+        guard owner.isEmpty || owner == name else {
             throw Fault(.storageOfAnother, "it is the directory of \(owner), and this node is \(name)", at: directory)
         }
-        let text = Array("\(name)\n".utf8)
-        // A full disk says so when the database is opened; the next start writes the name.
-        if pwrite(file, text, text.count, 0) == text.count { fsync(file) } else { ftruncate(file, 0) }
+        return !owner.isEmpty
     }
 }

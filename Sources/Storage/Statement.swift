@@ -50,8 +50,13 @@ final class Statement {
     /// A column of the current row; nil for NULL.
     func bytes(_ column: Int32) -> [UInt8]? {
         guard sqlite3_column_type(statement, column) != SQLITE_NULL else { return nil }
-        let count = Int(sqlite3_column_bytes(statement, column))
-        guard let start = sqlite3_column_blob(statement, column) else { return [] }
-        return Array(UnsafeRawBufferPointer(start: start, count: count))
+        return Array(view(column))
+    }
+
+    /// The bytes of a column where they lie, until the next `step` or `reset`.
+    func view(_ column: Int32) -> UnsafeRawBufferPointer {
+        let start = sqlite3_column_blob(statement, column)
+        let count = start == nil ? 0 : Int(sqlite3_column_bytes(statement, column))
+        return UnsafeRawBufferPointer(start: start, count: count)
     }
 }

@@ -2,18 +2,32 @@ internal import CLinux
 public import Codes
 
 extension Store {
-    /// What would keep `open` from taking the directory: another process, or no right to write. Nothing is made that is
-    /// not there.
-    public static func obstacle(directory: String) -> Fault? {
+    /// What would keep `open` from taking the directory: another process, no right to write, another node's name, or a
+    /// database that is foreign, newer or damaged. Nothing is made that is not there.
+    public static func obstacle(
+        directory: String, settings: StoreSettings = StoreSettings(), name: String? = nil
+    ) -> Fault? {
         guard access(directory, F_OK) != 0 else {
             guard access(directory, W_OK | X_OK) == 0 else { return unwritable(directory) }
             do throws(Fault) {
-                _ = try DirectoryLock(directory: directory)
+                if let name { try DirectoryName.check(directory, for: name) }
+                let lock = try DirectoryLock(directory: directory)
+                try readThrough(directory + "/node.sqlite", settings)
+                withExtendedLifetime(lock) {}
                 return nil
             } catch { return error }
         }
         let parent = existing(directory)
         return access(parent, W_OK | X_OK) == 0 ? nil : unwritable(parent)
+    }
+
+    private static func readThrough(_ path: String, _ settings: StoreSettings) throws(Fault) {
+        guard access(path, F_OK) == 0 else { return }
+        let database = try Database(path: path)
+        try database.execute("PRAGMA locking_mode = EXCLUSIVE")
+        _ = try Schema.layout(of: database, known: settings.layout)
+        guard try Schema.has("batches", database) else { return }
+        try BatchLog(database, sliceBytes: settings.sliceBytes).load { _ in }
     }
 
     /// What keeps the disk of a directory from taking a small database: tried with a file that is removed again. Also

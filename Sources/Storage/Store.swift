@@ -28,8 +28,8 @@ public final class Store: Sendable {
         self.settings = settings
         mailbox = Mailbox(capacity: settings.waitingBatchesMax, wakeup: wakeup)
         thread = LoopThread(name: "store", wakeup: wakeup)
-        let rows = file.journalRows
-        figures.withLock { $0.journalRows = rows }
+        let bytes = file.batches.bytes
+        figures.withLock { $0.batchBytes = bytes }
     }
 
     /// Opens the directory for this process alone: makes it (mode 0700) and its `node.sqlite` when missing, and brings
@@ -56,10 +56,18 @@ public final class Store: Sendable {
 
     /// Hands every key's latest value to `body` (kind, key, value), in no order. Between `open` and `start` only, on
     /// the caller's thread.
-    public func load(_ body: (UInt8, [UInt8], [UInt8]) -> Void) throws(Fault) {
+    ///
+    /// Throws `storageCorrupt` when the disk has spoilt a key, or a value of one of the `vitalKinds`. Other values are
+    /// handed out as they lie there: they bear checksums of their own, and the caller knows what their loss means.
+    public func load(vitalKinds: [UInt8] = [], _ body: (UInt8, [UInt8], [UInt8]) -> Void) throws(Fault) {
         let file = file.withLock { $0 }
         precondition(file != nil, "load after start")
-        try file?.load(body)
+        var spoilt: UInt8?
+        try file?.batches.load { entry in
+            if vitalKinds.contains(entry.kind), !entry.isWhole { spoilt = entry.kind }
+            body(entry.kind, Array(entry.key), entry.value.map { Array($0) } ?? [])
+        }
+        if let spoilt { throw Fault(.storageCorrupt, "the disk has spoilt a row of kind \(spoilt)", at: directory) }
     }
 
     /// Starts the writer. `onCommit` is called on its thread, once per transaction, in order: all batches after those
@@ -93,8 +101,8 @@ public final class Store: Sendable {
         return false
     }
 
-    /// Writes and reports what waits, folds what it can of the journal in `finishMilliseconds`, closes the file and
-    /// lets go of the directory. From any thread but the store's; a second call does nothing.
+    /// Writes and reports what waits, closes the file and lets go of the directory. From any thread but the store's;
+    /// a second call does nothing.
     public func stop() {
         mailbox.close()
         let before = phase.withLock { phase in

@@ -22,13 +22,15 @@ public struct StoreStatistics: Sendable, Hashable {
     public var lastCommitMicroseconds: Int64 = 0
     /// Longest of those.
     public var worstCommitMicroseconds: Int64 = 0
-    /// Rows in the journal that are not yet folded.
-    public var journalRows: Int = 0
-    /// Rows folded so far.
-    public var foldedRows: UInt64 = 0
-    /// Slices of folding and checkpoints that failed; they are tried again after the next commit, or half a minute.
+    /// Shortest of the last three: what the disk takes when nothing is in the way.
+    public var usualCommitMicroseconds: Int64 = 0
+    /// Size of all stored batches, replaced entries among them.
+    public var batchBytes: Int = 0
+    /// Sweeps that have ended.
+    public var sweeps: UInt64 = 0
+    /// Slices of sweeps and checkpoints that failed; they are tried again after the next commit, or half a minute.
     public var failedHousekeepings: UInt64 = 0
-    /// Whether that has not gone well since: then journal and log grow.
+    /// Whether that has not gone well since: then the files grow.
     public var housekeepingTrouble: Trouble?
     /// Times that the write-ahead log was written back.
     public var checkpoints: UInt64 = 0

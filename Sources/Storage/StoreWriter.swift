@@ -17,6 +17,10 @@ struct StoreWriter {
     private var lost: Fault?
     /// When the last commit ended, in milliseconds since boot.
     private var committedAt: Int64 = 0
+    /// How long the last two commits took, in microseconds.
+    private var earlierCommits: (Int64, Int64) = (0, 0)
+    /// Bytes that a sweep has to read to keep ahead of the commits.
+    private var owedBytes = 0
 
     init(
         file: StoreFile, settings: StoreSettings, figures: Lock<StoreStatistics>,
@@ -48,10 +52,14 @@ struct StoreWriter {
     private mutating func commitWhole(_ batches: [StoreBatch]) {
         let start = Clock.monotonicNanoseconds()
         let rows = batches.reduce(0) { $0 + $1.writes.count }
+        let bytesBefore = file.batches.bytes
         let failure = attempt { () throws(Fault) in try file.commit(batches) }
         let microseconds = (Clock.monotonicNanoseconds() - start) / 1000
+        let usual = min(microseconds, earlierCommits.0, earlierCommits.1)
+        if failure == nil { earlierCommits = (microseconds, earlierCommits.0) }
         figures.withLock { figures in
             if failure == nil {
+                figures.usualCommitMicroseconds = usual
                 figures.commits += 1
                 figures.rows += UInt64(rows)
                 figures.lastCommitMicroseconds = microseconds
@@ -64,27 +72,33 @@ struct StoreWriter {
         lost = failure
         onCommit(batches[batches.count - 1].number, failure)
         resting = false
-        if failure != nil { makeRoom() }
-        // Twice what came in, so that the journal shrinks however fast it is written.
-        if file.journalRows > journalRowsAllowed { fold(rows: max(settings.foldRows, 2 * rows)) }
+        if failure == nil { keepUp(with: file.batches.bytes - bytesBefore) } else { makeRoom() }
         if file.logPages > settings.checkpointPagesMax { checkpoint(truncate: false) }
         committedAt = Clock.bootMilliseconds()
     }
 
-    /// With several rows of each name most of the oldest are replaced by the time when they are folded, and cost their
-    /// deletion instead of a page of `latest`.
-    private var journalRowsAllowed: Int {
-        let wanted = min(settings.journalRowsPerName * file.journalNames, settings.journalRowsBusyMax)
-        return max(settings.journalRowsMax, wanted)
+    private var isSweepDue: Bool {
+        file.batches.isSweeping || file.batches.bytes > max(settings.sweepBytesMin, 2 * file.batches.sweptBytes)
+    }
+
+    /// Sweeps four times what came in, so that a sweep ends however fast batches are written.
+    private mutating func keepUp(with bytes: Int) {
+        owedBytes = isSweepDue ? owedBytes + 4 * bytes : 0
+        while owedBytes >= settings.sliceBytes, isSweepDue, !resting {
+            owedBytes -= settings.sliceBytes
+            sweep()
+        }
     }
 
     /// A full disk may have room in the write-ahead log once that is written back, and a full database may only be full
-    /// of journal rows whose keys have newer values: folding frees their pages.
+    /// of entries that were replaced. The write-ahead log cannot grow then, so it is written back after every slice.
     private mutating func makeRoom() {
         checkpoint(truncate: false)
         resting = false
-        while !resting, file.journalRows > 0 { fold(rows: settings.foldRows) }
-        if !resting { checkpoint(truncate: false) }
+        while !resting, file.batches.hasUnswept {
+            sweep()
+            if file.logPages > 0 { checkpoint(truncate: false) }
+        }
     }
 
     /// One slice of what can wait, if it is time: how long to sleep before the next, in milliseconds; -1: until there
@@ -103,49 +117,43 @@ struct StoreWriter {
     }
 
     private var isUntidy: Bool {
-        file.journalRows >= settings.journalRowsFoldedWhenIdle || file.logPages >= settings.checkpointPagesWhenIdle
-            || chores.trouble != nil
+        isSweepDue || file.logPages >= settings.checkpointPagesWhenIdle || chores.trouble != nil
     }
 
     private mutating func tidy() {
-        if file.journalRows >= settings.journalRowsFoldedWhenIdle || chores.isFailing(.folding) {
-            fold(rows: settings.foldRows)
-        } else {
-            checkpoint(truncate: false)
-        }
+        let isLogLong = file.logPages >= settings.checkpointPagesWhenIdle
+        if !isLogLong, isSweepDue || chores.isFailing(.sweeping) { sweep() } else { checkpoint(truncate: false) }
     }
 
-    /// Folds what it can in the time that a stop has, and empties the log.
+    /// Empties the write-ahead log.
     mutating func finish() {
         resting = false
-        let deadline = Clock.bootMilliseconds() + Int64(settings.finishMilliseconds)
-        while !resting, file.journalRows > 0, Clock.bootMilliseconds() < deadline {
-            fold(rows: max(settings.foldRows, 4_096))
-        }
         checkpoint(truncate: true)
     }
 
-    private mutating func fold(rows: Int) {
-        var folded = 0
-        let file = file
-        keepHouse(.folding) { () throws(Fault) in folded = try file.fold(rows: rows) }
+    private mutating func sweep() {
+        let batches = file.batches
+        let failure = attempt { () throws(Fault) in try batches.sweepSlice() }
+        // A sweep that failed begins anew, and its first slices going well does not mean that it will end.
+        if !batches.isSweeping { note(.sweeping, failure) }
+        let hasEnded = failure == nil && !batches.isSweeping
         figures.withLock { figures in
-            figures.foldedRows += UInt64(folded)
+            figures.sweeps += hasEnded ? 1 : 0
             note(&figures)
         }
     }
 
     private mutating func checkpoint(truncate: Bool) {
         let file = file
-        keepHouse(.writingBack) { () throws(Fault) in try file.checkpoint(truncate: truncate) }
+        let failure = attempt { () throws(Fault) in try file.checkpoint(truncate: truncate) }
+        note(.writingBack, failure)
         figures.withLock { figures in
-            figures.checkpoints += resting ? 0 : 1
+            figures.checkpoints += failure == nil ? 1 : 0
             note(&figures)
         }
     }
 
-    private mutating func keepHouse(_ kind: Chores.Kind, _ work: () throws(Fault) -> Void) {
-        let failure = attempt(work)
+    private mutating func note(_ kind: Chores.Kind, _ failure: Fault?) {
         let wasFailing = chores.isFailing(kind)
         guard failure != nil || wasFailing else { return }
         let now = Clock.bootMilliseconds()
@@ -161,7 +169,7 @@ struct StoreWriter {
     }
 
     private func note(_ figures: inout StoreStatistics) {
-        figures.journalRows = file.journalRows
+        figures.batchBytes = file.batches.bytes
         figures.logPages = file.logPages
     }
 

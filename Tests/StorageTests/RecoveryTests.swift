@@ -37,31 +37,47 @@ import Testing
         #expect(kept.keys.filter { $0.key.starts(with: "own/".utf8) }.count == Int(min(newest, 100)))
     }
 
-    /// What a stop had no time to fold is read from the journal.
-    @Test func aStopThatEndsBeforeEverythingIsFoldedLosesNothing() throws {
+    @Test func theTablesOfEarlierLayoutsAreTakenOver() throws {
         let scratch = Scratch()
-        let settings = StoreSettings(
-            journalRowsFoldedWhenIdle: 1_000_000, journalRowsMax: 1_000_000, finishMilliseconds: 1)
-        let reports = Reports()
-        let store = try Store.open(directory: scratch.data, settings: settings)
-        store.start { reports.add($0, $1) }
-        #expect(
-            store.submit(StoreBatch(number: 1, writes: (0..<30_000).map { StoreWrite("key/\($0)", "\($0)") })))
-        #expect(reports.wait(for: 1))
+        mkdir(scratch.data, 0o700)
+        raw(
+            scratch.data + "/node.sqlite",
+            """
+            CREATE TABLE journal (seq INTEGER PRIMARY KEY, kind, key, value);
+            CREATE TABLE latest (kind, key, value);
+            INSERT INTO latest VALUES (1, x'01', x'01'), (1, x'02', x'01'), (1, x'03', x'01');
+            INSERT INTO journal VALUES (7, 1, x'02', x'02'), (8, 1, x'03', NULL), (9, 1, x'02', x'03');
+            PRAGMA application_id = 1129466929; PRAGMA user_version = 2;
+            """)
+        for _ in 0..<2 {
+            let store = try Store.open(directory: scratch.data, settings: StoreSettings(layout: 3))
+            #expect(try store.contents() == [Name(1, [1]): [1], Name(1, [2]): [3]])
+            store.stop()
+        }
+    }
+
+    @Test(arguments: ["the key", "the value"]) func aFlippedBitIsFound(place: String) throws {
+        let scratch = Scratch()
+        let first = try Store.open(directory: scratch.data)
+        first.start { _, _ in }
+        #expect(first.submit(StoreBatch(number: 1, writes: [StoreWrite("the key", "the value")])))
+        first.stop()
+        var bytes = Scratch.read(scratch.data + "/node.sqlite")
+        let found = try #require(bytes.firstRange(of: Array(place.utf8)))
+        bytes[found.lowerBound] ^= 1
+        Scratch.write(bytes, to: scratch.data + "/node.sqlite")
+        let expected: Code? = place == "the key" ? .storageCorrupt : nil
+        #expect(loadFault(scratch.data)?.code == expected && Store.obstacle(directory: scratch.data)?.code == expected)
+        let store = try Store.open(directory: scratch.data)
+        #expect(throws: Fault.self) { try store.load(vitalKinds: [1]) { _, _, _ in } }
         store.stop()
-        let again = try Store.open(directory: scratch.data)
-        #expect(again.statistics().journalRows > 0)
-        #expect(try again.contents().count == 30_000)
-        again.stop()
     }
 
     @Test func aKillBetweenCommitsLosesNothingReported() throws {
-        // The copies are made on the store's thread right after a commit, so folds and checkpoints lie between them.
+        // The copies are made on the store's thread right after a commit, so sweeps and checkpoints lie between them.
         let scratch = Scratch()
         let settings = StoreSettings(
-            journalRowsFoldedWhenIdle: 5, journalRowsMax: 40, journalRowsBusyMax: 60, foldRows: 7,
-            checkpointPagesWhenIdle: 10,
-            checkpointPagesMax: 25)
+            sweepBytesMin: 1_000, sliceBytes: 300, checkpointPagesWhenIdle: 10, checkpointPagesMax: 25)
         let copies = Lock<[(copy: Scratch, durable: UInt64)]>([])
         let reports = Reports()
         let store = try Store.open(directory: scratch.data, settings: settings)
@@ -88,9 +104,7 @@ import Testing
         // No checkpoint meanwhile, so the log only grows: a copy at any moment is what a kill leaves, its end torn.
         let scratch = Scratch()
         let settings = StoreSettings(
-            journalRowsFoldedWhenIdle: 30, journalRowsMax: 200, journalRowsBusyMax: 200, foldRows: 20,
-            checkpointPagesWhenIdle: 1_000_000,
-            checkpointPagesMax: 1_000_000)
+            sweepBytesMin: 4_000, sliceBytes: 1_000, checkpointPagesWhenIdle: 1_000_000, checkpointPagesMax: 1_000_000)
         let reports = Reports()
         let store = try Store.open(directory: scratch.data, settings: settings)
         store.start { reports.add($0, $1) }
@@ -134,12 +148,11 @@ import Testing
 
     @Test func aFullDatabaseFailsAndRecovers() throws {
         let scratch = Scratch()
-        let settings = StoreSettings(
-            journalRowsFoldedWhenIdle: 1_000_000, journalRowsMax: 1_000_000, foldRows: 50, databasePagesMax: 60)
+        let settings = StoreSettings(sliceBytes: 50_000, databasePagesMax: 60)
         let reports = Reports()
         let store = try Store.open(directory: scratch.data, settings: settings)
         store.start { reports.add($0, $1) }
-        // Ten keys over and over: the journal fills the file, folding it frees the file again.
+        // Ten keys over and over: their batches fill the file, and a sweep frees it again.
         let value = String(repeating: "v", count: 1_000)
         var durable: [UInt64] = []
         for number in 1...1_000 as ClosedRange<UInt64> {
@@ -222,7 +235,7 @@ import Testing
         let before = Scratch.read(scratch.data + "/node.sqlite")
         let refused = try #require(fault(scratch.data))
         #expect(refused.code == .storageNewer)
-        #expect(refused.detail.contains("version 2"))
+        #expect(refused.detail.contains("version 2") && Store.obstacle(directory: scratch.data) == refused)
         #expect(Scratch.read(scratch.data + "/node.sqlite") == before)
     }
 

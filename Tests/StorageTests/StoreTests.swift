@@ -17,6 +17,7 @@ import Testing
         for name in [nil, "n1", "n1", nil] as [String?] { try Store.open(directory: scratch.data, name: name).stop() }
         let fault = #expect(throws: Fault.self) { try Store.open(directory: scratch.data, name: "n2") }
         #expect(fault?.code == .storageOfAnother && fault?.detail.contains("n1") == true)
+        #expect(Store.obstacle(directory: scratch.data, name: "n2") == fault)
     }
 
     @Test func keepsTheLatestOverAReopening() throws {
@@ -80,7 +81,7 @@ import Testing
         #expect(reports.durable == 500)
         #expect(!store.submit(StoreBatch(number: 501, writes: [])))
         let figures = store.statistics()
-        #expect(figures.rows == 500 && figures.journalRows == 0 && figures.foldedRows == 500)
+        #expect(figures.rows == 500)
         #expect(figures.commits == UInt64(reports.all.count))
         #expect(figures.worstCommitMicroseconds >= figures.lastCommitMicroseconds)
         let kept = try contents(scratch.data)
@@ -148,12 +149,11 @@ import Testing
         #expect(Set(try contents(scratch.data).keys.map(\.key)) == Set(["1", "2", "3", "5"].map { Array($0.utf8) }))
     }
 
-    @Test func foldsAndChecksPointsBehindABusyWriter() throws {
+    @Test func sweepsAndChecksPointsBehindABusyWriter() throws {
         let scratch = Scratch()
         let reports = Reports()
         let settings = StoreSettings(
-            journalRowsFoldedWhenIdle: 64, journalRowsMax: 200, journalRowsPerName: 2, foldRows: 16,
-            checkpointPagesWhenIdle: 20, checkpointPagesMax: 50)
+            sweepBytesMin: 60_000, sliceBytes: 8_000, checkpointPagesWhenIdle: 20, checkpointPagesMax: 50)
         let store = try Store.open(directory: scratch.data, settings: settings)
         store.start { reports.add($0, $1) }
         let filler = String(repeating: "x", count: 300)
@@ -162,12 +162,12 @@ import Testing
             #expect(store.submit(StoreBatch(number: number, writes: writes)))
             if number % 20 == 0 {
                 #expect(reports.wait(for: number))
-                #expect(store.statistics().journalRows <= settings.journalRowsMax + 200)
+                #expect(store.statistics().batchBytes <= 250_000, "of a million that are written")
             }
         }
         store.stop()
         #expect(store.statistics().checkpoints > 2)
-        #expect(store.statistics().foldedRows == 3_000)
+        #expect(store.statistics().sweeps > 2)
         let kept = try contents(scratch.data)
         #expect(kept.count == 90)
         #expect(kept.values.allSatisfy { $0.count > 300 })
@@ -182,12 +182,11 @@ import Testing
             return Int((state >> 33) % UInt64(bound))
         }
         var number: UInt64 = 0
-        // Several lives, with settings that fold at different moments.
+        // Several lives, with settings that sweep at different moments.
         for life in 0..<4 {
             let settings = StoreSettings(
-                journalRowsFoldedWhenIdle: [1, 30, 1_000, 7][life], journalRowsMax: [3, 90, 2_000, 50][life],
-                journalRowsPerName: [1, 3, 2, 1][life], foldRows: [1, 10, 50, 3][life], checkpointPagesWhenIdle: 5,
-                checkpointPagesMax: 10)
+                sweepBytesMin: [1, 900, 20_000, 500][life], sliceBytes: [30, 200, 1_000, 60][life],
+                checkpointPagesWhenIdle: 5, checkpointPagesMax: 10)
             let reports = Reports()
             let store = try Store.open(directory: scratch.data, settings: settings)
             #expect(try store.contents() == expected)

@@ -7,7 +7,10 @@ import Codes
 /// are for programs that read each other's rows while a cluster is upgraded.
 public enum StoredLayout {
     /// The layout that this program writes. It reads all lower ones.
-    public static let number = 2
+    public static let number = 3
+
+    /// Kinds of rows without which a node cannot start. They bear no checksum of their own: the store checks them.
+    public static let vitalKinds = [StoredKind.node.rawValue, StoredKind.charter.rawValue]
 
     /// What keeps a start from a row that is whole and that this program does not understand; nil when it does, or when
     /// the disk has spoilt the row. A start that went on would delete the row or write over it.
@@ -21,7 +24,7 @@ public enum StoredLayout {
             return isUnderstood(state: snapshot.state) ? nil : unknown("kind \(kind)")
         }
         switch kind {
-        // They have no checksum: nobody can tell damage from another form.
+        // The store has found them whole.
         case .node, .charter: return unknown("kind \(kind)")
         default: return StoredShard.isWhole(value, key: key) ? unknown("kind \(kind)") : nil
         }

@@ -16,7 +16,7 @@ extension StorageSettings: SettingsSection {
         .integer(
             "checkpoint_pages", \.checkpointPages, 100...1_000_000,
             """
-            Pages of 4 KB in the write-ahead log after which it is folded into the database, a pause of some 25 to \
+            Pages of 8 KB in the write-ahead log after which it is folded into the database, a pause of some 25 to \
             50 ms.
             """
         ),

@@ -53,7 +53,7 @@ public enum NodeCheck {
                 attempt { () throws(Fault) in _ = try AllowList([role: directory]) }
             }
         }
-        let obstacle = Store.obstacle(directory: node.dataDirectory)
+        let obstacle = Store.obstacle(directory: node.dataDirectory, settings: StoreSettings(settings), name: name)
         if obstacle?.code == .storageLocked { findings.running = obstacle }
         if let fault = findings.running == nil ? obstacle : nil {
             faults.append(fault)

@@ -1,0 +1,165 @@
+import Codes
+
+/// Everything that is stored, as batches in the order in which they were written (Docs/Decisions/0004).
+///
+/// The newest entry of a name counts. Loading and sweeping both walk from the newest batch to the oldest, so the first
+/// entry of a name that they meet is that one, and a commit needs no index.
+final class BatchLog {
+    /// A walk that takes replaced entries out, a slice at a time. Batches that come meanwhile are not its concern.
+    private struct Sweep {
+        /// The newest batch when it began.
+        let newest: Int64
+        /// It goes on with this batch.
+        var next: Int64
+        var seen = SeenNames()
+        var keptBytes = 0
+    }
+
+    /// Neighbouring batches, and what is to stay of them.
+    private struct Slice {
+        var numbers: ClosedRange<Int64>?
+        var bytes = 0
+        var kept: [UInt8] = []
+    }
+
+    private let database: Database
+    private let sliceBytes: Int
+    private let insert: Statement
+    private let backwards: Statement
+    private var newest: Int64
+    private var sweep: Sweep?
+    /// Up to this batch no name has two entries: the last sweep that ended began there.
+    private var sweptUpTo: Int64
+    /// The batch that is being written; the memory is used again.
+    private var open: [UInt8] = []
+
+    /// Size of all batches.
+    private(set) var bytes: Int
+    /// What the last sweep that ended has left.
+    private(set) var sweptBytes: Int
+    var isSweeping: Bool { sweep != nil }
+    /// Whether anything was written since that sweep began.
+    var hasUnswept: Bool { newest > sweptUpTo }
+
+    /// `sliceBytes`: the size at which a batch is closed, and how much one step of a sweep reads.
+    init(_ database: Database, sliceBytes: Int) throws(Fault) {
+        self.database = database
+        self.sliceBytes = sliceBytes
+        insert = try database.prepare("INSERT INTO batches (number, entries) VALUES (?1, ?2)")
+        backwards = try database.prepare("SELECT number, entries FROM batches WHERE number <= ?1 ORDER BY number DESC")
+        let swept = try database.integer("SELECT up_to FROM swept")
+        let size = Int(try database.integer("SELECT sum(length(entries)) FROM batches"))
+        let last = max(swept, try database.integer("SELECT max(number) FROM batches"))
+        guard swept >= 0, last < 1 << 62, try database.integer("SELECT min(number) FROM batches") >= 0 else {
+            throw Fault(.storageCorrupt, "batches have numbers that nobody has counted to", at: database.path)
+        }
+        sweptBytes = min(max(0, Int(try database.integer("SELECT bytes FROM swept"))), size)
+        (sweptUpTo, newest, bytes) = (swept, last, size)
+    }
+
+    // MARK: Writing
+
+    /// Appends in one durable transaction; nothing is kept when it throws.
+    func commit(_ batches: [StoreBatch]) throws(Fault) {
+        let before = (newest, bytes)
+        do throws(Fault) {
+            try database.transaction { () throws(Fault) in
+                for batch in batches {
+                    for write in batch.writes { try append(write) }
+                }
+                try closeBatch()
+            }
+        } catch {
+            (newest, bytes) = before
+            throw error
+        }
+    }
+
+    /// Within a transaction, which ends with `closeBatch`.
+    func append(_ write: StoreWrite) throws(Fault) {
+        Entry.append(write, to: &open)
+        if open.count >= sliceBytes { try closeBatch() }
+    }
+
+    func closeBatch() throws(Fault) {
+        guard !open.isEmpty else { return }
+        defer { open.removeAll(keepingCapacity: true) }
+        try put(open, as: newest + 1)
+        newest += 1
+        bytes += open.count
+    }
+
+    private func put(_ entries: [UInt8], as number: Int64) throws(Fault) {
+        try insert.bind(1, number)
+        try entries.span.bytes.withUnsafeBytes { entries throws(Fault) in
+            try insert.bind(2, entries)
+            try insert.run()
+        }
+    }
+
+    // MARK: Reading
+
+    /// Hands out the newest entry of every name that has a value.
+    func load(_ body: (Entry) -> Void) throws(Fault) {
+        var seen = SeenNames()
+        try backwards.bind(1, newest)
+        defer { backwards.reset() }
+        while try backwards.step() {
+            for entry in try entries().reversed() where seen.insert(entry.name) && entry.value != nil { body(entry) }
+        }
+    }
+
+    /// Of the batch at which `backwards` stands; they end with its next step.
+    private func entries() throws(Fault) -> [Entry] {
+        guard let entries = Entry.all(in: backwards.view(1)), !entries.isEmpty else {
+            throw Fault(.storageCorrupt, "the disk has spoilt batch \(backwards.integer(0))", at: database.path)
+        }
+        return entries
+    }
+
+    // MARK: Sweeping
+
+    /// Takes the replaced entries out of one slice, and begins a sweep when none is under way. What stays keeps its
+    /// place in the order, so a crash between two slices loses nothing. When it throws, the next sweep begins anew.
+    func sweepSlice() throws(Fault) {
+        var walk = sweep.take() ?? Sweep(newest: newest, next: newest)
+        let slice = try nextSlice(&walk)
+        guard let numbers = slice.numbers else {
+            try database.execute("UPDATE swept SET up_to = \(walk.newest), bytes = \(walk.keptBytes)")
+            (sweptUpTo, sweptBytes) = (walk.newest, walk.keptBytes)
+            return
+        }
+        if slice.kept.count < slice.bytes {
+            // Deleting comes first: a full file has the room that this frees, and no other.
+            try database.transaction { () throws(Fault) in
+                try database.execute(
+                    "DELETE FROM batches WHERE number BETWEEN \(numbers.lowerBound) AND \(numbers.upperBound)")
+                if !slice.kept.isEmpty { try put(slice.kept, as: numbers.upperBound) }
+            }
+            bytes -= slice.bytes - slice.kept.count
+        }
+        walk.next = numbers.lowerBound - 1
+        walk.keptBytes += slice.kept.count
+        sweep = walk
+    }
+
+    private func nextSlice(_ walk: inout Sweep) throws(Fault) -> Slice {
+        var slice = Slice()
+        try backwards.bind(1, walk.next)
+        defer { backwards.reset() }
+        while slice.bytes < sliceBytes, try backwards.step() {
+            let (number, size) = (backwards.integer(0), backwards.view(1).count)
+            guard number > 0, number <= slice.numbers?.lowerBound ?? walk.next else {
+                throw Fault(.storageCorrupt, "batch \(number) is out of order", at: database.path)
+            }
+            guard slice.numbers == nil || slice.bytes + size <= sliceBytes else { break }
+            slice.numbers = number...(slice.numbers?.upperBound ?? number)
+            slice.bytes += size
+            for entry in try entries().reversed() where walk.seen.insert(entry.name) {
+                // A removal outlives one whole sweep: until then an older value may lie behind it, and would return.
+                if entry.value != nil || number > sweptUpTo { slice.kept.append(contentsOf: entry.bytes) }
+            }
+        }
+        return slice
+    }
+}

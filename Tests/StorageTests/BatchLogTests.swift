@@ -1,0 +1,59 @@
+import Codes
+import Testing
+
+@testable import Storage
+
+@Suite struct BatchLogTests {
+    private func database() throws -> Database {
+        let database = try Database(path: ":memory:")
+        try Schema.migrate(database, to: StoreSettings())
+        return database
+    }
+
+    @Test(arguments: 1...8 as ClosedRange<UInt64>) func noSliceAndNoRestartChangesWhatIsStored(seed: UInt64) throws {
+        var state = seed
+        func random(_ bound: UInt64) -> UInt8 {
+            state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
+            return UInt8((state >> 33) % bound)
+        }
+        let database = try database()
+        var log = try BatchLog(database, sliceBytes: 60)
+        var expected: [UInt8: [UInt8]] = [:]
+        for _ in 0..<600 {
+            switch random(20) {
+            case 0: log = try BatchLog(database, sliceBytes: 20 + Int(random(120)))
+            case 1..<12: try log.sweepSlice()
+            default:
+                let writes = (0...random(3)).map { _ in
+                    StoreWrite(kind: 1, key: [random(16)], value: random(3) == 0 ? nil : [random(256)])
+                }
+                for write in writes { expected[write.key[0]] = write.value }
+                try log.commit([StoreBatch(number: 1, writes: writes)])
+            }
+            var found: [UInt8: [UInt8]] = [:]
+            try log.load { entry in found[entry.key[0]] = entry.value.map { Array($0) } }
+            try #require(found == expected)
+        }
+    }
+
+    @Test func nothingIsLeftOfARemovedKeyAfterTwoSweeps() throws {
+        let log = try BatchLog(database(), sliceBytes: 1)
+        try log.commit([StoreBatch(number: 1, writes: [StoreWrite("a", "1"), StoreWrite("a", nil)])])
+        for _ in 0..<2 {
+            #expect(log.bytes > 0)
+            repeat { try log.sweepSlice() } while log.isSweeping
+        }
+        #expect(log.bytes == 0)
+    }
+
+    @Test func everyBitOfAnEntryIsCovered() {
+        var batch: [UInt8] = []
+        Entry.append(StoreWrite("match/7", "home 1, away 0"), to: &batch)
+        for bit in 0..<batch.count * 8 {
+            var spoilt = batch
+            spoilt[bit / 8] ^= 1 << (bit % 8)
+            let passes = spoilt.withUnsafeBytes { Entry.all(in: $0)?.first?.isWhole ?? false }
+            #expect(!passes, "bit \(bit)")
+        }
+    }
+}
