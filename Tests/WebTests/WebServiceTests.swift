@@ -11,7 +11,7 @@ import Wire
 
 /// HTTP in front of a core that the test plays.
 @Suite struct WebServiceTests {
-    private final class World {
+    final class World {
         private static let schemas = Array(
             #"{"types":{"Ride":{"attributes":{},"contentState":{"minutes":"Int"}}}}"#.utf8)
 
@@ -109,6 +109,7 @@ import Wire
         let answer = try client.answer()
         #expect(answer.status == 200 && answer.header.contains("default-src 'none'"))
         #expect(answer.body.contains("eleven, seen by n1"))
+        #expect(!answer.header.contains("Connection: close"), "a browser that is let in is no stranger")
     }
 
     /// Without tokens a page in somebody's browser must not be able to publish.

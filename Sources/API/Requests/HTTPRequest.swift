@@ -1,7 +1,7 @@
 /// A request as it came over HTTP, before anybody has judged it.
 public struct HTTPRequest: Sendable {
     /// What the interface reads of a request's header, in lower case; everything else is left where it is.
-    public static let fields = ["authorization", "idempotency-key", "last-event-id", "origin"]
+    public static let fields = ["authorization", "host", "idempotency-key", "last-event-id", "origin"]
 
     /// The method, as it was sent.
     public var method: String

@@ -69,10 +69,12 @@ final class ConsoleSite {
         if let asset = Asset.answer(exchange.request.target) { return .refuse(asset) }
         switch owner() {
         case .failure(let fault):
+            exchange.isKnown = false
             // A browser comes without a token first: that is no attack.
             if fault.code != .tokenMissing { node.refused(fault, exchange.address) }
             return .refuse(HTTPAnswer(page: fault))
         case .success(let owner):
+            exchange.isKnown = true
             guard let page = Page(exchange.request.target) else {
                 return .refuse(HTTPAnswer(page: Fault(.unknownPath)))
             }

@@ -1,0 +1,19 @@
+import Codes
+import Loops
+import Testing
+import Wire
+
+@testable import Web
+
+/// What the sites answer over a socket when something is amiss, and what they answer without the core.
+@Suite struct SiteTests {
+    @Test(arguments: ["/v1/status", "/console/cluster"])
+    func aStrangersDomainIsRefusedWithoutTokens(path: String) throws {
+        let world = try WebServiceTests.World()
+        defer { world.end() }
+        let client = try world.client()
+        client.send("GET \(path) HTTP/1.1\r\nHost: evil.example:7781\r\n\r\n")
+        let answer = try client.answer()
+        #expect(answer.body.contains("does not answer as evil.example"))
+    }
+}
