@@ -16,4 +16,15 @@ import Wire
         let answer = try client.answer()
         #expect(answer.body.contains("does not answer as evil.example"))
     }
+
+    @Test func aFollowerWithoutAStreamIsToldToComeLater() throws {
+        let world = try WebServiceTests.World()
+        defer { world.end() }
+        let client = try world.client()
+        client.request("GET", "/v1/apps/cricket/channels/a/changes")
+        let number = try world.message().message.sequence
+        world.say(.nack(Nack(.overloaded, sequence: number, retryMilliseconds: 100)))
+        let answer = try client.answer()
+        #expect(answer.status == 503 && answer.header.contains("Retry-After: 1"))
+    }
 }

@@ -320,11 +320,12 @@ import Wire
         let first = try world.message().message.sequence
         clients[1].request("GET", path, ["Last-Event-ID: 3-1"])
         // The second may have come after the answer to the first: then the owner is asked once more.
-        world.say(.nack(Nack(.overloaded, sequence: first, retryMilliseconds: 100)))
-        world.say(try state(try world.message().message.sequence, 1))
+        world.say(try state(first, 1))
         #expect(clients[0].read { $0.contains("id: 3-1\ndata: {") && $0.contains(#""payload":{"aps":1}}"# + "\n\n") })
         let next = try world.message().message.sequence
         world.say(try state(next, 1))
+        // Streams that are open outlast a "later".
+        world.say(.nack(Nack(.overloaded, sequence: try world.message().message.sequence, retryMilliseconds: 100)))
         world.say(try state(try world.message().message.sequence, 2))
         for client in clients { #expect(client.read { $0.contains(#""payload":{"aps":2}}"#) }) }
         #expect(clients[0].text.split(separator: "id: 3-1").count == 2, "no state is told twice")

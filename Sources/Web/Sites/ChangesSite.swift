@@ -78,8 +78,9 @@ final class ChangesSite {
         switch message {
         case .state(let state): tell(StateChange(state), to: subject)
         case .nack(let nack) where nack.known == .unknownKey: tell(nil, to: subject)
-        // A node that says "later" is asked again with the next look.
         case .nack(let nack) where nack.retryMilliseconds == nil && nack.known?.retryable != true: refuse(nack, subject)
+        // Open streams outlast a "later": the node is asked again with the next look.
+        case .nack(let nack): refuseWhoWaits(subject, HTTPAnswer(refusing: nack))
         default: break
         }
     }
@@ -102,13 +103,8 @@ final class ChangesSite {
     }
 
     private func refuse(_ nack: Nack, _ subject: Subject) {
-        for follower in all[subject]?.followers ?? [] {
-            if let stream = follower.stream {
-                stream.end()
-            } else {
-                follower.exchange.answer(HTTPAnswer(refusing: nack))
-            }
-        }
+        refuseWhoWaits(subject, HTTPAnswer(refusing: nack))
+        for follower in all[subject]?.followers ?? [] { follower.stream?.end() }
     }
 
     /// Asks for all that is followed. `isStill`: whether a follower may go on; `isPulse`: the streams are to say
@@ -126,16 +122,19 @@ final class ChangesSite {
             if let askedAt = followed.askedAt, now - askedAt > Self.patienceMilliseconds {
                 questions = questions.filter { $0.value != subject }
                 all[subject]?.askedAt = nil
-                refuseWhoWaits(subject)
+                refuseWhoWaits(subject, HTTPAnswer(refusing: .noAnswer))
             }
             ask(subject, now: now)
+            if all[subject]?.askedAt == nil { refuseWhoWaits(subject, HTTPAnswer(refusing: .overloaded)) }
         }
     }
 
     /// Who does not know yet whether he may follow is not left without an answer.
-    private func refuseWhoWaits(_ subject: Subject) {
+    private func refuseWhoWaits(_ subject: Subject, _ answer: HTTPAnswer) {
         for follower in all[subject]?.followers ?? [] where follower.stream == nil {
-            follower.exchange.answer(HTTPAnswer(refusing: .noAnswer))
+            follower.exchange.answer(answer)
         }
+        // A state that comes before the refusal has left must not begin a stream.
+        all[subject]?.followers.removeAll { $0.stream == nil }
     }
 }
