@@ -179,7 +179,7 @@ let benchmarks: [Target] =
             dependencies: [
                 "Codes", "LiveActivity", "Wire", "Cluster", "Delivery", "Loops", "Telemetry", "Configuration",
                 "Messaging", "HTTP2", "Storage", "APNs", "SimulatedAPNs", "APNsSimulator", "CarillonClient",
-                "LocalCluster", "CLinux", "COpenSSL", "CBaseline",
+                "LocalCluster", "Web", "CLinux", "COpenSSL", "CBaseline",
             ],
             path: "Benchmarks/carillon-bench", swiftSettings: strict),
     ]

@@ -3,10 +3,12 @@ import CarillonClient
 import Codes
 import LocalCluster
 import Loops
+import Web
 
 /// The two doors of a node side by side: acks a second and CPU over HTTP and over ZeroMQ, with the same number in
 /// flight, in turn on the same node; its memory when it is idle, and with 1,000 open event streams. The goals are
-/// half the rate of ZeroMQ, and 30 MiB for an idle node.
+/// half the rate of ZeroMQ, and 30 MiB for an idle node. Callers have a token or CURVE and the default limits; only
+/// the streams have a node of their own with higher ones.
 ///
 /// `carillon-bench http [-o json] [--rounds N] [--milliseconds N] [--streams N]`.
 enum HTTPBenchmark {
@@ -21,17 +23,12 @@ enum HTTPBenchmark {
     }
 
     private static func measure(_ arguments: NodeBench.Arguments) throws(Fault) -> Int32 {
-        let cluster = try NodeBench.cluster(
-            insecure: true,
-            ["CARILLON_LIMITS_HTTP_CONNECTIONS": "20000", "CARILLON_LIMITS_HTTP_CONNECTIONS_PER_ADDRESS": "20000"])
+        let cluster = try NodeBench.cluster()
         defer {
             cluster.stop()
             cluster.remove()
         }
-        _ = try cluster.startSimulator()
-        try cluster.startNode()
-        let node = cluster.nodeProcess ?? 0
-        let port = UInt16(cluster.node("n1").http.split(separator: ":").last ?? "") ?? 0
+        let (node, port, token) = try launch(cluster)
         let load = try AckLoad([try cluster.clientSettings()], keys: keys)
         let idle = ProcessFigures.mebibytes(node, "VmRSS")
         try load.run(window: 1000, count: 2 * keys, milliseconds: 20_000)
@@ -41,7 +38,8 @@ enum HTTPBenchmark {
         var isGood = idle <= idleMebibytesMax
         let milliseconds = Int64(arguments["milliseconds", default: 2000])
         for window in [1, 100] {
-            let callers = try HTTPLoad(port: port, connections: window, from: 1_000_000_000 * (window + 1))
+            let callers = try HTTPLoad(
+                port: port, token: token, connections: window, from: 1_000_000_000 * (window + 1))
             var zeromq: [AckSample] = []
             var http: [AckSample] = []
             for _ in 0..<arguments["rounds", default: 5] {
@@ -67,13 +65,23 @@ enum HTTPBenchmark {
                 ])
             }
         }
-        let streams = try streams(arguments["streams", default: 1000], port, node)
+        let streams = try streams(arguments["streams", default: 1000])
         table.notes = [
             "memory of the node: \(Measure.decimals(idle)) MiB idle; \(streams)", ProcessFigures.machine,
             isGood ? "goals met" : "GOALS MISSED: half the rate of ZeroMQ, and \(idleMebibytesMax) MiB idle",
         ]
         table.show(json: arguments.json)
         return isGood ? 0 : 1
+    }
+
+    /// Gives the producer a token, and starts the simulator and the node.
+    private static func launch(_ cluster: LocalCluster) throws(Fault) -> (node: Int32, port: UInt16, token: String) {
+        let token = try AccessToken.make(
+            name: "scores", directory: cluster.directory + "/data/keys/producer", expiresAtMilliseconds: .max)
+        _ = try cluster.startSimulator()
+        try cluster.startNode()
+        let port = UInt16(cluster.node("n1").http.split(separator: ":").last ?? "") ?? 0
+        return (cluster.nodeProcess ?? 0, port, token.text)
     }
 
     private static func sample(_ node: Int32, _ body: () throws(Fault) -> [Int64]) throws(Fault) -> AckSample {
@@ -90,15 +98,24 @@ enum HTTPBenchmark {
     }
 
     /// What open streams take, those of receipts and those that follow a name each.
-    private static func streams(_ count: Int, _ port: UInt16, _ node: Int32) throws(Fault) -> String {
+    private static func streams(_ count: Int) throws(Fault) -> String {
+        let cluster = try NodeBench.cluster([
+            "CARILLON_LIMITS_HTTP_CONNECTIONS": "20000", "CARILLON_LIMITS_HTTP_CONNECTIONS_PER_ADDRESS": "20000",
+            "CARILLON_PRODUCER_SCORES_HTTP_REQUESTS": "20000",
+        ])
+        defer {
+            cluster.stop()
+            cluster.remove()
+        }
+        let (node, port, token) = try launch(cluster)
         let before = ProcessFigures.mebibytes(node, "VmRSS")
-        let receipts = try HTTPLoad(port: port, connections: count)
+        let receipts = try HTTPLoad(port: port, token: token, connections: count)
         try receipts.follow("/v1/receipts")
         let with = ProcessFigures.mebibytes(node, "VmRSS")
-        let changes = try HTTPLoad(port: port, connections: count)
+        let changes = try HTTPLoad(port: port, token: token, connections: count)
         try changes.follow("/v1/apps/cricket/activities/none/changes")
         let withBoth = ProcessFigures.mebibytes(node, "VmRSS")
-        return "\(Measure.decimals(before)) MiB after the load, \(Measure.decimals(with - before)) more with \(count) "
+        return "\(Measure.decimals(before)) MiB for a new one, \(Measure.decimals(with - before)) more with \(count) "
             + "streams of receipts, \(Measure.decimals(withBoth - with)) more with \(count) that follow a name"
     }
 }

@@ -15,12 +15,14 @@ final class HTTPLoad {
     private let poller = Poller()
     private var connections: [Connection] = []
     private var number: Int
+    private let token: String
     /// Nanoseconds from sending to the whole answer, of the last run.
     private(set) var latencies: [Int64] = []
 
     /// Connects so many callers. `from`: event IDs are numbers above this one.
-    init(port: UInt16, connections count: Int, from: Int = 0) throws(Fault) {
+    init(port: UInt16, token: String, connections count: Int, from: Int = 0) throws(Fault) {
         number = from
+        self.token = token
         for index in 0..<count {
             let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
             var address = sockaddr_in()
@@ -68,6 +70,7 @@ final class HTTPLoad {
         let head = """
             POST /v1/apps/cricket/activities/match%2F\(number % keys)/events HTTP/1.1\r
             Host: node\r
+            Authorization: Bearer \(token)\r
             Idempotency-Key: \(NodeBench.identifier(number))\r
             Content-Type: application/json\r
             Content-Length: \(payload.count)\r
@@ -100,7 +103,8 @@ final class HTTPLoad {
 
     /// Opens an event stream on each connection, and returns when all have begun.
     func follow(_ path: String) throws(Fault) {
-        for index in connections.indices { send(index, Array("GET \(path) HTTP/1.1\r\nHost: node\r\n\r\n".utf8)) }
+        let head = "GET \(path) HTTP/1.1\r\nHost: node\r\nAuthorization: Bearer \(token)\r\n\r\n"
+        for index in connections.indices { send(index, Array(head.utf8)) }
         var begun: Set<Int> = []
         while begun.count < connections.count {
             var ready: [Int] = []

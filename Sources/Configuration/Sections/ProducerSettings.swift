@@ -48,6 +48,12 @@ extension ProducerSettings: NamedSection {
             "connections", \.limits.connections, 1...100_000,
             "Most connections, each with a session, that it may have to one node."),
         .integer(
+            "http_requests", \.limits.httpRequests, 1...100_000,
+            """
+            Most HTTP requests under way and open event streams that it may have at one node. Keep it well below \
+            `limits.http_connections`, so that others find a place.
+            """),
+        .integer(
             "connections_per_minute", \.limits.connectionsPerMinute, 1...100_000,
             """
             Connections that it may make to one node in a minute over a long time; as many as in `connections` may \
@@ -94,6 +100,8 @@ extension ProducerSettings: NamedSection {
 public struct ProducerLimits: Sendable, Hashable {
     /// Most connections.
     public var connections = 64
+    /// Most HTTP requests under way and open event streams.
+    public var httpRequests = 256
     /// Connections made in a minute over a long time.
     public var connectionsPerMinute = 120
     /// Requests in a second.
@@ -116,7 +124,7 @@ public struct ProducerLimits: Sendable, Hashable {
     public static let unlimited: ProducerLimits = {
         var limits = ProducerLimits()
         (limits.connections, limits.names, limits.channels) = (.max, .max, .max)
-        (limits.deviceTokens, limits.updateTokens) = (.max, .max)
+        (limits.deviceTokens, limits.updateTokens, limits.httpRequests) = (.max, .max, .max)
         return limits
     }()
 }

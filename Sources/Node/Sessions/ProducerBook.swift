@@ -11,6 +11,7 @@ struct ProducerBook {
     enum Limit: String, CaseIterable {
         case connections
         case connectionsPerMinute = "connections_per_minute"
+        case httpRequests = "http_requests"
         case requestsPerSecond = "requests_per_second"
         case waitingBytes = "waiting_bytes"
         case names
@@ -153,7 +154,7 @@ struct ProducerBook {
     mutating func limitReached(by name: String, connections: Int, bytes: Int) -> String? {
         let limits = limits(of: name)
         let limit: Limit? =
-            connections > limits.connections ? .connections : bytes > limits.waitingBytes ? .waitingBytes : nil
+            connections > limits.httpRequests ? .httpRequests : bytes > limits.waitingBytes ? .waitingBytes : nil
         if let limit { refused(name, limit) }
         return limit?.rawValue
     }

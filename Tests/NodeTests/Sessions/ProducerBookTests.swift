@@ -108,12 +108,13 @@ import Testing
         #expect(refused(book, "scores", .waitingBytes) == 1 && refused(book, "other", .waitingBytes) == 0)
     }
 
-    @Test func overHTTPANameHasTheSameLimits() {
-        var book = book { ($0.connections, $0.waitingBytes) = (2, 1000) }
+    @Test func overHTTPRequestsHaveALimitOfTheirOwn() {
+        var book = book { ($0.httpRequests, $0.waitingBytes) = (2, 1000) }
+        #expect(book.limitReached(by: "other", connections: 100, bytes: 0) == nil)
         #expect(book.limitReached(by: "scores", connections: 2, bytes: 1000) == nil)
-        #expect(book.limitReached(by: "scores", connections: 3, bytes: 0) == "connections")
+        #expect(book.limitReached(by: "scores", connections: 3, bytes: 0) == "http_requests")
         #expect(book.limitReached(by: "scores", connections: 1, bytes: 1001) == "waiting_bytes")
-        #expect(refused(book, "scores", .connections) == 1 && refused(book, "scores", .waitingBytes) == 1)
+        #expect(refused(book, "scores", .httpRequests) == 1 && refused(book, "scores", .waitingBytes) == 1)
     }
 
     /// Days of heartbeats look like bytes that nobody reads.
