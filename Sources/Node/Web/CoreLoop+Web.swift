@@ -18,7 +18,10 @@ extension CoreLoop {
             case .message(let message, let caller): web.waiting.append((message, caller))
             case .pulse(let number): web.answers.post(.pulse(number: number, isReady: isOpen && phase == .running))
             case .endingTokens(let tokens): web.endingTokens = tokens
-            case .status(let number): web.answers.post(.status(number: number, document: statusDocument(now: now)))
+            case .status(let number):
+                // Anybody may ask, so the shelf bounds what it costs. It never refuses the status.
+                let bytes = document(.status, asker: 0, now: now) ?? []
+                web.answers.post(.status(number: number, document: bytes))
             }
         }
         if opens(now: now), !web.waiting.isEmpty { takeWaiting(web, now: now) }
