@@ -140,6 +140,12 @@ public final class APNsService: Sendable {
     /// Whether APNs can be reached: each host that requests wait for, or else any, on any loop.
     public var reach: Reach { loops.reduce(.idle) { $0.merged(with: $1.reach.withLock { $0 }) } }
 
+    /// Whether the threads that send and manage still turn, whatever APNs does. The time is that since boot.
+    public func loopsTurn(nowMilliseconds now: Int64) -> Bool {
+        management.heartbeat.isHeard(nowMilliseconds: now)
+            && loops.allSatisfy { $0.heartbeat.isHeard(nowMilliseconds: now) }
+    }
+
     /// What was done so far.
     public func statistics() -> APNsStatistics {
         let snapshots = loops.map { loop in loop.figures.withLock { $0 } }

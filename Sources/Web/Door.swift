@@ -28,8 +28,8 @@ public struct DoorCaller: Sendable, Hashable {
 public enum DoorAnswer: Sendable {
     /// A message for a caller, in its frames: an answer, or something that he was not asked for.
     case frames([[UInt8]], to: String)
-    /// The core turns.
-    case pulse(number: Int64, isReady: Bool)
+    /// The core turns. `isLive`: the loops for APNs do, too.
+    case pulse(number: Int64, isReady: Bool, isLive: Bool)
     /// The status document.
     case status(number: Int64, document: [UInt8])
 }

@@ -112,7 +112,7 @@ actor WebLoop {
             case .frames(let frames, let name):
                 // What this node cannot read of another's answer is no answer; the caller's time runs out.
                 if case .success(let message) = NodeMessage.decode(frames) { api?.take(message, for: name) }
-            case .pulse(let number, let isReady): probes?.take(number, isReady: isReady)
+            case .pulse(let number, let isReady, let isLive): probes?.take(number, isReady: isReady, isLive: isLive)
             case .status(let number, let document): probes?.take(number, document)
             }
         }

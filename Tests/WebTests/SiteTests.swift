@@ -27,4 +27,16 @@ import Wire
         let answer = try client.answer()
         #expect(answer.status == 503 && answer.header.contains("Retry-After: 1"))
     }
+
+    @Test func aLoopThatHangsFailsLivenessAlone() throws {
+        let world = try WebServiceTests.World()
+        defer { world.end() }
+        for (path, status) in [("/live", 503), ("/ready", 200)] {
+            let client = try world.client(probes: true)
+            client.request("GET", path)
+            guard case .pulse(let number) = try world.next() else { throw Fault(.internalTrouble) }
+            world.service.answers.post(.pulse(number: number, isReady: true, isLive: false))
+            #expect(try client.answer().status == status)
+        }
+    }
 }

@@ -363,7 +363,7 @@ import Wire
             let client = try world.client(probes: true)
             client.request("GET", path)
             guard case .pulse(let number) = try world.next() else { throw Fault(.internalTrouble) }
-            world.service.answers.post(.pulse(number: number, isReady: isReady))
+            world.service.answers.post(.pulse(number: number, isReady: isReady, isLive: true))
             let answer = try client.answer()
             #expect(answer.status == status && answer.header.contains("Connection: close"))
         }

@@ -21,12 +21,14 @@ final class ManagementLoop: Sendable {
     private let thread: LoopThread
     private let commands: Mailbox<Command>
     private let stopping = Lock(false)
+    let heartbeat: Heartbeat
 
     init(contexts: [AppContext], settings: APNsSettings, resolver: Resolver) {
         self.contexts = contexts
         self.settings = settings
         self.resolver = resolver
         thread = LoopThread(name: "apns-manage")
+        heartbeat = Heartbeat(thread.wakeup)
         commands = Mailbox(capacity: Self.commandsMax, wakeup: thread.wakeup)
     }
 
@@ -78,6 +80,7 @@ final class ManagementLoop: Sendable {
                 sessions[Int(Opening.tag(of: readiness.tag))].session.ready(readiness, now)
             }
             thread.wakeup.clear()
+            heartbeat.beat()
             commands.take(into: &batch)
             for command in batch {
                 switch command {

@@ -18,6 +18,7 @@ final class SendLoop: Sendable {
 
     let number: Int
     let thread: LoopThread
+    let heartbeat: Heartbeat
     let offers: Mailbox<LaneOffer>
     let commands: Mailbox<Command>
     let figures = Lock(LoopFigures())
@@ -32,6 +33,7 @@ final class SendLoop: Sendable {
         self.number = number
         self.fence = fence
         thread = LoopThread(name: "apns-\(number)")
+        heartbeat = Heartbeat(thread.wakeup)
         offers = Mailbox(capacity: settings.offersMax, wakeup: thread.wakeup)
         commands = Mailbox(capacity: Self.commandsMax, wakeup: thread.wakeup)
     }

@@ -96,6 +96,7 @@ struct SendWorker {
         readClocks()
         turnCount = 0
         loop.thread.wakeup.clear()
+        loop.heartbeat.beat()
         stopDeadline = loop.stopDeadlineMilliseconds.withLock { $0 }
         for readiness in ready where readiness.tag != Self.wakeupTag {
             if readiness.writable { holdBack(links[readiness.tag]) }

@@ -1,4 +1,5 @@
 internal import API
+internal import APNs
 internal import Codes
 internal import Delivery
 internal import Gateway
@@ -16,7 +17,11 @@ extension CoreLoop {
         web.take { request in
             switch request {
             case .message(let message, let caller): web.waiting.append((message, caller))
-            case .pulse(let number): web.answers.post(.pulse(number: number, isReady: isOpen && phase == .running))
+            case .pulse(let number):
+                // The loops of a node that stops end on purpose.
+                let isLive = phase != .running || apns.loopsTurn(nowMilliseconds: now.bootMilliseconds)
+                let isReady = opens(now: now) && phase == .running
+                web.answers.post(.pulse(number: number, isReady: isReady, isLive: isLive))
             case .endingTokens(let tokens): web.endingTokens = tokens
             case .status(let number):
                 // Anybody may ask, so the shelf bounds what it costs. It never refuses the status.

@@ -67,11 +67,11 @@ final class ProbeSite: HTTPHandler {
     }
 
     /// The core has answered.
-    func take(_ number: Int64, isReady: Bool) {
+    func take(_ number: Int64, isReady: Bool, isLive: Bool) {
         for question in questions.removeValue(forKey: number) ?? [] {
-            question.exchange.answer(
-                question.probe == .live || isReady
-                    ? Probe.answer(true, "yes") : Probe.answer(false, "it takes no callers"))
+            let isWell = question.probe == .live ? isLive : isReady
+            let trouble = question.probe == .live ? "a loop for APNs does not turn" : "it takes no callers"
+            question.exchange.answer(Probe.answer(isWell, isWell ? "yes" : trouble))
         }
     }
 
