@@ -34,6 +34,24 @@ import Wire
 
     private let channel = "/v1/apps/cricket/channels/match%2F7"
 
+    @Test func adminsHaveTheirCommands() throws {
+        let recovery = try message("POST", "/v1/shards/recover?shard=3&accept_loss=true")
+        #expect(recovery.frames() == ProducerMessage.recover(ShardRecovery(sequence: 7, shard: 3)).frames())
+        #expect(try refusal("POST", "/v1/shards/recover")["field"]?.string == "accept_loss")
+        let removal = try message("POST", "/v1/members/n2/remove")
+        #expect(removal.frames() == ProducerMessage.remove(MemberRemoval(sequence: 7, node: "n2")).frames())
+        let reload = try message("POST", "/v1/reload?trial=true")
+        #expect(reload.frames() == ProducerMessage.reload(Reload(sequence: 7, isTrial: true)).frames())
+        let body = #"{"channel_id":"a+/b"}"#
+        let found = [
+            try message("GET", "/v1/apps/cricket/reconcile"), try message("POST", "/v1/apps/cricket/discard", body),
+            try message("POST", channel + "/restore", body),
+        ]
+        var actions: [ChannelRequest.Action] = []
+        for case .channel(let request) in found { actions.append(request.action) }
+        #expect(actions == [.reconcile, .discard, .restore])
+    }
+
     @Test func anEventIsThePublishOfTheProducerProtocol() throws {
         let payload = #"{ "aps":{"event":"update","content-state":{"home":1.0,"away":0}}}"#
         let found = try message(

@@ -11,7 +11,8 @@ extension Call {
             return HTTPAnswer(refusing: nack)
         case .state(let state): return HTTPAnswer(route.success, Self.body(message, payload: state.payload))
         case .nodeStatus(_, let document): return HTTPAnswer(route.success, document)
-        case .channel(let answer) where answer.action != .list: return HTTPAnswer(route.success, Self.single(answer))
+        case .channel(let answer) where answer.action != .list && answer.action != .reconcile:
+            return HTTPAnswer(route.success, Self.single(answer))
         default: return HTTPAnswer(route.success, Self.body(message))
         }
     }

@@ -92,5 +92,6 @@ extension Code {
         .unknownChannel: 404, .unknownKey: 404, .unknownCommand: 404, .unknownPath: 404, .unknownMethod: 405,
         .superseded: 409, .ended: 409, .dismissed: 409, .tooLarge: 413, .bodyTooLong: 413, .lintFailed: 422,
         .reusedID: 422, .producerLimit: 429, .internalTrouble: 500, .channelFailed: 502, .noAnswer: 504,
+        .unknownMember: 404, .memberLives: 409, .memberNeeded: 409,
     ]
 }

@@ -67,7 +67,7 @@ enum Description {
     }
 
     /// Of what a path names; 200 for everything else.
-    private static let bytesMax: [String: Int64] = ["id": 64, "app": 128]
+    private static let bytesMax: [String: Int64] = ["id": 64, "app": 128, "node": 64]
 
     private static func parameters(_ route: Route) -> [JSONValue] {
         var all: [JSONValue] = []

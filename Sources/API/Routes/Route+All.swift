@@ -48,7 +48,7 @@ extension Route {
     ]
 
     /// Everything there is, in the order of the description.
-    static let all: [Route] = events + channels + activities + others
+    static let all: [Route] = events + channels + activities + administration + others
 
     private static let events: [Route] = [
         Route(
@@ -109,6 +109,38 @@ extension Route {
         Route(
             .post, app + "/devices/tokens/remove", "Remove a token of a device", .command("unregister"),
             body: .members(deviceMembers)),
+    ]
+
+    private static let channelID = Member.text("channel_id", 256, "Apple's ID of the channel, base64.", required: true)
+
+    /// The gateway lets only admins do these, whatever door they come through.
+    private static let administration: [Route] = [
+        Route(
+            .get, app + "/reconcile", "List the channels that only APNs or only the cluster has",
+            .command("channel", ["action": "reconcile"]),
+            query: [
+                .text("after", 256, "IDs after this one, in the order of their bytes."),
+                .integer("limit", 1...500, "At most so many, 1 to 500."),
+            ]),
+        Route(
+            .post, app + "/discard", "Delete a channel at APNs that no name has",
+            .command("channel", ["action": "discard"]), body: .members([channelID])),
+        Route(
+            .post, channel + "/restore", "Give a name a channel that it had before",
+            .command("channel", ["action": "restore"]), body: .members([channelID])),
+        Route(
+            .post, "/v1/shards/recover", "Accept that what the missing copies of stuck shards had is lost",
+            .command("shard-recover"),
+            query: [
+                .integer("shard", 0...4096, "Missing: every shard that is stuck."),
+                Member(name: "accept_loss", kind: .flag, meaning: "Must be true.", isRequired: true),
+            ]),
+        Route(
+            .post, "/v1/members/{node}/remove", "Remove a member that never comes back", .command("member-remove"),
+            query: [.flag("accept_loss", "Remove it also when shards wait for its copies.")]),
+        Route(
+            .post, "/v1/reload", "Let this node read its configuration again", .command("reload"),
+            query: [.flag("trial", "Only say what would come of it.")]),
     ]
 
     private static let others: [Route] = [
