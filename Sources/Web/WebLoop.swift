@@ -43,7 +43,7 @@ actor WebLoop {
         answers = Mailbox(capacity: 1 << 17, wakeup: thread.wakeup)
         poller.add(thread.wakeup.descriptor, tag: Tag.woken.rawValue)
         if let place = settings.api {
-            let site = APISite(node, settings.tokens.map { TokenDirectory($0) })
+            let site = APISite(node, settings.tokens.map { TokenDirectory($0) }, wakeup: thread.wakeup)
             let listener = try place.listen()
             apiServer = try HTTPServer(
                 listener, settings.limits, try Self.identity(settings), poller: poller, tag: Tag.api.rawValue,
@@ -106,6 +106,7 @@ actor WebLoop {
     }
 
     private func takeAnswers() {
+        api?.schemas.finish()
         answers.take(into: &batch)
         for answer in batch {
             switch answer {

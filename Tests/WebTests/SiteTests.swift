@@ -39,4 +39,22 @@ import Wire
             #expect(try client.answer().status == status)
         }
     }
+
+    @Test func aSchemaIsMadeWithoutTheCoreAndWithinBounds() throws {
+        let world = try WebServiceTests.World()
+        defer { world.end() }
+        let client = try world.client()
+        func ask(_ state: String, _ rest: String = "") throws -> RawHTTP.Answer {
+            let source = "struct A: ActivityAttributes {\nstruct ContentState {\n\(state)\n}\n}\n\(rest)"
+            client.request("POST", "/v1/schema", [], source)
+            return try client.answer()
+        }
+        let good = try ask("var home: Int")
+        #expect(good.status == 200 && good.body.contains("contentState"))
+        let bad = try ask("var home: Score")
+        #expect(bad.status == 400 && bad.body.contains("source:3:"))
+        let long = String(repeating: "x", count: 8000)
+        let large = try ask((0..<100).map { "var a\($0): E\n" }.joined(), "enum E: String {\ncase \(long)\n}")
+        #expect(large.status == 400 && large.body.contains("too large together"))
+    }
 }

@@ -51,6 +51,8 @@ public struct Call: Sendable {
         case changes(Target, after: String)
         /// A payload for a name is judged by what its app decodes.
         case lint(Target)
+        /// A schema is made of the body.
+        case schema
         /// There is an answer.
         case answer(HTTPAnswer)
     }
@@ -82,6 +84,7 @@ public struct Call: Sendable {
                 return .failure(Refused(HTTPAnswer(refusing: .badField, "kind: must be one of \(all)", field: "kind")))
             }
             return .success(.answer(HTTPAnswer(linting: request.body, as: kind, nowMilliseconds: nowMilliseconds)))
+        case .schema: return .success(.schema)
         case .receipts: return .success(.receipts(after: request.header["last-event-id"] ?? ""))
         case .changes: return target.map { .changes($0, after: request.header["last-event-id"] ?? "") }
         case .description: return .success(.answer(HTTPAnswer(200, Description.document)))
@@ -140,7 +143,7 @@ public struct Call: Sendable {
         }
         var frames = [ProducerProtocol.tag]
         switch route.body {
-        case .none, .lines: break
+        case .none, .lines, .source: break
         case .payload:
             guard let id = eventID(request) else {
                 let text = "the header Idempotency-Key is missing: name the event, and send it again with the same name"

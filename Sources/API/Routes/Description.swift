@@ -125,6 +125,7 @@ enum Description {
             content(
                 "application/json", ["type": "object", "required": ["aps"], "properties": ["aps": ["type": "object"]]])
         case .members(let members): content("application/json", object(members))
+        case .source: content("text/plain", ["type": "string", "description": "Swift source."])
         case .lines:
             content(
                 "application/x-ndjson",
@@ -142,7 +143,7 @@ enum Description {
         switch route.work {
         case .events: (type, schema) = ("application/x-ndjson", ["type": "string"])
         case .receipts, .changes: (type, schema) = ("text/event-stream", ["type": "string"])
-        case .command, .lint, .description, .code: (type, schema) = ("application/json", ["type": "object"])
+        case .command, .lint, .schema, .description, .code: (type, schema) = ("application/json", ["type": "object"])
         }
         return .object([
             .init(

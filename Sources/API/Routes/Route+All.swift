@@ -151,6 +151,7 @@ extension Route {
                     "kind", ["broadcast", "device", "start"],
                     "To a channel, to the token of an activity, or to start one; missing: to a channel.")
             ], body: .payload),
+        Route(.post, "/v1/schema", "Make a schema from the Swift source of an app's types", .schema, body: .source),
         Route(.get, "/v1/status", "Ask how the node and its cluster are", .command("node-status")),
         Route(
             .get, "/v1/events/{id}/trace", "See what the node remembers of an event's way",

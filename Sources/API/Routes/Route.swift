@@ -17,6 +17,8 @@ struct Route: Sendable {
         case members([Member])
         /// JSON objects, one a line: an event each.
         case lines
+        /// Swift source.
+        case source
     }
 
     /// Who answers.
@@ -27,6 +29,8 @@ struct Route: Sendable {
         case events
         /// What APNs and phones would say of a payload.
         case lint
+        /// The schema of the types in a Swift source.
+        case schema
         /// Receipts as they come, without an end.
         case receipts
         /// The newest state of a name and each that takes its place, without an end.
@@ -76,7 +80,7 @@ struct Route: Sendable {
     var isOpen: Bool {
         switch work {
         case .description, .code: true
-        case .command, .events, .lint, .receipts, .changes: false
+        case .command, .events, .lint, .schema, .receipts, .changes: false
         }
     }
 
@@ -90,7 +94,7 @@ struct Route: Sendable {
     var bodyBytesMax: Int {
         switch body {
         case .none: 0
-        case .payload: 32_768
+        case .payload, .source: 32_768
         case .members: 4_096
         case .lines: 1_048_576
         }

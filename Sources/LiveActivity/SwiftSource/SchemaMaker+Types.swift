@@ -1,9 +1,12 @@
 /// Spelled types.
 extension SchemaMaker {
     private static let modules: Set<String> = ["Swift", "Foundation", "ActivityKit", "CoreFoundation"]
+    /// About the bytes that a shape takes in a schema.
+    private static let shapeEffort = 8
 
     /// The shape of a type as it is spelled inside `scope`; nil when it is not understood, which is noted.
     mutating func shape(_ spelling: TypeSpelling, _ scope: Scope) -> Shape? {
+        guard spend(Self.shapeEffort + scope.count) else { return nil }
         switch spelling {
         case .optional(let inner):
             guard let shape = shape(inner, scope) else { return nil }

@@ -10,10 +10,12 @@ struct SchemaMaker {
     let root: SourceType
     private(set) var troubles: [SourceTrouble] = []
     private var shapes = 0
+    private var effortLeft: Int
     /// Places of the types that are being expanded, against types that contain themselves.
     private var expanding: [SourcePlace] = []
 
-    init(root: SourceType) {
+    init(root: SourceType, effortMax: Int) {
+        effortLeft = effortMax
         self.root = root
     }
 
@@ -66,6 +68,7 @@ struct SchemaMaker {
         if let decoder = type.decoder { return refuse("init(from:) of \(type.name) is not understood", decoder) }
         guard !expanding.contains(type.place) else { return refuse("\(type.name) contains itself", use) }
         guard expanding.count < Self.depthMax else { return refuse("\(type.name) is nested too deeply", use) }
+        guard spend(type.weight) else { return nil }
         expanding.append(type.place)
         defer { expanding.removeLast() }
         switch type.kind {
@@ -80,6 +83,13 @@ struct SchemaMaker {
     mutating func refuse(_ problem: String, _ place: SourcePlace) -> Shape? {
         note(problem, place)
         return nil
+    }
+
+    /// Counts work for all types together; false when it is too much, which is noted.
+    mutating func spend(_ effort: Int) -> Bool {
+        effortLeft -= effort
+        if effortLeft < 0 { note("the types are too large together", root.place) }
+        return effortLeft >= 0
     }
 
     /// Counts a shape; false when there are too many.
@@ -184,6 +194,7 @@ struct SchemaMaker {
             note("\(name) of \(type.name) is no enum", keys.place)
             return nil
         }
+        guard spend(keys.weight) else { return nil }
         var names: [String: String] = [:]
         for item in keys.cases {
             switch item.rawValue?.kind {

@@ -63,6 +63,18 @@ struct SourceType {
     /// For an extension: the path of what it extends.
     var extended: [String] = []
 
+    /// What each use of it costs: about the bytes of the names that it brings into a schema.
+    var weight: Int {
+        var sum = parents.count + types.count
+        for property in properties { sum += 1 + property.name.utf8.count }
+        for item in cases {
+            sum += 1 + item.name.utf8.count
+            sum += item.rawValue?.text.utf8.count ?? 0
+            for value in item.values { sum += value.label?.utf8.count ?? 0 }
+        }
+        return sum
+    }
+
     func type(_ name: String) -> SourceType? { types.first { $0.name == name } }
 
     /// Adds what an extension declares to the type of this path; false when there is none.

@@ -31,7 +31,10 @@ public enum SwiftSource {
     }
 
     /// Reads files that belong together. Takes any bytes.
-    public static func read(_ files: [File]) -> Reading {
+    ///
+    /// Types that repeat types make gigabytes of a short source. `effortMax` bounds that for all of them together; it
+    /// is counted roughly in bytes of the schema.
+    public static func read(_ files: [File], effortMax: Int = .max) -> Reading {
         var root = SourceType(kind: .other("module"), name: "", place: SourcePlace(file: 0, offset: 0))
         var troubles: [SourceTrouble] = []
         for (index, file) in files.enumerated() {
@@ -45,7 +48,7 @@ public enum SwiftSource {
             } catch { troubles.append(error) }
         }
         applyExtensions(to: &root)
-        var maker = SchemaMaker(root: root)
+        var maker = SchemaMaker(root: root, effortMax: effortMax)
         let schemas = maker.schemas()
         troubles += maker.troubles
         var faults = troubles.map { fault($0, files) }

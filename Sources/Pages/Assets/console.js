@@ -215,7 +215,31 @@ function publishing(form) {
   });
 }
 
+/** Sends Swift source with the token that is typed in for publishing, and shows its schema. */
+async function makeSchema(event) {
+  event.preventDefault();
+  const field = id => document.getElementById(id);
+  const tell = text => field('schema-result').replaceChildren(...text.split('\n').map(line => element('p', line)));
+  field('schema-file').value = '';
+  if (!field('token').reportValidity()) return;
+  try {
+    const answer = await fetch('/v1/schema', {
+      method: 'POST',
+      credentials: 'omit',
+      body: field('source').value,
+      headers: { Authorization: `Bearer ${field('token').value}` },
+    });
+    const text = await answer.text();
+    // Parsed and written again, large raw values of enums would lose digits.
+    if (answer.ok) field('schema-file').value = text;
+    tell(answer.ok ? 'The schema is made.' : JSON.parse(text).detail);
+  } catch {
+    tell('The node does not answer.');
+  }
+}
+
 localise(document);
 if (document.documentElement.hasAttribute('data-live')) follow();
 const form = document.getElementById('publish');
 if (form) publishing(form);
+document.getElementById('schema')?.addEventListener('submit', makeSchema);

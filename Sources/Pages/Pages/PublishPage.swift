@@ -44,6 +44,17 @@ struct PublishPage {
             <div id="findings" role="status" aria-live="polite"></div></div>
             </div>
             </form>
+            <form id="schema" class="publish" autocomplete="off">
+            <h2>A schema from Swift source</h2>
+            <div class="pair">
+            <p><label for="source">The app's ActivityAttributes, with the types they use</label>
+            <textarea id="source" rows="6" spellcheck="false" required></textarea></p>
+            <p><label for="schema-file">For <code>schema_file</code>, as by <code>carillon schema</code></label>
+            <textarea id="schema-file" rows="6" readonly></textarea></p>
+            </div>
+            <div class="row"><button>Make the schema</button>
+            <div id="schema-result" role="status" aria-live="polite"></div></div>
+            </form>
             """
     }
 }

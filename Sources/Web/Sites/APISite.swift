@@ -30,6 +30,7 @@ final class APISite: HTTPHandler {
     private let node: DoorNode
     private let console: ConsoleSite
     private let changes: ChangesSite
+    let schemas: SchemaSite
     /// Nil: everybody is let in, as an admin.
     private var tokens: TokenDirectory?
     /// When an unknown token may have the directory read again, in milliseconds since boot.
@@ -51,10 +52,11 @@ final class APISite: HTTPHandler {
     private let run = String(UInt32.random(in: .min ... .max), radix: 36)
     private var pulseAt: Int64 = 0
 
-    init(_ node: DoorNode, _ tokens: TokenDirectory?) {
+    init(_ node: DoorNode, _ tokens: TokenDirectory?, wakeup: Wakeup) {
         self.node = node
         console = ConsoleSite(node)
         changes = ChangesSite(node)
+        schemas = SchemaSite(wakeup)
         self.tokens = tokens
         reloadTokens()
     }
@@ -158,6 +160,7 @@ final class APISite: HTTPHandler {
             case .success(let linter):
                 return HTTPAnswer(linting: exchange.request.body, for: target, linter, nowMilliseconds: now)
             }
+        case .success(.schema): return schemas.take(exchange)
         case .success(.ask(let items)): return ask(items, exchange, work)
         }
     }
