@@ -23,7 +23,15 @@ stage "curl"
 curl --silent --show-error --fail -H "Authorization: Bearer $token" -H "Idempotency-Key: goal-1" \
     --json '{"aps":{"event":"update","content-state":{"home":1,"away":0}}}' \
     "$address/v1/apps/cricket/channels/match%2F7/events"
-until grep -m 1 'phone shows {"home":1,"away":0}' "$home/node.log"; do sleep 0.1; done
+deadline=$((SECONDS + 60))
+until grep -m 1 'phone shows {"home":1,"away":0}' "$home/node.log"; do
+    if ((SECONDS > deadline)) || ! kill -0 "$node" 2>/dev/null; then
+        echo "No phone has shown the event. The node's last words:" >&2
+        tail -n 20 "$home/node.log" >&2
+        exit 1
+    fi
+    sleep 0.1
+done
 
 stage "done"
 echo "from git clone to the phone: ${SECONDS} s, of which $((SECONDS - built)) s after the build"
