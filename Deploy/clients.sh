@@ -89,7 +89,7 @@ await out '^three '
 stage "an old event"
 publish late 1
 for input in "${inputs[@]}"; do exec {input}>&-; done
-await err '^late refused: CRL-P108 revision 1 is below 3'
+await err '^late refused: 409 .*revision 1 is below 3.*CRL-P108'
 for client in "${clients[@]}"; do
     if wait "$client"; then
         echo "A client ended as if nothing had been refused." >&2

@@ -2,7 +2,6 @@ import java.io.*;
 import java.net.URI;
 import java.net.http.*;
 import java.time.*;
-import java.util.regex.*;
 
 /** Publishes to Carillon over HTTP: TOKEN=… java Publish.java NODE[,NODE…] APP/channels/NAME < EVENTS
  *  An event is a line: ID REVISION PAYLOAD. A slash inside of the name is written %2F. */
@@ -23,8 +22,7 @@ public class Publish {
             try {
                 HttpResponse<String> answer = client.send(request, HttpResponse.BodyHandlers.ofString());
                 if (answer.statusCode() < 300) return answer.body();
-                trouble = member("code", answer.body(), "" + answer.statusCode()) + " "
-                    + member("detail", answer.body(), answer.body());
+                trouble = answer.statusCode() + " " + answer.body();
                 String after = answer.headers().firstValue("Retry-After").orElse("");
                 if (after.isEmpty() && answer.statusCode() < 502) throw new IllegalStateException(trouble);
                 if (after.matches("\\d{1,6}")) wait = Math.max(wait, Integer.parseInt(after));
@@ -36,12 +34,6 @@ public class Publish {
             System.err.printf("%s again in %.1f s: %s%n", event, wait, trouble);
             Thread.sleep((long) (wait * 1000));
         }
-    }
-
-    /** Java brings no JSON reader; a text member of a refusal can be found without one. */
-    static String member(String name, String json, String otherwise) {
-        Matcher text = Pattern.compile("\"" + name + "\":\"((?:[^\"\\\\]|\\\\.)*)\"").matcher(json);
-        return text.find() ? text.group(1) : otherwise;
     }
 
     public static void main(String[] arguments) throws Exception {

@@ -4,7 +4,6 @@ package main
 
 import (
 	"bufio"
-	"encoding/json"
 	"fmt"
 	"io"
 	"math/rand"
@@ -37,9 +36,7 @@ func publish(nodes []string, token, path, event, revision, payload string, patie
 			if answer.StatusCode < 300 && cut == nil {
 				return string(text), nil
 			}
-			problem := struct{ Code, Detail string }{strconv.Itoa(answer.StatusCode), string(text)}
-			json.Unmarshal(text, &problem) // what a proxy says is no JSON, and is told as it is
-			trouble = fmt.Errorf("%s %s", problem.Code, problem.Detail)
+			trouble = fmt.Errorf("%d %s", answer.StatusCode, text)
 			after := answer.Header.Get("Retry-After")
 			if after == "" && answer.StatusCode >= 300 && answer.StatusCode < 502 {
 				return "", trouble

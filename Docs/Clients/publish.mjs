@@ -13,8 +13,7 @@ export async function publish(nodes, token, path, event, revision, payload, seco
       });
       const text = await answer.text(), after = answer.headers.get("Retry-After");
       if (answer.ok) return text;
-      const problem = (answer.headers.get("Content-Type") ?? "").includes("json") ? JSON.parse(text) : {};
-      trouble = `${problem.code ?? answer.status} ${problem.detail ?? text}`;
+      trouble = `${answer.status} ${text}`;
       if (after === null && answer.status < 502) throw Object.assign(new Error(trouble), { refused: true });
       wait = Math.max(wait, Number(after) * 1000 || 0);
     } catch (silence) { // it may have been accepted: the ID makes that harmless

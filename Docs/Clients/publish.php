@@ -17,8 +17,7 @@ function publish($nodes, $token, $path, $event, $revision, $payload, $seconds = 
             $text = stream_get_contents($answer);
             $status = (int) explode(" ", $header)[1];
             if ($status < 300) return $text;
-            $problem = json_decode($text, true) ?: [];
-            $trouble = ($problem["code"] ?? $status) . " " . ($problem["detail"] ?? $text);
+            $trouble = "$status $text";
             $after = preg_match('/^Retry-After: *(\d+)/mi', $header, $found) ? (int) $found[1] : null;
             if ($after === null && $status < 502) throw new RuntimeException($trouble);
             $wait = max($wait, $after ?? 0);

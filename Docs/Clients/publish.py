@@ -1,13 +1,12 @@
 """Publishes to Carillon over HTTP: TOKEN=… python3 publish.py NODE[,NODE…] APP/channels/NAME < EVENTS
 An event is a line: ID REVISION PAYLOAD. A slash inside of the name is written %2F."""
-import http.client, json, os, random, sys, time, urllib.error, urllib.request
+import http.client, itertools, os, random, sys, time, urllib.error, urllib.request
 
-class Refused(Exception):
-    pass
+class Refused(Exception): pass
 
 def publish(nodes, token, path, event, revision, payload, seconds=60):
-    end, attempt = time.monotonic() + seconds, 0
-    while True:
+    end = time.monotonic() + seconds
+    for attempt in itertools.count():
         request = urllib.request.Request(
             f"{nodes[attempt % len(nodes)]}/v1/apps/{path}/events?revision={revision}", payload.encode(),
             {"Authorization": f"Bearer {token}", "Idempotency-Key": event, "Content-Type": "application/json"})
@@ -17,8 +16,7 @@ def publish(nodes, token, path, event, revision, payload, seconds=60):
             except urllib.error.HTTPError as refusal: answer = refusal
             with answer: text = answer.read().decode(errors="replace")
             if answer.status < 300: return text
-            problem = json.loads(text) if "json" in answer.headers.get("Content-Type", "") else {}
-            trouble = f"{problem.get('code', answer.status)} {problem.get('detail', text)}"
+            trouble = f"{answer.status} {text}"
             after = answer.headers.get("Retry-After")
             if after is None and answer.status < 502: raise Refused(trouble)
             if after and after.isdigit(): wait = max(wait, int(after))
@@ -28,7 +26,6 @@ def publish(nodes, token, path, event, revision, payload, seconds=60):
         if time.monotonic() + wait > end: raise Refused(trouble)
         print(f"{event} again in {wait:.1f} s: {trouble}", file=sys.stderr, flush=True)
         time.sleep(wait)
-        attempt += 1
 
 if __name__ == "__main__":
     for line in sys.stdin:
