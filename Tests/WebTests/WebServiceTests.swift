@@ -11,7 +11,7 @@ import Wire
 
 /// HTTP in front of a core that the test plays.
 @Suite struct WebServiceTests {
-    private final class World {
+    final class World {
         private static let schemas = Array(
             #"{"types":{"Ride":{"attributes":{},"contentState":{"minutes":"Int"}}}}"#.utf8)
 
@@ -109,6 +109,7 @@ import Wire
         let answer = try client.answer()
         #expect(answer.status == 200 && answer.header.contains("default-src 'none'"))
         #expect(answer.body.contains("eleven, seen by n1"))
+        #expect(!answer.header.contains("Connection: close"), "a browser that is let in is no stranger")
     }
 
     /// Without tokens a page in somebody's browser must not be able to publish.
@@ -319,11 +320,12 @@ import Wire
         let first = try world.message().message.sequence
         clients[1].request("GET", path, ["Last-Event-ID: 3-1"])
         // The second may have come after the answer to the first: then the owner is asked once more.
-        world.say(.nack(Nack(.overloaded, sequence: first, retryMilliseconds: 100)))
-        world.say(try state(try world.message().message.sequence, 1))
+        world.say(try state(first, 1))
         #expect(clients[0].read { $0.contains("id: 3-1\ndata: {") && $0.contains(#""payload":{"aps":1}}"# + "\n\n") })
         let next = try world.message().message.sequence
         world.say(try state(next, 1))
+        // Streams that are open outlast a "later".
+        world.say(.nack(Nack(.overloaded, sequence: try world.message().message.sequence, retryMilliseconds: 100)))
         world.say(try state(try world.message().message.sequence, 2))
         for client in clients { #expect(client.read { $0.contains(#""payload":{"aps":2}}"#) }) }
         #expect(clients[0].text.split(separator: "id: 3-1").count == 2, "no state is told twice")
@@ -361,7 +363,7 @@ import Wire
             let client = try world.client(probes: true)
             client.request("GET", path)
             guard case .pulse(let number) = try world.next() else { throw Fault(.internalTrouble) }
-            world.service.answers.post(.pulse(number: number, isReady: isReady))
+            world.service.answers.post(.pulse(number: number, isReady: isReady, isLive: true))
             let answer = try client.answer()
             #expect(answer.status == status && answer.header.contains("Connection: close"))
         }

@@ -67,7 +67,7 @@ enum Description {
     }
 
     /// Of what a path names; 200 for everything else.
-    private static let bytesMax: [String: Int64] = ["id": 64, "app": 128]
+    private static let bytesMax: [String: Int64] = ["id": 64, "app": 128, "node": 64]
 
     private static func parameters(_ route: Route) -> [JSONValue] {
         var all: [JSONValue] = []
@@ -125,6 +125,7 @@ enum Description {
             content(
                 "application/json", ["type": "object", "required": ["aps"], "properties": ["aps": ["type": "object"]]])
         case .members(let members): content("application/json", object(members))
+        case .source: content("text/plain", ["type": "string", "description": "Swift source."])
         case .lines:
             content(
                 "application/x-ndjson",
@@ -142,7 +143,7 @@ enum Description {
         switch route.work {
         case .events: (type, schema) = ("application/x-ndjson", ["type": "string"])
         case .receipts, .changes: (type, schema) = ("text/event-stream", ["type": "string"])
-        case .command, .lint, .description, .code: (type, schema) = ("application/json", ["type": "object"])
+        case .command, .lint, .schema, .description, .code: (type, schema) = ("application/json", ["type": "object"])
         }
         return .object([
             .init(

@@ -1,0 +1,60 @@
+import Codes
+import Loops
+import Testing
+import Wire
+
+@testable import Web
+
+/// What the sites answer over a socket when something is amiss, and what they answer without the core.
+@Suite struct SiteTests {
+    @Test(arguments: ["/v1/status", "/console/cluster"])
+    func aStrangersDomainIsRefusedWithoutTokens(path: String) throws {
+        let world = try WebServiceTests.World()
+        defer { world.end() }
+        let client = try world.client()
+        client.send("GET \(path) HTTP/1.1\r\nHost: evil.example:7781\r\n\r\n")
+        let answer = try client.answer()
+        #expect(answer.body.contains("does not answer as evil.example"))
+    }
+
+    @Test func aFollowerWithoutAStreamIsToldToComeLater() throws {
+        let world = try WebServiceTests.World()
+        defer { world.end() }
+        let client = try world.client()
+        client.request("GET", "/v1/apps/cricket/channels/a/changes")
+        let number = try world.message().message.sequence
+        world.say(.nack(Nack(.overloaded, sequence: number, retryMilliseconds: 100)))
+        let answer = try client.answer()
+        #expect(answer.status == 503 && answer.header.contains("Retry-After: 1"))
+    }
+
+    @Test func aLoopThatHangsFailsLivenessAlone() throws {
+        let world = try WebServiceTests.World()
+        defer { world.end() }
+        for (path, status) in [("/live", 503), ("/ready", 200)] {
+            let client = try world.client(probes: true)
+            client.request("GET", path)
+            guard case .pulse(let number) = try world.next() else { throw Fault(.internalTrouble) }
+            world.service.answers.post(.pulse(number: number, isReady: true, isLive: false))
+            #expect(try client.answer().status == status)
+        }
+    }
+
+    @Test func aSchemaIsMadeWithoutTheCoreAndWithinBounds() throws {
+        let world = try WebServiceTests.World()
+        defer { world.end() }
+        let client = try world.client()
+        func ask(_ state: String, _ rest: String = "") throws -> RawHTTP.Answer {
+            let source = "struct A: ActivityAttributes {\nstruct ContentState {\n\(state)\n}\n}\n\(rest)"
+            client.request("POST", "/v1/schema", [], source)
+            return try client.answer()
+        }
+        let good = try ask("var home: Int")
+        #expect(good.status == 200 && good.body.contains("contentState"))
+        let bad = try ask("var home: Score")
+        #expect(bad.status == 400 && bad.body.contains("source:3:"))
+        let long = String(repeating: "x", count: 8000)
+        let large = try ask((0..<100).map { "var a\($0): E\n" }.joined(), "enum E: String {\ncase \(long)\n}")
+        #expect(large.status == 400 && large.body.contains("too large together"))
+    }
+}
