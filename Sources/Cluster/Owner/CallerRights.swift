@@ -10,6 +10,8 @@ public protocol CallerRights: Sendable {
     func allowsForwarded(user: String, app: String, name: ArraySlice<UInt8>) -> Bool
     /// Whether somebody may start activities on the devices of `owner`.
     func allowsForwarded(user: String, app: String, startsFor owner: [UInt8]) -> Bool
+    /// Whether somebody may bring and remove the tokens of the devices of `owner`.
+    func allowsForwarded(user: String, app: String, devicesOf owner: [UInt8]) -> Bool
 }
 
 /// An event may leave long after it was accepted, and by then its producer may be nobody any more.
@@ -116,5 +118,16 @@ extension OwnerCore {
         else { return false }
         let holders = [slots[slot].beginner, tokens[destination]?.producer ?? held?.row.producer ?? []]
         return holders.contains { !$0.isEmpty && $0 != producer && mayUse(slot, $0) }
+    }
+
+    /// Whether a token belongs to a device of a user whom the caller may not speak for. A phone changes its user, but
+    /// only who could unregister its token may move it.
+    func isAnotherUsers(_ input: DeviceTokenInput) -> Bool {
+        guard let rights, !input.producer.isEmpty, let holder = deviceTable.owner(of: input.destination),
+            holder.user != input.name.user
+        else { return false }
+        return !rights.allowsForwarded(
+            user: String(decoding: input.producer, as: UTF8.self), app: settings.apps[Int(input.name.app)],
+            devicesOf: holder.user)
     }
 }

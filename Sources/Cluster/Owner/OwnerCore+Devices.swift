@@ -10,6 +10,10 @@ extension OwnerCore {
         }
         guard !storeIsFailing else { return refuseNotStored(input.origin, into: &effects) }
         guard owns(Shard.registry) else { return refuseMoved(input.origin, into: &effects) }
+        guard !isAnotherUsers(input) else {
+            let detail = "the token belongs to a user of another producer"
+            return refuse(input.origin, .notAllowed, detail, at: "token", into: &effects)
+        }
         let current = deviceTable.token(of: input.name, input.destination.kind, input.attributesType)
         let isKnown = current?.destination == input.destination && current?.fault == nil
         if !isKnown {

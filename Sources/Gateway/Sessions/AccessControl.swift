@@ -115,7 +115,7 @@ public struct AccessControl: CallerRights {
     }
 
     /// The same for the tokens that belong to the devices of `owner`.
-    func allowsForwarded(user: String, app: String, devicesOf owner: [UInt8]) -> Bool {
+    public func allowsForwarded(user: String, app: String, devicesOf owner: [UInt8]) -> Bool {
         allows(user: user, role: .producer, app: app, devicesOf: owner)
             || allows(user: user, role: .admin, app: app, devicesOf: owner)
     }

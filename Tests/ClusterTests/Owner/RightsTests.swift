@@ -17,6 +17,9 @@ import Wire
             users.contains(user) && (name.starts(with: Array(user.utf8)) || name.starts(with: Array("order".utf8)))
         }
         func allowsForwarded(user: String, app: String, startsFor owner: [UInt8]) -> Bool { starters.contains(user) }
+        func allowsForwarded(user: String, app: String, devicesOf owner: [UInt8]) -> Bool {
+            owner.starts(with: Array(user.utf8))
+        }
     }
 
     private func planned(_ driver: inout CoreDriver) {
@@ -44,6 +47,20 @@ import Wire
         #expect(driver.register("t1", device: "phone").offers.isEmpty)
         driver.core.owner.use(Rights(users: ["p1", "p2"]), now: driver.now)
         #expect(offers(&driver, minutes: 1).offers.isEmpty)
+    }
+
+    @Test func aTokenOfADeviceMovesOnlyAmongOnesOwnUsers() {
+        var driver = CoreDriver()
+        driver.core.owner.use(Rights(users: ["p1", "p2"]), now: driver.now)
+        var refusals: [[String]] = []
+        for (producer, user) in [("p1", "p1/a"), ("p2", "p2/x"), ("p1", "p1/b")] {
+            var input = DeviceTokenInput(
+                origin: driver.origin(), name: DeviceName(app: 0, user: Array(user.utf8), device: [100]),
+                destination: CoreDriver.startToken("s1"), attributesType: CoreDriver.type)
+            input.producer = Array(producer.utf8)
+            refusals.append(driver.registerDevice(input).refusals)
+        }
+        #expect(refusals == [[], ["not-allowed"], []])
     }
 
     @Test func aRightToStartIsAskedForAsWell() {
