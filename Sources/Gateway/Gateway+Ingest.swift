@@ -172,7 +172,11 @@ extension Gateway {
                 take(request, from: session, core, now: now)
             case .failure(let fault):
                 counters.undecodable += 1
-                answer(.nack(Nack(fault)), to: session.connection)
+                if session.allowance.take(now: now.bootMilliseconds) {
+                    answer(.nack(Nack(fault)), to: session.connection)
+                } else if let sequence = fault.sequence {
+                    refuseForRate(sequence, session.user, session.connection)
+                }
             }
         }
     }

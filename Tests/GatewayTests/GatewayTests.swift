@@ -1,3 +1,4 @@
+import Codes
 import LiveActivity
 import Testing
 import Wire
@@ -72,6 +73,18 @@ import Wire
         _ = node.take(hello(), scores)
         let batch = Batch(sequence: 0, items: [try event(2), try event(3, "order/1"), try event(4)])
         #expect(Set(node.take(.batch(batch))) == ["1/2 ack", "1/3 not-allowed", "1/4 ack"])
+    }
+
+    @Test func itemsThatCannotBeReadCountAsRequests() {
+        let node = LoneNode {
+            $0.limits["scores"] = CallerLimits(
+                sessions: 1, requestsPerSecond: 5, names: 9, deviceTokens: 0, updateTokens: 9, channels: 9)
+        }
+        _ = node.take(hello(), scores)
+        var batch = Batch(sequence: 0, items: [])
+        for number in 2...20 { batch.items.append(.failure(WireFault(.badField, sequence: Int64(number)))) }
+        let answers = node.take(decoded: batch)
+        #expect(answers.first == "1/2 bad-field" && answers.last == "1/20 producer-limit")
     }
 
     @Test func tooManyRequestsAreTurnedAwayByName() throws {

@@ -57,6 +57,13 @@ final class LoneNode {
         return answers()
     }
 
+    /// Hands in a batch as it was read, with items that no encoder writes.
+    func take(decoded batch: Batch) -> [String] {
+        let message: Result<ProducerMessage, WireFault> = .success(.batch(batch))
+        gateway.take(message, from: Connection(number: 1), core, now: now) { nil }
+        return answers()
+    }
+
     /// Another door tells who asks with each request.
     func greet(_ visitor: Visitor) -> [String] {
         _ = gateway.greet(visitor, on: Connection(number: 1), client: "test", sequence: 0, now: now)
