@@ -9,7 +9,10 @@ struct DeviceTable: Sendable {
     private var devices: [DeviceName: [DeviceToken]] = [:]
     /// The devices of each user that is named: only such a user is started everywhere at once.
     private var users: [UserName: [DeviceName]] = [:]
-    private var owners: [Destination: DeviceName] = [:]
+    private var owners: [Destination: (name: DeviceName, place: Int)] = [:]
+    /// All tokens, for a walk that takes many turns. The last one fills the place of one that goes, so whoever walks
+    /// from the end misses none.
+    private var order: [Destination] = []
 
     /// How many tokens each producer has registered since this node has the table.
     private(set) var holdings = Holdings()
@@ -17,10 +20,10 @@ struct DeviceTable: Sendable {
     /// How many tokens there are.
     var count: Int { owners.count }
 
-    func owner(of destination: Destination) -> DeviceName? { owners[destination] }
+    func owner(of destination: Destination) -> DeviceName? { owners[destination]?.name }
 
     func token(_ destination: Destination) -> DeviceToken? {
-        owners[destination].flatMap { devices[$0]?.first { $0.destination == destination } }
+        owner(of: destination).flatMap { devices[$0]?.first { $0.destination == destination } }
     }
 
     func tokens(of name: DeviceName) -> [DeviceToken] { devices[name] ?? [] }
@@ -33,6 +36,15 @@ struct DeviceTable: Sendable {
     /// The tokens that something holds of.
     func destinations(where holds: (DeviceToken) -> Bool) -> [Destination] {
         devices.values.flatMap { $0.filter(holds).map(\.destination) }
+    }
+
+    /// The same among some places below `count`.
+    func destinations(at places: Range<Int>, where holds: (DeviceToken) -> Bool) -> [Destination] {
+        var found: [Destination] = []
+        for destination in order[places] {
+            if let known = token(destination), holds(known) { found.append(destination) }
+        }
+        return found
     }
 
     /// The devices that a start is for, in the order of their names. One that is named but not known is among them.
@@ -66,12 +78,19 @@ struct DeviceTable: Sendable {
             users[UserName(app: name.app, user: name.user), default: []].append(name)
         }
         devices[name, default: []].append(token)
-        owners[token.destination] = name
+        let place = owners[token.destination]?.place ?? order.count
+        if place == order.count { order.append(token.destination) }
+        owners[token.destination] = (name: name, place: place)
         holdings.add(token.producer)
     }
 
     mutating func remove(_ destination: Destination) {
-        guard let name = owners.removeValue(forKey: destination) else { return }
+        guard let (name, place) = owners.removeValue(forKey: destination) else { return }
+        let last = order.removeLast()
+        if place < order.count {
+            order[place] = last
+            owners[last]?.place = place
+        }
         devices[name]?.removeAll { token in
             guard token.destination == destination else { return false }
             holdings.remove(token.producer)
@@ -85,7 +104,7 @@ struct DeviceTable: Sendable {
     }
 
     func token(at destination: Destination) -> DeviceToken? {
-        owners[destination].flatMap { devices[$0]?.first { $0.destination == destination } }
+        owner(of: destination).flatMap { devices[$0]?.first { $0.destination == destination } }
     }
 
     mutating func mark(_ destination: Destination, _ fault: TokenFault) { change(destination) { $0.fault = fault } }
@@ -124,7 +143,7 @@ struct DeviceTable: Sendable {
 
     @discardableResult
     private mutating func change(_ destination: Destination, _ body: (inout DeviceToken) -> Void) -> DeviceToken? {
-        guard let name = owners[destination],
+        guard let name = owner(of: destination),
             let place = devices[name]?.firstIndex(where: { $0.destination == destination })
         else { return nil }
         body(&devices[name]![place])

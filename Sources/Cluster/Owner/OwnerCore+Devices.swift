@@ -126,7 +126,26 @@ extension OwnerCore {
     /// when a clock that was wrong has been put right or has cost the node its lease.
     mutating func noteUnusedDeviceTokens(now: Moment) {
         let old = deviceTable.destinations { isUnused($0, now: now) }
-        unusedDeviceTokens = (old, now.bootMilliseconds + 600_000)
+        unusedDeviceTokens = (old, now.bootMilliseconds + Self.deviceLookMilliseconds)
+        deviceSearch = (0, now.bootMilliseconds + Self.deviceSearchMilliseconds)
+    }
+
+    private static let deviceLookMilliseconds: Int64 = 600_000
+    private static let deviceSearchMilliseconds: Int64 = 86_400_000
+
+    /// Does the same once a day, a piece in each turn: a node may own the registry for longer than tokens are kept.
+    mutating func searchUnusedDeviceTokens(atMost count: Int, now: Moment) {
+        if deviceSearch.left == 0, deviceSearch.nextAt <= now.bootMilliseconds, unusedDeviceTokens.list.isEmpty {
+            deviceSearch = (deviceTable.count, now.bootMilliseconds + Self.deviceSearchMilliseconds)
+        }
+        guard deviceSearch.left > 0, owns(Shard.registry) else { return }
+        let end = min(deviceSearch.left, deviceTable.count)
+        let begin = max(0, end - count)
+        deviceSearch.left = begin
+        let old = deviceTable.destinations(at: begin..<end) { isUnused($0, now: now) }
+        guard !old.isEmpty else { return }
+        unusedDeviceTokens.list += old
+        unusedDeviceTokens.lookAt = now.bootMilliseconds + Self.deviceLookMilliseconds
     }
 
     private func isUnused(_ token: DeviceToken, now: Moment) -> Bool {

@@ -58,6 +58,7 @@ extension OwnerCore {
     /// wrong.
     mutating func forgetUnused(now: Moment, into effects: inout [CoreEffect]) {
         guard maySend, !storeIsFailing else { return }
+        searchUnusedDeviceTokens(atMost: Self.forgottenPerTurn, now: now)
         forgetUnusedDeviceTokens(atMost: Self.forgottenPerTurn, now: now)
         for _ in 0..<Self.forgottenPerTurn {
             guard let first = aging.first, first.milliseconds <= now.bootMilliseconds else { return }

@@ -57,9 +57,11 @@ public struct OwnerCore: Sendable {
     var deviceTable = DeviceTable()
     /// Which refused tokens of devices the next starts may try, by app.
     var startTrials: [UInt16: StartTrials] = [:]
-    /// Tokens of devices that nobody had used for long when the registry was taken over, and when they are looked at
+    /// Tokens of devices that nobody had used for long when they were looked at last, and when they are looked at
     /// again, in milliseconds since boot.
     var unusedDeviceTokens: (list: [Destination], lookAt: Int64) = ([], 0)
+    /// How many tokens the daily search for those has still before it, and when the next one begins.
+    var deviceSearch: (left: Int, nextAt: Int64) = (0, 0)
     /// On which devices a name was started.
     var starts: [Int: StartList] = [:]
     /// How many dismissals are noted on the names that each producer has begun.

@@ -137,6 +137,20 @@ import Wire
         #expect(owner.core.deviceTokenCount == 2 && owner.rows(of: Shard.registry).count == 2)
     }
 
+    @Test func oldTokensGoWithoutATakeOver() {
+        let day: Int64 = 24 * 3_600_000
+        var owner = OwnerDriver()
+        owner.adopt([Shard.registry])
+        for device in ["old", "older", "new"] { owner.send(.registerDevice(input(device, device))) }
+        for left in [3, 1] {
+            owner.wait(milliseconds: 100 * day)
+            owner.send(.registerDevice(input("new", "new")))
+            owner.wait(milliseconds: 600_000)
+            owner.commitAll()
+            #expect(owner.core.deviceTokenCount == left)
+        }
+    }
+
     @Test func hourlyStartsGoWithTheShardOfTheActivity() {
         var settings = CoreSettings(apps: ["shop"])
         settings.startsPerDeviceHourMax = 2
