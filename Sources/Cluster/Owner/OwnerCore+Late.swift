@@ -9,6 +9,8 @@ public struct LateStates: Hashable, Sendable {
     public var names = 0
     /// Of these, channels: all devices that follow one lack its state.
     public var channels = 0
+    /// How many destinations wait for these names, at least one for each.
+    public var destinations = 0
     /// Of these, names that still wait for their turn by the budgets.
     public var waiting = 0
     /// For how long the first of them, in milliseconds.
@@ -36,6 +38,7 @@ extension OwnerCore {
                 late.reason = obstacle(entry.slot)
             }
             late.names += 1
+            late.destinations += max(1, unservedCount(entry.slot))
             if key.kind == .channel { late.channels += 1 }
             // One that had its turn lately only waits for the next, as every name does.
             if !slots[entry.slot].isHanded,
@@ -46,6 +49,13 @@ extension OwnerCore {
             found[app] = late
         }
         return found.values.sorted { $0.app < $1.app }
+    }
+
+    /// How many destinations have not answered for what left last; all that follow the name when nothing is under way.
+    private func unservedCount(_ slot: Int) -> Int {
+        if let event = slots[slot].active.last(where: { $0.tally.offered > 0 }) { return Int(event.tally.outstanding) }
+        let instance = slots[slot].instance
+        return slots[slot].groups.first { $0.instance == instance }?.destinations.count ?? 0
     }
 
     /// What kept the states of a name last from being taken; empty when nothing has since one was.

@@ -48,6 +48,8 @@ struct NodeFacts {
         var late = 0
         /// Of these, channels, which many devices follow.
         var lateChannels = 0
+        /// The destinations that wait for the late names.
+        var lateDestinations = 0
         /// Of these, names that wait for their turn by the budgets.
         var waiting = 0
         /// The first of them, for how long, in milliseconds, and what kept it last; empty: nobody knows.

@@ -8,6 +8,8 @@ internal import Codes
 struct NodeHealth {
     /// Devices may lack their newest state for so long without being a trouble, in milliseconds.
     static let lateMilliseconds: Int64 = 15_000
+    /// More late devices than this are not a few, however many others are served.
+    private static let fewDestinationsMax = 100
     /// Housekeeping of the database may fail for so long, in milliseconds: it is tried again all the while.
     private static let logMilliseconds: Int64 = 60_000
     /// A volume with more room than this is not full, however large it is; in bytes.
@@ -300,6 +302,7 @@ struct NodeHealth {
         if let refused = app.refused, refused.isWide, refused.milliseconds > lateMilliseconds { return nil }
         guard app.late > app.missing.channels || app.missing.milliseconds <= lateMilliseconds else { return nil }
         if app.waiting * 2 > app.late { return .budgetShort }
+        guard max(app.late, app.lateDestinations) <= fewDestinationsMax else { return .statesLate }
         return app.lateChannels == 0 && app.late <= max(3, app.keys / 20) ? .destinationsLate : .statesLate
     }
 

@@ -55,6 +55,8 @@ import Wire
         (.budgetShort, "cricket", app(late: 10) { $0.waiting = 9 }),
         (.statesLate, "cricket", app(late: 1) { $0.lateChannels = 1 }),
         (.statesLate, "cricket", app(late: 60)),
+        (.statesLate, "cricket", app(late: 2_000) { $0.keys = 100_000 }),
+        (.statesLate, "cricket", app(late: 1) { $0.lateDestinations = 70_000 }),
         (.destinationsLate, "cricket", app(late: 50)),
         (.eventsRefused, "cricket", app(late: 900) { $0.refused = (16_000, "400 SomethingNew", true) }),
         (.eventRefused, "cricket", app { $0.refused = (16_000, "413 PayloadTooLarge", false) }),
