@@ -264,6 +264,25 @@ extension Code {
         "Make the next one, carillon keys new --http, and give it to its owner before the former ends.", isWarning: true
     )
 
+    // MARK: Bounds
+
+    /// What is there already goes on.
+    public static let limitReached = trouble(
+        180, "limit-reached", "A node keeps as many names or tokens as it may, and refuses new ones.",
+        "Raise the setting in [limits] and restart the nodes one after the other, or remove what nobody needs.")
+    /// There is still time.
+    public static let limitNear = trouble(
+        181, "limit-near", "A node keeps more than nine tenths of the names or tokens that it may.",
+        "Raise the setting in [limits] before new ones are refused.", isWarning: true)
+    /// Nodes that are wrong alike do not notice it among themselves.
+    public static let clockUnlikeAPNs = trouble(
+        182, "clock-unlike-apns", "The clock of a node differed from that of APNs when it last had an answer.",
+        "Set the clock; let NTP keep it. Stamps, expiry and provider tokens go by it.", isWarning: true)
+    /// All clocks were ahead, or a node has lied.
+    public static let stampsAhead = trouble(
+        183, "stamps-ahead", "Names were taken over whose stamps lie more than an hour ahead.",
+        "They are served. If no clock was wrong, a node has lied: Docs/Security.md has the way back.", isWarning: true)
+
     // MARK: The configuration
 
     /// It would not start again with it.
@@ -296,6 +315,7 @@ extension Code {
         statesLate, destinationsLate, apnsCutOff, apnsServesNothing, budgetShort, connectionReplaced, tokensRefused,
         tokensDied, eventsRefused, eventRefused, startsSilent, channelsMissing, channelsReplaced, channelsUnmanaged,
         directoryGone, diskFailing, clockWrong, descriptorsShort, keysUnreadable, diskFilling, tokenEnds,
+        limitReached, limitNear, clockUnlikeAPNs, stampsAhead,
         clusterRefounded, dataGivenUp, restoredStart, fileRefused,
         restartNeeded, configurationsDiffer, configurationsChange,
     ]

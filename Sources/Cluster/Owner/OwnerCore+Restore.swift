@@ -105,6 +105,7 @@ extension OwnerCore {
         into effects: inout [CoreEffect]
     ) {
         apply(rows)
+        noteLeaps(adoptions, now: now)
         restoreTokens(rows, &summary, now: now, into: &effects)
         for (shard, destination) in rows.behind where tokens[destination].map({ slots[$0.slot].shard }) == shard {
             tokens[destination]!.isBehind = true

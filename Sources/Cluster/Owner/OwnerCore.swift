@@ -88,6 +88,8 @@ public struct OwnerCore: Sendable {
     /// When names may be old enough to be forgotten.
     var aging = TimeLine()
     var unsent = TimeLine()
+    /// Names whose stamps lay far ahead when they were taken over.
+    var leapt: Set<Int> = []
 
     var gate = Gate()
     var openWrites: [ShardWrite] = []

@@ -28,6 +28,9 @@ extension CoreLoop {
         facts.endingTokens = (web?.endingTokens ?? []).map { ($0.name, $0.atMilliseconds - now.wallMilliseconds) }
         facts.tokens.refused = core.owner.quarantinedCount
         facts.tokens.all = facts.tokens.refused + core.owner.tokenCount
+        facts.fillings = core.owner.fillings
+        facts.clockSkewSeconds = apns.statistics().clockSkewSeconds
+        facts.stampsAhead = core.owner.stampsAhead(now: now)
         facts.keysFaults = [allowList, identity?.nodes].compactMap { $0?.unreadable?.description }
         facts.mistakes = configuration.refusal?.faults.count ?? 0
         facts.waitingSettings = configuration.waiting

@@ -106,6 +106,12 @@ struct NodeFacts {
     var apps: [AppFact] = []
     /// Tokens that APNs has refused for good, and all that are known.
     var tokens = (refused: 0, all: 0)
+    /// How much is taken of settings of `[limits]`.
+    var fillings: [(setting: String, count: Int, most: Int)] = []
+    /// Seconds that the clock is behind that of APNs; 0 when they agree.
+    var clockSkewSeconds: Int64 = 0
+    /// Names whose stamps lie far ahead: how many, one of them, and by how much.
+    var stampsAhead: (names: Int, first: String, seconds: Int64)?
     /// Why directories of keys cannot be read: those of callers, and that of nodes.
     var keysFaults: [String] = []
     /// Descriptors that the process may have, and those that the settings can need.

@@ -238,6 +238,10 @@ struct NodeHealth {
             guard limit < needed else { return [] }
             return [(facts.name, "\(facts.name) may open \(limit) descriptors, and its settings can need \(needed)")]
         },
+        filling(.limitReached, isFull: true),
+        filling(.limitNear, isFull: false),
+        skewedClock,
+        leaptStamps,
         Rule(.clusterRefounded) { facts in
             guard let age = facts.refoundedMilliseconds, age < refoundedMilliseconds else { return [] }
             let text = "\(facts.name) made this cluster \(seconds(age)) ago, and every directory was empty"

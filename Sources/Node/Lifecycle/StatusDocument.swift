@@ -67,6 +67,8 @@ extension CoreLoop {
             json.count("handshakes_refused", port.handshakesRefused)
             json.count("connections_cut", port.cut)
             json.count("identity_claims", port.claims)
+            json.count("too_many_frames", port.tooManyFrames)
+            json.count("sends_failed", port.sendsFailed)
         }
         json.object("route") { json in
             json.count("keys", core.owner.keyCount)
@@ -112,6 +114,7 @@ extension CoreLoop {
             json.count("reports", core.owner.counters.reports)
             json.count("receipts", counters.receipts)
             json.count("receipts_dropped", counters.receiptsDropped + gateway.counters.receiptsLost)
+            json.count("following_dropped", core.owner.counters.followingDropped)
             json.count("tokens_gone", core.owner.counters.tokensGone)
             json.count("tokens_unregistered", core.owner.counters.tokensUnregistered)
             json.count("tokens_expired", core.owner.counters.tokensExpired)

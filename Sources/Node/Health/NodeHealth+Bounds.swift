@@ -1,0 +1,33 @@
+internal import Codes
+
+/// Rules for what goes beyond a bound while every device may still have its state.
+extension NodeHealth {
+    static func filling(_ code: Code, isFull: Bool) -> Rule {
+        Rule(code) { facts in
+            var found: [(about: String, text: String)] = []
+            for (setting, count, most) in facts.fillings where most > 0 {
+                let isReached = count >= most
+                let isNear = count > most - most / 10
+                guard isReached || isNear, isReached == isFull else { continue }
+                let text = "\(facts.name) keeps \(count) where limits.\(setting) allows \(most)"
+                found.append((about: "\(facts.name) \(setting)", text: text))
+            }
+            return found
+        }
+    }
+
+    static let skewedClock = Rule(.clockUnlikeAPNs) { facts in
+        let skew = facts.clockSkewSeconds
+        // A clock that differs from those of the other nodes is told as that.
+        let isTold = NodeHealth.clocksOff(facts.members).contains { $0.name == facts.name }
+        guard skew != 0, !isTold else { return [] }
+        let side = skew > 0 ? "behind" : "ahead of"
+        return [(facts.name, "the clock of \(facts.name) is \(skew.magnitude) s \(side) that of APNs")]
+    }
+
+    static let leaptStamps = Rule(.stampsAhead) { facts in
+        guard let ahead = facts.stampsAhead else { return [] }
+        let others = ahead.names > 1 ? ", and at least \(ahead.names - 1) more are ahead" : ""
+        return [(facts.name, "the stamp of \(ahead.first) lies \(ahead.seconds / 3_600) h ahead\(others)")]
+    }
+}
