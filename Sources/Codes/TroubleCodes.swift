@@ -282,6 +282,11 @@ extension Code {
     public static let stampsAhead = trouble(
         183, "stamps-ahead", "Names were taken over whose stamps lie more than an hour ahead.",
         "They are served. If no clock was wrong, a node has lied: Docs/Security.md has the way back.", isWarning: true)
+    /// Somebody attacks, or two clients have one routing identity.
+    public static let memoryFlooded = trouble(
+        184, "memory-flooded", "Connections have sent much that cannot be read; libzmq may keep it for ever.",
+        "Find out who of those named did it, and withdraw his key. A restart of the node gives the memory back.",
+        isWarning: true)
 
     // MARK: The configuration
 
@@ -315,7 +320,7 @@ extension Code {
         statesLate, destinationsLate, apnsCutOff, apnsServesNothing, budgetShort, connectionReplaced, tokensRefused,
         tokensDied, eventsRefused, eventRefused, startsSilent, channelsMissing, channelsReplaced, channelsUnmanaged,
         directoryGone, diskFailing, clockWrong, descriptorsShort, keysUnreadable, diskFilling, tokenEnds,
-        limitReached, limitNear, clockUnlikeAPNs, stampsAhead,
+        limitReached, limitNear, clockUnlikeAPNs, stampsAhead, memoryFlooded,
         clusterRefounded, dataGivenUp, restoredStart, fileRefused,
         restartNeeded, configurationsDiffer, configurationsChange,
     ]

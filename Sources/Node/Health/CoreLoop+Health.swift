@@ -31,6 +31,7 @@ extension CoreLoop {
         facts.fillings = core.owner.fillings
         facts.clockSkewSeconds = apns.statistics().clockSkewSeconds
         facts.stampsAhead = core.owner.stampsAhead(now: now)
+        facts.floods = book.withLock { $0.recentFloods(now: now.bootMilliseconds) }
         facts.keysFaults = [allowList, identity?.nodes].compactMap { $0?.unreadable?.description }
         facts.mistakes = configuration.refusal?.faults.count ?? 0
         facts.waitingSettings = configuration.waiting

@@ -112,6 +112,8 @@ struct NodeFacts {
     var clockSkewSeconds: Int64 = 0
     /// Names whose stamps lie far ahead: how many, one of them, and by how much.
     var stampsAhead: (names: Int, first: String, seconds: Int64)?
+    /// Connections that were cut because nothing of them could be read, and whose the last may have been.
+    var floods: (count: Int, names: [String])?
     /// Why directories of keys cannot be read: those of callers, and that of nodes.
     var keysFaults: [String] = []
     /// Descriptors that the process may have, and those that the settings can need.

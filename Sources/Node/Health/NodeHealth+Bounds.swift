@@ -30,4 +30,12 @@ extension NodeHealth {
         let others = ahead.names > 1 ? ", and at least \(ahead.names - 1) more are ahead" : ""
         return [(facts.name, "the stamp of \(ahead.first) lies \(ahead.seconds / 3_600) h ahead\(others)")]
     }
+
+    static let flooded = Rule(.memoryFlooded) { facts in
+        guard let floods = facts.floods else { return [] }
+        let names = floods.names.prefix(8).joined(separator: " or ")
+        let more = floods.names.count > 8 ? " or others" : ""
+        let whose = names.isEmpty ? "" : "; the last came from \(names)\(more)"
+        return [(facts.name, "\(facts.name) has cut \(floods.count) of its connections for filling memory\(whose)")]
+    }
 }

@@ -242,6 +242,7 @@ struct NodeHealth {
         filling(.limitNear, isFull: false),
         skewedClock,
         leaptStamps,
+        flooded,
         Rule(.clusterRefounded) { facts in
             guard let age = facts.refoundedMilliseconds, age < refoundedMilliseconds else { return [] }
             let text = "\(facts.name) made this cluster \(seconds(age)) ago, and every directory was empty"

@@ -37,6 +37,8 @@ struct ProducerBook {
         let connection: UInt64
         let userID: String
         let at: Int64
+        /// It may have been one that filled memory.
+        var isSuspect = false
 
         /// Whether a connection that was accepted at a time can be this one.
         func canBe(acceptedAt: Int64) -> Bool { [acceptedAt].hasNeighbour(of: at) }
@@ -51,6 +53,8 @@ struct ProducerBook {
         var open = (certain: 0, possible: 0)
         var suspendedUntil: Int64 = 0
         var suspendedMilliseconds: Int64 = 0
+        /// How many of its connections may have filled memory and have never spoken since, ended ones among them.
+        var suspects = 0
         var refused = [UInt64](repeating: 0, count: Limit.allCases.count)
 
         /// Takes other limits; what was taken so far is forgotten.
@@ -87,6 +91,8 @@ struct ProducerBook {
     private var accounts: [String: Account] = [:]
     /// When silent connections were last compared with the open ones.
     private var lookedAt = Int64.min / 2
+    /// How many connections were cut of which nothing could be read, when the last one, and whose it may have been.
+    private var floods: (count: Int, at: Int64, names: [String]) = (0, 0, [])
 
     init(_ producers: [ProducerSettings]) { use(producers) }
 
@@ -134,6 +140,7 @@ struct ProducerBook {
     /// The first message of a connection has come.
     mutating func heard(_ connection: UInt64, of name: String) {
         with(name) { account in
+            if account.silent.contains(where: { $0.connection == connection && $0.isSuspect }) { account.suspects -= 1 }
             account.silent.removeAll { $0.connection == connection }
             account.connections += 1
         }
@@ -232,11 +239,22 @@ struct ProducerBook {
     }
 
     /// Lets the name wait whose connection it was that nothing could be read of: libzmq may never give back what it has
-    /// sent. No message says whose it was, and whoever delays his handshake chooses who else may have been it: nobody
-    /// has to wait unless he alone can have been.
+    /// sent. No message says whose it was, and whoever delays his handshake chooses who else may have been it. So a name
+    /// waits when it alone can have been, or when too many of its connections can and have never spoken: every flood
+    /// adds one for whoever made it, and he cannot make connections for another name.
     private mutating func suspend(acceptedAt: Int64, now: Int64) {
-        let names = accounts.filter { $0.value.silent.contains { $0.canBe(acceptedAt: acceptedAt) } }.keys
-        if names.count == 1, let name = names.first { suspend(name, now: now) }
+        let names = accounts.filter { $0.value.silent.contains { $0.canBe(acceptedAt: acceptedAt) } }.keys.sorted()
+        floods = (floods.count + 1, now, names)
+        for name in names {
+            let isTooOften: Bool = with(name) { account in
+                for index in account.silent.indices where account.silent[index].canBe(acceptedAt: acceptedAt) {
+                    if !account.silent[index].isSuspect { account.suspects += 1 }
+                    account.silent[index].isSuspect = true
+                }
+                return account.suspects > 2 * account.limits.connections
+            }
+            if names.count == 1 || isTooOften { suspend(name, now: now) }
+        }
     }
 
     /// Lets nobody of a name in for a while: longer each time, until a day has gone by without one.
@@ -253,6 +271,12 @@ struct ProducerBook {
     }
 
     // MARK: What it tells
+
+    /// How many connections have filled memory, and whose the last may have been; nil when that is a day ago.
+    func recentFloods(now: Int64) -> (count: Int, names: [String])? {
+        guard floods.count > 0, now - floods.at < Self.suspensionMillisecondsMax else { return nil }
+        return (floods.count, floods.names)
+    }
 
     /// What somebody was refused, by name.
     struct Report {

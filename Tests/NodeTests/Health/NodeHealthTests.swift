@@ -73,6 +73,7 @@ import Wire
         (.limitNear, "n1 device_tokens", facts { $0.fillings = [("device_tokens", 91, 100)] }),
         (.clockUnlikeAPNs, "n1", facts { $0.clockSkewSeconds = -90 }),
         (.stampsAhead, "n1", facts { $0.stampsAhead = (2, "match/7", 86_400) }),
+        (.memoryFlooded, "n1", facts { $0.floods = (3, ["other", "scores"]) }),
         (.dataGivenUp, "n1", facts { $0.givenUp = "has put aside an older data directory" }),
         (.restoredStart, "n1", facts { $0.isRestored = true }),
         (.fileRefused, "n1", facts { $0.mistakes = 2 }),

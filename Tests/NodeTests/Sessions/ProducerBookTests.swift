@@ -98,6 +98,25 @@ import Testing
         #expect(book.admits(4, of: "scores", now: acceptedAt + 4_500) == true)
     }
 
+    @Test func whoHidesBehindOthersHasToWaitInTheEnd() {
+        var book = book()
+        var admitted = (scores: 0, honest: 0)
+        for number in 1...131 as ClosedRange<UInt64> {
+            let now = Int64(number) * 20_000
+            if book.admits(1000 + number, of: "honest", now: now) { admitted.honest += 1 }
+            if book.admits(number, of: "scores", now: now) {
+                admitted.scores += 1
+                let flood = connection(9, nil, waiting: ProducerBook.unheardBytesMax + 1, acceptedAt: now)
+                _ = book.excess([flood], now: now + 20)
+            }
+            book.heard(1000 + number, of: "honest")
+            book.ended("honest")
+        }
+        #expect(admitted.scores == 129 && admitted.honest == 131)
+        let names = book.recentFloods(now: 3_000_000)?.names
+        #expect(names == ["honest", "scores"])
+    }
+
     @Test func theConnectionThatHoldsMostIsCutFirst() {
         var book = book { $0.waitingBytes = 1000 }
         let all = [
