@@ -142,6 +142,10 @@ extension Code {
     public static let schemaDateEpoch = Code(
         "CRL-L424", "schema-date-epoch", "A Swift Date lies after 2040: it decodes, and shows the wrong time.",
         "Count from 2001-01-01: subtract 978307200 from Unix time.")
+    /// A misspelt optional is lost without a word.
+    public static let schemaUnknownKey = Code(
+        "CRL-L425", "schema-unknown-key", "A key is no property of the app's type; the device ignores it.",
+        "Spell it exactly as the Swift property, or leave it out.")
 
     /// A start without alert.
     public static let alertMissingOnStart = Code(
@@ -277,7 +281,8 @@ extension Code {
         timestampNotNewer, timestampPast,
         contentStateMissing, contentStateType, contentStateMissingOnEnd, contentStateTooLarge, attributesTypeMissing,
         attributesMissing, attributesTypeUnknown, attributesOnUpdate, schemaMissingKey, schemaType, schemaEnum,
-        schemaDateString, schemaDateEpoch, alertMissingOnStart, alertType, alertFlatLoc, alertLocShape,
+        schemaDateString, schemaDateEpoch, schemaUnknownKey,
+        alertMissingOnStart, alertType, alertFlatLoc, alertLocShape,
         soundOutsideAlert, dateType, dateNull, dateMilliseconds, dismissalOnNonEnd, dismissalBeyond4h, staleInPast,
         relevanceType, inputPushConflict, inputPushTokenValue, inputPushChannelFormat, inputPushOnNonStart,
         headerPath, headerTopic, headerPushType, headerPriority, headerExpirationMissing, headerExpirationFormat,

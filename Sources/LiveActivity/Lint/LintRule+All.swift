@@ -80,6 +80,9 @@ extension LintRule {
         LintRule(
             .schemaDateEpoch, .error,
             update(#""content-state":{"homeScore":1,"phase":"live","kickOff":1790000000}"#), need: .schema),
+        LintRule(
+            .schemaUnknownKey, .warning,
+            update(#""content-state":{"homeScore":1,"phase":"live","kickoff":811692800}"#), need: .schema),
     ]
 
     private static let alerts = [

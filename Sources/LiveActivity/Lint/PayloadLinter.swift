@@ -8,11 +8,17 @@ public struct PayloadLinter: Sendable {
     /// The types that the payload may be of; nil when they are not known and nothing is decoded. Among several, a start
     /// names its own; an update or end, which names none, is compared only when there is one type.
     public var schemas: SchemaSet?
+    /// Whether keys that the types do not have are warned of. It takes another pass, which a node spares its events.
+    public var warnsOfUnknownKeys: Bool
 
     /// Makes a linter.
-    public init(inspector: PayloadInspector = PayloadInspector(requireTimestamp: true), schemas: SchemaSet? = nil) {
+    public init(
+        inspector: PayloadInspector = PayloadInspector(requireTimestamp: true), schemas: SchemaSet? = nil,
+        warnsOfUnknownKeys: Bool = false
+    ) {
         self.inspector = inspector
         self.schemas = schemas
+        self.warnsOfUnknownKeys = warnsOfUnknownKeys
     }
 
     /// Says all there is to say about one payload for one kind of request.
@@ -24,7 +30,11 @@ public struct PayloadLinter: Sendable {
     ) -> PayloadReport {
         var report = inspector.inspect(payload, as: kind, nowMilliseconds: nowMilliseconds)
         checkHistory(&report, history, payload)
-        if let schemas { check(&report, schemas, payload) }
+        if let schemas {
+            check(&report, schemas, payload, unknownKeys: false)
+            // Findings are bounded, and warnings may not take the place of an error.
+            if warnsOfUnknownKeys, report.isAcceptable { check(&report, schemas, payload, unknownKeys: true) }
+        }
         if !report.isAcceptable { report.layout = nil }
         return report
     }
@@ -49,14 +59,16 @@ public struct PayloadLinter: Sendable {
         }
     }
 
-    private func check(_ report: inout PayloadReport, _ schemas: SchemaSet, _ payload: Span<UInt8>) {
+    private func check(_ report: inout PayloadReport, _ schemas: SchemaSet, _ payload: Span<UInt8>, unknownKeys: Bool) {
         guard let type = type(of: &report, schemas, payload) else { return }
         if let range = report.contentStateRange {
-            let findings = type.contentStateTable.findings(in: payload, at: range, root: "aps.content-state")
+            let findings = type.contentStateTable.findings(
+                in: payload, at: range, root: "aps.content-state", unknownKeys: unknownKeys)
             for finding in findings { report.add(finding) }
         }
         if report.event == .start, let range = report.attributesRange {
-            let findings = type.attributesTable.findings(in: payload, at: range, root: "aps.attributes")
+            let findings = type.attributesTable.findings(
+                in: payload, at: range, root: "aps.attributes", unknownKeys: unknownKeys)
             for finding in findings { report.add(finding) }
         }
     }

@@ -9,9 +9,10 @@ extension SchemaTable {
     }
 
     /// What is wrong with the object at `range` of a payload that the scanner has accepted; paths begin with `root`.
-    func findings(in payload: Span<UInt8>, at range: Range<Int>, root: String) -> [Finding] {
+    func findings(in payload: Span<UInt8>, at range: Range<Int>, root: String, unknownKeys: Bool) -> [Finding] {
         let bytes = payload.extracting(range)
         var check = SchemaCheck(self)
+        check.notesUnknownKeys = unknownKeys
         do throws(JSONFault) { try JSONScanner.scan(bytes, visitor: &check) } catch { return [] }
         guard !check.troubles.isEmpty else { return [] }
         var findings: [Finding] = []
@@ -22,8 +23,8 @@ extension SchemaTable {
             } else {
                 findings.append(
                     Finding(
-                        trouble.code, .error, at: range.lowerBound + trouble.offset, path: path,
-                        detail: trouble.detail))
+                        trouble.code, trouble.code == .schemaUnknownKey ? .warning : .error,
+                        at: range.lowerBound + trouble.offset, path: path, detail: trouble.detail))
             }
         }
         return findings

@@ -44,6 +44,8 @@ struct SchemaCheck: JSONVisitor {
     static let troublesMax = PayloadInspector.findingsMax
 
     let table: SchemaTable
+    /// Whether members that a struct does not have are noted, which a decoder passes over.
+    var notesUnknownKeys = false
     private(set) var troubles: [Trouble] = []
     /// The innermost container; kept out of the array because every name and value looks at it.
     var top: Frame
@@ -88,6 +90,9 @@ struct SchemaCheck: JSONVisitor {
             top.expected = -1
             if case .cases = node.kind {
                 note(.schemaEnum, at: range.lowerBound - 1, inside: false, "the case is none of \(names(of: node))")
+            } else if notesUnknownKeys {
+                let known = node.count == 0 ? "no keys" : names(of: node)
+                note(.schemaUnknownKey, at: range.lowerBound - 1, "the device ignores this key: the type has \(known)")
             }
             return
         }

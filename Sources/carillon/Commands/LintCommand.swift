@@ -79,7 +79,7 @@ struct LintRun {
         kind = RequestKind(name: invocation.text("kind") ?? "") ?? .device
         linter = PayloadLinter(
             inspector: PayloadInspector(requireTimestamp: !invocation.flag("publish")),
-            schemas: try Self.schemas(invocation, kind))
+            schemas: try Self.schemas(invocation, kind), warnsOfUnknownKeys: true)
         nowMilliseconds = try Self.seconds(invocation, "now").map { $0 * 1000 } ?? Clock.wallMilliseconds()
         history = SentHistory(
             lastTimestampSeconds: try Self.seconds(invocation, "last-timestamp"),

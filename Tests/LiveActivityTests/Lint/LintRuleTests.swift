@@ -26,7 +26,7 @@ import Testing
             }
             var history = SentHistory()
             if case .history(let sent) = rule.need { history = sent }
-            let report = PayloadLinter(schemas: schemas).lint(
+            let report = PayloadLinter(schemas: schemas, warnsOfUnknownKeys: true).lint(
                 Array(rule.example.utf8).span, as: rule.kind, nowMilliseconds: now, history: history)
             #expect(report.findings.map(\.code) == [rule.code], "\(rule.code): \(report.findings)")
             #expect(report.findings.first?.severity == rule.severity, "\(rule.code)")
