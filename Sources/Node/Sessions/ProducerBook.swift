@@ -239,12 +239,12 @@ struct ProducerBook {
     }
 
     /// Lets the name wait whose connection it was that nothing could be read of: libzmq may never give back what it has
-    /// sent. No message says whose it was, and whoever delays his handshake chooses who else may have been it. So a name
+    /// sent. No message says whose it was, and whoever delays his handshake chooses who else may have been it. A name
     /// waits when it alone can have been, or when too many of its connections can and have never spoken: every flood
     /// adds one for whoever made it, and he cannot make connections for another name.
     private mutating func suspend(acceptedAt: Int64, now: Int64) {
         let names = accounts.filter { $0.value.silent.contains { $0.canBe(acceptedAt: acceptedAt) } }.keys.sorted()
-        floods = (floods.count + 1, now, names)
+        if !names.isEmpty { floods = (floods.count + 1, now, names) }
         for name in names {
             let isTooOften: Bool = with(name) { account in
                 for index in account.silent.indices where account.silent[index].canBe(acceptedAt: acceptedAt) {
