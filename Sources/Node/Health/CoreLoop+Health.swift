@@ -29,6 +29,10 @@ extension CoreLoop {
         facts.endingTokens = (web?.endingTokens ?? []).map { ($0.name, $0.atMilliseconds - now.wallMilliseconds) }
         facts.tokens.refused = core.owner.quarantinedCount
         facts.tokens.all = facts.tokens.refused + core.owner.tokenCount
+        facts.fillings = core.owner.fillings
+        facts.clockSkewSeconds = apns.statistics().clockSkewSeconds
+        facts.stampsAhead = core.owner.stampsAhead(now: now)
+        facts.floods = book.withLock { $0.recentFloods(now: now.bootMilliseconds) }
         facts.keysFaults = [allowList, identity?.nodes].compactMap { $0?.unreadable?.description }
         facts.mistakes = configuration.refusal?.faults.count ?? 0
         facts.waitingSettings = configuration.waiting
@@ -139,6 +143,7 @@ extension CoreLoop {
             fact.startsDoubted = core.owner.startTokensDoubted(app: UInt16(truncatingIfNeeded: index), now: now)
             guard let late = late.first(where: { Int($0.app) == index }) else { return fact }
             (fact.late, fact.lateChannels, fact.waiting) = (late.names, late.channels, late.waiting)
+            fact.lateDestinations = late.destinations
             fact.first = (late.example.name, late.milliseconds, late.reason)
             return fact
         }

@@ -50,6 +50,8 @@ struct NodeFacts {
         var late = 0
         /// Of these, channels, which many devices follow.
         var lateChannels = 0
+        /// The destinations that wait for the late names.
+        var lateDestinations = 0
         /// Of these, names that wait for their turn by the budgets.
         var waiting = 0
         /// The first of them, for how long, in milliseconds, and what kept it last; empty: nobody knows.
@@ -116,6 +118,14 @@ struct NodeFacts {
     var apps: [AppFact] = []
     /// Tokens that APNs has refused for good, and all that are known.
     var tokens = (refused: 0, all: 0)
+    /// How much is taken of settings of `[limits]`.
+    var fillings: [(setting: String, count: Int, most: Int)] = []
+    /// Seconds that the clock is behind that of APNs; 0 when they agree.
+    var clockSkewSeconds: Int64 = 0
+    /// Names whose stamps lie far ahead: how many, one of them, and by how much.
+    var stampsAhead: (names: Int, first: String, seconds: Int64)?
+    /// Connections that were cut because nothing of them could be read, and whose the last may have been.
+    var floods: (count: Int, names: [String])?
     /// Why directories of keys cannot be read: those of callers, and that of nodes.
     var keysFaults: [String] = []
     /// Descriptors that the process may have, and those that the settings can need.
