@@ -209,4 +209,23 @@ import Wire
         #expect(history.note(["a": 7], at: 13_000) == ["a": 4])
         #expect(history.note(["a": 8], at: 60_000) == nil)
     }
+
+    // MARK: What did not arrive
+
+    private static let refused: JSONValue = [
+        "app": "shop", "kind": "channel", "name": "a", "event": "update", "outcome": "failed", "reason": "BadTopic",
+    ]
+
+    @Test func aRefusedStateIsNotOnThePhones() throws {
+        let now = try page("/", [Question(.waiting, of: "n1"): ["missed": [Self.refused], "missed_count": 3]])
+        #expect(now.contains("<h1>Not all of them.</h1>") && now.contains("2 other names"))
+        let one: JSONValue = ["name": Self.refused, "shows_payloads": true, "newest": ["payload": ["aps": 1]]]
+        let text = try page("/console/name?app=shop&channel=a", [Question(.name(try name("a"))): one])
+        #expect(text.contains("Not delivered") && text.contains("BadTopic"))
+    }
+
+    @Test func noTokenIsAReason() throws {
+        let row: JSONValue = ["name": "a", "is_tokenless": true]
+        #expect(try page("/", [Question(.waiting, of: "n1"): ["tokenless": [row]]]).contains("there is no token"))
+    }
 }

@@ -10,10 +10,14 @@ public struct NameRow: Hashable, Sendable {
     public var event: EventKind?
     /// When that was accepted, in milliseconds since 1970.
     public var acceptedAtMilliseconds: Int64?
-    /// For how long its devices have lacked it, in milliseconds; nil: they have it.
+    /// For how long its devices have lacked it, in milliseconds; nil: nothing waits.
     public var unsentMilliseconds: Int64?
     /// What they wait for.
     public var delay: Delay?
+    /// What became of its newest state. A refusal or an expiry stays here until APNs takes a state.
+    public var outcome: EventOutcome?
+    /// Whether its last state found no token to go to.
+    public var isTokenless: Bool
 }
 
 /// Everything about a name that may be seen.
@@ -78,7 +82,7 @@ extension OwnerCore {
             key: slots[slot].instanceKey, event: slots[slot].record?.event,
             acceptedAtMilliseconds: slots[slot].record?.acceptedAtMilliseconds,
             unsentMilliseconds: since.map { max(0, now.bootMilliseconds - $0) },
-            delay: since == nil ? nil : delay(slot))
+            delay: since == nil ? nil : delay(slot), outcome: lastOutcome(slot), isTokenless: tokenless.contains(slot))
     }
 
     private func delay(_ slot: Int) -> Delay {

@@ -240,6 +240,8 @@ extension OwnerCore {
 
     /// An empty slot holds nothing of the name but its number; lanes' reports on it find nothing.
     mutating func vacate(_ slot: Int) {
+        misses[slot] = nil
+        tokenless.remove(slot)
         withheld[slot] = nil
         index[slots[slot].key] = nil
         namesBegun.remove(slots[slot].beginner)

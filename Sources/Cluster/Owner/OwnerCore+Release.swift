@@ -180,6 +180,7 @@ extension OwnerCore {
             slots[slot].active[active].tally.offered += UInt32(destinations.count)
         }
         let besideNewest = record.version.sequence != slots[slot].record?.version.sequence
+        if destinations.isEmpty, !besideNewest, record.event == .update { noteTokenless(slot) }
         offer(
             slot, record, ticket, batch, destinations, isQuiet: false, needsIntent: besideNewest, into: &effects)
         return !destinations.isEmpty
@@ -193,6 +194,7 @@ extension OwnerCore {
         isQuiet: Bool, needsIntent: Bool = false, into effects: inout [CoreEffect]
     ) {
         guard !destinations.isEmpty else { return }
+        if !tokenless.isEmpty { tokenless.remove(slot) }
         var batch = batch
         let rings = record.event == .start || record.layout.hasAlert && !record.quiet && !isQuiet
         if rings || needsIntent, slots[slot].intended < record.born {

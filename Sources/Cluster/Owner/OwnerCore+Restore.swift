@@ -120,6 +120,7 @@ extension OwnerCore {
                 } else {
                     resume(Int(slot), adoption.isReassertion, &summary, now: now)
                 }
+                resumeMiss(Int(slot))
                 watchAge(Int(slot), now: now)
                 // Nobody knows how long ago the instance before has ended, and producers send again what was not
                 // answered.

@@ -27,6 +27,10 @@ extension OwnerCore {
             noteUse(of: report.destination, now: now, into: &effects)
         }
         if report.destination.kind == .ordinaryToken { return fallbacks.settle(report) }
+        if report.outcome == .accepted { clearMiss(slot, upTo: report.sequence) }
+        if isCatchUp, case .failed(_, let reason) = report.outcome {
+            noteOutcome(slot, report.sequence, .failed(reason: reason))
+        }
         if isCatchUp { return }
         if report.destination.kind == .startToken { noteStart(report, slot, now: now, into: &effects) }
         guard let active = slots[slot].active.index(of: report.sequence) else {
@@ -132,6 +136,7 @@ extension OwnerCore {
     ) {
         let event = slots[slot].active.remove(at: active)
         slots[slot].recent.settle(event.sequence, outcome)
+        noteOutcome(slot, event.sequence, outcome, isRefusal: event.tally.failed > 0)
         touchSettlement(slot)
         if event.wantsReceipts {
             let receipt = CoreEffect.receipt(receipt(slot, event, outcome))

@@ -90,6 +90,10 @@ public struct OwnerCore: Sendable {
     var unsent = TimeLine()
     /// Names whose stamps lay far ahead when they were taken over.
     var leapt: Set<Int> = []
+    /// Names whose devices lack a state that is not sent again.
+    var misses: [Int: Miss] = [:]
+    /// Activities whose last state found no token.
+    var tokenless: Set<Int> = []
 
     var gate = Gate()
     var openWrites: [ShardWrite] = []

@@ -14,6 +14,10 @@ extension CoreLoop {
     func waitingDocument(now: Moment) -> [UInt8] {
         document { json in
             json.array("names", core.owner.worstNames(atMost: 20, now: now)) { write($0, &$1) }
+            json.count("missed_count", core.owner.missedCount)
+            json.array("missed", core.owner.missedNames(atMost: 8, now: now)) { write($0, &$1) }
+            json.count("tokenless_count", core.owner.tokenlessCount)
+            json.array("tokenless", core.owner.tokenlessNames(atMost: 1, now: now)) { write($0, &$1) }
             json.object("stages") { json in
                 for (stage, times) in trace.stageTimes(ofLast: 6_000) { json.counts(stage.rawValue, times.counts) }
             }
@@ -92,6 +96,10 @@ extension CoreLoop {
         if let at = row.acceptedAtMilliseconds { json.member("accepted_at_ms", at) }
         if let age = row.unsentMilliseconds { json.member("unsent_ms", age) }
         if let delay = row.delay { json.member("waits_for", delay.name) }
+        json.member("is_tokenless", row.isTokenless)
+        guard let outcome = row.outcome else { return }
+        json.member("outcome", outcome.name)
+        json.member("reason", outcome.reason)
     }
 
     private func write(_ record: Record, _ showsPayloads: Bool, _ json: inout JSONWriter) {

@@ -37,7 +37,7 @@ struct NamePage {
     private func body(_ document: JSONValue, _ row: NameRow) -> HTML {
         let instance: HTML = row.instance > 1 ? ", instance \(row.instance)" : ""
         return """
-            <section class="answer \(row.isLate ? "bad" : "good") name">
+            <section class="answer \(row.isLate || row.miss != nil ? "bad" : "good") name">
             <p class="question">\(row.app), \(row.kind)\(instance)</p><h1><bdi>\(row.name)</bdi></h1>
             <p class="lead">\(Self.state(document, row))</p></section>
             \(PhoneStates(document, row, at: time).body)
@@ -54,6 +54,9 @@ struct NamePage {
                 \(Words.delay(row.delay)).
                 """
         }
+        if let miss = row.miss, !row.isTokenless || row.outcome == "failed" {
+            return "Its phones lack its last state: <mark>\(miss)</mark>. \(row.remedy)"
+        }
         if row.delay == "not-before" { return "Its newest state waits until the time that its producer named." }
         if row.kind == "activity", document.figure("tokens") == 0 {
             let quarantined = document["followers"]?.array?.contains { !$0.text("quarantine").isEmpty } ?? false
@@ -61,6 +64,7 @@ struct NamePage {
                 ? "No phone gets its states: <mark>Apple does not take the tokens</mark> of those that follow it."
                 : "No phone follows it by now."
         }
+        if row.outcome == "unknown" { return "Its newest state was sent, but the answer of APNs was lost." }
         return row.event == "end"
             ? "It has ended, and its phones know." : "Its phones have the newest state, or get it within moments."
     }

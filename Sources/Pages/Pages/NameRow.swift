@@ -8,9 +8,13 @@ struct NameRow {
     let instance: Int64
     let event: String
     let acceptedAt: Int64?
-    /// For how long its phones have lacked the newest state, in milliseconds; nil: they have it.
+    /// For how long its phones have lacked the newest state, in milliseconds; nil: nothing waits.
     let unsent: Int64?
     let delay: String
+    /// What became of its last state, and why.
+    let outcome: String
+    let reason: String
+    let isTokenless: Bool
     /// The node that owns it.
     let node: String
 
@@ -29,7 +33,28 @@ struct NameRow {
         acceptedAt = document["accepted_at_ms"]?.integer
         unsent = document["unsent_ms"]?.integer
         delay = document.text("waits_for")
+        outcome = document.text("outcome")
+        reason = document.text("reason")
+        isTokenless = document["is_tokenless"]?.bool == true
         self.node = node
+    }
+
+    /// Why its phones lack a state that does not wait either, to be read after a colon.
+    var miss: String? {
+        if outcome == "failed" { return reason.isEmpty ? "it was refused" : "it was refused (\(reason))" }
+        if isTokenless { return Words.delay("no-token") }
+        return outcome == "expired" ? "it expired before APNs took it" : nil
+    }
+
+    /// What to do about `miss`.
+    var remedy: String {
+        if outcome == "failed" {
+            // A start may fail here for a reason of our own, and those are in lower case.
+            return reason.first?.isLowercase == true ? Words.start(reason).advice : Words.reason(reason)
+        }
+        return isTokenless
+            ? "Let the app observe pushTokenUpdates and register what comes."
+            : "Publish the state again, and let it expire later."
     }
 
     var address: Link { Link("/console/name", ("app", app), (kind == "activity" ? "activity" : "channel", name)) }

@@ -40,12 +40,7 @@ struct NamesPage {
             return "<p class=\"none\">\(text.isEmpty ? "No name is known yet." : isOver)</p>"
         }
         let lines = rows.map { row -> HTML in
-            let state: HTML =
-                row.isLate
-                ? "<mark>waits \(Figure.duration(row.unsent ?? 0))</mark><small>\(Words.delay(row.delay))</small>"
-                : row.delay == "not-before"
-                    ? "waits, as its producer asked"
-                    : row.event == "end" ? "ended" : row.event.isEmpty ? "no event yet" : "nothing waits"
+            let state = Self.state(of: row)
             return """
                 <tr><th scope="row">\(row.link)<small>\(row.app), \(row.kind)</small></th><td>\(state)</td>
                 <td class="number wide">\(Figure.time(row.acceptedAt))</td><td class="wide">\(row.node)</td></tr>
@@ -53,6 +48,15 @@ struct NamesPage {
         }
         let columns: [Column] = [.text("Name"), .text("Newest state"), .wideNumber("Published"), .wide("Owner")]
         return "<section>\(.table(columns, lines))</section>"
+    }
+
+    static func state(of row: NameRow) -> HTML {
+        if row.isLate {
+            return "<mark>waits \(Figure.duration(row.unsent ?? 0))</mark><small>\(Words.delay(row.delay))</small>"
+        }
+        if let miss = row.miss { return "<mark>not delivered</mark><small>\(miss)</small>" }
+        if row.delay == "not-before" { return "waits, as its producer asked" }
+        return row.event == "end" ? "ended" : row.event.isEmpty ? "no event yet" : "nothing waits"
     }
 
     private var more: HTML {

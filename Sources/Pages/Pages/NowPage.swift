@@ -37,6 +37,7 @@ struct NowPage {
             \(NodeStrip(known).body)
             </div>
             \(waits)
+            \(Undelivered(known, .missed).table)
             \(figures)
             <div class="pair">
             \(way)
@@ -169,6 +170,9 @@ struct Verdict {
         } else if let unserved {
             (mood, word) = (.bad, "Not all of them.")
             sentence = "\(unserved.text)."
+        } else if let missed = Undelivered(known, .missed).sentence {
+            (mood, word) = (.bad, "Not all of them.")
+            sentence = missed
         } else if let silent = health.troubles.first(where: { [.nodeSilent, .nodeUnasked].contains($0.code) }),
             !late.isEmpty
         {
@@ -191,6 +195,9 @@ struct Verdict {
                 APNs refuses \(Figure.count(refused, "token")) and takes \(Figure.count(used)): those phones get \
                 nothing. Mostly <code>environment</code> or <code>bundle_id</code> is not that of their app.
                 """
+        } else if let tokenless = Undelivered(known, .tokenless).sentence {
+            (mood, word) = (.good, "All that can be reached.")
+            sentence = "\(tokenless)\(health.isHealthy ? "" : " Something else is wrong, too." as HTML)"
         } else if names == 0 {
             (mood, word) = (.good, "There is nothing to show yet.")
             sentence = "<a href=\"/console/publish\">Publish an event</a>, and this page says who has it."

@@ -32,7 +32,9 @@ struct PhoneStates {
         if row.kind == "activity", document.figure("tokens") == 0, taken == nil {
             return newest.card("Newest state", "\(published), and no phone has it")
         }
-        guard row.isLate || row.delay == "not-before" else {
+        let waits = row.isLate || row.delay == "not-before"
+        let title = waits ? "Waiting" : row.miss == nil ? "Not confirmed" : "Not delivered"
+        guard waits || row.miss != nil || row.outcome == "unknown" else {
             let shown = taken?["payload"].map { LockScreen($0) } ?? newest
             let note: HTML = taken.map { "taken by APNs at \(Figure.time($0["at_ms"]?.integer))" } ?? published
             let nothing = shown.empty("Waiting", "", "Nothing waits longer than a moment.")
@@ -40,11 +42,11 @@ struct PhoneStates {
         }
         guard let taken, let payload = taken["payload"] else {
             let words: HTML = "APNs has taken nothing since this node owns the name, or it was too long ago."
-            return "\(newest.empty("On the phones", "not remembered", words))\(newest.card("Waiting", published))"
+            return "\(newest.empty("On the phones", "not remembered", words))\(newest.card(title, published))"
         }
         let shown = LockScreen(payload)
         let card = shown.card("On the phones", "taken by APNs at \(Figure.time(taken["at_ms"]?.integer))")
-        return "\(card)\(newest.card("Waiting", published, changedFrom: shown))"
+        return "\(card)\(newest.card(title, published, changedFrom: shown))"
     }
 
     private func then(_ time: Int64, _ newest: LockScreen) -> HTML {

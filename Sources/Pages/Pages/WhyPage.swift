@@ -123,14 +123,14 @@ struct WhyPage {
         default: break
         }
         if let name = row["name"].map({ NameRow($0, node: "") }) {
-            if name.isLate { return finding(of: name, about) }
+            if let found = cause(in: name, about) { return found }
             if token["is_behind"]?.bool == true {
                 return Finding(
                     isCause: true, fact: "It has not had a state since it was registered.",
                     advice: "The newest state is on its way to it.", about: about)
             }
             return Finding(
-                isCause: false, fact: "It follows \(name.link), and Apple took the newest state for it.", advice: "",
+                isCause: false, fact: "It follows \(name.link), of which no state is late or refused.", advice: "",
                 about: about)
         }
         let kind: HTML =
@@ -153,14 +153,28 @@ struct WhyPage {
 
     private static func finding(of name: NameRow, _ about: HTML? = nil) -> Finding {
         let about: HTML = about ?? "\(name.link)<small>\(name.app), \(name.kind)</small>"
-        guard name.isLate else {
-            let fact: HTML =
-                name.event == "end"
-                ? "\(name.link) has ended: phones drop what comes later."
-                : "No state of \(name.link) waits to be sent; its page says who follows it."
+        if let found = cause(in: name, about) { return found }
+        let fact: HTML =
+            name.event == "end"
+            ? "\(name.link) has ended: phones drop what comes later."
+            : "No state of \(name.link) waits to be sent; its page says who follows it."
+        return Finding(
+            isCause: name.event == "end", fact: fact, advice: name.event == "end" ? Self.begin : "", about: about)
+    }
+
+    /// What is wrong for all phones of a name.
+    private static func cause(in name: NameRow, _ about: HTML) -> Finding? {
+        if let miss = name.miss, !name.isLate {
             return Finding(
-                isCause: name.event == "end", fact: fact, advice: name.event == "end" ? Self.begin : "", about: about)
+                isCause: true, fact: "The last state of \(name.link) reached no phone: \(miss).", advice: name.remedy,
+                about: about)
         }
+        if name.outcome == "unknown", !name.isLate {
+            return Finding(
+                isCause: true, fact: "The answer of APNs to the newest state of \(name.link) was lost.",
+                advice: "Publish the state again if the phone lacks it.", about: about)
+        }
+        guard name.isLate else { return nil }
         return Finding(
             isCause: true,
             fact: "The newest state of \(name.link) has not left for \(Figure.duration(name.unsent ?? 0)).",

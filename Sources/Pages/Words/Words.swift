@@ -8,6 +8,7 @@ enum Words {
         case "app-budget": "the app's budget is used up, and others are before it"
         case "not-before": "its producer asked for a later time"
         case "turn": "its turn comes at once"
+        case "no-token": "there is no token to send it to"
         case "no-lease": "its node has no lease, and may not send"
         case "disk": "the disk of its node takes no writes"
         case "copies": "not enough other nodes have it yet"

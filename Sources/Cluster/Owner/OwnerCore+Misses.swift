@@ -1,0 +1,74 @@
+public import Delivery
+import Wire
+
+/// A state that will not reach its devices, although nothing of it waits any more.
+struct Miss: Sendable {
+    var sequence: UInt64
+    var outcome: EventOutcome
+}
+
+/// Names whose devices lack a state for good are noted when that happens, so that nobody has to look for them.
+extension OwnerCore {
+    /// Names whose last state was refused or has expired, and of which APNs has taken none since.
+    public var missedCount: Int { misses.count }
+    /// Activities whose last state found no token to go to.
+    public var tokenlessCount: Int { tokenless.count }
+
+    /// Some of the names that `missedCount` counts.
+    public func missedNames(atMost count: Int, now: Moment) -> [NameRow] {
+        misses.keys.prefix(count).map { nameRow($0, now) }
+    }
+
+    /// Some of the names that `tokenlessCount` counts.
+    public func tokenlessNames(atMost count: Int, now: Moment) -> [NameRow] {
+        tokenless.prefix(count).map { nameRow($0, now) }
+    }
+
+    /// `isRefusal` says that APNs objected to the request, and not to its destination.
+    mutating func noteOutcome(_ slot: Int, _ sequence: UInt64, _ outcome: EventOutcome, isRefusal: Bool = false) {
+        if outcome == .apnsAccepted { return clearMiss(slot, upTo: sequence) }
+        guard outcome.isMiss else { return }
+        let taken = EventOutcome.apnsAccepted.code
+        if slots[slot].recent.items.contains(where: { $0.sequence >= sequence && $0.code == taken }) { return }
+        let instance = slots[slot].instance
+        let hasTokens = slots[slot].groups.contains { $0.instance == instance && !$0.destinations.isEmpty }
+        // Tokens die whenever users close activities, and then no phone shows anything wrong.
+        guard isRefusal || hasTokens || slots[slot].key.kind == .channel else { return noteTokenless(slot) }
+        misses[slot] = Miss(sequence: sequence, outcome: outcome)
+    }
+
+    mutating func noteTokenless(_ slot: Int) {
+        guard slots[slot].key.kind == .activity else { return }
+        clearMiss(slot, upTo: .max)
+        tokenless.insert(slot)
+    }
+
+    mutating func clearMiss(_ slot: Int, upTo sequence: UInt64) {
+        guard !misses.isEmpty, let miss = misses[slot], miss.sequence <= sequence else { return }
+        misses[slot] = nil
+    }
+
+    /// A new owner learns from the stored outcome what the former one had noted.
+    mutating func resumeMiss(_ slot: Int) {
+        guard let sequence = slots[slot].recent.items.last?.sequence,
+            let outcome = slots[slot].recent.outcome(ofSequence: sequence)
+        else { return }
+        noteOutcome(slot, sequence, outcome)
+    }
+
+    func lastOutcome(_ slot: Int) -> EventOutcome? {
+        if let miss = misses[slot] { return miss.outcome }
+        guard let sequence = slots[slot].recent.items.last?.sequence,
+            let outcome = slots[slot].recent.outcome(ofSequence: sequence)
+        else { return nil }
+        // An event keeps its outcome when its state goes to a new token or channel after all.
+        return outcome.isMiss && !tokenless.contains(slot) ? nil : outcome
+    }
+}
+
+extension EventOutcome {
+    fileprivate var isMiss: Bool {
+        if case .failed = self { return true }
+        return self == .expired
+    }
+}

@@ -1,0 +1,41 @@
+internal import LiveActivity
+internal import Wire
+
+/// Names of which nothing waits although no phone has their last state.
+struct Undelivered {
+    enum Kind: String {
+        case missed, tokenless
+    }
+
+    private let count: Int64
+    /// Each node names only a few of them.
+    private let rows: [NameRow]
+
+    init(_ known: Knowledge, _ kind: Kind) {
+        var total: Int64 = 0
+        var found: [NameRow] = []
+        for (node, document) in known.answers(where: { $0.subject == .waiting }) {
+            total += document.figure(kind.rawValue + "_count")
+            for row in document[kind.rawValue]?.array ?? [] { found.append(NameRow(row, node: node)) }
+        }
+        count = total
+        rows = found.sorted { $0.name < $1.name }
+    }
+
+    /// Nil when there are none.
+    var sentence: HTML? {
+        guard let first = rows.first, let miss = first.miss else { return nil }
+        let others: HTML = count > 1 ? " Nor did that of \(Figure.count(count - 1, "other name"))." : ""
+        let words: HTML = "The last state of \(first.link) reached no phone: \(miss).\(others)"
+        return words
+    }
+
+    var table: HTML {
+        guard !rows.isEmpty else { return "" }
+        let lines = rows.prefix(8).map { row -> HTML in
+            let why: String = row.miss ?? ""
+            return "<tr><th scope=\"row\">\(row.link)</th><td>\(why.capitalisedFirst). \(row.remedy)</td></tr>"
+        }
+        return .section("What was not delivered", .table([.text("Name"), .text("Why")], lines))
+    }
+}

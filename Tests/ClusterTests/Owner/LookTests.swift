@@ -1,0 +1,36 @@
+import Delivery
+import LiveActivity
+import Testing
+import Wire
+
+@testable import Cluster
+
+/// What an operator is told of names.
+@Suite struct LookTests {
+    @Test(arguments: [.failed(status: 400, reason: "BadTopic"), .expired] as [LaneReport.Outcome])
+    func aStateThatDidNotArriveCountsUntilOneDoes(outcome: LaneReport.Outcome) {
+        var driver = CoreDriver()
+        driver.register("t1")
+        let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
+        driver.report(item, destinations[0], outcome)
+        let rows = driver.core.owner.missedNames(atMost: 8, now: driver.now)
+        let expected: EventOutcome = outcome == .expired ? .expired : .failed(reason: "BadTopic")
+        #expect(rows.first?.outcome == expected)
+        driver.commit()
+        driver.restart(afterMilliseconds: 2_000)
+        driver.commit()
+        #expect(driver.core.owner.missedCount == 1)
+        let out = driver.publishDurably(CoreDriver.event("b")) + driver.wait(milliseconds: 2_000)
+        for (next, places) in out.offers { driver.report(next, places[0], .accepted) }
+        #expect(driver.core.owner.missedCount == 0)
+    }
+
+    @Test func anActivityIsTokenlessUntilATokenComes() {
+        var driver = CoreDriver()
+        driver.publishDurably(CoreDriver.event("a"))
+        #expect(driver.core.owner.tokenlessCount == 1)
+        driver.register("t1")
+        driver.wait(milliseconds: 2_000)
+        #expect(driver.core.owner.tokenlessCount == 0)
+    }
+}
