@@ -13,6 +13,8 @@ struct StartList: Sendable {
     private(set) var all: [DeviceStart] = []
     /// How many say that the user took the activity off the screen.
     private(set) var dismissals = 0
+    /// How many await their update token.
+    private(set) var awaited = 0
     private var index: Index?
 
     func place(of name: DeviceName, _ instance: UInt32) -> Int? {
@@ -34,6 +36,7 @@ struct StartList: Sendable {
     mutating func put(_ start: DeviceStart) {
         if let known = place(of: start.name) { return change(known, to: start) }
         all.append(start)
+        if start.state.awaitsToken { awaited += 1 }
         if start.state == .dismissed { dismissals += 1 }
         if index != nil { note(all.count - 1) } else if all.count > Self.plainMax { makeIndex() }
     }
@@ -42,6 +45,8 @@ struct StartList: Sendable {
     mutating func change(_ place: Int, to start: DeviceStart) {
         if all[place].state == .dismissed { dismissals -= 1 }
         if start.state == .dismissed { dismissals += 1 }
+        if all[place].state.awaitsToken { awaited -= 1 }
+        if start.state.awaitsToken { awaited += 1 }
         let wasDismissed = all[place].state == .dismissed
         all[place] = start
         if wasDismissed, start.state != .dismissed, index?.started.contains(place) == false {

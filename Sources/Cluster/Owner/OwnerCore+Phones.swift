@@ -38,14 +38,17 @@ extension OwnerCore {
             rows.append(row(destination, entry, now))
             if rows.count >= Self.phonesMax { break }
         }
-        for (slot, list) in starts.prefix(Self.phoneLookMax) where rows.count < Self.phonesMax {
+        var startsSeen = 0
+        for (slot, list) in starts {
+            startsSeen += max(1, min(list.all.count, ActivityAnswer.entriesMax))
+            guard startsSeen <= Self.phoneLookMax, rows.count < Self.phonesMax else { break }
             rows += list.all.suffix(ActivityAnswer.entriesMax).filter { $0.name.user == name || $0.name.device == name }
                 .map {
                     PhoneRow(app: $0.name.app, name: nameRow(slot, now), token: nil, start: ActivityStart($0))
                 }
         }
         let isWhole =
-            max(tokens.count, quarantined.count, starts.count, deviceTable.count) <= Self.phoneLookMax
+            max(tokens.count, quarantined.count, startsSeen, deviceTable.count) <= Self.phoneLookMax
         return (Array(rows.prefix(Self.phonesMax)), isWhole)
     }
 

@@ -88,7 +88,9 @@ extension OwnerCore {
     /// Keeps count of the dismissals that whoever has begun the name has here.
     private mutating func changeStarts(_ slot: Int, _ change: (inout StartList) -> Void) {
         let before = starts[slot]?.dismissals ?? 0
+        let awaited = starts[slot]?.awaited ?? 0
         change(&starts[slot, default: StartList()])
+        startsPendingCount += (starts[slot]?.awaited ?? 0) - awaited
         dismissalsNoted.add(slots[slot].beginner, (starts[slot]?.dismissals ?? 0) - before)
     }
 
@@ -120,6 +122,7 @@ extension OwnerCore {
     mutating func takeStarts(_ slot: Int) -> [DeviceStart] {
         guard let list = starts.removeValue(forKey: slot) else { return [] }
         dismissalsNoted.add(slots[slot].beginner, -list.dismissals)
+        startsPendingCount -= list.awaited
         return list.all
     }
 

@@ -210,7 +210,9 @@ public struct OwnerCore: Sendable {
     /// Update tokens that are kept for a while although APNs calls them dead.
     public var deadKeptCount: Int { deadKept.values.reduce(0, +) }
     /// Starts whose update token is awaited.
-    public var startsPendingCount: Int { starts.values.reduce(0) { $0 + $1.all.count { $0.state.awaitsToken } } }
+    public internal(set) var startsPendingCount = 0
+    /// The channels of the cluster, by the name of their app.
+    public private(set) var channelCounts: [String: Int] = [:]
     /// Shards that are served here, the registry among them.
     public var shardCount: Int { shards.count { $0.isOwned } }
     /// Names that wait for Admit.
@@ -228,6 +230,8 @@ public struct OwnerCore: Sendable {
         let mustSendAgain = channels[key].map { $0.revision != entry?.revision } ?? false
         let wasDeleted = entry == nil && channels[key]?.state == .deleting
         channelWatch.note(key, from: channels[key], to: entry, now: now.bootMilliseconds)
+        if channels[key] != nil { channelCounts[key.app, default: 0] -= 1 }
+        if entry != nil { channelCounts[key.app, default: 0] += 1 }
         channels[key] = entry
         guard let slot = index[key] else { return }
         // A new channel of this name has other followers, and begins afresh.

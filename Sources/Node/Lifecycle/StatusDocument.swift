@@ -168,6 +168,7 @@ extension CoreLoop {
             json.beginObject()
             json.member("app", settings.name)
             json.member("environment", settings.environment.rawValue)
+            json.count("channels", core.owner.channelCounts[settings.name] ?? 0)
             json.count("connections", app.connections.count)
             json.count("streams", app.connections.reduce(0) { $0 + $1.streamsInUse })
             json.count("streams_limit", app.connections.reduce(0) { $0 + $1.streamsAllowed })

@@ -98,11 +98,18 @@ struct APNsPage {
     }
 
     private var channels: HTML {
-        let count = known.documents.map { $0.figure("cluster", "channels") }.max() ?? 0
-        return """
-            <section><h2>Channels</h2><p><strong>\(Figure.count(count))</strong> of all apps; Apple gives an app \
-            \(Figure.count(Self.channelsMax)).</p>
-            <p class="gauge">\(Bar.share(count, of: Self.channelsMax))</p></section>
+        // Every node knows all channels, so their figures are not added.
+        var counts: [String: Int64] = [:]
+        for (_, app) in apps {
+            let name = app.text("app")
+            counts[name] = max(counts[name] ?? 0, app.figure("channels"))
+        }
+        let gauges = counts.sorted { $0.key < $1.key }.map { app, count -> HTML in
             """
+            <p>\(app) has <strong>\(Figure.count(count))</strong> of the \(Figure.count(Self.channelsMax)) that Apple \
+            gives an app.</p><p class="gauge">\(Bar.share(count, of: Self.channelsMax))</p>
+            """
+        }
+        return "<section><h2>Channels</h2>\(gauges)</section>"
     }
 }

@@ -33,4 +33,16 @@ import Wire
         driver.wait(milliseconds: 2_000)
         #expect(driver.core.owner.tokenlessCount == 0)
     }
+
+    @Test func startsAndChannelsAreCountedAsTheyChange() {
+        var driver = CoreDriver()
+        driver.registerStart("phone", "s1")
+        let (item, destinations) = driver.publishDurably(CoreDriver.start("s")).offers[0]
+        driver.report(item, destinations[0], .accepted)
+        #expect(driver.core.owner.startsPendingCount == 1)
+        driver.register("t1", device: "phone")
+        #expect(driver.core.owner.startsPendingCount == 0)
+        driver.makeChannel()
+        #expect(driver.core.owner.channelCounts == ["shop": 1])
+    }
 }
