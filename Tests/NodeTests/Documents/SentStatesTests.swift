@@ -37,4 +37,12 @@ import Testing
         }
         #expect(numbers(states, of: 7) == left)
     }
+
+    @Test func noStateIsLostToOthersThatLeaveBeforeItsAnswer() {
+        var states = SentStates()
+        for ticket in 1...UInt64(5_000) { states.offered(state(ticket, 1)) }
+        states.offered(state(7, 2))
+        states.taken(ticket: 7, sequence: 1)
+        #expect(numbers(states, of: 7) == [1])
+    }
 }
