@@ -57,6 +57,12 @@ public enum TraceStage: Hashable, Sendable {
     case replicated(copies: Int)
     /// Its turn has come: it goes to the lanes.
     case admitted
+    /// Its turn has come after this had held it up.
+    case admittedAfter(Deferral)
+    /// It leaves with a later stamp than it was accepted with.
+    case restamped
+    /// A lane could not get it through and tries again.
+    case retried(reason: String)
     /// What became of it.
     case settled(EventOutcome)
 }

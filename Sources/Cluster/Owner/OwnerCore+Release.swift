@@ -211,10 +211,18 @@ extension OwnerCore {
             event: record.event, important: record.keepsPlace, quiet: record.quiet || isQuiet,
             priority: record.priority, expirationSeconds: expiration(of: record, slot),
             expiresAtMilliseconds: record.expiresAtMilliseconds, payload: record.payload, layout: record.layout)
-        if settings.traces { effects.append(.stage(eventID: record.eventID, .admitted)) }
+        if settings.traces {
+            let cause = admission.lastDeferral(of: slots[slot].firstTicket)
+            let stage: TraceStage = cause.map { TraceStage.admittedAfter($0) } ?? TraceStage.admitted
+            effects.append(.stage(eventID: record.eventID, stage))
+            if record.version.sequence != record.born { effects.append(.stage(eventID: record.eventID, .restamped)) }
+            // The item carries the mark, because an effect of its own would take a place in the gate.
+            item.traceMark = RecentEvents.mark(record.eventID)
+        }
         for group in byWarrantor(destinations) {
             item.warrantor = group.warrantor
             after(slots[slot].shard, batch, .offer(item, group.destinations), into: &effects)
+            item.traceMark = 0
         }
     }
 

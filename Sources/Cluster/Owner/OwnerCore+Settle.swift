@@ -107,6 +107,10 @@ extension OwnerCore {
     ) {
         let isKnown = slots[slot].active[active].isDeferred
         slots[slot].active[active].deferral = reason
+        // Only the first is noted: thousands of tokens would push all other events out of the trace.
+        if settings.traces, !isKnown {
+            effects.append(.stage(eventID: slots[slot].active[active].eventID, .retried(reason: reason)))
+        }
         guard !isKnown, slots[slot].active[active].wantsReceipts else { return }
         effects.append(.receipt(receipt(slot, slots[slot].active[active], .deferred)))
     }

@@ -60,7 +60,7 @@ struct RecentEvents: Hashable, Sendable {
 
     var count: Int { items.count }
 
-    private static func mark(_ id: [UInt8]) -> UInt64 { SipHash.hash(id[...], seed: (0, 0)) }
+    static func mark(_ id: [UInt8]) -> UInt64 { SipHash.hash(id[...], seed: (0, 0)) }
 
     /// A short hash of a payload without its timestamp, which a producer may renew when it sends an event again. One
     /// payload in 65,536 is taken for another one.

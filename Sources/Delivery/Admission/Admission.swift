@@ -72,6 +72,9 @@ public struct Admission: Sendable {
         index[ticket].flatMap { entries[Int($0)].waiting ? entries[Int($0)].cause : nil }
     }
 
+    /// What held up a key that has just been released; nil when nothing did.
+    public func lastDeferral(of ticket: UInt64) -> Deferral? { index[ticket].flatMap { entries[Int($0)].cause } }
+
     /// What is left of the budget that a key has of its own; nil when its kind has none.
     public func allowance(of ticket: UInt64, _ account: Account, now: Moment) -> Allowance? {
         guard let budget = settings.key(account.scope) else { return nil }

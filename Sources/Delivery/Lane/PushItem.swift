@@ -6,6 +6,8 @@ public struct PushItem: Sendable, Hashable {
     public var ticket: UInt64
     /// A number for whoever brought the destinations' tokens; 0: APNs has taken something for them before.
     public var warrantor: UInt32 = 0
+    /// The hash of the event's ID, by which its trace notes that the lanes have got it; 0 when nothing is noted.
+    public var traceMark: UInt64 = 0
     /// Sequence number of the version within the key: a higher one is newer.
     public var sequence: UInt64
     /// `aps.timestamp` in whole seconds since 1970 (the stamp).

@@ -1,4 +1,5 @@
 internal import Cluster
+internal import Delivery
 internal import Gateway
 internal import LiveActivity
 internal import Telemetry
@@ -24,6 +25,7 @@ struct EventTrace {
         case handedOn(to: String)
         case versioned(shard: UInt16, ShardVersion)
         case replicated(copies: Int)
+        case retried(reason: String)
         case settled(EventOutcome)
 
         init(stringLiteral value: StaticString) { self = .words(value) }
@@ -40,7 +42,16 @@ struct EventTrace {
 
     /// Notes that an event has reached a stage. `text` says what happened there, in a few words.
     mutating func note(_ eventID: [UInt8], _ stage: Stage, at milliseconds: Int64, _ text: Text) {
-        let note = Note(mark: Self.mark(eventID), stage: stage, atMilliseconds: milliseconds, text: text)
+        add(Note(mark: Self.mark(eventID), stage: stage, atMilliseconds: milliseconds, text: text))
+    }
+
+    /// Notes that an event goes to its lanes, which is only when it is on enough disks.
+    mutating func noteDispatch(mark: UInt64, at milliseconds: Int64) {
+        guard mark != 0 else { return }
+        add(Note(mark: mark, stage: .dispatch, atMilliseconds: milliseconds, text: "handed to its lanes"))
+    }
+
+    private mutating func add(_ note: Note) {
         if notes.count < capacity {
             notes.append(note)
         } else {
@@ -120,6 +131,7 @@ extension EventTrace.Text: CustomStringConvertible {
         case .handedOn(let name): "handed on to \(name)"
         case .versioned(let shard, let version): "shard \(shard), change (\(version.epoch), \(version.count))"
         case .replicated(let copies): copies == 1 ? "on 1 disk" : "on \(copies) disks"
+        case .retried(let reason): "put off and tried again: \(reason)"
         case .settled(let outcome): outcome.reason.isEmpty ? outcome.name : "\(outcome.name): \(outcome.reason)"
         }
     }
@@ -142,9 +154,18 @@ extension EventTrace {
         case .versioned(let shard, let version):
             note(eventID, .replicate, at: milliseconds, .versioned(shard: shard, version))
         case .replicated(let copies): note(eventID, .replicate, at: milliseconds, .replicated(copies: copies))
-        case .admitted:
-            note(eventID, .admit, at: milliseconds, "its turn")
-            note(eventID, .dispatch, at: milliseconds, "its lanes get it when it is on enough disks")
+        case .admitted: note(eventID, .admit, at: milliseconds, "its turn")
+        case .admittedAfter(let cause):
+            let text: Text =
+                switch cause {
+                case .key: "its turn, after the pause between two states of a name"
+                case .channel: "its turn, after waiting for the channel's budget"
+                case .app: "its turn, after waiting for the app's budget"
+                case .notBefore: "its turn, after being held until its time"
+                }
+            note(eventID, .admit, at: milliseconds, text)
+        case .restamped: note(eventID, .admit, at: milliseconds, "with a fresh stamp, because its own grew too old")
+        case .retried(let reason): note(eventID, .dispatch, at: milliseconds, .retried(reason: reason))
         case .settled(let outcome): note(eventID, .settle, at: milliseconds, .settled(outcome))
         }
     }

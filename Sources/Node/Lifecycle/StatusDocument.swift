@@ -71,6 +71,7 @@ extension CoreLoop {
             json.count("sends_failed", port.sendsFailed)
         }
         json.object("route") { json in
+            json.count("events", core.owner.counters.accepted + core.owner.counters.repeated)
             json.count("keys", core.owner.keyCount)
             json.count("tokens", core.owner.tokenCount)
             json.count("device_tokens", core.owner.deviceTokenCount)

@@ -100,10 +100,10 @@ struct NowPage {
 
     private static let stageWords: [(stage: String, meaning: String, path: [String])] = [
         ("ingest", "read and checked", ["stages", "ingest", "messages"]),
-        ("route", "with its owner", ["mesh", "forwards"]),
+        ("route", "with its owner", ["stages", "route", "events"]),
         ("replicate", "on enough disks", ["stages", "replicate", "accepted"]),
         ("admit", "its turn has come", ["stages", "admit", "released"]),
-        ("dispatch", "sent to Apple", ["stages", "dispatch", "offered"]),
+        ("dispatch", "on its way to Apple", ["stages", "dispatch", "offered"]),
         ("settle", "taken by Apple", ["stages", "settle", "reports"]),
     ]
 
@@ -129,7 +129,7 @@ struct NowPage {
     }
 
     private func rate(_ path: [String]) -> Double? {
-        path.count == 3 ? known.rate(path[0], path[1], path[2]) : known.rate(path[0], path[1])
+        known.rate(path[0], path[1], path[2])
     }
 
     private var answers: HTML {

@@ -307,4 +307,15 @@ import Wire
         var quiet = owner()
         #expect((quiet.publish(CoreDriver.event("a", one)) + quiet.commitAll()).stages.isEmpty)
     }
+
+    @Test func whatHoldsAnEventUpIsTold() {
+        var settings = CoreSettings(apps: ["shop"])
+        settings.traces = true
+        var driver = owner(settings: settings)
+        let out = driver.publish(CoreDriver.event("a", one)) + driver.commitAll()
+        #expect(driver.report(out.offers[0], .deferred(reason: "Shutdown")).stages == [.retried(reason: "Shutdown")])
+        _ = driver.publish(CoreDriver.event("b", one)) + driver.commitAll()
+        let stages = driver.wait(milliseconds: 120_000).stages
+        #expect(stages.contains(.admittedAfter(.key)) && stages.contains(.restamped))
+    }
 }

@@ -73,4 +73,12 @@ import Wire
         #expect(document["stuck"]?[1]?["shards"]?.array?.map(\.integer) == [5])
         #expect(document["stuck"]?[1]?["missing"]?.array?.count == 2)
     }
+
+    @Test func dispatchHasAMomentOfItsOwn() throws {
+        var trace = EventTrace()
+        trace.note([1], TraceStage.admitted, at: 10)
+        let mark = try #require(trace.notes(of: [1]).first?.mark)
+        trace.noteDispatch(mark: mark, at: 40)
+        #expect(trace.notes(of: [1]).map(\.atMilliseconds) == [10, 40])
+    }
 }
