@@ -228,4 +228,11 @@ import Wire
         let row: JSONValue = ["name": "a", "is_tokenless": true]
         #expect(try page("/", [Question(.waiting, of: "n1"): ["tokenless": [row]]]).contains("there is no token"))
     }
+
+    @Test func theMatrixShowsRoundTrips() {
+        let document: JSONValue = ["members": [["name": "n2", "state": "alive", "round_trip_ms": 0]]]
+        let nodes = ["n1", "n2"].map { NodeAnswer(name: $0, result: .success(document)) }
+        let known = Knowledge(own: "n1", nodes: nodes, answers: [:], earlier: [:], now: 0)
+        #expect(ClusterPage(known).body.text.contains("ping &lt; 1 ms"))
+    }
 }

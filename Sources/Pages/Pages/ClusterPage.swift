@@ -89,7 +89,12 @@ struct ClusterPage {
                     clock.map {
                         "<small>clock \($0 > 0 ? "+" : "")\($0) ms</small>" as HTML
                     } ?? ""
-                return "<td>\(state == "alive" ? "hears it" : "<mark>\(state)</mark>" as HTML)\(offset)</td>"
+                var heard: HTML = "hears it"
+                if let trip = member?["round_trip_ms"]?.integer {
+                    let time: String = trip < 1 ? "< 1 ms" : Figure.duration(trip)
+                    heard = "ping \(time)"
+                }
+                return "<td>\(state == "alive" ? heard : "<mark>\(state)</mark>" as HTML)\(offset)</td>"
             }
             return "<tr><th scope=\"row\"><bdi>\(node.name)</bdi></th>\(cells)</tr>"
         }
