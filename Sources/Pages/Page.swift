@@ -82,9 +82,7 @@ public struct Page: Sendable {
             }
         case .name(let target, let time): [Question(.name(target, at: time))]
         case .why(let text):
-            text.isEmpty
-                ? []
-                : nodes.flatMap { [Question(.phone(text), of: $0), Question(.names(holding: text, after: 0), of: $0)] }
+            text.isEmpty ? [] : nodes.map { Question(.phone(text), of: $0) }
         case .event(let id): nodes.map { Question(.trace(id), of: $0) }
         case .apns, .cluster, .publish: []
         }

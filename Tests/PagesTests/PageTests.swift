@@ -235,4 +235,20 @@ import Wire
         let known = Knowledge(own: "n1", nodes: nodes, answers: [:], earlier: [:], now: 0)
         #expect(ClusterPage(known).body.text.contains("ping &lt; 1 ms"))
     }
+
+    @Test func whyKnowsTypesAndRepeatsNoToken() throws {
+        let row: JSONValue = ["name": "a", "type": "Match", "undecodable": "aps.content-state.home"]
+        let text = try page("/console/why?phone=a", [Question(.phone("a"), of: "n1"): ["names": [row]]])
+        #expect(text.contains("Match does not decode"))
+        let token = String(repeating: "ab", count: 32)
+        let asked = try page("/console/why?phone=" + token)
+        #expect(!asked.contains(token))
+    }
+
+    @Test func aCardShowsWhatTheTypeDeclares() {
+        let payload: JSONValue = ["aps": ["content-state": ["extra": 1, "due": 3_600]]]
+        let member: JSONValue = ["name": "due", "is_date": true]
+        let text = LockScreen(payload, declared: [member]).card("", "").text
+        #expect(text.contains("01:00:00 UTC") && !text.contains("extra"))
+    }
 }

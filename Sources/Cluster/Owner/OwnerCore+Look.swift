@@ -64,6 +64,38 @@ extension OwnerCore {
         return (rows, slot < slots.count ? slot : nil)
     }
 
+    /// The channels and activities of all apps that have exactly this name.
+    public func names(called text: String, now: Moment) -> [NameRow] {
+        var rows: [NameRow] = []
+        for app in settings.apps {
+            for kind in Key.Kind.allCases {
+                guard let key = Key(app: app, kind: kind, name: text), let slot = index[key] else { continue }
+                rows.append(nameRow(slot, now))
+            }
+        }
+        return rows
+    }
+
+    /// The newest record of a name.
+    public func newestRecord(of name: Key) -> Record? { index[name.base].flatMap { slots[$0].record } }
+
+    /// How many starts of a name are in each state, by its word. `updated` counts those for whose update token APNs has
+    /// taken a state, `counted` those that were looked at, and `known` all.
+    public func startCounts(of name: Key) -> [String: Int] {
+        guard let slot = index[name.base], let all = starts[slot]?.all else { return [:] }
+        var counts = ["known": all.count, "counted": min(all.count, Self.lookMax)]
+        for start in all.suffix(Self.lookMax) {
+            counts[start.state.name, default: 0] += 1
+            guard start.state == .joined else { continue }
+            var owner = TokenOwner(
+                slot: slot, instance: start.instance, user: start.name.user, device: start.name.device)
+            // An app may register its token without naming the user.
+            if owners[owner] == nil { owner.user = [] }
+            if let token = owners[owner], tokens[token]?.wasServed == true { counts["updated", default: 0] += 1 }
+        }
+        return counts
+    }
+
     /// One name; nil when nothing is known of it here.
     public func view(of name: Key, now: Moment) -> NameView? {
         guard let slot = index[name.base] else { return nil }

@@ -1,6 +1,8 @@
 internal import Cluster
+internal import Codes
 internal import Configuration
 internal import Delivery
+internal import Gateway
 internal import LiveActivity
 internal import Telemetry
 internal import Wire
@@ -39,7 +41,13 @@ extension CoreLoop {
     func nameDocument(of name: Key, at time: Int64?, showsPayloads: Bool, now: Moment) -> [UInt8] {
         document { json in
             guard let view = core.owner.view(of: name, now: now) else { return }
-            json.object("name") { json in writeFields(of: view.row, &json) }
+            json.object("name") { json in writeJudged(view.row, &json) }
+            writeMembers(of: name, &json)
+            json.object("start_counts") { json in
+                for (word, count) in core.owner.startCounts(of: name).sorted(by: { $0.key < $1.key }) {
+                    json.count(word, count)
+                }
+            }
             if let record = view.record {
                 json.object("newest") { json in write(record, showsPayloads, &json) }
             }
@@ -60,14 +68,15 @@ extension CoreLoop {
         }
     }
 
-    /// What is known here of a token, a user or a device.
+    /// What is known here of a token, a user, a device or a name.
     func phoneDocument(of text: String, now: Moment) -> [UInt8] {
         let found = core.owner.phones(text, now: now)
         return document { json in
             json.member("is_whole", found.isWhole)
+            json.array("names", core.owner.names(called: text, now: now)) { writeJudged($0, &$1) }
             json.array("found", found.rows) { row, json in
                 json.member("app", settings.apps[Int(row.app)].name)
-                if let name = row.name { json.object("name") { json in writeFields(of: name, &json) } }
+                if let name = row.name { json.object("name") { json in writeJudged(name, &json) } }
                 if let token = row.token { json.object("token") { json in write(token, &json) } }
                 if let start = row.start { json.object("start") { json in write(start, &json) } }
             }
@@ -100,6 +109,32 @@ extension CoreLoop {
         guard let outcome = row.outcome else { return }
         json.member("outcome", outcome.name)
         json.member("reason", outcome.reason)
+    }
+
+    /// A name, and whether the app's type decodes its newest state.
+    private func writeJudged(_ row: NameRow, _ json: inout JSONWriter) {
+        writeFields(of: row, &json)
+        guard let linter = gateway.currentLinter(of: row.key), let schema = linter.onlyType,
+            let record = core.owner.newestRecord(of: row.key)
+        else { return }
+        json.member("type", schema.name)
+        let kind: RequestKind = row.key.kind == .channel ? .broadcast : record.event == .start ? .start : .device
+        let found = linter.decodingError(in: record.payload, as: kind, nowMilliseconds: record.acceptedAtMilliseconds)
+        guard let found else { return }
+        // The detail and the rest of the path may quote the payload, which not every reader may see.
+        let path: String = found.path.split(separator: ".").prefix(3).joined(separator: ".")
+        let words: String = "\(path): \(found.code.meaning)"
+        json.member("undecodable", words)
+    }
+
+    /// The members of a state as the app's type declares them.
+    private func writeMembers(of name: Key, _ json: inout JSONWriter) {
+        guard let schema = gateway.currentLinter(of: name)?.onlyType else { return }
+        json.array("state_members", Array(schema.contentState.prefix(100))) { property, json in
+            let isDate: Bool = property.shape == Shape.date || property.shape == Shape.optional(.date)
+            json.member("name", property.name)
+            json.member("is_date", isDate)
+        }
     }
 
     private func write(_ record: Record, _ showsPayloads: Bool, _ json: inout JSONWriter) {

@@ -53,10 +53,23 @@ function say(text, isStale) {
   if (place && place.textContent !== text) place.textContent = text;
 }
 
+// Addresses are kept in the history and sent on, so a question about a token stays out of the address.
+let privateAddress;
+
+document.addEventListener('submit', event => {
+  const token = event.target.querySelector('#phone')?.value.trim() ?? '';
+  if (!/^[0-9a-f]{32,}$/i.test(token)) return;
+  event.preventDefault();
+  privateAddress = `/console/why?phone=${token}`;
+  history.replaceState(null, '', '/console/why');
+  renew();
+});
+
 async function renew() {
   if (document.hidden) return;
   try {
-    const answer = await fetch(location.href, { cache: 'no-store', signal: AbortSignal.timeout(8000) });
+    const address = privateAddress ?? location.href;
+    const answer = await fetch(address, { cache: 'no-store', signal: AbortSignal.timeout(8000) });
     if (!answer.ok) throw new Error(answer.statusText);
     const page = new DOMParser().parseFromString(await answer.text(), 'text/html');
     localise(page);

@@ -9,12 +9,31 @@ struct LockScreen {
     private let alert: String
     private let event: String
 
-    init(_ payload: JSONValue) {
+    /// `declared` holds the members of the app's type, if that is known.
+    init(_ payload: JSONValue, declared: [JSONValue]? = nil) {
         let aps = payload["aps"]
-        members = Array(Self.flat(aps?["content-state"], "").prefix(Self.membersMax))
+        members = Array(Self.decoded(aps?["content-state"], declared).prefix(Self.membersMax))
         event = aps?.text("event") ?? ""
         let words = aps?["alert"]
         alert = words?.string ?? [words?["title"], words?["body"]].compactMap { $0?.string }.joined(separator: ": ")
+    }
+
+    /// An app sees only the members that its type declares, and reads dates as seconds since 2001.
+    private static func decoded(_ state: JSONValue?, _ declared: [JSONValue]?) -> [(name: String, value: String)] {
+        guard let declared else { return flat(state, "") }
+        var found: [(name: String, value: String)] = []
+        for member in declared {
+            let name = member.text("name")
+            let value: JSONValue? = state?[name]
+            var seconds: Int64? = value?.integer
+            if case .decimal(let number)? = value { seconds = Int64(exactly: number.rounded()) }
+            if member["is_date"]?.bool == true, let seconds, seconds >= 0 {
+                found.append((name: name, value: Figure.clock(seconds % 86_400 * 1000) + " UTC"))
+            } else {
+                found += flat(value, name)
+            }
+        }
+        return found
     }
 
     /// Members of members get the names of both.

@@ -57,6 +57,9 @@ struct NamePage {
         if let miss = row.miss, !row.isTokenless || row.outcome == "failed" {
             return "Its phones lack its last state: <mark>\(miss)</mark>. \(row.remedy)"
         }
+        if !row.undecodable.isEmpty {
+            return "<mark>\(row.typeName) does not decode its newest state.</mark> \(row.undecodable)"
+        }
         if row.delay == "not-before" { return "Its newest state waits until the time that its producer named." }
         if row.kind == "activity", document.figure("tokens") == 0 {
             let quarantined = document["followers"]?.array?.contains { !$0.text("quarantine").isEmpty } ?? false
@@ -143,18 +146,20 @@ struct NamePage {
 
     /// From the wish to start an activity to its end, as far as phones have told.
     private func starts(_ document: JSONValue) -> HTML {
-        let states = (document["starts"]?.array ?? []).map { $0.text("state") }
-        guard !states.isEmpty else { return "" }
-        func count(_ known: String...) -> Int64 { Int64(states.count { known.contains($0) }) }
+        guard let counts = document["start_counts"], counts.figure("counted") > 0 else { return "" }
+        func count(_ words: String...) -> Int64 { words.reduce(0) { $0 + counts.figure($1) } }
         let vain = count("refused", "limited", "no-start-token", "sending")
-        let all = Int64(states.count)
+        let all = count("counted")
+        let total = count("known")
+        let part: HTML = total > all ? "<p>These are the last \(all) of \(total).</p>" : ""
         let steps: [(HTML, Int64)] = [
             ("asked", all), ("taken by APNs", all - vain),
             ("token reported", count("joined", "dismissed", "ended", "channel")),
+            ("updated, and still following", count("updated")),
             ("ended or dismissed", count("dismissed", "ended")),
         ]
         let rows = steps.map { "<li><strong>\($1)</strong> <span>\($0)</span>\(Bar.share($1, of: all))</li>" as HTML }
-        return "<section><h2>Starts</h2><ol class=\"funnel\">\(rows)</ol></section>"
+        return "<section><h2>Starts</h2><ol class=\"funnel\">\(rows)</ol>\(part)</section>"
     }
 
     private func followers(_ document: JSONValue) -> HTML {
@@ -163,7 +168,7 @@ struct NamePage {
             return .section("Followers", words)
         }
         let tokens = document["followers"]?.array ?? []
-        let rows = tokens.prefix(20).map { token -> HTML in
+        let rows = tokens.map { token -> HTML in
             let who = [token.text("user"), token.text("device")].filter { !$0.isEmpty }.joined(separator: ", ")
             let trouble = token.text("quarantine")
             let state: HTML =
@@ -177,8 +182,16 @@ struct NamePage {
                 ? "<code>\(token.text("token"))</code>" : "<a href=\"\(address.text)\"><bdi>\(who)</bdi></a>"
             return "<tr><th scope=\"row\">\(name)</th><td>\(state)</td></tr>"
         }
-        let table: HTML = rows.isEmpty ? "" : .table([.text("Phone"), .text("State")], rows)
+        let columns: [Column] = [.text("Phone"), .text("State")]
+        var table: HTML = rows.isEmpty ? "" : .table(columns, Array(rows.prefix(20)))
+        if rows.count > 20 {
+            let rest: HTML = .table(columns, Array(rows.dropFirst(20)))
+            table += "<details><summary>\(Int64(rows.count - 20)) more</summary>\(rest)</details>"
+        }
         let count = document.figure("tokens")
+        if count > Int64(rows.count) {
+            table += "<p class=\"after\">Not all are listed: <a href=\"/console/why\">ask for a phone</a>.</p>"
+        }
         let words = count == 0 ? "No phone gets its states." : "\(Figure.count(count, "phone")) by token."
         return "<section><h2>Followers</h2><p>\(words)</p>\(table)</section>"
     }

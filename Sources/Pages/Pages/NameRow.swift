@@ -15,6 +15,9 @@ struct NameRow {
     let outcome: String
     let reason: String
     let isTokenless: Bool
+    /// The app's type for it, and why that does not decode its newest state; empty when the node says nothing.
+    let typeName: String
+    let undecodable: String
     /// The node that owns it.
     let node: String
 
@@ -35,6 +38,8 @@ struct NameRow {
         delay = document.text("waits_for")
         outcome = document.text("outcome")
         reason = document.text("reason")
+        typeName = document.text("type")
+        undecodable = document.text("undecodable")
         isTokenless = document["is_tokenless"]?.bool == true
         self.node = node
     }

@@ -21,8 +21,12 @@ struct PhoneStates {
                 <code>payloads = true</code> in <code>[reader.NAME]</code>.</p>
                 """
         }
-        let cards = time.map { then($0, LockScreen(payload)) } ?? now(LockScreen(payload))
+        let cards = time.map { then($0, screen(payload)) } ?? now(screen(payload))
         return "<section><div class=\"phones\">\(cards)</div>\(search)</section>"
+    }
+
+    private func screen(_ payload: JSONValue) -> LockScreen {
+        LockScreen(payload, declared: document["state_members"]?.array)
     }
 
     private var published: HTML { "published at \(Figure.time(row.acceptedAt))" }
@@ -35,7 +39,7 @@ struct PhoneStates {
         let waits = row.isLate || row.delay == "not-before"
         let title = waits ? "Waiting" : row.miss == nil ? "Not confirmed" : "Not delivered"
         guard waits || row.miss != nil || row.outcome == "unknown" else {
-            let shown = taken?["payload"].map { LockScreen($0) } ?? newest
+            let shown = taken?["payload"].map { screen($0) } ?? newest
             let note: HTML = taken.map { "taken by APNs at \(Figure.time($0["at_ms"]?.integer))" } ?? published
             let nothing = shown.empty("Waiting", "", "Nothing waits longer than a moment.")
             return "\(shown.card("On the phones", note))\(nothing)"
@@ -44,7 +48,7 @@ struct PhoneStates {
             let words: HTML = "APNs has taken nothing since this node owns the name, or it was too long ago."
             return "\(newest.empty("On the phones", "not remembered", words))\(newest.card(title, published))"
         }
-        let shown = LockScreen(payload)
+        let shown = screen(payload)
         let card = shown.card("On the phones", "taken by APNs at \(Figure.time(taken["at_ms"]?.integer))")
         return "\(card)\(newest.card(title, published, changedFrom: shown))"
     }
@@ -54,7 +58,7 @@ struct PhoneStates {
             let words: HTML = "Nobody remembers what they showed then."
             return "\(newest.empty("On the phones then", Figure.time(time), words))\(newest.card("Newest", published))"
         }
-        let shown = LockScreen(payload)
+        let shown = screen(payload)
         let note: HTML = "at \(Figure.time(time)), taken by APNs at \(Figure.time(showed["at_ms"]?.integer))"
         return "\(shown.card("On the phones then", note))\(newest.card("Newest", published, changedFrom: shown))"
     }

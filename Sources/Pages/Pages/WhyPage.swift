@@ -1,3 +1,4 @@
+internal import Codes
 internal import LiveActivity
 internal import Wire
 
@@ -13,9 +14,10 @@ struct WhyPage {
     }
 
     private let text: String
-    private let findings: [Finding]
-    private let names: [NameRow]
-    private let isWhole: Bool
+    let findings: [Finding]
+    /// Whether every state that was found was compared with the app's type.
+    private let isTyped: Bool
+    let isWhole: Bool
     /// Nodes that may know it and did not answer.
     private let silent: [String]
 
@@ -25,12 +27,20 @@ struct WhyPage {
         let rows = answers.flatMap { $0.document["found"]?.array ?? [] }
         silent = known.silent { $0.subject == .phone(text) }
         isWhole = answers.allSatisfy { $0.document["is_whole"]?.bool == true }
-        names = known.answers { $0.subject == .names(holding: text, after: 0) }.flatMap { node, document in
+        let names: [NameRow] = answers.flatMap { node, document in
             (document["names"]?.array ?? []).map { NameRow($0, node: node) }
-        }.filter { $0.name == text }
+        }
+        let followed: [NameRow] = rows.compactMap { $0["name"] }.map { NameRow($0, node: "") }
+        let all = names + followed
+        isTyped = !all.isEmpty && all.allSatisfy { !$0.typeName.isEmpty }
         let found = rows.map { Self.finding($0) } + names.map { Self.finding(of: $0) }
         findings = found.filter(\.isCause) + found.filter { !$0.isCause }
     }
+
+    /// Pages are sent on and pictured, so they do not repeat a token.
+    private var shown: String { (PushToken(text)?.digits.count ?? 0) >= 32 ? "" : text }
+
+    var command: String { "carillon why " + (shown.isEmpty ? "TOKEN" : ShellWord.quoted(shown)) }
 
     var body: HTML {
         """
@@ -38,7 +48,7 @@ struct WhyPage {
         <form action="/console/why" role="search">
         <label for="phone">A token, or the name of a user, a device or an activity</label>
         <div class="row">
-        <input id="phone" name="phone" type="search" value="\(text)" maxlength="512" autocomplete="off"
+        <input id="phone" name="phone" type="search" value="\(shown)" maxlength="512" autocomplete="off"
         spellcheck="false">
         <button>Find out</button></div></form></section>
         \(text.isEmpty ? Self.opening : answer)
@@ -51,31 +61,35 @@ struct WhyPage {
 
     // MARK: The answer
 
-    private var answer: HTML {
+    var verdict: (mood: String, fact: HTML, advice: String) {
         guard let first = findings.first else {
-            if let silent = silent.first {
-                return """
-                    <section class="answer late"><h2 class="verdict">Not known.</h2>
-                    <p class="lead">\(silent) did not answer, and the others do not know it. Try again in a moment.</p>
-                    </section>
-                    """
+            if let node = silent.first {
+                return ("late", "Not known.", "\(node) did not answer, and the others do not know it. Try again soon.")
             }
-            return """
-                <section class="answer bad"><h2 class="verdict">Nobody here knows it.</h2>
-                <p class="lead">Either the app never registered it, or Apple said that its token is dead and it was
-                removed.</p><p>Let the app observe pushTokenUpdates and register what comes. A token that Apple calls
-                dead comes back only from the app itself.\(isWhole ? "" : Self.partly)</p></section>
-                """
+            return ("bad", "Nobody here knows it.", Self.unknown)
         }
-        let verdict: HTML =
-            first.isCause
-            ? "<h2 class=\"verdict\">\(first.fact)</h2><p class=\"lead\">\(first.advice)</p>"
-            : """
-            <h2 class="verdict">Here all is well with it.</h2>
-            <p class="lead">Apple has taken what was sent. If the phone shows something else, it is off or offline, Live
-            Activities are switched off there, or its app cannot decode the state: let the linter look at the payload
-            with the app's types.</p>
+        if first.isCause { return ("bad", first.fact, first.advice) }
+        let types = isTyped ? "The app's type decodes the newest state." : Self.untyped
+        return ("good", "Here all is well with it.", "\(Self.well) \(types)")
+    }
+
+    private static let unknown = """
+        Either the app never registered it, or Apple said that its token is dead and it was removed. Let the app \
+        observe pushTokenUpdates and register what comes: a dead token comes back only from the app itself.
+        """
+    private static let well = """
+        If the phone shows something else, it is off or offline, or Live Activities are switched off there.
+        """
+    private static let untyped = """
+        Or its app cannot decode the state: that is checked here only for names that have one type in the app's schema.
+        """
+
+    private var answer: HTML {
+        let (mood, fact, lead) = verdict
+        let head: HTML = """
+            <section class="answer \(mood)"><h2 class="verdict">\(fact)</h2><p class="lead">\(lead)</p></section>
             """
+        guard !findings.isEmpty else { return isWhole ? head : "\(head)<p class=\"after\">\(Self.partly)</p>" }
         let rows = findings.prefix(40).enumerated().map { index, finding -> HTML in
             // What to do about the first cause stands above.
             let advice = index == 0 && finding.isCause ? "" : finding.advice
@@ -86,13 +100,13 @@ struct WhyPage {
                 """
         }
         return """
-            <section class="answer \(first.isCause ? "bad" : "good")">\(verdict)</section>
+            \(head)
             <section><h2>What is known</h2>\(.table([.text("Of"), .text("It is so")], rows))
             <p class="after">\(isWhole ? "" : Self.partly)</p></section>
             """
     }
 
-    private static let partly: HTML = " There are more tokens than are looked at for a name: ask by the token itself."
+    static let partly: HTML = "There are more tokens than are looked at for a name: ask by the token itself."
 
     // MARK: Findings
 
@@ -168,6 +182,11 @@ struct WhyPage {
             return Finding(
                 isCause: true, fact: "The last state of \(name.link) reached no phone: \(miss).", advice: name.remedy,
                 about: about)
+        }
+        if !name.undecodable.isEmpty {
+            return Finding(
+                isCause: true, fact: "\(name.typeName) does not decode the newest state of \(name.link).",
+                advice: name.undecodable, about: about)
         }
         if name.outcome == "unknown", !name.isLate {
             return Finding(

@@ -29,6 +29,7 @@ import Wire
         var driver = CoreDriver()
         driver.publishDurably(CoreDriver.event("a"))
         #expect(driver.core.owner.tokenlessCount == 1)
+        #expect(driver.core.owner.names(called: "order", now: driver.now).map(\.isTokenless) == [true])
         driver.register("t1")
         driver.wait(milliseconds: 2_000)
         #expect(driver.core.owner.tokenlessCount == 0)
@@ -42,6 +43,7 @@ import Wire
         #expect(driver.core.owner.startsPendingCount == 1)
         driver.register("t1", device: "phone")
         #expect(driver.core.owner.startsPendingCount == 0)
+        #expect(driver.core.owner.startCounts(of: CoreDriver.activity())["joined"] == 1)
         driver.makeChannel()
         #expect(driver.core.owner.channelCounts == ["shop": 1])
     }
