@@ -95,7 +95,7 @@ let composition: [Target] = [
         dependencies: [
             "Codes", "LiveActivity", "Wire", "Overview", "Cluster", "Delivery", "Loops", "Telemetry", "Configuration",
             "Terminal", "Messaging", "Web", "CarillonClient", "SimulatedAPNs", "APNsSimulator", "LocalCluster",
-            "SimulatedCluster", "Node", "CLinux",
+            "SimulatedCluster", "Node", "Pages", "CLinux",
         ],
         swiftSettings: strict,
         // Replaces malloc (Docs/Decisions/0010). Not in debug builds: sanitizers bring an allocator of their own.

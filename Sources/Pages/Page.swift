@@ -96,14 +96,13 @@ public struct Page: Sendable {
             let page = NowPage(known)
             return Frame(known, .now, title: page.verdict.word, command: "carillon status").answer(page.body)
         case .names(let text, _):
-            return Frame(known, .names, title: "Names", command: "carillon channel list --app APP")
+            let command = text.isEmpty ? "carillon names" : "carillon names \(ShellWord.quoted(text))"
+            return Frame(known, .names, title: "Names", command: command)
                 .answer(NamesPage(known, text: text).body)
         case .name(let target, let time): return NamePage(known, target, at: time).answer
         case .why(let text):
-            return Frame(
-                known, .why, title: "Why is this phone wrong?", command: "carillon activity show NAME --app APP"
-            )
-            .answer(WhyPage(known, text: text).body)
+            let page = WhyPage(known, text: text)
+            return Frame(known, .why, title: "Why is this phone wrong?", command: page.command).answer(page.body)
         case .event(let id):
             return Frame(known, .names, title: "Event \(id)", command: "carillon trace \(ShellWord.quoted("\(id)"))")
                 .answer(

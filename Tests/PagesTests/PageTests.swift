@@ -251,4 +251,11 @@ import Wire
         let text = LockScreen(payload, declared: [member]).card("", "").text
         #expect(text.contains("01:00:00 UTC") && !text.contains("extra"))
     }
+
+    @Test func theTerminalGetsTheSameWords() {
+        let document: JSONValue = ["names": [Self.refused], "is_whole": true]
+        let why = PlainAnswer.why("a", [NodeAnswer(name: "n1", result: .success(document))])
+        #expect(!why.isWell && why.text.hasPrefix("The last state of a reached no phone: it was refused (BadTopic)."))
+        #expect(PlainAnswer.cells(ofName: Self.names[0])[2] == "match/<script>alert(1)</script>")
+    }
 }

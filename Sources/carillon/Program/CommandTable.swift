@@ -38,6 +38,8 @@ enum CommandTable {
         (ShardRecoverCommand.command, ShardRecoverCommand.run),
         (ClusterRecoverCommand.command, ClusterRecoverCommand.run),
         (TraceCommand.command, TraceCommand.run),
+        (NamesCommand.command, NamesCommand.run),
+        (WhyCommand.command, WhyCommand.run),
         (MetricsCommand.command, MetricsCommand.run),
         (ConfigCommands.check, ConfigCommands.check),
         (ConfigCommands.explain, ConfigCommands.explain),

@@ -1,0 +1,63 @@
+public import LiveActivity
+public import Overview
+internal import Wire
+
+/// What views of the console say, without markup: the command line says it in the same words.
+public enum PlainAnswer {
+    /// Why a phone is wrong, from what the nodes have answered to `phone`.
+    public static func why(_ text: String, _ nodes: [NodeAnswer]) -> (isWell: Bool, text: String, json: JSONValue) {
+        var answers: [Question: Knowledge.Answer] = [:]
+        for node in nodes { answers[Question(.phone(text), of: node.name)] = node.result }
+        let page = WhyPage(Knowledge(own: "", nodes: nodes, answers: answers, earlier: [:], now: 0), text: text)
+        let (mood, fact, advice) = page.verdict
+        var lines: [String] = [fact.plain, printable(advice)]
+        var findings: [JSONValue] = []
+        for finding in page.findings {
+            lines.append("- \(finding.about.plain): \(finding.fact.plain)")
+            if !finding.advice.isEmpty, finding.advice != advice { lines.append("  " + printable(finding.advice)) }
+            let entry: JSONValue = [
+                "about": .string(finding.about.plain), "is_cause": .bool(finding.isCause),
+                "fact": .string(finding.fact.plain), "advice": .string(finding.advice),
+            ]
+            findings.append(entry)
+        }
+        if !page.isWhole { lines.append(WhyPage.partly.plain) }
+        let isWell = mood == "good"
+        let json: JSONValue = [
+            "is_well": .bool(isWell), "verdict": .string(fact.plain), "advice": .string(advice),
+            "is_whole": .bool(page.isWhole), "findings": .array(findings),
+        ]
+        return (isWell, lines.joined(separator: "\n") + "\n", json)
+    }
+
+    /// App, kind, name and state of a name in a node's list.
+    public static func cells(ofName document: JSONValue) -> [String] {
+        let row = NameRow(document, node: "")
+        return [printable(row.app), printable(row.kind), printable(row.name), NamesPage.state(of: row).plain]
+    }
+
+    /// Escaping takes out the control characters that a terminal would obey.
+    private static func printable(_ text: String) -> String { ("\(text)" as HTML).plain }
+}
+
+extension HTML {
+    /// The words without the markup; small print stands in brackets.
+    fileprivate var plain: String {
+        let signs: [String: String] = [
+            "&amp;": "&", "&lt;": "<", "&gt;": ">", "&quot;": "\"", "&#39;": "'", "<small>": " (", "</small>": ")",
+        ]
+        var result = ""
+        var markup = ""
+        var end: Unicode.Scalar?
+        for scalar in text.unicodeScalars {
+            if end == nil, scalar == "<" { end = ">" }
+            if end == nil, scalar == "&" { end = ";" }
+            if end == nil { result.unicodeScalars.append(scalar) } else { markup.unicodeScalars.append(scalar) }
+            guard scalar == end else { continue }
+            result += signs[markup] ?? ""
+            markup = ""
+            end = nil
+        }
+        return result
+    }
+}

@@ -1,0 +1,63 @@
+internal import Codes
+internal import LiveActivity
+internal import Overview
+internal import Pages
+internal import Terminal
+internal import Wire
+
+/// `carillon names`: channels and activities, and how their newest states stand.
+enum NamesCommand {
+    static let command = Command(
+        "names", "List channels and activities, and how their newest states stand.",
+        details: "Asks every node for the names that it owns. Ends with 1 when a node does not answer.",
+        arguments: [CommandArgument("TEXT", "Part of a name; without it, all names.", optional: true)],
+        options: [CommandOption.integer("limit", 1...10_000, "Most names of each node.").fallback("50")]
+            + Program.askingOptions,
+        examples: [
+            CommandExample("carillon names match/", "Lists the names that hold a text."),
+            CommandExample("carillon names --limit 1000 -o json", "Lists more, for a program."),
+        ])
+
+    static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        let text = invocation.argument("TEXT") ?? ""
+        guard text.utf8.count <= Key.nameBytesMax else {
+            throw Fault(.badOptionValue, "at most \(Key.nameBytesMax) bytes", at: "TEXT")
+        }
+        let limit: Int = invocation.integer("limit") ?? 50
+        let circle = try NodeCircle(program, invocation)
+        defer { circle.close() }
+        let firsts = circle.ask(.names(holding: text, after: 0))
+        _ = try firsts.documents()
+        var table = Table([.text("APP"), .text("KIND"), .text("NAME"), .text("NEWEST STATE"), .text("OWNER")])
+        var nodes: [JSONValue] = []
+        var status = ExitStatus.success
+        for first in firsts {
+            let others: [String] = firsts.map(\.name).filter { $0 != first.name }
+            var answer = first
+            var rows: [JSONValue] = first.document?["names"]?.array ?? []
+            var place: Int64 = 0
+            while rows.count < limit, let next = answer.document?["next"]?.integer, next > place,
+                let more = circle.ask(.names(holding: text, after: next), except: others).first
+            {
+                (answer, place) = (more, next)
+                rows += more.document?["names"]?.array ?? []
+            }
+            var isWhole = rows.count <= limit && answer.document?["next"]?.integer == nil
+            if !isWhole { program.console.say("\(first.name) may have more: raise --limit.") }
+            if case .failure(let fault) = answer.result {
+                program.console.say("\(first.name): \(fault)")
+                isWhole = false
+                status = .failed
+            }
+            rows = Array(rows.prefix(limit))
+            for row in rows {
+                let cells: [String] = PlainAnswer.cells(ofName: row) + [first.name]
+                table.append(cells.map { Table.Cell($0) })
+            }
+            let node: JSONValue = ["node": .string(first.name), "is_whole": .bool(isWhole), "names": .array(rows)]
+            nodes.append(node)
+        }
+        program.console.show(table, json: .array(nodes))
+        return status
+    }
+}
