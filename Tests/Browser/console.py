@@ -4,6 +4,7 @@ import base64
 import json
 import os
 import pathlib
+import re
 import signal
 import socket
 import subprocess
@@ -159,6 +160,11 @@ def fill(cluster):
         cluster.publish(name, 1)
     cluster.ask("POST", "activities/match%2Fann/tokens", {"token": "ab" * 32, "user": "ann", "device": "ann-phone"})
     cluster.publish("match/ann", 1, "activities")
+    cluster.ask("POST", "devices/tokens", {
+        "token": "cd" * 32, "kind": "start", "attributes_type": "Match", "user": "bob", "device": "bob-phone"})
+    start = {"event": "start", "attributes-type": "Match", "attributes": {}, "content-state": {"home": 0},
+             "alert": {"title": "Kick-off", "body": "The match begins."}, "input-push-token": 1}
+    cluster.ask("POST", "activities/match%2Fbob/events?event=start&user=bob&device=bob-phone", {"aps": start}, "start")
     # Faster than the budget: what is newest has to wait.
     for number in range(2, 16):
         cluster.publish("match/7", number)
@@ -208,9 +214,19 @@ def look_at_all(browser, cluster, pictures):
         "now": "/", "names": "/console/names", "name": name_page("match/7"), "script": name_page(SCRIPT),
         "activity": name_page("match/ann", "activity"), "why": "/console/why?phone=ann",
         "event": "/console/event?id=match/7-1", "apns": "/console/apns", "cluster": "/console/cluster",
-        "publish": "/console/publish",
+        "publish": "/console/publish", "starts": name_page("match/bob", "activity"),
     }
-    return look(browser, cluster, pictures, views, LOOKS)
+    problems = []
+    page = open_page(browser, cluster, problems)
+    until(lambda: page.goto(ADDRESS + views["starts"]).ok and page.locator(".funnel").count())
+    page.goto(ADDRESS + "/console/why")
+    page.fill("#phone", "ab" * 32)
+    page.keyboard.press("Enter")
+    page.wait_for_selector(".verdict")
+    if "ab" * 32 in page.url + page.content():
+        problems.append("a whole token is in the address or on the page")
+    page.context.close()
+    return problems + look(browser, cluster, pictures, views, LOOKS)
 
 
 def look_at_trouble(browser, cluster, pictures):
@@ -340,6 +356,29 @@ def keep_out(browser, cluster, _):
     return problems
 
 
+def look_at_demo(browser, carillon, pictures):
+    """The address and the password that the demo prints lead to its match. The match outlasts any slow machine."""
+    arguments = "demo --plain --nodes 1 --seconds 600 --devices 10 --tokens 2".split()
+    with tempfile.NamedTemporaryFile() as log:
+        def invitation():
+            return re.search(r"(http://\S+) \(any name, password (\S+)\)", pathlib.Path(log.name).read_text())
+
+        demo = subprocess.Popen([carillon, *arguments], stdout=log)
+        try:
+            until(invitation, seconds=120)
+            address, password = invitation().groups()
+            page = browser.new_page(http_credentials={"username": "eyes", "password": password})
+            channel = page.locator("tbody a[href*='channel=']")
+            until(lambda: page.goto(address + "console/names").ok and channel.count())
+            match = urllib.parse.urljoin(address, channel.first.get_attribute("href"))
+            until(lambda: page.goto(match).ok and page.locator(".phone").count())
+            page.screenshot(path=pictures / "demo.png", full_page=True)
+            page.close()
+        finally:
+            demo.terminate()
+            demo.wait(timeout=60)
+
+
 def main():
     carillon, pictures = os.path.abspath(sys.argv[1]), pathlib.Path(sys.argv[2])
     pictures.mkdir(parents=True, exist_ok=True)
@@ -353,6 +392,8 @@ def main():
                 begin = time.monotonic()
                 problems += part(browser, cluster, pictures)
                 print(f"{part.__name__}: {time.monotonic() - begin:.0f} s", flush=True)
+            cluster.end()  # the demo gets the processors
+            look_at_demo(browser, carillon, pictures)
             browser.close()
     finally:
         cluster.end()
