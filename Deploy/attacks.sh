@@ -12,7 +12,7 @@ stage "packages"
 need_swift
 need_packages "${build_packages[@]}"
 stage "build"
-swift build --build-tests --explicit-target-dependency-import-check error
+build_tests
 if [ -z "${CARILLON_BINARY:-}" ]; then
     build_release
     export CARILLON_BINARY="$carillon"

@@ -11,8 +11,7 @@ need_packages "${build_packages[@]}" "${bench_packages[@]}"
 stage "release build"
 export CARILLON_BENCHMARKS=1
 build_release
-swift build -c release --product carillon-bench --explicit-target-dependency-import-check error \
-    -Xswiftc -cross-module-optimization
+build_optimised carillon-bench
 bench="$(dirname "$carillon")/carillon-bench"
 
 if [ $# -gt 0 ]; then

@@ -87,13 +87,21 @@ need_compose() { # podman-compose in a private environment under .build
     compose="$PWD/$compose"
 }
 
-build_tests() { # builds everything with its tests
-    swift build --build-tests --explicit-target-dependency-import-check error
+swift_build() { # ARGUMENT...: the compiler spends a tenth of its time in malloc, and less in jemalloc's with huge pages
+    LD_PRELOAD=libjemalloc.so.2 MALLOC_CONF=thp:always swift build --explicit-target-dependency-import-check error "$@"
+}
+
+build_tests() { # builds everything with its tests, and nothing for debuggers
+    swift_build --build-tests -debug-info-format none
+}
+
+build_optimised() { # PRODUCT. Tables of lines are all that backtraces and addr2line need
+    swift_build -c release --static-swift-stdlib --product "$1" -Xswiftc -cross-module-optimization \
+        -debug-info-format none -Xswiftc -gline-tables-only
 }
 
 build_release() { # builds the carillon command as it is shipped
-    swift build -c release --static-swift-stdlib --product carillon --explicit-target-dependency-import-check error \
-        -Xswiftc -cross-module-optimization
+    build_optimised carillon
     carillon="$PWD/$(swift build -c release --show-bin-path | sed "s|^$PWD/||")/carillon"
     export carillon
 }
