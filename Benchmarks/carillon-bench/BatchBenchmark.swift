@@ -48,7 +48,7 @@ enum BatchBenchmark {
             print("h2load did not run: apt-get install nghttp2-client")
             return 1
         }
-        let ratio = TransportBenchmark.median(ours.map(\.cpu)) / TransportBenchmark.median(theirs.map(\.cpu))
+        let ratio = Measure.median(ours.map(\.cpu)) / Measure.median(theirs.map(\.cpu))
         print(
             "batch / h2load: \(TransportBenchmark.decimals(ratio)) (goal: at most \(TransportBenchmark.decimals(goal)))"
         )

@@ -57,7 +57,7 @@ enum TransportBenchmark {
             print("h2load did not run: apt-get install nghttp2-client")
             return 1
         }
-        let ratio = median(ours.map(\.cpu)) / median(theirs.map(\.cpu))
+        let ratio = Measure.median(ours.map(\.cpu)) / Measure.median(theirs.map(\.cpu))
         print("Carillon / h2load: \(decimals(ratio)) (goal: at most \(decimals(goal)))")
         return ratio <= goal ? 0 : 1
     }
@@ -112,14 +112,11 @@ enum TransportBenchmark {
         let cpu = samples.map(\.cpu)
         func column(_ text: String) -> String { text + String(repeating: " ", count: max(1, 8 - text.count)) }
         print(
-            name + String(repeating: " ", count: 12 - name.count) + column(decimals(median(cpu))) + "         "
+            name + String(repeating: " ", count: 12 - name.count) + column(decimals(Measure.median(cpu))) + "         "
                 + column(decimals(cpu.min() ?? 0)) + column(decimals(cpu.max() ?? 0))
-                + column("\(Int(1000 / median(samples.map(\.wall))))") + column(decimals(median(samples.map(\.p50))))
-                + column(decimals(median(samples.map(\.p99)))))
-    }
-
-    static func median(_ values: [Double]) -> Double {
-        values.isEmpty ? 0 : values.sorted()[values.count / 2]
+                + column("\(Int(1000 / Measure.median(samples.map(\.wall))))")
+                + column(decimals(Measure.median(samples.map(\.p50))))
+                + column(decimals(Measure.median(samples.map(\.p99)))))
     }
 
     static func decimals(_ value: Double) -> String {
