@@ -100,12 +100,17 @@ final class BatchLog {
     // MARK: Reading
 
     /// Hands out the newest entry of every name that has a value.
-    func load(_ body: (Entry) -> Void) throws(Fault) {
+    func load(vitalKinds: [UInt8] = [], _ body: (Entry) -> Void) throws(Fault) {
         var seen = SeenNames()
         try backwards.bind(1, newest)
         defer { backwards.reset() }
         while try backwards.step() {
-            for entry in try entries().reversed() where seen.insert(entry.name) && entry.value != nil { body(entry) }
+            for entry in try entries().reversed() where seen.insert(entry.name) && entry.value != nil {
+                guard !vitalKinds.contains(entry.kind) || entry.isWhole else {
+                    throw Fault(.storageCorrupt, "the disk has spoilt a row of kind \(entry.kind)", at: database.path)
+                }
+                body(entry)
+            }
         }
     }
 

@@ -44,6 +44,8 @@ enum Schema {
             }
             try database.execute("PRAGMA user_version = \(settings.layout)")
         }
+        // After a conversion the write-ahead log is as large as the store. Housekeeping says it when this fails.
+        try? database.checkpoint(truncate: true)
     }
 
     /// Layouts 1 and 2 had a row for each key, and a journal of newer ones.

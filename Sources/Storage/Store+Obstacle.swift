@@ -26,8 +26,12 @@ extension Store {
         let database = try Database(path: path)
         try database.execute("PRAGMA locking_mode = EXCLUSIVE")
         _ = try Schema.layout(of: database, known: settings.layout)
-        guard try Schema.has("batches", database) else { return }
-        try BatchLog(database, sliceBytes: settings.sliceBytes).load { _ in }
+        guard try Schema.has("batches", database) else {
+            let needed = 2 * Int64(StoreFile.pageBytes) * (try database.integer("PRAGMA page_count"))
+            guard let (free, _) = FreeSpace.look(path), free < needed else { return }
+            throw Fault(.storageFull, "the first start converts the file, which needs \(needed >> 20) MiB", at: path)
+        }
+        try BatchLog(database, sliceBytes: settings.sliceBytes).load(vitalKinds: settings.vitalKinds) { _ in }
     }
 
     /// What keeps the disk of a directory from taking a small database: tried with a file that is removed again. Also

@@ -57,17 +57,13 @@ public final class Store: Sendable {
     /// Hands every key's latest value to `body` (kind, key, value), in no order. Between `open` and `start` only, on
     /// the caller's thread.
     ///
-    /// Throws `storageCorrupt` when the disk has spoilt a key, or a value of one of the `vitalKinds`. Other values are
-    /// handed out as they lie there: they bear checksums of their own, and the caller knows what their loss means.
-    public func load(vitalKinds: [UInt8] = [], _ body: (UInt8, [UInt8], [UInt8]) -> Void) throws(Fault) {
+    /// Throws `storageCorrupt` when the disk has spoilt a key, or a value of one of the settings' `vitalKinds`.
+    public func load(_ body: (UInt8, [UInt8], [UInt8]) -> Void) throws(Fault) {
         let file = file.withLock { $0 }
         precondition(file != nil, "load after start")
-        var spoilt: UInt8?
-        try file?.batches.load { entry in
-            if vitalKinds.contains(entry.kind), !entry.isWhole { spoilt = entry.kind }
+        try file?.batches.load(vitalKinds: settings.vitalKinds) { entry in
             body(entry.kind, Array(entry.key), entry.value.map { Array($0) } ?? [])
         }
-        if let spoilt { throw Fault(.storageCorrupt, "the disk has spoilt a row of kind \(spoilt)", at: directory) }
     }
 
     /// Starts the writer. `onCommit` is called on its thread, once per transaction, in order: all batches after those

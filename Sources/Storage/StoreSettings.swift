@@ -21,6 +21,9 @@ public struct StoreSettings: Sendable, Hashable {
     /// The form of the rows, a number that only grows. The store does not look into them: it refuses a file with a
     /// higher one, untouched, and writes this one into a file with a lower one.
     public var layout: Int
+    /// Kinds of which a spoilt value makes `load` fail. Other values are handed out as they lie on disk: they bear
+    /// checksums of their own, and the caller knows what their loss means.
+    public var vitalKinds: [UInt8] = []
 
     /// Makes settings; all of them must be positive.
     public init(

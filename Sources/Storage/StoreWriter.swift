@@ -21,6 +21,10 @@ struct StoreWriter {
     private var earlierCommits: (Int64, Int64) = (0, 0)
     /// Bytes that a sweep has to read to keep ahead of the commits.
     private var owedBytes = 0
+    /// A sweep that has met a spoilt batch would read everything newer again, only to meet it again.
+    private var sweepsRestUntil = Int64.min
+    /// Most slices between a write that found no room and the next attempt.
+    private static let slicesForRoom = 64
 
     init(
         file: StoreFile, settings: StoreSettings, figures: Lock<StoreStatistics>,
@@ -72,13 +76,16 @@ struct StoreWriter {
         lost = failure
         onCommit(batches[batches.count - 1].number, failure)
         resting = false
-        if failure == nil { keepUp(with: file.batches.bytes - bytesBefore) } else { makeRoom() }
+        if failure == nil { keepUp(with: file.batches.bytes - bytesBefore) }
+        if failure?.code == .storageFull { makeRoom() }
         if file.logPages > settings.checkpointPagesMax { checkpoint(truncate: false) }
         committedAt = Clock.bootMilliseconds()
     }
 
     private var isSweepDue: Bool {
-        file.batches.isSweeping || file.batches.bytes > max(settings.sweepBytesMin, 2 * file.batches.sweptBytes)
+        guard Clock.bootMilliseconds() >= sweepsRestUntil else { return false }
+        return file.batches.isSweeping || chores.isFailing(.sweeping)
+            || file.batches.bytes > max(settings.sweepBytesMin, 2 * file.batches.sweptBytes)
     }
 
     /// Sweeps four times what came in, so that a sweep ends however fast batches are written.
@@ -95,7 +102,7 @@ struct StoreWriter {
     private mutating func makeRoom() {
         checkpoint(truncate: false)
         resting = false
-        while !resting, file.batches.hasUnswept {
+        for _ in 0..<Self.slicesForRoom where !resting && file.batches.hasUnswept {
             sweep()
             if file.logPages > 0 { checkpoint(truncate: false) }
         }
@@ -117,12 +124,12 @@ struct StoreWriter {
     }
 
     private var isUntidy: Bool {
-        isSweepDue || file.logPages >= settings.checkpointPagesWhenIdle || chores.trouble != nil
+        isSweepDue || file.logPages >= settings.checkpointPagesWhenIdle || chores.isFailing(.writingBack)
     }
 
     private mutating func tidy() {
         let isLogLong = file.logPages >= settings.checkpointPagesWhenIdle
-        if !isLogLong, isSweepDue || chores.isFailing(.sweeping) { sweep() } else { checkpoint(truncate: false) }
+        if !isLogLong, isSweepDue { sweep() } else { checkpoint(truncate: false) }
     }
 
     /// Empties the write-ahead log.
@@ -136,6 +143,7 @@ struct StoreWriter {
         let failure = attempt { () throws(Fault) in try batches.sweepSlice() }
         // A sweep that failed begins anew, and its first slices going well does not mean that it will end.
         if !batches.isSweeping { note(.sweeping, failure) }
+        if failure != nil { sweepsRestUntil = Clock.bootMilliseconds() + Self.restMilliseconds }
         let hasEnded = failure == nil && !batches.isSweeping
         figures.withLock { figures in
             figures.sweeps += hasEnded ? 1 : 0

@@ -68,9 +68,9 @@ import Testing
         Scratch.write(bytes, to: scratch.data + "/node.sqlite")
         let expected: Code? = place == "the key" ? .storageCorrupt : nil
         #expect(loadFault(scratch.data)?.code == expected && Store.obstacle(directory: scratch.data)?.code == expected)
-        let store = try Store.open(directory: scratch.data)
-        #expect(throws: Fault.self) { try store.load(vitalKinds: [1]) { _, _, _ in } }
-        store.stop()
+        var settings = StoreSettings()
+        settings.vitalKinds = [1]
+        #expect(Store.obstacle(directory: scratch.data, settings: settings)?.code == .storageCorrupt)
     }
 
     @Test func aKillBetweenCommitsLosesNothingReported() throws {

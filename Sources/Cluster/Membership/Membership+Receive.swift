@@ -23,7 +23,7 @@ extension Membership {
             takeJoin(name, member, header, now: now, into: &effects)
         case .refused(let reason, let detail):
             guard header.target == me.id else { return counters.misaddressed += 1 }
-            if reason == .running || reason == .nameTaken { isTwin = true }
+            if reason == .running || reason == .nameTaken { calledTwinAt = now.bootMilliseconds }
             noteRefusal(reason, by: header.sender, detail, now: now, into: &effects)
         default:
             guard admits(header, into: &effects) else { return }

@@ -121,6 +121,8 @@ extension Membership {
 
     mutating func runTwins(now: Moment, into effects: inout [MembershipEffect]) {
         let time = now.bootMilliseconds
+        // Older programs drop the frames of a twin, so it would never hear that the name is free.
+        if let called = calledTwinAt, time - called >= Self.successionMilliseconds { calledTwinAt = nil }
         twins.removeAll { time - $0.heardAt >= Self.forgetMilliseconds }
         for twin in twins where time >= twin.due {
             guard let place = twins.firstIndex(of: twin) else { continue }

@@ -47,8 +47,9 @@ public struct Membership: Sendable {
     /// Who came under the name of a member that lived.
     var twins: [Twin] = []
 
-    /// This process was told that another one has its name, and has been let in nowhere since.
-    var isTwin = false
+    /// When this process was last told that another one has its name; nil once it is let in, or that is long ago.
+    var calledTwinAt: Int64?
+    var isTwin: Bool { calledTwinAt != nil }
 
     var hasStarted = false
     var startedAt: Int64 = 0
@@ -176,6 +177,6 @@ extension Membership {
             if peer.told != nil, mayTell(of: peer) { hasNews = true }
             if let suspicion = peer.suspicion { earliestSuspicion = min(earliestSuspicion, suspicion.deadline) }
         }
-        if presentCount > 0 { isTwin = false }
+        if presentCount > 0 { calledTwinAt = nil }
     }
 }

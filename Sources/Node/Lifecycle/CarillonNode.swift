@@ -125,7 +125,7 @@ public final class CarillonNode: Sendable {
     ) throws(Fault) -> NodeCore {
         var generator = SystemRandomNumberGenerator()
         var core = NodeCore(settings: settings, description: description, random: generator.next())
-        try store.load(vitalKinds: StoredLayout.vitalKinds) { core.restore(kind: $0, key: $1, value: $2) }
+        try store.load { core.restore(kind: $0, key: $1, value: $2) }
         let now = Moment(wallMilliseconds: Clock.wallMilliseconds(), bootMilliseconds: Clock.bootMilliseconds())
         let random = (0..<64).map { _ in UInt8.random(in: 0...255, using: &generator) }
         let faults = core.finishRestore(randomBytes: random, now: now, into: &effects)

@@ -183,6 +183,7 @@ extension StoreSettings {
     init(_ settings: Settings) {
         self.init()
         layout = StoredLayout.number
+        vitalKinds = StoredLayout.vitalKinds
         waitingBatchesMax = settings.limits.storeQueue
         checkpointPagesWhenIdle = min(settings.storage.checkpointPages, checkpointPagesWhenIdle)
         checkpointPagesMax = settings.storage.checkpointPages
