@@ -163,7 +163,8 @@ struct NodeHealth {
         },
         Rule(.diskSlow) { facts in
             guard facts.commitMilliseconds > commitMilliseconds, !facts.diskIsFailing else { return [] }
-            return [(facts.name, "each write to the disk of \(facts.name) takes \(facts.commitMilliseconds) ms or more")]
+            let text = "each write to the disk of \(facts.name) takes \(facts.commitMilliseconds) ms or more"
+            return [(facts.name, text)]
         },
         Rule(.rowsSpoilt) { facts in
             guard facts.spoiltRows > 0 else { return [] }

@@ -36,7 +36,7 @@ public enum ClusterRescue {
         let store = try Store.open(directory: directory, settings: StoreSettings(settings))
         defer { store.stop() }
         var recovery = ClusterRecovery()
-        try store.load(vitalKinds: StoredLayout.vitalKinds) { kind, key, value in recovery.restore(kind: kind, key: key, value: value) }
+        try store.load(vitalKinds: StoredLayout.vitalKinds) { recovery.restore(kind: $0, key: $1, value: $2) }
         let plan = try recovery.plan()
         if isMeant { try write(plan.writes, to: store) }
         return Report(
