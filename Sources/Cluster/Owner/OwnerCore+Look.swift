@@ -18,6 +18,8 @@ public struct NameRow: Hashable, Sendable {
     public var outcome: EventOutcome?
     /// Whether its last state found no token to go to.
     public var isTokenless: Bool
+    /// Whether `outcome` holds for only some of its devices, and APNs took the state for others.
+    public var isPartial: Bool
 }
 
 /// Everything about a name that may be seen.
@@ -114,7 +116,8 @@ extension OwnerCore {
             key: slots[slot].instanceKey, event: slots[slot].record?.event,
             acceptedAtMilliseconds: slots[slot].record?.acceptedAtMilliseconds,
             unsentMilliseconds: since.map { max(0, now.bootMilliseconds - $0) },
-            delay: since == nil ? nil : delay(slot), outcome: lastOutcome(slot), isTokenless: tokenless.contains(slot))
+            delay: since == nil ? nil : delay(slot), outcome: lastOutcome(slot), isTokenless: tokenless.contains(slot),
+            isPartial: misses[slot]?.isPartial ?? false)
     }
 
     private func delay(_ slot: Int) -> Delay {

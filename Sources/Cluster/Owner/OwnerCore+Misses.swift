@@ -5,11 +5,13 @@ import Wire
 struct Miss: Sendable {
     var sequence: UInt64
     var outcome: EventOutcome
+    /// APNs took it for other devices. That is not stored, so a new owner does not know of it.
+    var isPartial = false
 }
 
 /// Names whose devices lack a state for good are noted when that happens, so that nobody has to look for them.
 extension OwnerCore {
-    /// Names whose last state was refused or has expired, and of which APNs has taken none since.
+    /// Names whose last state was refused or has expired for a device, and of which APNs has taken none since.
     public var missedCount: Int { misses.count }
     /// Activities whose last state found no token to go to.
     public var tokenlessCount: Int { tokenless.count }
@@ -27,7 +29,7 @@ extension OwnerCore {
     /// `isRefusal` says that APNs objected to the request, and not to its destination.
     mutating func noteOutcome(_ slot: Int, _ sequence: UInt64, _ outcome: EventOutcome, isRefusal: Bool = false) {
         if outcome == .apnsAccepted { return clearMiss(slot, upTo: sequence) }
-        guard outcome.isMiss else { return }
+        guard outcome.isMiss, sequence >= (misses[slot]?.sequence ?? 0) else { return }
         let taken = EventOutcome.apnsAccepted.code
         if slots[slot].recent.items.contains(where: { $0.sequence >= sequence && $0.code == taken }) { return }
         let instance = slots[slot].instance
@@ -35,6 +37,15 @@ extension OwnerCore {
         // Tokens die whenever users close activities, and then no phone shows anything wrong.
         guard isRefusal || hasTokens || slots[slot].key.kind == .channel else { return noteTokenless(slot) }
         misses[slot] = Miss(sequence: sequence, outcome: outcome)
+    }
+
+    /// An event counts as accepted when APNs took it for one device, which says nothing of the others.
+    mutating func notePartialMiss(_ slot: Int, _ event: ActiveEvent) {
+        guard event.tally.failed > 0 || event.tally.expired > 0, misses[slot] == nil else { return }
+        let taken = EventOutcome.apnsAccepted.code
+        if slots[slot].recent.items.contains(where: { $0.sequence > event.sequence && $0.code == taken }) { return }
+        let outcome: EventOutcome = event.tally.failed > 0 ? .failed(reason: event.refusal) : .expired
+        misses[slot] = Miss(sequence: event.sequence, outcome: outcome, isPartial: true)
     }
 
     mutating func noteTokenless(_ slot: Int) {
@@ -45,6 +56,8 @@ extension OwnerCore {
 
     mutating func clearMiss(_ slot: Int, upTo sequence: UInt64) {
         guard !misses.isEmpty, let miss = misses[slot], miss.sequence <= sequence else { return }
+        // That a newcomer gets the same state does not help those who lack it.
+        if miss.isPartial, miss.sequence == sequence { return }
         misses[slot] = nil
     }
 

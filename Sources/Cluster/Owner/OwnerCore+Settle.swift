@@ -141,6 +141,7 @@ extension OwnerCore {
         let event = slots[slot].active.remove(at: active)
         slots[slot].recent.settle(event.sequence, outcome)
         noteOutcome(slot, event.sequence, outcome, isRefusal: event.tally.failed > 0)
+        if outcome == .apnsAccepted { notePartialMiss(slot, event) }
         touchSettlement(slot)
         if event.wantsReceipts {
             let receipt = CoreEffect.receipt(receipt(slot, event, outcome))

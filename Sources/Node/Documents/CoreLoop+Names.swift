@@ -109,6 +109,7 @@ extension CoreLoop {
         guard let outcome = row.outcome else { return }
         json.member("outcome", outcome.name)
         json.member("reason", outcome.reason)
+        if row.isPartial { json.member("is_partial", row.isPartial) }
     }
 
     /// A name, and whether the app's type decodes its newest state.

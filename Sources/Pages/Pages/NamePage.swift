@@ -55,7 +55,8 @@ struct NamePage {
                 """
         }
         if let miss = row.miss, !row.isTokenless || row.outcome == "failed" {
-            return "Its phones lack its last state: <mark>\(miss)</mark>. \(row.remedy)"
+            let who: String = row.isPartial ? "Some of its phones" : "Its phones"
+            return "\(who) lack its last state: <mark>\(miss)</mark>. \(row.remedy)"
         }
         if !row.undecodable.isEmpty {
             return "<mark>\(row.typeName) does not decode its newest state.</mark> \(row.undecodable)"

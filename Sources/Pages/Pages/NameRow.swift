@@ -15,6 +15,8 @@ struct NameRow {
     let outcome: String
     let reason: String
     let isTokenless: Bool
+    /// Whether the outcome holds for only some of its phones.
+    let isPartial: Bool
     /// The app's type for it, and why that does not decode its newest state; empty when the node says nothing.
     let typeName: String
     let undecodable: String
@@ -41,6 +43,7 @@ struct NameRow {
         typeName = document.text("type")
         undecodable = document.text("undecodable")
         isTokenless = document["is_tokenless"]?.bool == true
+        isPartial = document["is_partial"]?.bool == true
         self.node = node
     }
 
@@ -50,6 +53,10 @@ struct NameRow {
         if isTokenless { return Words.delay("no-token") }
         return outcome == "expired" ? "it expired before APNs took it" : nil
     }
+
+    /// How far the state of `miss` came, for a sentence and for a label.
+    var reach: String { isPartial ? "reached only some phones" : "reached no phone" }
+    var missLabel: String { isPartial ? "not delivered to all" : "not delivered" }
 
     /// What to do about `miss`.
     var remedy: String {

@@ -54,7 +54,7 @@ struct NamesPage {
         if row.isLate {
             return "<mark>waits \(Figure.duration(row.unsent ?? 0))</mark><small>\(Words.delay(row.delay))</small>"
         }
-        if let miss = row.miss { return "<mark>not delivered</mark><small>\(miss)</small>" }
+        if let miss = row.miss { return "<mark>\(row.missLabel)</mark><small>\(miss)</small>" }
         if row.delay == "not-before" { return "waits, as its producer asked" }
         return row.event == "end" ? "ended" : row.event.isEmpty ? "no event yet" : "nothing waits"
     }

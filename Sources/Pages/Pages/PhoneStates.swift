@@ -37,6 +37,7 @@ struct PhoneStates {
             return newest.card("Newest state", "\(published), and no phone has it")
         }
         let waits = row.isLate || row.delay == "not-before"
+        if row.isPartial, !waits { return newest.card("Newest state", "\(published); not all phones are up to date") }
         let title = waits ? "Waiting" : row.miss == nil ? "Not confirmed" : "Not delivered"
         guard waits || row.miss != nil || row.outcome == "unknown" else {
             let shown = taken?["payload"].map { screen($0) } ?? newest

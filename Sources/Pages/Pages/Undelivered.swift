@@ -1,7 +1,7 @@
 internal import LiveActivity
 internal import Wire
 
-/// Names of which nothing waits although no phone has their last state.
+/// Names of which nothing waits although phones lack their last state.
 struct Undelivered {
     enum Kind: String {
         case missed, tokenless
@@ -25,8 +25,8 @@ struct Undelivered {
     /// Nil when there are none.
     var sentence: HTML? {
         guard let first = rows.first, let miss = first.miss else { return nil }
-        let others: HTML = count > 1 ? " Nor did that of \(Figure.count(count - 1, "other name"))." : ""
-        let words: HTML = "The last state of \(first.link) reached no phone: \(miss).\(others)"
+        let others: HTML = count > 1 ? " Phones also lack that of \(Figure.count(count - 1, "other name"))." : ""
+        let words: HTML = "The last state of \(first.link) \(first.reach): \(miss).\(others)"
         return words
     }
 

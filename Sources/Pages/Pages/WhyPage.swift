@@ -176,11 +176,11 @@ struct WhyPage {
             isCause: name.event == "end", fact: fact, advice: name.event == "end" ? Self.begin : "", about: about)
     }
 
-    /// What is wrong for all phones of a name.
+    /// What is wrong for the phones of a name.
     private static func cause(in name: NameRow, _ about: HTML) -> Finding? {
         if let miss = name.miss, !name.isLate {
             return Finding(
-                isCause: true, fact: "The last state of \(name.link) reached no phone: \(miss).", advice: name.remedy,
+                isCause: true, fact: "The last state of \(name.link) \(name.reach): \(miss).", advice: name.remedy,
                 about: about)
         }
         if !name.undecodable.isEmpty {
