@@ -38,11 +38,10 @@ json.dump(document, open(sys.argv[1], "w"))
 END
 # Streams have no end, and lines no form that schemathesis can write. What is well-formed may still be refused: lengths
 # count bytes, and some members go together.
-# To discard or restore a made-up channel ID ends in a 502, which schemathesis takes for a crash.
 env -C "$home" "$python" -m schemathesis.cli run "$home/openapi.json" --url "$address" \
     --header "Authorization: Bearer $token" \
     --exclude-path /v1/receipts --exclude-path '/v1/apps/{app}/events' \
-    --exclude-path-regex '/(changes|discard|restore)$' \
+    --exclude-path-regex '/changes$' \
     --exclude-checks positive_data_acceptance --max-examples 25 --request-timeout 30 --workers 1 "$@" || {
     tail -n 20 "$home/node.log" >&2
     exit 1

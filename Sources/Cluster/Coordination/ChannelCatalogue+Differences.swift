@@ -148,6 +148,12 @@ extension ChannelCatalogue {
         return nil
     }
 
+    /// Apple does not state the size of its IDs, so only APNs can tell some malformed ones.
+    static func blamesID(_ reason: String) -> Bool {
+        let words: [Substring] = reason.split(whereSeparator: { !$0.isLetter })
+        return words.contains(where: { $0 == "BadChannelId" })
+    }
+
     mutating func discarded(app: UInt16, _ answer: ChannelAnswer, into effects: inout [Effect]) {
         guard let discard = lines[app]?.discards.first else { return }
         lines[app]?.discards.removeFirst()
@@ -156,6 +162,8 @@ extension ChannelCatalogue {
         switch answer {
         case .deleted, .missing:
             effects.append(.answer(origin: origin, .channelDeleted(wasKnown: answer == .deleted)))
+        case .refused(let reason) where Self.blamesID(reason):
+            refuse(origin, .badField, reason, at: "channel_id", into: &effects)
         case .refused(let reason): refuse(origin, .channelFailed, reason, into: &effects)
         default: refuse(origin, .channelFailed, reason(answer), retry: true, into: &effects)
         }

@@ -186,6 +186,8 @@ extension ChannelCatalogue {
             effects.append(
                 .answer(origin: wish.origin, .channel(entries[wish.key]!.summary(of: wish.key), isNew: false)))
         case .missing: refuse(wish.origin, .badField, "APNs has no such channel", at: "channel_id", into: &effects)
+        case .refused(let reason) where Self.blamesID(reason):
+            refuse(wish.origin, .badField, reason, at: "channel_id", into: &effects)
         case .refused(let reason): refuse(wish.origin, .channelFailed, reason, into: &effects)
         default: refuse(wish.origin, .channelFailed, reason(answer), retry: true, into: &effects)
         }
