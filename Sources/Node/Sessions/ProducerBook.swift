@@ -245,6 +245,10 @@ struct ProducerBook {
     /// adds one for whoever made it, and he cannot make connections for another name.
     private mutating func suspend(acceptedAt: Int64, now: Int64) {
         let names = accounts.filter { $0.value.silent.contains { $0.canBe(acceptedAt: acceptedAt) } }.keys.sorted()
+        // Connections of honest producers that happened to be silent must not add up over months.
+        if recentFloods(now: now) == nil {
+            for name in accounts.keys { with(name) { $0.suspects = $0.silent.count(where: \.isSuspect) } }
+        }
         if !names.isEmpty { floods = (floods.count + 1, now, names) }
         for name in names {
             let isTooOften: Bool = with(name) { account in

@@ -22,7 +22,7 @@ public enum PlainAnswer {
             findings.append(entry)
         }
         if !page.isWhole { lines.append(WhyPage.partly.plain) }
-        let isWell = mood == "good"
+        let isWell = mood == "good" && nodes.allSatisfy { $0.document != nil }
         let json: JSONValue = [
             "is_well": .bool(isWell), "verdict": .string(fact.plain), "advice": .string(advice),
             "is_whole": .bool(page.isWhole), "findings": .array(findings),

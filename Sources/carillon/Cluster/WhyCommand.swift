@@ -9,7 +9,7 @@ internal import Wire
 enum WhyCommand {
     static let command = Command(
         "why", "Say why a phone shows something wrong, and what to do.",
-        details: "Asks every node, as the console does. Ends with 1 when it finds a cause, or nothing at all.",
+        details: "Asks every node. Ends with 1 when it finds a cause, or nothing at all, or a node does not answer.",
         arguments: [CommandArgument("PHONE", "A token, or the name of a user, a device or an activity.")],
         options: Program.askingOptions,
         examples: [
