@@ -138,7 +138,7 @@ struct MembershipBench {
         bench.join(MembershipBench.member(4, name: "n2"))
         #expect(bench.refusal == nil, "n2 is asked first whether it still lives")
         bench.effects = []
-        bench.join(MembershipBench.member(4, name: "n1"))
+        bench.join(MembershipBench.member(5, name: "n1"))
         #expect(bench.refusal == .nameTaken)
         bench.effects = []
         bench.membership.setRemoved([NodeID(high: 0, low: 2)])
