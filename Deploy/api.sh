@@ -36,6 +36,13 @@ for path in document["paths"].values():
                 parameter["schema"] = {"type": "string", "enum": ["cricket"]}
 json.dump(document, open(sys.argv[1], "w"))
 END
+# A body that is too long is refused with 413, which schemathesis does not count as a refusal by itself.
+cat >"$home/schemathesis.toml" <<'END'
+[checks.negative_data_rejection]
+expected-statuses = ["4xx", "503"]
+END
+# CI asks the same every time, so that a change is judged by itself.
+if [ -n "${CI:-}" ]; then set -- --seed 1 "$@"; fi
 # Streams have no end, and lines no form that schemathesis can write. What is well-formed may still be refused: lengths
 # count bytes, and some members go together.
 env -C "$home" "$python" -m schemathesis.cli run "$home/openapi.json" --url "$address" \
