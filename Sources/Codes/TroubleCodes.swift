@@ -169,7 +169,7 @@ extension Code {
     /// And no other reason is known.
     public static let statesLate = trouble(
         130, "states-late", "Devices have lacked their newest state for more than 15 s.",
-        "See what else is wrong; carillon status --node shows each stage of a node.")
+        "carillon why NAME says what it waits for; carillon status --node shows each stage of a node.")
     /// A few activities, while others are served.
     public static let destinationsLate = trouble(
         131, "destinations-late", "A few devices have lacked their newest state for more than 15 s; others are served.",
@@ -217,6 +217,11 @@ extension Code {
         170, "starts-silent", "APNs takes starts of an app, and phones do not report the update tokens.",
         "Try a start on a phone of your own. If nothing shows, its push-to-start token is dead: users have to open the "
             + "app once, and the app has to report the new token.", isWarning: true)
+
+    /// Nothing of them waits, so they are not late.
+    public static let statesMissed = trouble(
+        173, "states-missed", "The last state of a name was refused or expired within the last 15 minutes.",
+        "It is not sent again. carillon why NAME has the reason and what to do.", isWarning: true)
 
     // MARK: Channels
 
@@ -346,7 +351,8 @@ extension Code {
         coordinatorsDiffer, votersMissing, voterAlone, leaseMissing, shardsUnserved, shardsStuck, shardsUnread,
         copiesMissing, copiesFew,
         statesLate, destinationsLate, apnsCutOff, apnsServesNothing, budgetShort, connectionReplaced, tokensRefused,
-        tokensDied, eventsRefused, eventRefused, startsSilent, channelsMissing, channelsReplaced, channelsUnmanaged,
+        tokensDied, eventsRefused, eventRefused, statesMissed, startsSilent,
+        channelsMissing, channelsReplaced, channelsUnmanaged,
         directoryGone, diskFailing, clockWrong, descriptorsShort, keysUnreadable, diskFilling, tokenEnds,
         diskSlow, rowsSpoilt, clusterRefounded, dataGivenUp, restoredStart, fileRefused,
         limitReached, limitNear, clockUnlikeAPNs, stampsAhead, memoryFlooded,

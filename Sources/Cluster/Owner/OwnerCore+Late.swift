@@ -91,6 +91,7 @@ extension OwnerCore {
         let slot = entry.slot
         guard slots[slot].isUsed, slots[slot].unsentSinceMilliseconds == entry.milliseconds else { return false }
         guard slots[slot].record?.isExpired(atMilliseconds: now.wallMilliseconds) != true else {
+            inputAtMilliseconds = now.wallMilliseconds
             if let sequence = slots[slot].record?.version.sequence { noteOutcome(slot, sequence, .expired) }
             slots[slot].unsentSinceMilliseconds = nil
             return false

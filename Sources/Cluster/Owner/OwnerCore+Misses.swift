@@ -5,6 +5,8 @@ import Wire
 struct Miss: Sendable {
     var sequence: UInt64
     var outcome: EventOutcome
+    /// In milliseconds since 1970.
+    var at: Int64
     /// APNs took it for other devices. That is not stored, so a new owner does not know of it.
     var isPartial = false
 }
@@ -16,9 +18,20 @@ extension OwnerCore {
     /// Activities whose last state found no token to go to.
     public var tokenlessCount: Int { tokenless.count }
 
-    /// Some of the names that `missedCount` counts.
-    public func missedNames(atMost count: Int, now: Moment) -> [NameRow] {
-        misses.keys.prefix(count).map { nameRow($0, now) }
+    /// Nothing follows a refused end, so a miss has to stop being news by itself.
+    private static let missNewsMilliseconds: Int64 = 900_000
+    /// Most misses that one question looks at.
+    private static let missLookMax = 20_000
+
+    /// How many of the names that `missedCount` counts had their miss in the last 15 minutes, and some of them.
+    public func recentMisses(atMost count: Int, now: Moment) -> (count: Int, rows: [NameRow]) {
+        let since = now.wallMilliseconds - Self.missNewsMilliseconds
+        var found: [Int] = []
+        for (slot, miss) in misses.prefix(Self.missLookMax) where miss.at > since { found.append(slot) }
+        // Very many old ones must not hide the latest.
+        if found.isEmpty, let miss = misses[latestMiss], miss.at > since { found.append(latestMiss) }
+        let rows: [NameRow] = found.prefix(count).map { nameRow($0, now) }
+        return (found.count, rows)
     }
 
     /// Some of the names that `tokenlessCount` counts.
@@ -36,7 +49,8 @@ extension OwnerCore {
         let hasTokens = slots[slot].groups.contains { $0.instance == instance && !$0.destinations.isEmpty }
         // Tokens die whenever users close activities, and then no phone shows anything wrong.
         guard isRefusal || hasTokens || slots[slot].key.kind == .channel else { return noteTokenless(slot) }
-        misses[slot] = Miss(sequence: sequence, outcome: outcome)
+        misses[slot] = Miss(sequence: sequence, outcome: outcome, at: inputAtMilliseconds)
+        latestMiss = slot
     }
 
     /// An event counts as accepted when APNs took it for one device, which says nothing of the others.
@@ -45,7 +59,8 @@ extension OwnerCore {
         let taken = EventOutcome.apnsAccepted.code
         if slots[slot].recent.items.contains(where: { $0.sequence > event.sequence && $0.code == taken }) { return }
         let outcome: EventOutcome = event.tally.failed > 0 ? .failed(reason: event.refusal) : .expired
-        misses[slot] = Miss(sequence: event.sequence, outcome: outcome, isPartial: true)
+        misses[slot] = Miss(sequence: event.sequence, outcome: outcome, at: inputAtMilliseconds, isPartial: true)
+        latestMiss = slot
     }
 
     mutating func noteTokenless(_ slot: Int) {
@@ -67,6 +82,8 @@ extension OwnerCore {
             let outcome = slots[slot].recent.outcome(ofSequence: sequence)
         else { return }
         noteOutcome(slot, sequence, outcome)
+        // The time of the miss is not stored, and a take-over must not make it news again.
+        if let accepted = slots[slot].record?.acceptedAtMilliseconds { misses[slot]?.at = accepted }
     }
 
     func lastOutcome(_ slot: Int) -> EventOutcome? {

@@ -92,6 +92,10 @@ public struct OwnerCore: Sendable {
     var leapt: Set<Int> = []
     /// Names whose devices lack a state that is not sent again.
     var misses: [Int: Miss] = [:]
+    /// The slot that was put into `misses` last.
+    var latestMiss = 0
+    /// The time of the last input, in milliseconds since 1970. Misses are dated by it.
+    var inputAtMilliseconds: Int64 = 0
     /// Activities whose last state found no token.
     var tokenless: Set<Int> = []
 
@@ -141,6 +145,7 @@ public struct OwnerCore: Sendable {
 
     /// Takes one input; effects are appended.
     public mutating func handle(_ input: CoreInput, now: Moment, into effects: inout [CoreEffect]) {
+        inputAtMilliseconds = now.wallMilliseconds
         switch input {
         case .publish(let publish): self.publish(publish, now: now, into: &effects)
         case .publishToBoth(let channel, let activity):

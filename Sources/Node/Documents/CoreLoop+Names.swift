@@ -16,10 +16,12 @@ extension CoreLoop {
     func waitingDocument(now: Moment) -> [UInt8] {
         document { json in
             json.array("names", core.owner.worstNames(atMost: 20, now: now)) { write($0, &$1) }
-            json.count("missed_count", core.owner.missedCount)
-            json.array("missed", core.owner.missedNames(atMost: 8, now: now)) { write($0, &$1) }
+            let missed = core.owner.recentMisses(atMost: 8, now: now)
+            json.count("missed_count", missed.count)
+            json.count("missed_earlier_count", core.owner.missedCount - missed.count)
+            json.array("missed", missed.rows) { write($0, &$1) }
             json.count("tokenless_count", core.owner.tokenlessCount)
-            json.array("tokenless", core.owner.tokenlessNames(atMost: 1, now: now)) { write($0, &$1) }
+            json.array("tokenless", core.owner.tokenlessNames(atMost: 8, now: now)) { write($0, &$1) }
             json.object("stages") { json in
                 for (stage, times) in trace.stageTimes(ofLast: 6_000) { json.counts(stage.rawValue, times.counts) }
             }

@@ -29,6 +29,8 @@ extension CoreLoop {
         facts.endingTokens = (web?.endingTokens ?? []).map { ($0.name, $0.atMilliseconds - now.wallMilliseconds) }
         facts.tokens.refused = core.owner.quarantinedCount
         facts.tokens.all = facts.tokens.refused + core.owner.tokenCount
+        let missed = core.owner.recentMisses(atMost: 3, now: now)
+        facts.missed = (missed.count, missed.rows.map { $0.key.name })
         facts.fillings = core.owner.fillings
         facts.clockSkewSeconds = apns.statistics().clockSkewSeconds
         facts.stampsAhead = core.owner.stampsAhead(now: now)

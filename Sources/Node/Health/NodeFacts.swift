@@ -118,6 +118,8 @@ struct NodeFacts {
     var apps: [AppFact] = []
     /// Tokens that APNs has refused for good, and all that are known.
     var tokens = (refused: 0, all: 0)
+    /// Names whose last state was refused or expired lately: how many, and some of them.
+    var missed: (count: Int, names: [String]) = (0, [])
     /// How much is taken of settings of `[limits]`.
     var fillings: [(setting: String, count: Int, most: Int)] = []
     /// Seconds that the clock is behind that of APNs; 0 when they agree.

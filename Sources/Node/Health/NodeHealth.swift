@@ -187,6 +187,13 @@ struct NodeHealth {
         },
         refused(.eventsRefused, isWide: true) { "APNs has refused everything of \($0.name)" },
         refused(.eventRefused, isWide: false) { "APNs has refused the last event of \($0.name)" },
+        Rule(.statesMissed) { facts in
+            guard !facts.missed.names.isEmpty else { return [] }
+            let names: String = facts.missed.names.sorted().joined(separator: ", ")
+            let rest: Int = facts.missed.count - facts.missed.names.count
+            let others: String = rest > 0 ? " and \(rest) more" : ""
+            return [(facts.name, "the last state of \(names)\(others) was refused or has expired")]
+        },
         Rule(.channelsMissing) { facts in
             facts.apps.filter { $0.missing.channels > 0 && $0.missing.milliseconds > lateMilliseconds }.map { app in
                 let others = app.missing.channels > 1 ? " and \(app.missing.channels - 1) others" : ""

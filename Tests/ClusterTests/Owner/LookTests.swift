@@ -13,7 +13,7 @@ import Wire
         driver.register("t1")
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
         driver.report(item, destinations[0], outcome)
-        let rows = driver.core.owner.missedNames(atMost: 8, now: driver.now)
+        let rows = driver.core.owner.recentMisses(atMost: 8, now: driver.now).rows
         let expected: EventOutcome = outcome == .expired ? .expired : .failed(reason: "BadTopic")
         #expect(rows.first?.outcome == expected)
         driver.commit()
@@ -23,6 +23,17 @@ import Wire
         let out = driver.publishDurably(CoreDriver.event("b")) + driver.wait(milliseconds: 2_000)
         for (next, places) in out.offers { driver.report(next, places[0], .accepted) }
         #expect(driver.core.owner.missedCount == 0)
+    }
+
+    @Test func aMissIsNewsForAQuarterOfAnHour() {
+        var driver = CoreDriver()
+        driver.register("t1")
+        let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
+        driver.report(item, destinations[0], .expired)
+        driver.commit()
+        _ = driver.wait(milliseconds: 901_000)
+        let rows = driver.core.owner.recentMisses(atMost: 8, now: driver.now).rows
+        #expect(rows.isEmpty)
     }
 
     @Test func anActivityIsTokenlessUntilATokenComes() {
