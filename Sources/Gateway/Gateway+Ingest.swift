@@ -184,6 +184,7 @@ extension Gateway {
     private mutating func publish(
         _ publish: Publish, _ session: Session, _ core: borrowing NodeCore, now: Moment
     ) {
+        counters.events += 1
         guard session.credit.takePublish() else {
             counters.overCredit += 1
             let nack = Nack(

@@ -136,6 +136,8 @@ public struct Gateway {
 public struct GatewayCounters: Hashable, Sendable {
     /// Messages of all connections.
     public var messages: UInt64 = 0
+    /// Events in them, alone or in batches.
+    public var events: UInt64 = 0
     /// Those that could not be read.
     public var undecodable: UInt64 = 0
     /// Batches.

@@ -224,6 +224,31 @@ import Wire
         #expect(text.contains("Not delivered") && text.contains("BadTopic"))
     }
 
+    @Test func whyNamesTheNewChannelTheEventAndApplesReason() throws {
+        let replaced: JSONValue = ["name": "a", "new_channel_id": "bmV3", "event_id": "goal-3"]
+        let late: JSONValue = ["unsent_ms": 9_000, "waits_for": "apns-trouble", "deferral": "429 TooManyRequests"]
+        let lost: JSONValue = ["unsent_ms": 9_000, "waits_for": "no-channel"]
+        let text = try page(
+            "/console/why?phone=a", [Question(.phone("a"), of: "n1"): ["names": [replaced, late, lost]]])
+        for part in ["follow bmV3", "goal-3", "TooManyRequests", "less often", "waits for a channel"] {
+            #expect(text.contains(part))
+        }
+    }
+
+    @Test func anEndedActivityListsEachPhoneOnce() throws {
+        let followers: [JSONValue] = [
+            ["kind": "start", "user": "anna", "device": "a1"], ["kind": "update", "device": "a1"],
+            ["kind": "start", "device": "b1"],
+        ]
+        let one: JSONValue = [
+            "name": ["kind": "activity", "event": "end", "outcome": "apns_accepted"], "followers": .array(followers),
+            "start_counts": ["counted": 2, "joined": 1, "updated": 1],
+        ]
+        let text = try page("/console/name?app=shop&channel=a", [Question(.name(try name("a"))): one])
+        #expect(text.contains("<strong>1</strong> <span>ended"))
+        #expect(text.contains("has no update token") && !text.contains("anna"))
+    }
+
     @Test func noTokenIsAReason() throws {
         let row: JSONValue = ["name": "a", "is_tokenless": true]
         #expect(try page("/", [Question(.waiting, of: "n1"): ["tokenless": [row]]]).contains("there is no token"))
@@ -233,7 +258,7 @@ import Wire
         let document: JSONValue = ["members": [["name": "n2", "state": "alive", "round_trip_ms": 0]]]
         let nodes = ["n1", "n2"].map { NodeAnswer(name: $0, result: .success(document)) }
         let known = Knowledge(own: "n1", nodes: nodes, answers: [:], earlier: [:], now: 0)
-        #expect(ClusterPage(known).body.text.contains("ping &lt; 1 ms"))
+        #expect(ClusterPage(known).body.text.contains(">&lt; 1 ms</span>"))
     }
 
     @Test func whyKnowsTypesAndRepeatsNoToken() throws {

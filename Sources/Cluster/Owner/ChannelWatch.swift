@@ -53,6 +53,11 @@ struct ChannelWatch: Sendable {
         if let oldest = replaced.min(by: { $0.value.at < $1.value.at }) { replaced[oldest.key] = nil }
     }
 
+    func wasReplaced(_ key: Key, now: Int64) -> Bool {
+        guard let note = replaced[key] else { return false }
+        return now - note.at < Self.replacedMilliseconds
+    }
+
     func troubles(now: Int64) -> [ChannelTroubles] {
         var found: [UInt16: ChannelTroubles] = [:]
         // In an order of their own, so that the same ones are named each time.

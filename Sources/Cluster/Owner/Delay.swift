@@ -18,6 +18,8 @@ public enum Delay: Hashable, Sendable {
     case lanes
     /// APNs cannot be reached, or wants to be asked again later.
     case apns
+    /// A channel, because APNs does not know the one that the name had.
+    case channel
     /// The answer of APNs.
     case answer
 
@@ -35,6 +37,7 @@ public enum Delay: Hashable, Sendable {
         case .move: "shard-moves"
         case .lanes: "lanes-full"
         case .apns: "apns-trouble"
+        case .channel: "no-channel"
         case .answer: "apns-answer"
         }
     }

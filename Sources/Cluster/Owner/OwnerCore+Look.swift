@@ -20,6 +20,10 @@ public struct NameRow: Hashable, Sendable {
     public var isTokenless: Bool
     /// Whether `outcome` holds for only some of its devices, and APNs took the state for others.
     public var isPartial: Bool
+    /// Why a lane has put off its newest event; empty when none has.
+    public var deferral: String
+    /// The ID of its channel, if that has lately replaced one that APNs had lost.
+    public var newChannelID: [UInt8]?
 }
 
 /// Everything about a name that may be seen.
@@ -112,12 +116,14 @@ extension OwnerCore {
 
     func nameRow(_ slot: Int, _ now: Moment) -> NameRow {
         let since = slots[slot].unsentSinceMilliseconds
+        let isReplaced = channelWatch.wasReplaced(slots[slot].key, now: now.bootMilliseconds)
         return NameRow(
             key: slots[slot].instanceKey, event: slots[slot].record?.event,
             acceptedAtMilliseconds: slots[slot].record?.acceptedAtMilliseconds,
             unsentMilliseconds: since.map { max(0, now.bootMilliseconds - $0) },
             delay: since == nil ? nil : delay(slot), outcome: lastOutcome(slot), isTokenless: tokenless.contains(slot),
-            isPartial: misses[slot]?.isPartial ?? false)
+            isPartial: misses[slot]?.isPartial ?? false, deferral: slots[slot].active.last?.deferral ?? "",
+            newChannelID: isReplaced ? channels[slots[slot].key]?.channelID : nil)
     }
 
     private func delay(_ slot: Int) -> Delay {
@@ -125,11 +131,18 @@ extension OwnerCore {
         if storeIsFailing { return .disk }
         let shard = shards[Int(slots[slot].shard)]
         if shard.isPaused { return .move }
+        if slots[slot].key.kind == .channel, slots[slot].channel == nil { return .channel }
         guard slots[slot].isHanded else {
             if lanesAreFull { return .lanes }
             return admission.deferral(of: slots[slot].firstTicket).map { .budget($0) } ?? .turn
         }
         if slots[slot].offeredBatch > shard.committed { return .copies }
+        // A channel that APNs has denied stays the name's until the loss is certain.
+        if slots[slot].active.isEmpty, let reason = misses[slot]?.outcome.reason,
+            reason == "ChannelNotRegistered" || reason == "BadChannelId"
+        {
+            return .channel
+        }
         return slots[slot].active.last?.isDeferred == true ? .apns : .answer
     }
 }

@@ -107,6 +107,8 @@ extension CoreLoop {
         if let at = row.acceptedAtMilliseconds { json.member("accepted_at_ms", at) }
         if let age = row.unsentMilliseconds { json.member("unsent_ms", age) }
         if let delay = row.delay { json.member("waits_for", delay.name) }
+        if !row.deferral.isEmpty { json.member("deferral", row.deferral) }
+        if let id = row.newChannelID { json.member("new_channel_id", String(decoding: id, as: UTF8.self)) }
         json.member("is_tokenless", row.isTokenless)
         guard let outcome = row.outcome else { return }
         json.member("outcome", outcome.name)
@@ -117,6 +119,9 @@ extension CoreLoop {
     /// A name, and whether the app's type decodes its newest state.
     private func writeJudged(_ row: NameRow, _ json: inout JSONWriter) {
         writeFields(of: row, &json)
+        if let id = core.owner.newestRecord(of: row.key)?.eventID {
+            json.member("event_id", String(decoding: id, as: UTF8.self))
+        }
         guard let linter = gateway.currentLinter(of: row.key), let schema = linter.onlyType,
             let record = core.owner.newestRecord(of: row.key)
         else { return }

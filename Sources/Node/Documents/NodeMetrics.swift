@@ -77,7 +77,7 @@ public enum NodeMetrics {
             "carillon_cluster_pings_unanswered_total", "Pings to living members that were not answered in 10 s.", [],
             "mesh", "pings", "unanswered"),
         source("carillon_cluster_elections_total", "Elections begun here.", [], "mesh", "elections"),
-        source("carillon_starts_sent_total", "Starts that APNs took.", [], "stages", "settle", "starts_sent"),
+        source("carillon_starts_sent_total", "Starts sent to APNs.", [], "stages", "settle", "starts_sent"),
         source(
             "carillon_starts_overdue_total", "Starts after which no update token came in time.", [], "stages", "settle",
             "starts_overdue"),
@@ -143,7 +143,7 @@ public enum NodeMetrics {
         for starts in document["stages"]?["settle"]?["starts_by_type"]?.array ?? [] {
             let labels = [MetricLabel.name("app", starts["app"]), .name("type", starts["type"])]
             page.count(
-                "carillon_starts_awaited_total", "Starts that APNs took and that await an update token.",
+                "carillon_starts_awaited_total", "Starts sent to APNs that await an update token.",
                 value(starts, ["sent"]), labels)
             page.count(
                 "carillon_starts_silent_total", "Those of them after which none came in time.",

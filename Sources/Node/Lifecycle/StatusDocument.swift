@@ -55,6 +55,7 @@ extension CoreLoop {
         let port = port.statistics
         json.object("ingest") { json in
             json.count("messages", gateway.counters.messages)
+            json.count("events", gateway.counters.events)
             json.count("producers", gateway.sessionCount)
             json.count("batches", gateway.counters.batches)
             json.count("undecodable", gateway.counters.undecodable)

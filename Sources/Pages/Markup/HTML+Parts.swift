@@ -35,7 +35,8 @@ extension HTML {
         let sorted = troubles.filter(\.code.isUnhealthy) + troubles.filter { !$0.code.isUnhealthy }
         let rows = sorted.prefix(count).map { trouble -> HTML in
             // Names of nodes and apps keep their letters.
-            let isName = !trouble.about.isEmpty && trouble.text.hasPrefix(trouble.about)
+            let isLate: Bool = [Code.statesLate, Code.destinationsLate].contains(trouble.code)
+            let isName = isLate || (!trouble.about.isEmpty && trouble.text.hasPrefix(trouble.about))
             return """
                 <li class="\(trouble.code.isUnhealthy ? "bad" : "warning")">
                 <strong>\(isName ? trouble.text : trouble.text.capitalisedFirst)</strong>

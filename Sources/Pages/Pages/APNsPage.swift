@@ -72,7 +72,8 @@ struct APNsPage {
             : """
             <mark>After \(Figure.count(overdue)) no update token came in time.</mark> \(Words.start("overdue").advice)
             """
-        return .section("Starts", "<p>Apple took <strong>\(Figure.count(sent))</strong>. \(words)</p>\(startsByType)")
+        let count: HTML = "<strong>\(Figure.count(sent))</strong> sent to Apple, including any that it refused."
+        return .section("Starts", "<p>\(count) \(words)</p>\(startsByType)")
     }
 
     /// Those that await an update token, over all nodes.
@@ -94,7 +95,7 @@ struct APNsPage {
             <td class="number">\(Figure.count(count.overdue))</td></tr>
             """
         }
-        return .table([.text("Type"), .number("Started"), .number("No update token")], rows)
+        return .table([.text("Type"), .number("Sent"), .number("No update token")], rows)
     }
 
     private var channels: HTML {

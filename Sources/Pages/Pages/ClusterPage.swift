@@ -52,7 +52,8 @@ struct ClusterPage {
             let pings = document.figure("mesh", "pings", "p99_us")
             return """
                 <tr><th scope="row"><bdi>\(node.name)</bdi><small>\(document.text("phase")), up \
-                \(Figure.duration(document.figure("uptime_ms")))\(Self.moving(document))</small></th>
+                <span class="number">\(Figure.duration(document.figure("uptime_ms")))</span>\
+                \(Self.moving(document))</small></th>
                 <td class="number">\(Figure.count(active))\(Bar.share(active, of: total))</td>
                 <td class="number">\(Figure.count(document.figure("copies", "short")))</td>
                 <td class="number wide">\(Figure.duration(microseconds: pings))</td>
@@ -87,12 +88,12 @@ struct ClusterPage {
                 let clock = state == "alive" ? member?["clock_offset_ms"]?.integer : nil
                 let offset =
                     clock.map {
-                        "<small>clock \($0 > 0 ? "+" : "")\($0) ms</small>" as HTML
+                        "<small>clock \($0 > 0 ? "+" : "")\($0)&nbsp;ms</small>" as HTML
                     } ?? ""
                 var heard: HTML = "hears it"
                 if let trip = member?["round_trip_ms"]?.integer {
                     let time: String = trip < 1 ? "< 1 ms" : Figure.duration(trip)
-                    heard = "ping \(time)"
+                    heard = "ping <span class=\"number\">\(time)</span>"
                 }
                 return "<td>\(state == "alive" ? heard : "<mark>\(state)</mark>" as HTML)\(offset)</td>"
             }

@@ -33,7 +33,11 @@ struct EventPage {
         let about: HTML = "Event, \(Figure.time(first.atMilliseconds))"
         // Its producer may have sent it again since.
         let end = steps.last { $0.stage == "Settle" } ?? last
-        let lead: HTML = "\(Words.step(end.text)) after \(Figure.duration(end.atMilliseconds - first.atMilliseconds))."
+        let time: String = Figure.duration(end.atMilliseconds - first.atMilliseconds)
+        let lead: HTML =
+            end.stage == "Settle"
+            ? "\(Words.step(end.text)) after \(time)."
+            : "Not known to be delivered yet. Its last step, after \(time): \(end.text)."
         let columns: [Column] = [.text("Stage"), .text("What happened"), .number("After"), .picture]
         return """
             \(.answer("name", about: about, "<bdi>\(id.description)</bdi>", lead))

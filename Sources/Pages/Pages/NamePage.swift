@@ -35,9 +35,10 @@ struct NamePage {
     }
 
     private func body(_ document: JSONValue, _ row: NameRow) -> HTML {
+        let isBad: Bool = row.isLate || row.miss != nil || !row.newChannelID.isEmpty
         let instance: HTML = row.instance > 1 ? ", instance \(row.instance)" : ""
         return """
-            <section class="answer \(row.isLate || row.miss != nil ? "bad" : "good") name">
+            <section class="answer \(isBad ? "bad" : "good") name">
             <p class="question">\(row.app), \(row.kind)\(instance)</p><h1><bdi>\(row.name)</bdi></h1>
             <p class="lead">\(Self.state(document, row))</p></section>
             \(PhoneStates(document, row, at: time).body)
@@ -51,13 +52,14 @@ struct NamePage {
         if row.isLate {
             return """
                 Its phones have lacked the newest state for \(Figure.duration(row.unsent ?? 0)): \
-                \(Words.delay(row.delay)).
+                \(row.wait).
                 """
         }
         if let miss = row.miss, !row.isTokenless || row.outcome == "failed" {
             let who: String = row.isPartial ? "Some of its phones" : "Its phones"
             return "\(who) lack its last state: <mark>\(miss)</mark>. \(row.remedy)"
         }
+        if !row.newChannelID.isEmpty { return "<mark>APNs had lost its channel.</mark> \(row.channelAdvice)" }
         if !row.undecodable.isEmpty {
             return "<mark>\(row.typeName) does not decode its newest state.</mark> \(row.undecodable)"
         }
@@ -95,11 +97,14 @@ struct NamePage {
                 <td class="number">\(took)</td></tr>
                 """
         }
+        let again: HTML =
+            events.contains(where: { $0.text("outcome") == "failed" })
+            ? " An event stays listed as refused when APNs takes its state later, for a new channel or token." : ""
         let columns: [Column] = [.text("Published"), .text("What became of it"), .number("Took")]
         return """
             <section><h2>Its last events</h2>\(.table(columns, rows, kind: "timeline"))
             <p class="after">A name remembers 16 events. Their times go back as far as its owner remembers: some ten
-            thousand events of all names.</p></section>
+            thousand events of all names.\(again)</p></section>
             """
     }
 
@@ -153,14 +158,33 @@ struct NamePage {
         let all = count("counted")
         let total = count("known")
         let part: HTML = total > all ? "<p>These are the last \(all) of \(total).</p>" : ""
+        // Apps seldom report an end that was sent to them.
+        let row = NameRow(document["name"] ?? document, node: "")
+        let isOver: Bool = row.event == "end" && row.outcome == "apns_accepted"
+        let following: Int64 = isOver ? 0 : count("updated")
+        let ended: Int64 = isOver ? count("dismissed", "ended", "joined") : count("dismissed", "ended")
         let steps: [(HTML, Int64)] = [
             ("asked", all), ("taken by APNs", all - vain),
             ("token reported", count("joined", "dismissed", "ended", "channel")),
-            ("updated, and still following", count("updated")),
-            ("ended or dismissed", count("dismissed", "ended")),
+            ("updated, and still following", following),
+            ("ended or dismissed", ended),
         ]
         let rows = steps.map { "<li><strong>\($1)</strong> <span>\($0)</span>\(Bar.share($1, of: all))</li>" as HTML }
         return "<section><h2>Starts</h2><ol class=\"funnel\">\(rows)</ol>\(part)</section>"
+    }
+
+    /// The update tokens, and one other token of each phone that has none.
+    private static func phones(_ tokens: [JSONValue]) -> [JSONValue] {
+        var rows: [JSONValue] = tokens.filter { $0.text("kind") == "update" }
+        for token in tokens where token.text("kind") != "update" {
+            let (user, device) = (token.text("user"), token.text("device"))
+            // An app may register its update token without naming the user.
+            let isListed = rows.contains { (row: JSONValue) -> Bool in
+                row.text("device") == device && (row.text("user").isEmpty || row.text("user") == user)
+            }
+            if !isListed { rows.append(token) }
+        }
+        return rows
     }
 
     private func followers(_ document: JSONValue) -> HTML {
@@ -168,14 +192,19 @@ struct NamePage {
             let words: HTML = "<p>Apple keeps who follows a channel, and tells nobody how many there are.</p>"
             return .section("Followers", words)
         }
-        let tokens = document["followers"]?.array ?? []
+        let tokens = Self.phones(document["followers"]?.array ?? [])
+        let listed: Int = tokens.filter { $0.text("kind") == "update" && $0.text("quarantine").isEmpty }.count
+        let isCut: Bool = document.figure("tokens") > Int64(listed)
+        // A list that was cut may lack the update token of a phone that has one.
+        let started: HTML = isCut ? "was asked to start it" : "has no update token"
+        let follows: HTML = document["name"]?.text("event") == "end" ? "followed until the end" : "follows"
         let rows = tokens.map { token -> HTML in
             let who = [token.text("user"), token.text("device")].filter { !$0.isEmpty }.joined(separator: ", ")
             let trouble = token.text("quarantine")
-            let state: HTML =
-                !trouble.isEmpty
-                ? "<mark>in quarantine</mark>"
-                : token["is_behind"]?.bool == true ? "waits for its first state" : "follows"
+            var state: HTML = follows
+            if token["is_behind"]?.bool == true { state = "waits for its first state" }
+            if token.text("kind") != "update" { state = started }
+            if !trouble.isEmpty { state = "<mark>in quarantine</mark>" }
             let address = Link(
                 "/console/why", ("phone", token.text("device").isEmpty ? token.text("user") : token.text("device")))
             let name: HTML =
@@ -190,8 +219,11 @@ struct NamePage {
             table += "<details><summary>\(Int64(rows.count - 20)) more</summary>\(rest)</details>"
         }
         let count = document.figure("tokens")
-        if count > Int64(rows.count) {
-            table += "<p class=\"after\">Not all are listed: <a href=\"/console/why\">ask for a phone</a>.</p>"
+        if isCut {
+            table += """
+                <p class="after">Not all are listed. To find another, type its user, device or token into
+                <a href="/console/why">Why?</a></p>
+                """
         }
         let words = count == 0 ? "No phone gets its states." : "\(Figure.count(count, "phone")) by token."
         return "<section><h2>Followers</h2><p>\(words)</p>\(table)</section>"

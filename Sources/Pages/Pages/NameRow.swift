@@ -11,6 +11,11 @@ struct NameRow {
     /// For how long its phones have lacked the newest state, in milliseconds; nil: nothing waits.
     let unsent: Int64?
     let delay: String
+    /// Why its newest event is tried again, mostly in Apple's words.
+    let deferral: String
+    let eventID: String
+    /// Empty unless its channel was replaced lately.
+    let newChannelID: String
     /// What became of its last state, and why.
     let outcome: String
     let reason: String
@@ -38,6 +43,9 @@ struct NameRow {
         acceptedAt = document["accepted_at_ms"]?.integer
         unsent = document["unsent_ms"]?.integer
         delay = document.text("waits_for")
+        deferral = document.text("deferral")
+        eventID = document.text("event_id")
+        newChannelID = document.text("new_channel_id")
         outcome = document.text("outcome")
         reason = document.text("reason")
         typeName = document.text("type")
@@ -45,6 +53,26 @@ struct NameRow {
         isTokenless = document["is_tokenless"]?.bool == true
         isPartial = document["is_partial"]?.bool == true
         self.node = node
+    }
+
+    /// Why it waits, to be read after a colon.
+    var wait: String {
+        guard delay == "apns-trouble", !deferral.isEmpty else { return Words.delay(delay) }
+        return "APNs has not taken it (\(deferral)), and it is tried again"
+    }
+
+    /// `wait` as a sentence, with what to do.
+    var waitAdvice: String {
+        let fact: String = wait.capitalisedFirst
+        guard delay == "apns-trouble" else { return "\(fact)." }
+        return deferral.hasSuffix("TooManyRequests")
+            ? "\(fact). If it lasts, publish to this name less often."
+            : "\(fact). If it lasts, look at the way to APNs and at Apple's system status."
+    }
+
+    /// What to do about a channel that was replaced.
+    var channelAdvice: String {
+        "Phones that follow the former ID get nothing. Let the app follow \(newChannelID)."
     }
 
     /// Why its phones lack a state that does not wait either, to be read after a colon.

@@ -52,9 +52,10 @@ struct NamesPage {
 
     static func state(of row: NameRow) -> HTML {
         if row.isLate {
-            return "<mark>waits \(Figure.duration(row.unsent ?? 0))</mark><small>\(Words.delay(row.delay))</small>"
+            return "<mark>waits \(Figure.duration(row.unsent ?? 0))</mark><small>\(row.wait)</small>"
         }
         if let miss = row.miss { return "<mark>\(row.missLabel)</mark><small>\(miss)</small>" }
+        if !row.newChannelID.isEmpty, row.miss == nil { return "<mark>has a new channel ID</mark>" }
         if row.delay == "not-before" { return "waits, as its producer asked" }
         return row.event == "end" ? "ended" : row.event.isEmpty ? "no event yet" : "nothing waits"
     }

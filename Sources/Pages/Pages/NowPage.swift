@@ -91,7 +91,7 @@ struct NowPage {
         guard !late.isEmpty else { return "" }
         let rows = late.prefix(8).map { row -> HTML in
             """
-            <tr><th scope="row">\(row.link)</th><td>\(Words.delay(row.delay).capitalisedFirst)</td>
+            <tr><th scope="row">\(row.link)</th><td>\(row.wait.capitalisedFirst)</td>
             <td class="number">\(Figure.duration(row.unsent ?? 0))</td></tr>
             """
         }
@@ -99,7 +99,7 @@ struct NowPage {
     }
 
     private static let stageWords: [(stage: String, meaning: String, path: [String])] = [
-        ("ingest", "read and checked", ["stages", "ingest", "messages"]),
+        ("ingest", "read and checked", ["stages", "ingest", "events"]),
         ("route", "with its owner", ["stages", "route", "events"]),
         ("replicate", "on enough disks", ["stages", "replicate", "accepted"]),
         ("admit", "its turn has come", ["stages", "admit", "released"]),
@@ -150,6 +150,9 @@ struct Verdict {
     /// Longer than this no phone should wait; `carillon status` says the same.
     private static let lateMilliseconds: Int64 = 15_000
 
+    /// Warnings that mean that phones lack states. Refused events count by their names instead.
+    private static let lacking: [Code] = [.channelsReplaced, .tokensDied, .startsSilent, .destinationsLate]
+
     let mood: Mood
     let word: String
     let sentence: HTML
@@ -165,7 +168,7 @@ struct Verdict {
             (mood, word) = (.bad, "No.")
             sentence = """
                 Phones that follow \(worst.link) have lacked its newest state for \
-                \(Figure.duration(worst.unsent ?? 0)): \(Words.delay(worst.delay)).
+                \(Figure.duration(worst.unsent ?? 0)): \(worst.wait).
                 """
         } else if let unserved {
             (mood, word) = (.bad, "Not all of them.")
@@ -181,11 +184,14 @@ struct Verdict {
         } else if let worst = late.first {
             (mood, word) = (.late, "Nearly.")
             sentence = """
-                \(worst.link) has waited for \(Figure.duration(worst.unsent ?? 0)): \(Words.delay(worst.delay)).
+                \(worst.link) has waited for \(Figure.duration(worst.unsent ?? 0)): \(worst.wait).
                 """
         } else if let silent = known.silent(where: { $0.subject == .waiting }).first {
             (mood, word) = (.late, "Not known.")
             sentence = "\(silent) did not say what its names wait for. Nothing that the other nodes know waits."
+        } else if let warning = health.troubles.first(where: { Self.lacking.contains($0.code) }) {
+            (mood, word) = (.late, "Not all of them.")
+            sentence = "Some phones may lack states, because \(warning.text)."
         } else if let reason = health.reasons.first {
             (mood, word) = (.late, "So far.")
             sentence = "Nothing waits, but \(reason)."
@@ -203,15 +209,21 @@ struct Verdict {
             sentence = "<a href=\"/console/publish\">Publish an event</a>, and this page says who has it."
         } else {
             (mood, word) = (.good, "Yes.")
-            let all = names == 1 ? "the one name" : "each of \(Figure.count(names)) names"
-            let trouble: HTML =
-                !health.isHealthy
-                ? " Something else is wrong all the same."
-                : refused > 0 ? " Except for \(Figure.count(refused, "token")) that APNs refuses." : ""
-            sentence = """
-                The newest state of \(all) has left for its phones, or leaves within moments.\(trouble)
-                """
+            sentence = Self.yes(known, names: names, refused: refused, isHealthy: health.isHealthy)
         }
+    }
+
+    private static func yes(_ known: Knowledge, names: Int64, refused: Int64, isHealthy: Bool) -> HTML {
+        let all = names == 1 ? "the one name" : "each of \(Figure.count(names)) names"
+        var words: HTML = "The newest state of \(all) has left for its phones, or leaves within moments."
+        if refused > 0 { words += " Except for \(Figure.count(refused, "token")) that APNs refuses." }
+        var earlier: Int64 = 0
+        for (_, document) in known.answers(where: { $0.subject == .waiting }) {
+            earlier += document.figure("missed_earlier_count")
+        }
+        if earlier > 0 { words += " Not counted: \(Figure.count(earlier, "name")) undelivered for over 15 minutes." }
+        if !isHealthy { words += " Something else is wrong all the same." }
+        return words
     }
 }
 

@@ -25,7 +25,12 @@ struct Undelivered {
     /// Nil when there are none.
     var sentence: HTML? {
         guard let first = rows.first, let miss = first.miss else { return nil }
-        let others: HTML = count > 1 ? " Phones also lack that of \(Figure.count(count - 1, "other name"))." : ""
+        var list: HTML = ""
+        for (index, row) in rows.dropFirst().prefix(4).enumerated() {
+            let before: String = index > 0 ? ", " : count > 5 ? ", among them " : ": "
+            list += "\(before)\(row.link)"
+        }
+        let others: HTML = count > 1 ? " Phones also lack that of \(Figure.count(count - 1, "other name"))\(list)." : ""
         let words: HTML = "The last state of \(first.link) \(first.reach): \(miss).\(others)"
         return words
     }

@@ -75,7 +75,9 @@ struct WhyPage {
 
     private static let unknown = """
         Either the app never registered it, or Apple said that its token is dead and it was removed. Let the app \
-        observe pushTokenUpdates and register what comes: a dead token comes back only from the app itself.
+        observe pushTokenUpdates and register what comes: a dead token comes back only from the app itself. \
+        A name is also unknown when no event of it was accepted: see what its producer was answered, or try the \
+        event with carillon lint.
         """
     private static let well = """
         If the phone shows something else, it is off or offline, or Live Activities are switched off there.
@@ -166,12 +168,14 @@ struct WhyPage {
     }
 
     private static func finding(of name: NameRow, _ about: HTML? = nil) -> Finding {
-        let about: HTML = about ?? "\(name.link)<small>\(name.app), \(name.kind)</small>"
+        let event: String = name.eventID.isEmpty ? "" : ", last event \(name.eventID)"
+        let about: HTML = about ?? "\(name.link)<small>\(name.app), \(name.kind)\(event)</small>"
         if let found = cause(in: name, about) { return found }
+        let who: String = name.kind == "channel" ? "only Apple knows who follows it" : "its page says who follows it"
         let fact: HTML =
             name.event == "end"
             ? "\(name.link) has ended: phones drop what comes later."
-            : "No state of \(name.link) waits to be sent; its page says who follows it."
+            : "No state of \(name.link) waits to be sent; \(who)."
         return Finding(
             isCause: name.event == "end", fact: fact, advice: name.event == "end" ? Self.begin : "", about: about)
     }
@@ -182,6 +186,11 @@ struct WhyPage {
             return Finding(
                 isCause: true, fact: "The last state of \(name.link) \(name.reach): \(miss).", advice: name.remedy,
                 about: about)
+        }
+        if !name.newChannelID.isEmpty, !name.isLate {
+            return Finding(
+                isCause: true, fact: "APNs had lost the channel of \(name.link), which has a new ID now.",
+                advice: name.channelAdvice, about: about)
         }
         if !name.undecodable.isEmpty {
             return Finding(
@@ -197,7 +206,7 @@ struct WhyPage {
         return Finding(
             isCause: true,
             fact: "The newest state of \(name.link) has not left for \(Figure.duration(name.unsent ?? 0)).",
-            advice: "\(Words.delay(name.delay).capitalisedFirst).", about: about)
+            advice: name.waitAdvice, about: about)
     }
 
     private static let begin = "An event with begin=true starts the name's next instance."
@@ -205,6 +214,8 @@ struct WhyPage {
     /// Whose it is.
     private static func about(_ part: JSONValue, _ row: JSONValue, _ what: String) -> HTML {
         let who = [part.text("user"), part.text("device")].filter { !$0.isEmpty }.joined(separator: ", ")
-        return "<bdi>\(who.isEmpty ? "A phone" : who)</bdi><small>\(what), \(row.text("app"))</small>"
+        let id: String = row["name"]?.text("event_id") ?? ""
+        let event: String = id.isEmpty ? "" : ", last event \(id)"
+        return "<bdi>\(who.isEmpty ? "A phone" : who)</bdi><small>\(what), \(row.text("app"))\(event)</small>"
     }
 }

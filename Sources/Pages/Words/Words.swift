@@ -15,6 +15,7 @@ enum Words {
         case "shard-moves": "its shard is on its way to another node"
         case "lanes-full": "more is on its way to APNs than there is room for"
         case "apns-trouble": "APNs cannot be reached, or wants to be asked again later"
+        case "no-channel": "it waits for a channel, because APNs knows none for it"
         case "apns-answer": "APNs has it, and has not answered yet"
         default: word
         }
