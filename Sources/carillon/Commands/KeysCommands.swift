@@ -88,6 +88,9 @@ enum KeysCommands {
 
     private static func sayNext(_ program: Program, _ role: Certificate.Role, _ name: String) {
         guard role == .producer else { return }
+        if case .success(let loaded) = program.load(), loaded.settings.producers.contains(where: { $0.name == name }) {
+            return
+        }
         program.console.say(
             "Next: say what it may do in [producer.\(name)] of the configuration, then: carillon reload")
     }

@@ -20,6 +20,7 @@ enum KeysRotateCommand {
         arguments: [CommandArgument("NAME", "Whose key; see carillon keys list.")],
         options: [
             .word("role", KeySettings.Role.allCases.map(\.rawValue), "What the owner is, if the name has several."),
+            .flag("http", "Change nothing, and say how a token for HTTP is changed."),
             .flag("finish", "Withdraw the former key."),
             .flag("take-back", "Withdraw the new key instead."),
             .flag("force", "Withdraw it also when it is in use, or when nobody knows."),
@@ -33,6 +34,13 @@ enum KeysRotateCommand {
     private static let patienceMilliseconds: Int64 = 3000
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        guard !invocation.flag("http") else {
+            let steps: String = """
+                a token is changed by making a second one: carillon keys new --role ROLE --http NAME. Both are good; \
+                when everybody uses the new one, remove the file of the former
+                """
+            throw Fault(.badOptionValue, steps, at: "--http")
+        }
         let (ends, takesBack) = (invocation.flag("finish"), invocation.flag("take-back"))
         guard !ends || !takesBack else {
             throw Fault(.badOptionValue, "either --finish or --take-back", at: "--finish")
