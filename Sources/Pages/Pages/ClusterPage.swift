@@ -52,7 +52,7 @@ struct ClusterPage {
             let pings = document.figure("mesh", "pings", "p99_us")
             return """
                 <tr><th scope="row"><bdi>\(node.name)</bdi><small>\(document.text("phase")), up \
-                <span class="number">\(Figure.duration(document.figure("uptime_ms")))</span>\
+                <span class="time">\(Figure.duration(document.figure("uptime_ms")))</span>\
                 \(Self.moving(document))</small></th>
                 <td class="number">\(Figure.count(active))\(Bar.share(active, of: total))</td>
                 <td class="number">\(Figure.count(document.figure("copies", "short")))</td>
@@ -93,7 +93,7 @@ struct ClusterPage {
                 var heard: HTML = "hears it"
                 if let trip = member?["round_trip_ms"]?.integer {
                     let time: String = trip < 1 ? "< 1 ms" : Figure.duration(trip)
-                    heard = "ping <span class=\"number\">\(time)</span>"
+                    heard = "ping <span class=\"time\">\(time)</span>"
                 }
                 return "<td>\(state == "alive" ? heard : "<mark>\(state)</mark>" as HTML)\(offset)</td>"
             }
