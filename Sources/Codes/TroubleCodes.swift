@@ -205,8 +205,9 @@ extension Code {
 
     /// By what is in the requests: another connection would not help.
     public static let eventsRefused = trouble(
-        137, "events-refused", "APNs refuses everything that an app sends, for what is in it.",
-        "Look the reason up in Docs/APNs.md 3.4, and try one of the events: carillon lint.")
+        137, "events-refused", "APNs refuses everything that an app sends, for what is in it or as too much.",
+        "Look the reason up in Docs/APNs.md 3.4, and try one of the events: carillon lint. For TooManyRequests publish "
+            + "less often, or lower the budgets.")
     /// And nothing else of the app was sent since.
     public static let eventRefused = trouble(
         138, "event-refused", "APNs refused an event, and nothing else of the app was sent since.",

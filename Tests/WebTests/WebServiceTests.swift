@@ -318,10 +318,10 @@ import Wire
         let clients = try (0..<2).map { _ in try world.client() }
         clients[0].request("GET", path)
         let first = try world.message().message.sequence
-        clients[1].request("GET", path, ["Last-Event-ID: 3-1"])
+        clients[1].request("GET", path, ["Last-Event-ID: 3-1-1"])
         // The second may have come after the answer to the first: then the owner is asked once more.
         world.say(try state(first, 1))
-        #expect(clients[0].read { $0.contains("id: 3-1\ndata: {") && $0.contains(#""payload":{"aps":1}}"# + "\n\n") })
+        #expect(clients[0].read { $0.contains("id: 3-1-1\ndata: {") && $0.contains(#""payload":{"aps":1}}"# + "\n\n") })
         let next = try world.message().message.sequence
         world.say(try state(next, 1))
         // Streams that are open outlast a "later".

@@ -10,7 +10,8 @@ public struct StateChange: Sendable, Hashable {
 
     /// Writes a state.
     public init(_ state: RecordState) {
-        id = "\(state.epoch)-\(state.version)"
+        // Versions begin anew when a name is forgotten.
+        id = "\(state.epoch)-\(state.version)-\(state.storedAtMilliseconds)"
         var bytes = Array("event: state\nid: \(id)\ndata: ".utf8)
         // A line break in the payload stands between two tokens of its JSON; here it would end the line.
         for byte in Call.body(.state(state), payload: state.payload) {

@@ -8,6 +8,16 @@ extension NodeCore {
     var takesPart: Bool { isConfirmed && !isOver && !isLeftBehind }
     private var isConfirmed: Bool { directory.isDone }
 
+    /// The node knows its cluster, from its directory or by the word of others. A directory of an earlier run is asked
+    /// about in both cases: a copy that was made before the node had joined bears its ID, too.
+    mutating func beginDirectoryCheck(among voters: VoterSet, now: Int64) {
+        if let record, record.kept.generation != record.generation {
+            directory = DirectoryCheck(
+                kept: record.kept, isRestored: settings.isRestored, voters: voters, me: record.id, now: now)
+        }
+        if directory.isDone { keepDirectory(now: now) }
+    }
+
     /// Asks about the directory until that is known, and marks it every minute afterwards.
     mutating func watchDirectory(now: Moment, into effects: inout [NodeEffect]) {
         guard disk.durableBatch > 0 else { return }

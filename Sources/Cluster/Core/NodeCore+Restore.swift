@@ -32,7 +32,6 @@ extension NodeCore {
         if let obstacle { return refuseStart(obstacle) }
         _ = clock.read(now)
         var faults: [Fault] = []
-        let kept = record?.kept
         startRun(randomBytes, now: now)
         guard let record else { return [Fault(.noRandomness, "too few random bytes")] }
         var log = StoredLog()
@@ -66,12 +65,6 @@ extension NodeCore {
         } else {
             seedBytes = randomBytes
         }
-        if let kept, let consensus {
-            directory = DirectoryCheck(
-                kept: kept, isRestored: settings.isRestored, voters: consensus.voters, me: record.id,
-                now: now.bootMilliseconds)
-        }
-        if directory.isDone { keepDirectory(now: now.bootMilliseconds) }
         settle(now: now, into: &effects)
         return faults
     }
@@ -175,5 +168,6 @@ extension NodeCore {
         coordination.voters = settings.voters
         coordinator = Coordinator(
             settings: coordination, me: record.id, shardSeed: (charter.shardSeed[0], charter.shardSeed[1]))
+        beginDirectoryCheck(among: consensus.voters, now: now.bootMilliseconds)
     }
 }

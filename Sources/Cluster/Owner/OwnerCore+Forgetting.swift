@@ -116,6 +116,7 @@ extension OwnerCore {
         _ slot: Int, answer: (origin: UInt64, reply: Reply)? = nil, into effects: inout [CoreEffect]
     ) {
         counters.forgotten += 1
+        keepStamp(slot)
         let tickets = lanesKnow(slot)
         if !tickets.isEmpty { effects.append(.withdraw(tickets: tickets)) }
         catchUps[slot] = nil
@@ -133,6 +134,15 @@ extension OwnerCore {
         vacate(slot)
         slots[slot].groups = groups
         leave(rest, into: &effects)
+    }
+
+    /// A stamp that is further ahead, in seconds, goes with its name: forgetting is the way back from one that leapt.
+    private static let keptStampLead: Int64 = 20
+
+    private mutating func keepStamp(_ slot: Int) {
+        let (shard, stamp) = (Int(slots[slot].shard), slots[slot].lastStamp)
+        guard stamp <= inputAtMilliseconds / 1000 + Self.keptStampLead else { return }
+        shards[shard].forgottenStamp = max(shards[shard].forgottenStamp, stamp)
     }
 
     /// The next instance begins: where the one before was started is history.

@@ -60,7 +60,7 @@ extension OwnerCore {
 
     /// What kept the states of a name last from being taken; empty when nothing has since one was.
     private func obstacle(_ slot: Int) -> String {
-        if let event = slots[slot].active.last, event.isDeferred { return event.deferral }
+        if let event = slots[slot].deferredEvent { return event.deferral }
         for event in slots[slot].recent.entries.reversed() {
             if case .failed(let reason) = event.outcome { return reason }
             if event.outcome == .apnsAccepted { break }

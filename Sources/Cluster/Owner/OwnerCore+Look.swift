@@ -122,7 +122,7 @@ extension OwnerCore {
             acceptedAtMilliseconds: slots[slot].record?.acceptedAtMilliseconds,
             unsentMilliseconds: since.map { max(0, now.bootMilliseconds - $0) },
             delay: since == nil ? nil : delay(slot), outcome: lastOutcome(slot), isTokenless: tokenless.contains(slot),
-            isPartial: misses[slot]?.isPartial ?? false, deferral: slots[slot].active.last?.deferral ?? "",
+            isPartial: misses[slot]?.isPartial ?? false, deferral: slots[slot].deferredEvent?.deferral ?? "",
             newChannelID: isReplaced ? channels[slots[slot].key]?.channelID : nil)
     }
 
@@ -143,7 +143,7 @@ extension OwnerCore {
         {
             return .channel
         }
-        return slots[slot].active.last?.isDeferred == true ? .apns : .answer
+        return slots[slot].deferredEvent != nil ? .apns : .answer
     }
 }
 

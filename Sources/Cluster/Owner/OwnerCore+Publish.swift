@@ -226,6 +226,7 @@ extension OwnerCore {
             key: key, account: account(of: key, app: app), shard: shard, ticket: ticket, firstTicket: ticket)
         slot.channel = liveChannel(key, app: app)
         slot.formerChannels = formerChannels(key, app: app)
+        slot.lastStamp = shards[Int(shard)].forgottenStamp
         slot.position = shards[Int(shard)].slots.count
         if place == slots.count { slots.append(slot) } else { slots[place] = slot }
         shards[Int(shard)].slots.append(Int32(truncatingIfNeeded: place))

@@ -15,7 +15,7 @@ extension OwnerCore {
         guard !storeIsFailing else { return refuseNotStored(input.origin, into: &effects) }
         guard owns(shard(of: key)) else { return refuseMoved(input.origin, into: &effects) }
         guard let instance = instance(for: input, index[key]) else {
-            return refuse(input.origin, .ended, "instance", into: &effects)
+            return refuse(input.origin, .ended, "the token is of another instance than the present one", into: &effects)
         }
         if let known = tokens[destination], known.slot == index[key], known.instance == instance {
             renew(destination, known, now: now)

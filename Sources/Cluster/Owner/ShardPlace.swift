@@ -4,6 +4,9 @@ struct ShardPlace: Sendable {
     var isOwned = false
     /// Nothing of it is released: it is being handed over.
     var isPaused = false
+    /// The last stamp of names that were forgotten here. A phone may still show one of them, and would drop the first
+    /// state of the name's next life if that had the same stamp.
+    var forgottenStamp: Int64 = 0
     /// The epoch of its versions.
     var epoch: UInt64 = 0
     /// How many copies an acknowledged event has.

@@ -76,7 +76,10 @@ struct KeySlot: Sendable {
     var recordIsDirty = false
     var settlementIsDirty = false
 
-    /// Most of `departed`; above it every newcomer may be one of them.
+    /// The newest event that a lane has had to put off. Newer ones wait behind it, and nothing is reported of them.
+    var deferredEvent: ActiveEvent? { active.last(where: \.isDeferred) }
+
+    /// Limit of `departed`. When it is full, every new token is treated as one that came back.
     static let departedMax = 256
 
     /// What Admit was asked for, so that a fast producer does not ask again with every event.

@@ -25,7 +25,7 @@ public struct LimitSettings: Sendable, Hashable {
     /// Most connections of the HTTP interface.
     public var httpConnections = 1_000
     /// Most of them from one address.
-    public var httpConnectionsPerAddress = 250
+    public var httpConnectionsPerAddress = 500
 
     /// With every default.
     public init() {}

@@ -245,6 +245,8 @@ public struct LaneTable: Sendable {
     private mutating func postpone(_ slot: Int, _ verdict: Verdict, _ now: Moment) {
         guard verdict.retryable else { return refuse(slot, verdict.answer, now) }
         guard let pace = backOff(verdict.pace) else { return sendAgain(slot, now) }
+        // The pool sees nothing wrong in a 429, and events that expire meanwhile are never late.
+        if verdict.answer.status == 429 { noteRefused(slot, verdict.answer, now) }
         deferCurrent(slot, verdict.answer.text(now: now))
         sleep(slot, after: verdict, pace, now)
     }

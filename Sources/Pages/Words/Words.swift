@@ -48,7 +48,7 @@ enum Words {
         case "BadDeviceToken":
             "No token of this environment: debug builds bring sandbox tokens, others production ones."
         case "DeviceTokenNotForTopic": "A token of another app than the configured bundle ID."
-        case "Unregistered": "The activity is over on the phone, or the app is gone. The token was removed."
+        case "Unregistered": "The activity is over on the phone, or the app is gone. The token gets nothing more."
         case "ExpiredToken": "The token is too old. The app brings a new one when it runs."
         case "TooManyRequests": "Too much for one phone or channel. It is sent again later."
         case "TooManyProviderTokenUpdates": "The provider token was made too often."

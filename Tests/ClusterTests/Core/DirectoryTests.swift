@@ -91,4 +91,13 @@ import Wire
         let (id, takesPart) = (net.nodes["n3"]!.core.id, net.nodes["n3"]!.core.takesPart)
         #expect(witnesses.first == id && !takesPart && net.begunAnew == 0)
     }
+
+    @Test func aCopyFromBeforeTheNodeJoinedIsOldToo() throws {
+        var net = NodeNet(["n1", "n2", "n3"], markMilliseconds: 1_000)
+        let old = net.nodes["n2"]!.disk
+        #expect(old.keys.map(\.kind) == [.node])
+        net.advance(4_000)
+        net.start("n2", from: old)
+        #expect(net.until(10_000) { $0.begunAnew == 1 })
+    }
 }

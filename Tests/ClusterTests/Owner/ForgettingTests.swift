@@ -111,4 +111,17 @@ import Wire
         let again = driver.send(.forget(origin: 1, key: CoreDriver.activity())) + driver.commit()
         #expect(again.replies == [.unregistered(wasKnown: false, instance: 0, tokens: 0)])
     }
+
+    /// The phone still shows the name's former life, and drops what has no later stamp.
+    @Test func stampsGoOnWhenANameIsUsedAgainWithinASecond() throws {
+        var driver = CoreDriver()
+        driver.register("t1")
+        let first = driver.publishDurably(CoreDriver.event("a")).offers
+        driver.send(.forget(origin: 1, key: CoreDriver.activity()))
+        driver.commit()
+        driver.register("t1")
+        let second = driver.publishDurably(CoreDriver.event("b")).offers
+        let (earlier, later) = (try #require(first.first), try #require(second.first))
+        #expect(later.item.stampSeconds > earlier.item.stampSeconds)
+    }
 }

@@ -70,4 +70,14 @@ import Testing
         #expect(bench.send(Outlet(phone)) == nil)
         #expect(bench.reports().last == "1: expired")
     }
+
+    @Test func throttlingOfEverythingCountsAsRefusal() throws {
+        var bench = LaneBench()
+        for number in 1...2 {
+            bench.offer(item(1), to: channel(number))
+            try bench.answer(bench.sent().id, 429, "TooManyRequests")
+        }
+        let streak = bench.table.record(of: Outlet(app: 0, broadcast: true))?.streak
+        #expect(streak?.isWide == true && streak?.reason == "TooManyRequests")
+    }
 }
