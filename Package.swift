@@ -11,8 +11,14 @@ let strict: [SwiftSetting] = [
     .enableUpcomingFeature("InternalImportsByDefault"),
 ]
 
+// Tests spend most of their time in the core's loops over 4,096 shards, so `Deploy/test.sh` has the core optimised,
+// with its assertions. Not always: a package with such flags cannot be the dependency of another.
+let optimised: [SwiftSetting] =
+    Context.environment["CARILLON_FAST_TESTS"] == nil
+    ? [] : [.unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug))]
+
 func module(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
-    .target(name: name, dependencies: dependencies, swiftSettings: strict)
+    .target(name: name, dependencies: dependencies, swiftSettings: strict + (name == "Cluster" ? optimised : []))
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency] = [], resources: [Resource] = []) -> Target {

@@ -92,7 +92,7 @@ swift_build() { # ARGUMENT...: the compiler spends a tenth of its time in malloc
 }
 
 build_tests() { # builds everything with its tests, and nothing for debuggers
-    swift_build --build-tests -debug-info-format none
+    CARILLON_FAST_TESTS=1 swift_build --build-tests -debug-info-format none
 }
 
 build_optimised() { # PRODUCT. Tables of lines are all that backtraces and addr2line need
