@@ -39,6 +39,11 @@ extension Code {
         "CRL-S109", "storage-of-another", "The data directory is that of another node.",
         "Give each node its own directory back. A new node, or one whose directory is lost, starts with an empty one.",
         exit: .config)
+    /// The write-ahead log was spoilt or removed, or files were copied one after the other.
+    public static let storageShort = Code(
+        "CRL-S110", "storage-short", "The database has lost its last commits.",
+        "In a cluster start the node with an empty directory. If it is alone, or all nodes say so, start with "
+            + "--restored and publish the newest states again.", exit: .io)
     /// Any other answer of the database.
     public static let storageFailed = Code(
         "CRL-S107", "storage-failed", "The database refused an operation.",
@@ -47,6 +52,6 @@ extension Code {
     /// Area S: what the storage may say.
     static let storageCodes: [Code] = [
         storageLocked, storageUnusable, storageNewer, storageForeign, storageCorrupt, storageFull, storageIO,
-        storageFailed, storageOutdated, storageOfAnother,
+        storageFailed, storageOutdated, storageOfAnother, storageShort,
     ]
 }

@@ -16,7 +16,7 @@ extension Code {
     public static let nodeSilent = trouble(
         100, "node-silent", "A node does not answer.",
         "Start it, with its own disk. Only when that is lost and all other nodes are there: start one with an empty "
-            + "disk under its name, or: carillon node remove NAME.")
+            + "disk under its name, or: carillon node remove NAME. Where one node is left: carillon cluster recover.")
     /// It drains.
     public static let nodeStopping = trouble(
         101, "node-stopping", "A node is about to stop.", "Wait until it runs again.")
@@ -85,7 +85,8 @@ extension Code {
     public static let linkSlow = trouble(
         126, "link-slow", "Messages between two nodes take so long that leases may not come in time.",
         "Look for congestion between them. If they stand so far apart, multiply every time in [coordinator] and "
-            + "[membership] by the factor that is named, and restart the nodes: take-overs get as much slower.")
+            + "[membership] by the factor that is named, and restart the nodes: take-overs get as much slower. "
+            + "Above 600 ms restart none, because they would not connect again.")
 
     // MARK: The cluster
 
@@ -98,7 +99,7 @@ extension Code {
     public static let historiesDiffer = trouble(
         128, "histories-differ",
         "Nodes went on with old copies of their data directories; one that has newer data is kept waiting.",
-        "Restart nothing before you have chosen which data to keep: Docs/Backup.md, 'Old copies came first'. Phones "
+        "Choose which data to keep: Docs/Backup.md, 'Old copies came first'. Phones "
             + "may show old states: publish the newest ones again.")
 
     /// Mostly the name server is away.
@@ -122,7 +123,7 @@ extension Code {
     /// Nobody was elected.
     public static let coordinatorMissing = trouble(
         112, "coordinator-missing", "There is no coordinator: shards cannot move, and leases run out.",
-        "Start the voters. If the disks of most voters are lost: carillon cluster recover.")
+        "Start the voters. If the disks of half of them or more are lost: carillon cluster recover.")
     /// The nodes have not heard the same.
     public static let coordinatorsDiffer = trouble(
         113, "coordinators-differ", "The nodes name different coordinators.",

@@ -26,7 +26,8 @@ final class BatchLog {
     private let sliceBytes: Int
     private let insert: Statement
     private let backwards: Statement
-    private var newest: Int64
+    /// Number of the newest batch; it never falls.
+    private(set) var newest: Int64
     private var sweep: Sweep?
     /// Up to this batch no name has two entries: the last sweep that ended began there.
     private var sweptUpTo: Int64

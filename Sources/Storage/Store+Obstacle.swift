@@ -12,7 +12,7 @@ extension Store {
             do throws(Fault) {
                 if let name { try DirectoryName.check(directory, for: name) }
                 let lock = try DirectoryLock(directory: directory)
-                try readThrough(directory + "/node.sqlite", settings)
+                try readThrough(directory, settings)
                 withExtendedLifetime(lock) {}
                 return nil
             } catch { return error }
@@ -21,17 +21,21 @@ extension Store {
         return access(parent, W_OK | X_OK) == 0 ? nil : unwritable(parent)
     }
 
-    private static func readThrough(_ path: String, _ settings: StoreSettings) throws(Fault) {
+    private static func readThrough(_ directory: String, _ settings: StoreSettings) throws(Fault) {
+        let path = directory + "/node.sqlite"
         guard access(path, F_OK) == 0 else { return }
         let database = try Database(path: path)
         try database.execute("PRAGMA locking_mode = EXCLUSIVE")
         _ = try Schema.layout(of: database, known: settings.layout)
         guard try Schema.has("batches", database) else {
+            try CommitNote.check(directory, newest: 0)
             let needed = 2 * Int64(StoreFile.pageBytes) * (try database.integer("PRAGMA page_count"))
             guard let (free, _) = FreeSpace.look(path), free < needed else { return }
             throw Fault(.storageFull, "the first start converts the file, which needs \(needed >> 20) MiB", at: path)
         }
-        try BatchLog(database, sliceBytes: settings.sliceBytes).load(vitalKinds: settings.vitalKinds) { _ in }
+        let batches = try BatchLog(database, sliceBytes: settings.sliceBytes)
+        try CommitNote.check(directory, newest: batches.newest)
+        try batches.load(vitalKinds: settings.vitalKinds) { _ in }
     }
 
     /// What keeps the disk of a directory from taking a small database: tried with a file that is removed again. Also

@@ -38,7 +38,7 @@ public final class Store: Sendable {
     /// `name`: the node whose directory it is to be; a directory that bears no name gets this one. Nil: whoever's.
     ///
     /// Throws `storageOfAnother`, `storageLocked` with the process that has it, `storageNewer`, `storageForeign`,
-    /// `storageCorrupt`, `storageUnusable`, or what the disk said.
+    /// `storageCorrupt`, `storageShort`, `storageUnusable`, or what the disk said.
     public static func open(
         directory: String, settings: StoreSettings = StoreSettings(), name: String? = nil
     ) throws(Fault) -> Store {

@@ -1,9 +1,12 @@
+internal import CLinux
 import Codes
 
 /// The database of a directory, open and locked. Owned by one thread at a time: the opener, then the writer.
 final class StoreFile {
     private let database: Database
-    private let place: FilePlace
+    /// Of the database and of its write-ahead log.
+    private let places: [FilePlace]
+    private let note: CommitNote
     private let lock: DirectoryLock
     let batches: BatchLog
     static let pageBytes = 8192
@@ -16,10 +19,10 @@ final class StoreFile {
         lock = try DirectoryLock(directory: directory)
         if let name { try DirectoryName.claim(directory, for: name) }
         let path = directory + "/node.sqlite"
+        if access(path, F_OK) != 0 { CommitNote.remove(directory) }
         try DirectoryLock.makePrivateFile(path)
         let database = try Database(path: path)
         self.database = database
-        place = try FilePlace(path)
         // A new file has pages that take some ten rows: half the calls and copies of the default.
         try database.execute("PRAGMA page_size = \(Self.pageBytes); PRAGMA cache_size = \(-settings.cacheKibibytes)")
         // WAL with FULL: a commit has been synced when it returns. Exclusive: no shared-memory file, no other reader.
@@ -28,16 +31,21 @@ final class StoreFile {
         // Some builds of SQLite fill every page that is freed with zeros, which would write each batch twice.
         try database.execute("PRAGMA secure_delete = FAST")
         try Schema.migrate(database, to: settings)
-        batches = try BatchLog(database, sliceBytes: settings.sliceBytes)
+        let batches = try BatchLog(database, sliceBytes: settings.sliceBytes)
+        if !settings.acceptsLoss { try CommitNote.check(directory, newest: batches.newest) }
+        self.batches = batches
+        places = [try FilePlace(path), try FilePlace(path + "-wal")]
+        note = try CommitNote(directory: directory)
     }
 
     /// Whether the file is where it will be looked for. Every commit asks, too.
-    var isInPlace: Bool { (try? place.check()) != nil }
+    var isInPlace: Bool { places.allSatisfy { (try? $0.check()) != nil } }
 
     /// Appends rows in one durable transaction; nothing is kept when it throws.
     func commit(_ batches: [StoreBatch]) throws(Fault) {
-        try place.check()
+        for place in places { try place.check() }
         try self.batches.commit(batches)
+        note.write(self.batches.newest)
     }
 
     /// Writes the write-ahead log back; `truncate` also gives its room back to the disk.

@@ -24,6 +24,8 @@ public struct StoreSettings: Sendable, Hashable {
     /// Kinds of which a spoilt value makes `load` fail. Other values are handed out as they lie on disk: they bear
     /// checksums of their own, and the caller knows what their loss means.
     public var vitalKinds: [UInt8] = []
+    /// An operator knows that the database may lack its last commits: it is opened all the same.
+    public var acceptsLoss = false
 
     /// Makes settings; all of them must be positive.
     public init(

@@ -73,6 +73,28 @@ import Testing
         #expect(Store.obstacle(directory: scratch.data, settings: settings)?.code == .storageCorrupt)
     }
 
+    @Test(arguments: ["node.sqlite", "node.sqlite-wal"]) func commitsThatAreLostAreMissed(file: String) throws {
+        let (scratch, killed, reports) = (Scratch(), Scratch(), Reports())
+        let store = try Store.open(directory: scratch.data)
+        store.start { reports.add($0, $1) }
+        #expect(store.submit(batch(1)))
+        #expect(reports.wait(for: 1))
+        scratch.copyFiles(to: killed)
+        Scratch.write(Scratch.read(scratch.data + "/node.count"), to: killed.data + "/node.count")
+        store.stop()
+        // The database is emptied, or a bit of its log flips.
+        var bytes = Scratch.read(killed.data + "/" + file)
+        if file == "node.sqlite" { bytes = [] } else { bytes[100] ^= 1 }
+        Scratch.write(bytes, to: killed.data + "/" + file)
+        #expect(Store.obstacle(directory: killed.data)?.code == .storageShort)
+        for _ in 0..<2 { #expect(fault(killed.data)?.code == .storageShort) }
+        var settings = StoreSettings()
+        settings.acceptsLoss = true
+        try Store.open(directory: killed.data, settings: settings).stop()
+        unlink(killed.data + "/node.sqlite")
+        #expect(fault(killed.data) == nil, "who removes the database wants an empty one")
+    }
+
     @Test func aKillBetweenCommitsLosesNothingReported() throws {
         // The copies are made on the store's thread right after a commit, so sweeps and checkpoints lie between them.
         let scratch = Scratch()

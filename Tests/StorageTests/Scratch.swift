@@ -16,8 +16,8 @@ final class Scratch: Sendable {
     }
 
     deinit {
-        for name in ["data/node.sqlite", "data/node.sqlite-wal", "data/node.sqlite-shm", "data/node.lock"] {
-            unlink(path + "/" + name)
+        for name in ["sqlite", "sqlite-wal", "sqlite-shm", "lock", "name", "count"] {
+            unlink(data + "/node." + name)
         }
         rmdir(path + "/data")
         rmdir(path)

@@ -44,14 +44,14 @@ import Testing
     }
 
     /// The kernel would go on writing to it, and everything since would be gone with the process.
-    @Test func aDatabaseThatWasRemovedTakesNothingMore() throws {
+    @Test(arguments: ["", "-wal"]) func aDatabaseThatWasRemovedTakesNothingMore(suffix: String) throws {
         let scratch = Scratch()
         let reports = Reports()
         let store = try Store.open(directory: scratch.data)
         store.start { reports.add($0, $1) }
         #expect(store.submit(StoreBatch(number: 1, writes: [StoreWrite("a", "1")])))
         #expect(reports.wait(for: 1))
-        #expect(unlink(scratch.data + "/node.sqlite") == 0)
+        #expect(unlink(scratch.data + "/node.sqlite" + suffix) == 0)
         #expect(store.submit(StoreBatch(number: 2, writes: [StoreWrite("a", "2")])))
         store.stop()
         #expect(reports.all.map(\.failure) == [nil, .storageIO])

@@ -7,7 +7,7 @@ import Wire
 /// asks the others what their logs say and takes no part before it knows.
 ///
 /// Old copies that are started alone believe each other. A node that knows better and comes later is a *witness*: its
-/// log and theirs have gone different ways, so it waits with its directory untouched, and an operator is told.
+/// log and theirs have gone different ways, so it waits and keeps its data, and an operator is told.
 struct DirectoryCheck: Sendable {
     private static let askMilliseconds: Int64 = 200
     /// How long a node that needs nobody to coordinate waits for somebody's word.

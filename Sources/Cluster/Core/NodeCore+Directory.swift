@@ -55,13 +55,22 @@ extension NodeCore {
         markAt = now + settings.markMilliseconds
     }
 
+    /// From now on, and after every restart, whatever anybody knows of this directory is newer.
+    mutating func distrustDirectory() {
+        directory.distrust()
+        guard record?.kept.generation != 0 else { return }
+        record?.distrust()
+        writeRecord()
+    }
+
     mutating func writeRecord() {
         if let record { disk.write([record.write]) }
     }
 
     /// Another node starts and wants to know what the log here says of its directory.
     mutating func answerDirectory(_ node: NodeID, now: Moment, into effects: inout [NodeEffect]) {
-        if !witnessesOfOldDirectory(now: now).contains(node) { tellDirectory(of: node, into: &effects) }
+        guard witnessesOfOldDirectory(now: now).contains(node) else { return tellDirectory(of: node, into: &effects) }
+        send(.coordination(.directoryKnown(Incarnation(generation: 0), .diverged)), to: node, into: &effects)
     }
 
     private mutating func tellDirectory(of node: NodeID, into effects: inout [NodeEffect]) {
@@ -109,6 +118,8 @@ extension NodeCore {
             return directory.hearLate(known, standing, from: node, generation: run, now: now.bootMilliseconds)
         }
         guard knowsDirectories(node, now: now.bootMilliseconds) else { return counters.unheard += 1 }
+        // The others forget with their next start why this node waits, and must not get its rows mixed into theirs.
+        guard standing != .diverged else { return distrustDirectory() }
         let isOld = directory.hear(known, standing, from: node)
         if isOld, settings.mutant == .oldDirectoryTrusted { directory = DirectoryCheck() }
         if directory.isDone { return keepDirectory(now: now.bootMilliseconds) }

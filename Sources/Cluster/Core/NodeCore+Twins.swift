@@ -30,9 +30,7 @@ extension NodeCore {
     mutating func hearRefusal(_ reason: RefusalReason, _ detail: String, now: Moment) {
         refusal = (reason, detail, now.bootMilliseconds)
         guard reason == .running, !directory.isDone else { return }
-        directory.distrust()
-        record?.distrust()
-        writeRecord()
+        distrustDirectory()
     }
 
     /// Others believe in a later run of this node: a copy of its directory was started, or somebody lies. Whoever

@@ -13,8 +13,10 @@ final class MeshLink {
     /// How long a link may be unreachable before it is dialled anew, at first; doubles up to `redialMillisecondsMax`.
     static let redialMilliseconds: Int64 = 3000
     static let redialMillisecondsMax: Int64 = 24_000
-    /// The same when the peer is heard, and so lives somewhere else or lets us in by now.
+    /// The same when the peer is heard, and so lives somewhere else or lets us in by now. That doubles, too: dialling
+    /// anew ends the handshake that is under way, and over a long distance each one takes seconds.
     static let redialHeardMilliseconds: Int64 = 1000
+    static let redialHeardMillisecondsMax: Int64 = 4000
     /// How long one address of several gets: four ways to and fro, and a slow machine.
     static let tryMilliseconds: Int64 = 1500
     /// Between two questions for the name of a peer that is not reachable.
@@ -70,6 +72,7 @@ final class MeshLink {
     private var triedAt: Int64
     private var askedAt: Int64
     private var patience = MeshLink.redialMilliseconds
+    private var heardPatience = MeshLink.redialHeardMilliseconds
 
     init(
         _ number: UInt64, _ plane: MeshPlane, _ endpoint: MeshEndpoint, text: String, keys: [PublicKey],
@@ -150,17 +153,19 @@ final class MeshLink {
         guard !isReachable else {
             triedAt = now
             patience = Self.redialMilliseconds
+            heardPatience = Self.redialHeardMilliseconds
             candidates = []
             return .nothing
         }
         guard !isResolving else { return .nothing }
         if let next = candidates.first {
-            guard now - triedAt >= Self.tryMilliseconds else { return .nothing }
+            guard now - triedAt >= max(Self.tryMilliseconds, heardPatience) else { return .nothing }
             candidates.removeFirst()
             return .dial(next)
         }
-        if now - triedAt >= (isHeard ? Self.redialHeardMilliseconds : patience) {
+        if now - triedAt >= (isHeard ? heardPatience : patience) {
             triedAt = now
+            if isHeard { heardPatience = min(2 * heardPatience, Self.redialHeardMillisecondsMax) }
             patience = min(2 * patience, Self.redialMillisecondsMax)
             return start()
         }

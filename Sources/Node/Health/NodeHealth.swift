@@ -81,7 +81,10 @@ struct NodeHealth {
         },
         unknownNames,
         Rule(.nodeSilent) { facts in
-            facts.members.filter { !$0.isHeard }.map { ($0.name, "\(facts.name) does not hear \($0.name)") }
+            // A node that has begun with an empty disk has the name of a dead member until it replaces that one.
+            let heard = Set(facts.members.filter(\.isHeard).map(\.name))
+            let silent = facts.members.map(\.name).filter { !heard.contains($0) }
+            return silent.map { ($0, "\(facts.name) does not hear \($0)") }
         },
         Rule(.nodeFlapping) { facts in
             facts.members.compactMap { member in

@@ -76,7 +76,8 @@ public final class CarillonNode: Sendable {
         SimulatorFiles.wait(settings, log: log)
         let schemas = try AppSchemas(settings)
         let apns = try APNsService(settings: APNsSettings(settings)) { notice in log.note(notice, settings) }
-        let store = try Store.open(directory: node.dataDirectory, settings: StoreSettings(settings), name: name)
+        let store = try Store.open(
+            directory: node.dataDirectory, settings: StoreSettings(settings, acceptsLoss: isRestored), name: name)
         let door = try Door(settings, node, log: log)
         var coreSettings = NodeCoreSettings(settings, node)
         coreSettings.isRestored = isRestored

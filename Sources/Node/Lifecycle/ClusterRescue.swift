@@ -33,7 +33,7 @@ public enum ClusterRescue {
         }
         let directory = node.dataDirectory
         guard access(directory, F_OK) == 0 else { throw Fault(.nothingToRecover, "it does not exist", at: directory) }
-        let store = try Store.open(directory: directory, settings: StoreSettings(settings))
+        let store = try Store.open(directory: directory, settings: StoreSettings(settings, acceptsLoss: true))
         defer { store.stop() }
         var recovery = ClusterRecovery()
         try store.load { kind, key, value in recovery.restore(kind: kind, key: key, value: value) }

@@ -180,8 +180,9 @@ extension APNsEnvironment {
 }
 
 extension StoreSettings {
-    init(_ settings: Settings) {
+    init(_ settings: Settings, acceptsLoss: Bool = false) {
         self.init()
+        self.acceptsLoss = acceptsLoss
         layout = StoredLayout.number
         vitalKinds = StoredLayout.vitalKinds
         waitingBatchesMax = settings.limits.storeQueue

@@ -53,6 +53,8 @@ public enum DirectoryStanding: UInt8, Hashable, Sendable, CaseIterable {
     case unconfirmed = 2
     /// It comes from a backup, and so may those of all others.
     case restored = 3
+    /// It is older than the asker knows, and the node has gone on with it: the two have different histories.
+    case diverged = 4
 }
 
 /// Why no lease is given. Raw values are on the wire: never renumber.

@@ -90,6 +90,8 @@ import Wire
         let witnesses = net.nodes["n1"]!.core.witnessesOfOldDirectory(now: net.now)
         let (id, takesPart) = (net.nodes["n3"]!.core.id, net.nodes["n3"]!.core.takesPart)
         #expect(witnesses.first == id && !takesPart && net.begunAnew == 0)
+        net.start("n1")
+        #expect(net.until(10_000) { $0.begunAnew == 1 }, "its history is put aside, and never mixed into theirs")
     }
 
     @Test func aCopyFromBeforeTheNodeJoinedIsOldToo() throws {

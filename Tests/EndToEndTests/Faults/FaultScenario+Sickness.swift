@@ -164,8 +164,10 @@ extension FaultScenario {
     private func restoreBackup(_ run: FaultRun) throws {
         let owner = try run.owner()
         let directory = run.cluster.node(owner).dataDirectory
-        // Made while the node runs, as a backup of the machine is.
+        // Made while the node runs, and of one moment, as a snapshot of the machine is.
+        run.cluster.pauseNode(owner)
         try Self.copy(directory, to: directory + ".backup")
+        run.cluster.resumeNode(owner)
         run.hold(milliseconds: 5000)
         run.cluster.killNode(owner)
         run.cluster.wipeNode(owner)
