@@ -16,7 +16,8 @@ extension Code {
     public static let nodeSilent = trouble(
         100, "node-silent", "A node does not answer.",
         "Start it, with its own disk. Only when that is lost and all other nodes are there: start one with an empty "
-            + "disk under its name, or: carillon node remove NAME. Where one node is left: carillon cluster recover.")
+            + "disk under its name, or: carillon node remove NAME. Of two nodes, with one disk lost: carillon cluster recover."
+    )
     /// It drains.
     public static let nodeStopping = trouble(
         101, "node-stopping", "A node is about to stop.", "Wait until it runs again.")
@@ -99,7 +100,7 @@ extension Code {
     public static let historiesDiffer = trouble(
         128, "histories-differ",
         "Nodes went on with old copies of their data directories; one that has newer data is kept waiting.",
-        "Choose which data to keep: Docs/Backup.md, 'Old copies came first'. Phones "
+        "Restart nothing before you have chosen which data to keep: Docs/Backup.md, 'Old copies came first'. Phones "
             + "may show old states: publish the newest ones again.")
 
     /// Mostly the name server is away.
@@ -223,7 +224,7 @@ extension Code {
     /// Nothing of them waits, so they are not late.
     public static let statesMissed = trouble(
         173, "states-missed", "The last state of a name was refused or expired within the last 15 minutes.",
-        "It is not sent again. carillon why NAME has the reason and what to do.", isWarning: true)
+        "carillon why NAME has the reason and what to do.", isWarning: true)
 
     // MARK: Channels
 
@@ -259,9 +260,10 @@ extension Code {
             + "let apps register again.", isWarning: true)
     /// Unmounted, moved or deleted under a running node.
     public static let directoryGone = trouble(
-        148, "directory-gone", "The data directory of a running node is not where it was: unmounted, moved or deleted.",
+        148, "directory-gone", "A running node's data directory, or a file of it, was unmounted, moved or deleted.",
         "Mount it again first, and restart the node only then: it would begin with an empty directory. If the data is "
-            + "lost, restart one node after the other, each when the cluster is healthy.")
+            + "lost, restart one node after the other, each when the cluster is healthy. If only node.sqlite-wal is "
+            + "gone, stop the node with SIGTERM, which saves what that held, and start it again.")
     /// Too far off the median for a lease.
     public static let clockWrong = trouble(
         141, "clock-wrong", "The clock of a node is more than 2 s off those of the others, so it gets no lease.",

@@ -23,18 +23,21 @@ extension Store {
 
     private static func readThrough(_ directory: String, _ settings: StoreSettings) throws(Fault) {
         let path = directory + "/node.sqlite"
-        guard access(path, F_OK) == 0 else { return }
+        func checkNote(_ newest: Int64) throws(Fault) {
+            if !settings.acceptsLoss { try CommitNote.check(directory, newest: newest) }
+        }
+        guard access(path, F_OK) == 0 else { return try checkNote(0) }
         let database = try Database(path: path)
         try database.execute("PRAGMA locking_mode = EXCLUSIVE")
         _ = try Schema.layout(of: database, known: settings.layout)
         guard try Schema.has("batches", database) else {
-            try CommitNote.check(directory, newest: 0)
+            try checkNote(0)
             let needed = 2 * Int64(StoreFile.pageBytes) * (try database.integer("PRAGMA page_count"))
             guard let (free, _) = FreeSpace.look(path), free < needed else { return }
             throw Fault(.storageFull, "the first start converts the file, which needs \(needed >> 20) MiB", at: path)
         }
         let batches = try BatchLog(database, sliceBytes: settings.sliceBytes)
-        try CommitNote.check(directory, newest: batches.newest)
+        try checkNote(batches.newest)
         try batches.load(vitalKinds: settings.vitalKinds) { _ in }
     }
 

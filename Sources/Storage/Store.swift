@@ -48,6 +48,7 @@ public final class Store: Sendable {
     /// Renames the files of a directory that nobody has open, so that it is empty for the next `open`. What was put
     /// aside before is replaced.
     public static func putAside(directory: String) throws(Fault) {
+        CommitNote.remove(directory)
         // The log before the file that it belongs to: by itself it would be taken for the next one's.
         for suffix in ["-wal", "-shm", ""] {
             try DirectoryLock.move(directory + "/node.sqlite" + suffix, to: directory + "/node.old.sqlite" + suffix)

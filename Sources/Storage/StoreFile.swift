@@ -1,4 +1,3 @@
-internal import CLinux
 import Codes
 
 /// The database of a directory, open and locked. Owned by one thread at a time: the opener, then the writer.
@@ -19,7 +18,6 @@ final class StoreFile {
         lock = try DirectoryLock(directory: directory)
         if let name { try DirectoryName.claim(directory, for: name) }
         let path = directory + "/node.sqlite"
-        if access(path, F_OK) != 0 { CommitNote.remove(directory) }
         try DirectoryLock.makePrivateFile(path)
         let database = try Database(path: path)
         self.database = database

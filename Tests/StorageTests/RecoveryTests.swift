@@ -92,7 +92,10 @@ import Testing
         settings.acceptsLoss = true
         try Store.open(directory: killed.data, settings: settings).stop()
         unlink(killed.data + "/node.sqlite")
-        #expect(fault(killed.data) == nil, "who removes the database wants an empty one")
+        #expect(fault(killed.data)?.code == .storageShort)
+        try Store.putAside(directory: killed.data)
+        #expect(fault(killed.data) == nil)
+        unlink(killed.data + "/node.old.sqlite")
     }
 
     @Test func aKillBetweenCommitsLosesNothingReported() throws {

@@ -69,7 +69,7 @@ public struct ClusterRecovery: Sendable {
     /// What is to be done; throws when the disk says nothing of a cluster, or what this program does not know.
     public func plan() throws(Fault) -> Plan {
         if let obstacle { throw obstacle }
-        guard let record, let charter else { throw Fault(.nothingToRecover, "it never joined one") }
+        guard var record, let charter else { throw Fault(.nothingToRecover, "it never joined one") }
         let found = log.found()
         var voters = found.snapshot?.voters ?? VoterSet(voters: charter.voters.map(\.id))
         var state = ClusterState()
@@ -90,10 +90,16 @@ public struct ClusterRecovery: Sendable {
         func name(_ id: NodeID) -> String {
             state.members[id]?.member.name ?? charter.voters.first { $0.id == id }?.name ?? "\(id)"
         }
+        var writes = Self.writes(found, state, record.id)
+        // The operator has chosen this directory, although the node had been told not to trust it.
+        if record.kept.generation == 0 {
+            record.keep()
+            writes.append(record.write)
+        }
         return Plan(
             cluster: charter.name, term: found.log.lastTerm, index: found.log.lastIndex,
             voters: voters.voters.map(name), members: state.present.map(\.member.name),
-            copies: state.placement.replicated(on: record.id).count, writes: Self.writes(found, state, record.id))
+            copies: state.placement.replicated(on: record.id).count, writes: writes)
     }
 
     private static func writes(_ found: StoredLog.Found, _ state: ClusterState, _ me: NodeID) -> [StoreWrite] {

@@ -63,8 +63,8 @@ struct DirectoryCheck: Sendable {
         return true
     }
 
-    /// Another process has gone on with the directory that this one is a copy of: whatever anybody knows of it is
-    /// newer.
+    /// Another process has gone on with the directory that this one is a copy of, or the cluster with another
+    /// history: it must not take part with what it has.
     mutating func distrust() {
         kept = Incarnation(generation: 0)
         giveUpAt = .max
@@ -76,6 +76,8 @@ struct DirectoryCheck: Sendable {
     /// Takes the word of another node's log. True when it knows a newer directory of this node: this one is old.
     mutating func hear(_ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID) -> Bool {
         guard !isDone else { return false }
+        // A distrusted directory gives way to a cluster that runs, whatever its log says, and not to others that wait.
+        if kept.generation == 0, !isRestored { return standing != .unconfirmed }
         // Backups that were made one after the other know more of each other than each of itself.
         if known > kept, !(isRestored && standing == .restored) { return true }
         words.insert(node)

@@ -55,7 +55,7 @@ extension NodeCore {
         markAt = now + settings.markMilliseconds
     }
 
-    /// From now on, and after every restart, whatever anybody knows of this directory is newer.
+    /// From now on, and after every restart, this directory counts as an old copy. Only a recovery undoes that.
     mutating func distrustDirectory() {
         directory.distrust()
         guard record?.kept.generation != 0 else { return }

@@ -116,7 +116,7 @@ extension CoreLoop {
             return "and another node were both recovered; what this one knew since then is given up"
         }
         return hasBegunAnew && isRecent(startedAtMilliseconds)
-            ? "has put aside an older data directory than the others knew of" : nil
+            ? "has put its data directory aside, which did not fit what the others have" : nil
     }
 
     private static let givenUpMilliseconds: Int64 = 3_600_000

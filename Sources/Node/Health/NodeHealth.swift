@@ -155,7 +155,7 @@ struct NodeHealth {
             let shards = facts.stuck.reduce(0) { $0 + ($1.missing.isEmpty ? $1.shards : 0) }
             return shards == 0 ? [] : [("", "\(shards) of the shards wait for copies of nodes that live")]
         },
-        Rule(.directoryGone, if: \.directoryIsGone) { "the data directory of \($0) is not where it was" },
+        Rule(.directoryGone, if: \.directoryIsGone) { "the data directory of \($0), or a file of it, is gone" },
         Rule(.diskFailing) { facts in
             guard !facts.directoryIsGone else { return [] }
             if facts.diskIsFailing { return [(facts.name, "the disk of \(facts.name) takes no writes")] }

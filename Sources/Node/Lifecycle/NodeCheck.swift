@@ -21,7 +21,7 @@ public enum NodeCheck {
     }
 
     /// Looks at files, keys, ports and disk of a node, which may be running.
-    public static func findings(_ settings: Settings, name: String) -> Findings {
+    public static func findings(_ settings: Settings, name: String, isRestored: Bool = false) -> Findings {
         var findings = Findings()
         guard let node = settings.node(name) else {
             findings.faults = [Fault(.unknownNode, at: settings.file)]
@@ -53,7 +53,8 @@ public enum NodeCheck {
                 attempt { () throws(Fault) in _ = try AllowList([role: directory]) }
             }
         }
-        let obstacle = Store.obstacle(directory: node.dataDirectory, settings: StoreSettings(settings), name: name)
+        let obstacle = Store.obstacle(
+            directory: node.dataDirectory, settings: StoreSettings(settings, acceptsLoss: isRestored), name: name)
         if obstacle?.code == .storageLocked { findings.running = obstacle }
         if let fault = findings.running == nil ? obstacle : nil {
             faults.append(fault)

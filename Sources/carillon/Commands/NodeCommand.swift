@@ -31,8 +31,9 @@ enum NodeCommand {
         ])
 
     /// Says everything that would keep the node from starting, and ends like the start would.
-    private static func check(_ program: Program, _ settings: Settings, _ name: String) -> ExitStatus {
-        let findings = NodeCheck.findings(settings, name: name)
+    private static func check(_ program: Program, _ settings: Settings, _ name: String, isRestored: Bool) -> ExitStatus
+    {
+        let findings = NodeCheck.findings(settings, name: name, isRestored: isRestored)
         for warning in findings.warnings { program.console.warn(warning) }
         let statuses = findings.faults.map { program.console.fail($0) }
         let runs = findings.running.map { "runs: \($0.detail)" }
@@ -91,7 +92,7 @@ enum NodeCommand {
         var settings = try program.settings()
         let name = try name(invocation, settings)
         if invocation.flag("check") {
-            return check(program, settings, name)
+            return check(program, settings, name, isRestored: invocation.flag("restored"))
         }
         let simulator = settings.simulator.startsWithNode ? try startSimulator(settings) : nil
         defer { simulator?.end() }

@@ -102,4 +102,14 @@ import Wire
         net.start("n2", from: old)
         #expect(net.until(10_000) { $0.begunAnew == 1 })
     }
+
+    @Test func aDistrustedDirectoryGivesWayOnlyToAClusterThatRuns() {
+        let ids = ConsensusDriver.names
+        var check = DirectoryCheck(
+            kept: Incarnation(generation: 7), isRestored: false, voters: VoterSet(voters: ids), me: ids[0], now: 0)
+        check.distrust()
+        let byOneThatWaits = check.hear(Incarnation(generation: 7), .unconfirmed, from: ids[1])
+        let byOneThatNeverKnewIt = check.hear(Incarnation(generation: 0), .confirmed, from: ids[2])
+        #expect(!byOneThatWaits && byOneThatNeverKnewIt && !check.isDone)
+    }
 }
