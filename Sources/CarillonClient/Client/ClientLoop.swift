@@ -121,7 +121,6 @@ final class ClientLoop {
         var options = SocketOptions()
         options.lingerMilliseconds = 500
         options.sendHighWater = 100_000
-        options.receiveHighWater = 100_000
         options.frameBytesMax = Int64(ProducerProtocol.documentBytesMax)
         if let serverKey = address.serverKey {
             guard let certificate = settings.certificate else {

@@ -11,7 +11,7 @@ struct MeshBounds {
         case waitingBytes = "waiting_bytes"
         /// Its node has more connections than any node makes.
         case connections
-        /// What nobody does by chance: an identity that libzmq gives, or very much without a message.
+        /// It has sent more bytes than the longest message has, and completed none.
         case hostile
     }
 

@@ -43,10 +43,6 @@ final class MeshLink {
     }
 
     let number: UInt64
-    /// What it calls itself at the peer. A new socket takes the connection of the one before over by it, and so could
-    /// anybody else who knew it: it is random, and no two peers see the same. libzmq keeps those that begin with a zero
-    /// byte for itself.
-    let identity: [UInt8] = [UInt8(ascii: "n")] + (0..<16).map { _ in UInt8.random(in: 0...255) }
     let plane: MeshPlane
     /// Where the peer says that it is.
     let endpoint: MeshEndpoint

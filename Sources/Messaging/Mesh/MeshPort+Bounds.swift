@@ -7,23 +7,15 @@ extension MeshPort {
     /// Between two looks at what waits in libzmq.
     private static let boundsMilliseconds: Int64 = 100
 
-    /// Takes note of the message in the buffer; false when its connection is not to be heard.
-    func introduce(_ plane: MeshPlane) -> Bool {
+    /// Counts the message in the buffer as read. The first message of a connection tells whose the connection is.
+    func countForItsConnection(_ plane: MeshPlane) {
         let inlet = self[plane]
         let message = inlet.buffer
-        guard !inlet.connections.read(message.connection, bytes: message.wireBytes) else { return true }
-        // It is in the monitor before its first message is here.
+        guard !inlet.connections.read(message.connection, bytes: message.wireBytes) else { return }
+        // The monitor reports a connection before its first message arrives.
         readMonitor(plane)
-        let made = inlet.statistics.handshakesSucceeded
-        guard !inlet.identities.isClaimed(by: message.identity, connections: made) else {
-            let name = Certificate.name(ofUserID: message.userID)
-            cut(.init(descriptor: message.descriptor, name: name, excess: .hostile), plane)
-            return false
-        }
-        inlet.connections.heard(
-            message.connection, of: message.userID, as: message.identity, on: message.descriptor)
+        inlet.connections.heard(message.connection, of: message.userID, as: [], on: message.descriptor)
         _ = inlet.connections.read(message.connection, bytes: message.wireBytes)
-        return true
     }
 
     /// Cuts connections that fill memory, and those whose certificate was taken away.

@@ -134,7 +134,6 @@ extension MeshPort {
     private func dial(_ link: MeshLink, _ way: MeshLink.Way, _ now: Int64) throws(Fault) {
         var options = Self.options(link.plane, settings)
         options.isWriteOnly = true
-        options.routingID = link.identity
         if let security = settings.security, let key = way.key {
             options.security = .client(certificate: security.certificate, serverKey: key)
         }

@@ -3,7 +3,7 @@ import Loops
 
 /// A node's sockets towards the other nodes: bytes in and out, with everything that goes wrong counted.
 ///
-/// On each plane one ROUTER is bound and only read from, and each peer has one DEALER that is only written to; an
+/// On each plane one DEALER is bound and only read from, and each peer has one DEALER that is only written to; an
 /// answer travels on the way to its asker. Nothing is queued for a peer that is not connected, and nothing ever waits:
 /// what cannot be sent now is lost, and the protocols repeat or repair it. Peers are known by the name in their
 /// certificate.
@@ -56,7 +56,11 @@ public final class MeshPort {
         }
     }
 
-    /// One plane's ROUTER.
+    /// The socket on which one plane listens.
+    ///
+    /// It is no ROUTER, because a ROUTER keeps a routing identity for each peer, and libzmq 4.3 mishandles two
+    /// connections with the same one: it either never reads the new one, or stops reading the old one and aborts at
+    /// that connection's next heartbeat. A node that wakes from a pause finds such pairs from every peer.
     final class Inlet {
         let endpoint: String
         let socket: Socket
@@ -64,20 +68,17 @@ public final class MeshPort {
         var buffer = Multipart()
         var statistics = MeshStatistics()
         var handshakes: HandshakeWatch
-        let identities: GivenIdentities
         var connections = ConnectionTable()
         /// Messages that were read, dropped ones included.
         var taken: UInt64 = 0
 
         init(_ plane: MeshPlane, context: MessagingContext, settings: MeshSettings) throws(Fault) {
             var options = MeshPort.options(plane, settings)
-            options.routerHandover = true
             if let security = settings.security {
                 options.security = .server(certificate: security.certificate, domain: MeshSettings.Security.domain)
             }
-            socket = try Socket(.router, context: context, options: options)
+            socket = try Socket(.dealer, context: context, options: options)
             monitor = try SocketMonitor(socket, context: context)
-            identities = try GivenIdentities(of: socket, context)
             endpoint = try socket.bind(plane == .control ? settings.control : settings.data)
             handshakes = HandshakeWatch(endpoint)
         }
@@ -114,9 +115,6 @@ public final class MeshPort {
         options.lingerMilliseconds = 0
         // A sender stops at its own bytes, so a plane with few messages in the receiver's queue is never short of any.
         options.sendHighWater = plane == .control ? 256 : 10_000
-        // When libzmq 4.3 stops reading a connection because too many messages wait, and its peer goes away, the next
-        // heartbeat ends the process (`!_io_error`).
-        options.receiveHighWater = 0
         options.frameBytesMax = frameBytesMax
         options.framesMax = (messageBytesMax + partBytes - 1) / partBytes
         options.heartbeatMilliseconds = 2000
@@ -203,7 +201,7 @@ public final class MeshPort {
             let result = inlet.socket.receive(into: &inlet.buffer)
             guard result != .empty else { return taken }
             inlet.taken += 1
-            guard introduce(plane) else { continue }
+            countForItsConnection(plane)
             if result == .received { hand(inlet, to: body) } else { inlet.statistics.tooManyFrames += 1 }
         }
         return budget

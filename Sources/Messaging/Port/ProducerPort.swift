@@ -80,19 +80,10 @@ public final class ProducerPort {
     public var whenRefused: @Sendable (RefusedConnection) -> Void = { _ in }
     private let identities: GivenIdentities
 
-    /// Options that suit producers: frames of at most 64 KiB, three a message, any number of messages: whoever owns the
-    /// port bounds what waits by `loads` and `cut`. When libzmq 4.3 stops reading a connection because too many
-    /// messages wait, and its peer goes away, the next heartbeat ends the process (`!_io_error`).
-    public static var defaultOptions: SocketOptions {
-        var options = SocketOptions()
-        options.receiveHighWater = 0
-        return options
-    }
-
     /// Binds `endpoint`. With `Security.server` an `Authenticator` must already run in `context`.
     public init(
         context: MessagingContext, endpoint: String, security: Security,
-        options: SocketOptions = ProducerPort.defaultOptions
+        options: SocketOptions = SocketOptions()
     ) throws(Fault) {
         var options = options
         options.security = security

@@ -10,7 +10,7 @@ extension Socket {
         try set(wide: ZMQ_MAXMSGSIZE, options.frameBytesMax)
         try set(wide: ZMQ_AFFINITY, options.ioThread.map { 1 << Int64($0) } ?? 0)
         guard kind != .pair else { return }
-        try set(ZMQ_HEARTBEAT_IVL, options.heartbeatMilliseconds)
+        try set(ZMQ_HEARTBEAT_IVL, options.receiveHighWater == 0 ? options.heartbeatMilliseconds : 0)
         try set(ZMQ_HEARTBEAT_TIMEOUT, options.heartbeatTimeoutMilliseconds)
         try set(ZMQ_HEARTBEAT_TTL, options.heartbeatTimeoutMilliseconds)
         try set(ZMQ_HANDSHAKE_IVL, options.handshakeMilliseconds)
@@ -23,7 +23,6 @@ extension Socket {
         try set(ZMQ_IPV6, 1)
         if kind == .router {
             try set(ZMQ_ROUTER_MANDATORY, options.routerMandatory ? 1 : 0)
-            try set(ZMQ_ROUTER_HANDOVER, options.routerHandover ? 1 : 0)
         } else {
             // With 1 libzmq 4.3 takes the pipe away when a connection is lost, and aborts the process when that falls
             // between two frames that are being received (fq.cpp, `!_more`). With 0 what is queued for the lost peer

@@ -51,7 +51,9 @@ public final class SocketMonitor {
             throw Fault(.badEndpoint, "zmq_socket_monitor: \(ZMQError.last.text)")
         }
         observed = socket
-        pair = try Socket(.pair, context: context)
+        var options = SocketOptions()
+        options.receiveHighWater = 10_000
+        pair = try Socket(.pair, context: context, options: options)
         try pair.connect(endpoint)
     }
 

@@ -5,7 +5,10 @@ public struct SocketOptions: Sendable {
     /// Most messages that wait to be sent to one peer.
     public var sendHighWater: Int32 = 10_000
     /// Most messages of one peer that wait to be received; 0: any number.
-    public var receiveHighWater: Int32 = 10_000
+    ///
+    /// A limit switches heartbeats off. When libzmq 4.3 has stopped reading a connection and the peer goes away, the
+    /// next heartbeat aborts the process (`!_io_error`). The ports of a node bound what waits by cutting connections.
+    public var receiveHighWater: Int32 = 0
     /// Largest frame; a peer that sends a larger one is disconnected before it is stored.
     public var frameBytesMax: Int64 = 65_536
     /// Most frames of a message, the routing identity not counted; longer messages are read to their end and dropped.
@@ -26,9 +29,6 @@ public struct SocketOptions: Sendable {
     public var reconnectMillisecondsMax: Int32 = 3000
     /// ROUTER: sending to a peer that is gone or full is an error, not silence.
     public var routerMandatory = true
-    /// ROUTER: a new connection may take over the routing identity of an old one. For peers that choose their identity
-    /// and may be restarted; not for producers, where one could take over another's.
-    public var routerHandover = false
     /// DEALER: nothing is ever received. Messages then go only to a peer that is connected, and what waits for one that
     /// is lost is dropped with it.
     public var isWriteOnly = false

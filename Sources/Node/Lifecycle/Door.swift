@@ -35,7 +35,7 @@ struct Door {
         self.audit = audit
         let book = Lock(ProducerBook(settings.producers))
         self.book = book
-        var options = ProducerPort.defaultOptions
+        var options = SocketOptions()
         options.framesMax = ProducerProtocol.requestFramesMax
         options.frameBytesMax = Int64(settings.limits.frameBytes)
         options.sendHighWater = Int32(clamping: settings.limits.receiptsPerProducer)

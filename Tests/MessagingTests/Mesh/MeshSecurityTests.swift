@@ -160,15 +160,22 @@ import Testing
         withExtendedLifetime(socket) {}
     }
 
-    @Test func aNodeThatTakesANameOfLibzmqIsCut() throws {
+    /// A connection that libzmq has stopped reading aborts the process later, so both must go on being read.
+    @Test(arguments: [bytes("twin"), [0, 1, 2, 3, 4]])
+    func twoConnectionsWithOneRoutingIdentityAreBothRead(identity: [UInt8]) throws {
         let node = try MeshNode("n1", directory: directory.path)
         let own = try Certificate.generate(name: "n2", role: .node)
         try own.write(directory: directory.path)
         try node.list?.reload()
-        let socket = try sender(node, own, identity: [0] + (0..<4).map { _ in UInt8.random(in: 0...255) })
-        _ = socket.send([bytes("x")])
-        #expect(wait(node) { node.port.statistics(.data).cut > 0 })
-        withExtendedLifetime(socket) { #expect(node.data.isEmpty) }
+        let old = try sender(node, own, identity: identity)
+        _ = old.send([bytes("old")])
+        #expect(wait(node) { node.data.count == 1 })
+        let new = try sender(node, own, identity: identity)
+        _ = new.send([bytes("new")])
+        #expect(wait(node) { node.data.count == 2 })
+        _ = old.send([bytes("old again")])
+        #expect(wait(node) { node.data.count == 3 })
+        withExtendedLifetime((old, new)) {}
     }
 
     /// libzmq never tries again after a refusal; the port does.

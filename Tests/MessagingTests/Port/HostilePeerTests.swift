@@ -11,7 +11,7 @@ import Testing
         private var sent = 0
 
         init(heartbeatMilliseconds: Int32 = 5000) throws {
-            var options = ProducerPort.defaultOptions
+            var options = SocketOptions()
             options.handshakeMilliseconds = 300
             options.heartbeatMilliseconds = heartbeatMilliseconds
             port = try ProducerPort(

@@ -89,27 +89,6 @@ import Testing
         #expect(receive(router) == [bytes("still here")])
     }
 
-    @Test func aRestartedPeerWithItsOwnIdentityIsTakenOverOnlyWhenAllowed() throws {
-        for handover in [true, false] {
-            let context = MessagingContext()
-            var options = SocketOptions()
-            options.lingerMilliseconds = 0
-            options.routerHandover = handover
-            let router = try Socket(.router, context: context, options: options)
-            let endpoint = try router.bind("tcp://127.0.0.1:*")
-            options.routingID = bytes("n2")
-            let first = try Socket(.dealer, context: context, options: options)
-            try first.connect(endpoint)
-            #expect(wait { first.send([bytes("first")]) == .sent })
-            #expect(receive(router) == [bytes("first")])
-            let second = try Socket(.dealer, context: context, options: options)
-            try second.connect(endpoint)
-            guard handover else { continue }
-            #expect(wait { second.send([bytes("second")]) == .sent })
-            #expect(receive(router) == [bytes("second")])
-        }
-    }
-
     @Test func endpointsThatCannotBeUsedAreFaults() throws {
         let context = MessagingContext()
         let socket = try Socket(.router, context: context)
