@@ -190,6 +190,15 @@ let benchmarks: [Target] =
             path: "Benchmarks/carillon-bench", swiftSettings: strict),
     ]
 
+// `Deploy/sanitize.sh` has the product compiled for a sanitizer, and not its tests, which takes half the time. Pure
+// modules share nothing between threads, and their simulations would take hours under the thread sanitizer.
+if let kind = Context.environment["CARILLON_SANITIZER"] {
+    for target in (kind == "thread" ? [] : pure + doubles) + services + shells + composition {
+        target.swiftSettings?.append(.unsafeFlags(["-sanitize=\(kind)"]))
+        target.linkerSettings = (target.linkerSettings ?? []) + [.unsafeFlags(["-sanitize=\(kind)"])]
+    }
+}
+
 let package = Package(
     name: "carillon",
     products: [

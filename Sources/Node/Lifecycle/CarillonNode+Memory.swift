@@ -9,4 +9,13 @@ extension CarillonNode {
         setrlimit(RLIMIT_CORE, &none)
         crl_hide_memory()
     }
+
+    /// Gives back what only the start needed, and from now on what a burst leaves behind. Call it once the node runs.
+    ///
+    /// jemalloc otherwise returns freed memory only while it allocates, so an idle node would keep its peak. Code and
+    /// tables that the loader and the start have read leave the resident set; they stay in the kernel's page cache.
+    public static func trimMemory() {
+        crl_return_freed_memory()
+        crl_unmap_clean_pages()
+    }
 }

@@ -30,6 +30,9 @@ enum NodeCommand {
             CommandExample("carillon node --name n1 --check", "Says whether it would start."),
         ])
 
+    /// After this time a start or a reload is taken to be over, and the memory that it needed is given back.
+    private static let startSeconds = 3
+
     /// Says everything that would keep the node from starting, and ends like the start would.
     private static func check(_ program: Program, _ settings: Settings, _ name: String, isRestored: Bool) -> ExitStatus
     {
@@ -112,10 +115,11 @@ enum NodeCommand {
                 keepsDirectory.withLock { $0 = keeps }
                 kill(getpid(), SIGUSR2)
             }
-            var signal = signals.next()
-            while signal == SIGHUP || signal == SIGUSR2 && keepsDirectory.withLock({ $0 }) == nil {
+            var signal = signals.next(withinSeconds: startSeconds)
+            while signal == nil || signal == SIGHUP || signal == SIGUSR2 && keepsDirectory.withLock({ $0 }) == nil {
+                if signal == nil { CarillonNode.trimMemory() }
                 if signal == SIGHUP { node.reload() }
-                signal = signals.next()
+                signal = signal == nil ? signals.next() : signals.next(withinSeconds: startSeconds)
             }
             guard signal == SIGUSR2 else {
                 // From here on a second signal has its default effect again.

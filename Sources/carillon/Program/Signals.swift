@@ -22,4 +22,11 @@ struct Signals {
         while sigwait(&set, &signal) != 0 {}
         return signal
     }
+
+    /// Waits for one of them; nil when none came in time.
+    mutating func next(withinSeconds seconds: Int) -> Int32? {
+        var time = timespec(tv_sec: seconds, tv_nsec: 0)
+        let signal = sigtimedwait(&set, nil, &time)
+        return signal > 0 ? signal : nil
+    }
 }
