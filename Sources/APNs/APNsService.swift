@@ -182,6 +182,7 @@ public final class APNsService: Sendable {
         }
         app.refusals = refusals(parts, boot)
         app.management = context.management.trouble(bootMilliseconds: boot)
+        app.managementReplaced = context.management.replacements
         app.replaced = Sickness.allCases.map { sickness in
             (sickness.word, parts.reduce(0) { $0 + $1.pool.replaced[Int(sickness.rawValue)] })
         }

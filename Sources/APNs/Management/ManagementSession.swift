@@ -32,6 +32,8 @@ final class ManagementSession {
 
     private var phase = Phase.closed
     private var connection: ClientConnection?
+    /// Counts the connections of this session from 1, so that log and status can name one.
+    private var connectionNumber: UInt64 = 0
     /// Where it leads.
     private var address: SocketAddress?
     /// The connection that is not ready yet.
@@ -50,6 +52,8 @@ final class ManagementSession {
     private var endsAt: Int64?
     /// APNs asked for a rest until then.
     private var restsUntil = Int64.min
+    /// The answer that asked for the rest, in words.
+    private var restReason = ""
     private var waiting: [ChannelJob] = []
     private var underWay: [UInt64: ChannelJob] = [:]
     private var tag: UInt64 = 0
@@ -152,7 +156,11 @@ final class ManagementSession {
 
     private func replace(_ reason: String, _ now: Moment) {
         trust.gaveUp(now.bootMilliseconds)
-        let fault = Fault(.apnsConnectionReplaced, "channel management: \(reason)", at: endpoint.authority)
+        let replacement = APNsStatistics.Replacement(
+            connection: connectionNumber, reason: reason, atMilliseconds: now.wallMilliseconds)
+        for context in contexts { context.management.note(replacement) }
+        let detail = "management connection \(connectionNumber): \(reason)"
+        let fault = Fault(.apnsConnectionReplaced, detail, at: endpoint.authority)
         contexts[0].reporter.raise(.management, .warning, fault, app: contexts[0].index)
     }
 
@@ -210,6 +218,7 @@ final class ManagementSession {
             guard let winner = opening.ready(readiness, now) else { return carryOn(now) }
             self.opening = nil
             connection = winner.connection
+            connectionNumber += 1
             address = winner.address
             waitsForWrite = true
             poller.add(winner.connection.descriptor, tag: number, writable: true)
@@ -264,7 +273,7 @@ final class ManagementSession {
     private func submit(_ now: Moment) {
         guard let connection else { return }
         if now.bootMilliseconds < restsUntil {
-            for job in waiting { job.fail(Fault(.apnsBusy, "APNs asked for a rest", at: endpoint.authority)) }
+            for job in waiting { job.fail(Fault(.apnsBusy, restReason, at: endpoint.authority)) }
             waiting = []
         }
         // A create that was sent to a dead connection may cost a channel: who was silent is asked for a sign of life.
@@ -373,7 +382,12 @@ final class ManagementSession {
     private func later(_ job: ChannelJob, _ verdict: Verdict, _ context: AppContext, _ now: Moment) {
         if case .later(let wait) = verdict.reaction {
             if verdict.pace == .throttled || wait != nil {
-                restsUntil = now.bootMilliseconds + (wait ?? Self.restMilliseconds)
+                let end = now.bootMilliseconds + (wait ?? Self.restMilliseconds)
+                // The answer to another request must not shorten a rest that has begun.
+                if end > restsUntil {
+                    restsUntil = end
+                    restReason = "APNs asked for a rest: \(verdict.answer.text(now: now))"
+                }
             } else {
                 distrust("it answered \(verdict.answer.text)", now)
                 if endsAt != nil, job.attempts < Self.attemptsMax { return waiting.insert(job, at: 0) }

@@ -15,6 +15,18 @@ final class ManagementWatch: Sendable {
     private static let recentMilliseconds: Int64 = 300_000
 
     private let state = Lock<Failure?>(nil)
+    private let replaced = Lock<(count: Int, last: APNsStatistics.Replacement?)>((count: 0, last: nil))
+
+    /// How many management connections were replaced because they were sick, and the last of them.
+    var replacements: (count: Int, last: APNsStatistics.Replacement?) { replaced.withLock { $0 } }
+
+    /// A sick management connection was replaced.
+    func note(_ replacement: APNsStatistics.Replacement) {
+        replaced.withLock { known in
+            known.count += 1
+            known.last = replacement
+        }
+    }
 
     /// An operation was answered.
     func succeeded() { state.withLock { $0 = nil } }

@@ -62,6 +62,8 @@ public struct APNsStatistics: Sendable {
         public var replaced: [(reason: String, count: Int)] = []
         /// The last of them.
         public var lastReplaced: Replacement?
+        /// How many management connections were replaced because they were sick, and the last of them.
+        public var managementReplaced: (count: Int, last: Replacement?) = (count: 0, last: nil)
         /// Whether sending fails, why and for how long; nil while requests are served.
         public var trouble: Trouble?
         /// Whether everything is refused; nil while something is taken, or nothing is sent.

@@ -163,6 +163,16 @@ extension Membership {
         }
     }
 
+    /// Shifts all offsets when this node's clock moves. Peers are measured one at a time, so those measured before a
+    /// step would otherwise seem to disagree with those measured after it.
+    mutating func followOwnClock(_ now: Moment) {
+        let clock = min(max(0, now.wallMilliseconds), Self.wallMost) &- now.bootMilliseconds
+        let step = clock &- ownClock
+        guard step != 0 else { return }
+        ownClock = clock
+        for index in table.indices { table[index].clock?.offset &-= step }
+    }
+
     /// Compares clocks; answers that took long say too little.
     private mutating func noteClock(
         of sender: NodeID, _ gossip: Gossip, roundTrip: Int64, _ now: Moment, into effects: inout [MembershipEffect]

@@ -7,6 +7,7 @@ extension Membership {
         _ message: MembershipMessage, _ header: MeshHeader, now: Moment, into effects: inout [MembershipEffect]
     ) {
         noticeStandstill(now.bootMilliseconds)
+        followOwnClock(now)
         defer {
             recount()
             announceDeadline(now.bootMilliseconds)

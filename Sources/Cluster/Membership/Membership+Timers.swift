@@ -6,6 +6,7 @@ extension Membership {
     public mutating func tick(now: Moment, into effects: inout [MembershipEffect]) {
         let time = now.bootMilliseconds
         if hasStarted { noticeStandstill(time) } else { start(time) }
+        followOwnClock(now)
         if !isLeaving { endSuspicions(now: now, into: &effects) }
         forgetDeadStrangers()
         runRelays(now: now, into: &effects)

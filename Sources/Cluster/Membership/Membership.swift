@@ -42,6 +42,8 @@ public struct Membership: Sendable {
     var probe: Probe?
     /// Grows with every probe; says whose turn it is.
     var probeTurn: Int64 = 0
+    /// This node's wall clock minus its boot clock, in milliseconds. All clock offsets are relative to it.
+    var ownClock: Int64 = 0
     var relays: [Relay] = []
     var toldRefusals: [ToldRefusal] = []
     /// Who came under the name of a member that lived.

@@ -19,6 +19,8 @@ public struct LateStates: Hashable, Sendable {
     public var example: Key
     /// What kept its newest state last from being taken; empty while nothing has.
     public var reason = ""
+    /// What the first of them waits for now.
+    public var delay = Delay.answer
 }
 
 extension OwnerCore {
@@ -36,6 +38,7 @@ extension OwnerCore {
             if age > late.milliseconds {
                 (late.milliseconds, late.example) = (age, key)
                 late.reason = obstacle(entry.slot)
+                late.delay = delay(entry.slot)
             }
             late.names += 1
             late.destinations += max(1, unservedCount(entry.slot))
@@ -61,6 +64,7 @@ extension OwnerCore {
     /// What kept the states of a name last from being taken; empty when nothing has since one was.
     private func obstacle(_ slot: Int) -> String {
         if let event = slots[slot].deferredEvent { return event.deferral }
+        if !slots[slot].lastDeferral.isEmpty { return slots[slot].lastDeferral }
         for event in slots[slot].recent.entries.reversed() {
             if case .failed(let reason) = event.outcome { return reason }
             if event.outcome == .apnsAccepted { break }

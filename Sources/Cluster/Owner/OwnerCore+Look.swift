@@ -126,7 +126,7 @@ extension OwnerCore {
             newChannelID: isReplaced ? channels[slots[slot].key]?.channelID : nil)
     }
 
-    private func delay(_ slot: Int) -> Delay {
+    func delay(_ slot: Int) -> Delay {
         if !maySend { return .lease }
         if storeIsFailing { return .disk }
         let shard = shards[Int(slots[slot].shard)]

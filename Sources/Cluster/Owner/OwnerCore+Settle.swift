@@ -13,6 +13,8 @@ extension OwnerCore {
             counters.reportsUnmatched += 1
             return
         }
+        if case .deferred(let reason) = report.outcome { slots[slot].lastDeferral = reason }
+        if report.outcome == .accepted { slots[slot].lastDeferral = "" }
         var report = report
         // The destination still lacks it, and gets it as a new version.
         if isOutlived(report, slot) { report.outcome = .stale }
@@ -165,6 +167,13 @@ extension OwnerCore {
         else { return }
         // Nor, perhaps, did one whose answer was lost; the newest is on its way and will tell.
         if outcome == .unknown, newest != event.sequence, slots[slot].recent.isPending(newest) { return }
+        // Some devices skipped this event because their lanes still wait to retry an older one. They stay late,
+        // however many events the other devices get meanwhile.
+        if event.tally.superseded > 0, newest != event.sequence, slots[slot].recent.isPending(newest),
+            slots[slot].active.contains(where: { $0.isDeferred && $0.sequence < event.sequence })
+        {
+            return
+        }
         slots[slot].unsentSinceMilliseconds = nil
         // While the newest waits behind an older one that has now arrived, what is lacking is the newest.
         if newest != event.sequence, slots[slot].recent.isPending(newest) {

@@ -19,13 +19,18 @@ public struct Answer: Hashable, Sendable {
         self.sinceMilliseconds = sinceMilliseconds
     }
 
+    /// How long the `retry-after` is honoured; nil when there is none.
+    var waitMilliseconds: Int64? {
+        retryAfterMilliseconds.map { min(max($0, 0), AnswerClassifier.retryAfterMillisecondsMax) }
+    }
+
     /// Apple's reason, or `HTTP <status>` when none came.
     public var text: String { reason?.text ?? "HTTP \(status)" }
 
     /// The same with how long a `retry-after` is heeded, so that nobody has to guess why nothing leaves.
-    func text(now: Moment) -> String {
-        guard let asked = retryAfterMilliseconds, asked > 0 else { return text }
-        let end = now.wallMilliseconds + min(asked, AnswerClassifier.retryAfterMillisecondsMax)
+    public func text(now: Moment) -> String {
+        guard let asked = waitMilliseconds, asked > 0 else { return text }
+        let end = now.wallMilliseconds + asked
         let second = Int(end / 1000 % 86_400)
         let time = [second / 3600, second / 60 % 60, second % 60].map { $0 < 10 ? "0\($0)" : "\($0)" }
         return "\(text) with Retry-After, heeded until \(time.joined(separator: ":")) UTC"

@@ -1,9 +1,9 @@
 /// Turns an answer of APNs into what it calls for, by the table of Docs/APNs.md 3.4: first by reason, and by status
 /// where the reason is missing or unknown.
 public enum AnswerClassifier {
-    /// Longest `retry-after` that one answer is believed: a minute. No page of Apple's mentions the header, and one
-    /// strange answer must not make an app old for an hour. A server that means it says it again.
-    public static let retryAfterMillisecondsMax: Int64 = 60_000
+    /// The longest `retry-after` that is honoured: an hour. APNs may block a sender that comes back too early; the
+    /// bound only keeps an absurd value from silencing a destination for good.
+    public static let retryAfterMillisecondsMax: Int64 = 3_600_000
 
     /// What the sender itself says of a payload that has no place for the stamp where its layout says.
     public static let layoutMismatch = "LayoutMismatch"
@@ -70,8 +70,7 @@ public enum AnswerClassifier {
     }
 
     private static func later(_ answer: Answer, _ pace: Verdict.Pace) -> Verdict {
-        let wait = answer.retryAfterMilliseconds.map { min(max($0, 0), retryAfterMillisecondsMax) }
-        return verdict(answer, .later(milliseconds: wait), .error, pace: pace)
+        verdict(answer, .later(milliseconds: answer.waitMilliseconds), .error, pace: pace)
     }
 
     /// A reason about the token is nonsense where the request named none: then it is our bug.

@@ -238,7 +238,7 @@ public struct LaneTable: Sendable {
         guard !slots[slot].isSentOnce, !slots[slot].hasNewer else { return refuse(slot, verdict.answer, now) }
         noteRefused(slot, verdict.answer, now)
         slots[slot].current?.refusal = .failed(status: verdict.answer.status, reason: verdict.answer.text)
-        deferCurrent(slot, verdict.answer.text)
+        deferCurrent(slot, verdict.answer.text(now: now))
         sleep(slot, after: verdict, settings.serverError, now)
     }
 
@@ -254,8 +254,10 @@ public struct LaneTable: Sendable {
     private mutating func sleep(_ slot: Int, after verdict: Verdict, _ pace: BackOff, _ now: Moment) {
         slots[slot].failures = min(slots[slot].failures + 1, 64)
         let wait = pace.delay(failures: slots[slot].failures, random: &random)
+        if let asked = verdict.answer.waitMilliseconds {
+            return sleep(slot, milliseconds: max(wait, asked), .asked, now)
+        }
         switch verdict.reaction {
-        case .later(let asked?): sleep(slot, milliseconds: max(wait, asked), .asked, now)
         case .configuration: sleep(slot, milliseconds: wait, .refusal, now)
         case .unclear: sleep(slot, milliseconds: wait, .unclear, now)
         case _ where verdict.pace == .serverError || verdict.answer.status >= 500:

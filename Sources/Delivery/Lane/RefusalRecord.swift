@@ -31,14 +31,15 @@ public struct RefusalRecord: Hashable, Sendable {
     }
 
     mutating func refuse(_ item: PushItem, _ destination: Destination, _ answer: Answer, _ now: Moment) {
+        let reason = answer.text(now: now)
         guard var known = streak else {
             streak = Streak(
-                since: now.bootMilliseconds, last: now.bootMilliseconds, reason: answer.text, destination: destination,
+                since: now.bootMilliseconds, last: now.bootMilliseconds, reason: reason, destination: destination,
                 ticket: item.ticket, sequence: item.sequence)
             return
         }
         known.last = now.bootMilliseconds
-        known.reason = answer.text
+        known.reason = reason
         // A channel has many devices, so its next event counts like another device.
         let isOther = (known.ticket, known.sequence) != (item.ticket, item.sequence)
         if known.destination != destination || destination.kind == .channel && isOther { known.isWide = true }

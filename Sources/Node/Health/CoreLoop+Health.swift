@@ -132,6 +132,11 @@ extension CoreLoop {
             if let last = app.1.lastReplaced, now.wallMilliseconds - last.atMilliseconds < Self.replacedMilliseconds {
                 fact.replaced = (last.connection, last.reason)
             }
+            if let last = app.1.managementReplaced.last,
+                now.wallMilliseconds - last.atMilliseconds < Self.replacedMilliseconds
+            {
+                fact.managementReplaced = (last.connection, last.reason)
+            }
             if let refused = app.1.refusals { fact.refused = (refused.milliseconds, refused.reason, refused.isWide) }
             if let trouble = app.1.management { fact.unmanaged = (trouble.milliseconds, trouble.reason) }
             if let found = channels.first(where: { Int($0.app) == index }) {
@@ -146,6 +151,7 @@ extension CoreLoop {
             guard let late = late.first(where: { Int($0.app) == index }) else { return fact }
             (fact.late, fact.lateChannels, fact.waiting) = (late.names, late.channels, late.waiting)
             fact.lateDestinations = late.destinations
+            fact.delay = late.delay
             fact.first = (late.example.name, late.milliseconds, late.reason)
             return fact
         }

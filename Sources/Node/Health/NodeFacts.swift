@@ -30,6 +30,8 @@ struct NodeFacts {
         var failing: (milliseconds: Int64, reason: String)?
         /// A connection that was replaced lately: its number, and why.
         var replaced: (connection: UInt64, reason: String)?
+        /// The same for the connection that manages channels.
+        var managementReplaced: (connection: UInt64, reason: String)?
         /// For how long APNs has taken nothing of it, why, and whether that concerns more than one destination.
         var refused: (milliseconds: Int64, reason: String, isWide: Bool)?
         /// Channels that APNs has lost and that are not replaced yet: how many, the first, and for how long.
@@ -48,6 +50,8 @@ struct NodeFacts {
         var keys = 1000
         /// Names that have lacked their newest state for too long.
         var late = 0
+        /// What the name that has been late longest waits for.
+        var delay = Delay.answer
         /// Of these, channels, which many devices follow.
         var lateChannels = 0
         /// The destinations that wait for the late names.

@@ -19,7 +19,7 @@ extension NodeHealth {
     static let skewedClock = Rule(.clockUnlikeAPNs) { facts in
         let skew = facts.clockSkewSeconds
         // A clock that differs from those of the other nodes is told as that.
-        let isTold = NodeHealth.clocksOff(facts.members).contains { $0.name == facts.name }
+        let isTold = NodeHealth.clocksOff(facts.members, hasLease: facts.hasLease).contains { $0.name == facts.name }
         guard skew != 0, !isTold else { return [] }
         let side = skew > 0 ? "behind" : "ahead of"
         return [(facts.name, "the clock of \(facts.name) is \(skew.magnitude) s \(side) that of APNs")]

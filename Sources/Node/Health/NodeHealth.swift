@@ -174,7 +174,7 @@ struct NodeHealth {
             return [(facts.name, "the disk of \(facts.name) had spoilt \(facts.spoiltRows) of its rows")]
         },
         Rule(.clockWrong) { facts in
-            clocksOff(facts.members).map { name, offset in
+            clocksOff(facts.members, hasLease: facts.hasLease).map { name, offset in
                 (name, "the clock of \(name) is \(seconds(abs(offset))) \(offset > 0 ? "ahead" : "behind")")
             }
         },
@@ -218,17 +218,10 @@ struct NodeHealth {
                 return (app.name, "\(text): \(trouble.reason)")
             }
         },
-        Rule(.connectionReplaced) { facts in
-            facts.apps.compactMap { app in
-                app.replaced.map { connection, reason in
-                    let which = "connection \(connection) of \(facts.name) to APNs"
-                    return (app.name, "\(which) for \(app.name) was replaced: \(reason)")
-                }
-            }
-        },
+        Rule(.connectionReplaced) { facts in replacedConnections(facts) },
         late(.budgetShort) { "the budget of \($0.name) is used up: \(count($0)) for their turn" },
-        late(.statesLate) { "\(count($0)) for devices to get their newest state\(reason($0))" },
-        late(.destinationsLate) { "\(count($0)) for devices that do not take their newest state\(reason($0))" },
+        late(.statesLate) { "\(count($0)) for devices to get their newest state: \(reason($0))" },
+        late(.destinationsLate) { "\(count($0)) for devices that do not take their newest state: \(reason($0))" },
         Rule(.tokensRefused) { facts in
             let (refused, all) = facts.tokens
             guard refused >= 10, refused * 2 > all else { return [] }
@@ -305,6 +298,21 @@ struct NodeHealth {
             ? facts.apps : []
     }
 
+    private static func replacedConnections(_ facts: NodeFacts) -> [(about: String, text: String)] {
+        var found: [(about: String, text: String)] = []
+        for app in facts.apps {
+            let what = "of \(facts.name) to APNs for \(app.name) was replaced"
+            if let last = app.replaced {
+                found.append((about: app.name, text: "connection \(last.connection) \(what): \(last.reason)"))
+            }
+            if let last = app.managementReplaced {
+                let text = "management connection \(last.connection) \(what): \(last.reason)"
+                found.append((about: "\(app.name) management", text: text))
+            }
+        }
+        return found
+    }
+
     private static func isStranded(_ facts: NodeFacts) -> Bool {
         facts.members.contains { $0.name == facts.name && $0.isStranded }
     }
@@ -348,8 +356,19 @@ struct NodeHealth {
         return "\(names) for \(seconds(app.first.milliseconds)) now"
     }
 
+    /// Why the first late name waits. If APNs has said nothing about that name, the stage that holds it is named.
     private static func reason(_ app: NodeFacts.AppFact) -> String {
-        app.first.reason.isEmpty ? "" : ": \(app.first.reason)"
+        guard app.first.reason.isEmpty else { return app.first.reason }
+        switch app.delay {
+        case .budget, .turn: return "it has not had its turn by the budgets"
+        case .lease: return "its node has no lease"
+        case .disk: return "the disk takes no writes"
+        case .copies: return "too few nodes have a copy yet"
+        case .move: return "its shard is moving to another node"
+        case .lanes: return "the queue to APNs is full"
+        case .channel: return "it has no channel at APNs"
+        case .apns, .answer: return app.failing?.reason ?? app.refused?.reason ?? "APNs has not answered yet"
+        }
     }
 
     private static func died(_ app: NodeFacts.AppFact) -> String {
@@ -363,13 +382,23 @@ struct NodeHealth {
     // MARK: Clocks
 
     /// Members whose clock is too far off the median of all, and by how much.
-    static func clocksOff(_ members: [NodeFacts.MemberFact]) -> [(name: String, offset: Int64)] {
-        let offsets = members.filter(\.isHeard).compactMap(\.clockOffset).sorted()
+    static func clocksOff(_ members: [NodeFacts.MemberFact], hasLease: Bool) -> [(name: String, offset: Int64)] {
+        // The offset of a silent member is out of date.
+        let heard = members.filter(\.isHeard)
+        let offsets = heard.compactMap(\.clockOffset).sorted()
         guard offsets.count > 1 else { return [] }
-        let median =
-            offsets.count % 2 == 1
-            ? offsets[offsets.count / 2] : offsets[offsets.count / 2 - 1] / 2 + offsets[offsets.count / 2] / 2
-        return members.compactMap { member in
+        let low: Int64 = offsets[(offsets.count - 1) / 2]
+        let high: Int64 = offsets[offsets.count / 2]
+        let halfGap: Int64 = high / 2 - low / 2
+        var median: Int64 = low + halfGap
+        if halfGap > clockMilliseconds {
+            // The clocks form two halves, and the middle would blame both. A clock that is not measured yet will
+            // break the tie. Without one the lease does, because the coordinator gives none to a wrong clock.
+            guard offsets.count == heard.count else { return [] }
+            let isLowOurs = low.magnitude < high.magnitude
+            median = isLowOurs == hasLease ? low : high
+        }
+        return heard.compactMap { member in
             guard let offset = member.clockOffset.map({ $0 &- median }), offset.magnitude > clockMilliseconds else {
                 return nil
             }

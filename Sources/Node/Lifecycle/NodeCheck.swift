@@ -36,6 +36,7 @@ public enum NodeCheck {
             var alone = settings
             alone.apps = [app]
             attempt { () throws(Fault) in _ = try AppSchemas(alone) }
+            if SimulatorFiles.areMadeAtStart(alone) { continue }
             attempt { () throws(Fault) in
                 _ = try APNsService(settings: APNsSettings(alone)) { note in notes.withLock { $0.append(note.fault) } }
             }

@@ -18,6 +18,13 @@ enum SimulatorFiles {
         while !Self.missing(settings).isEmpty, Clock.bootMilliseconds() < deadline { poll(nil, 0, 50) }
     }
 
+    /// Whether files are missing that the node's own simulator will make when the node starts.
+    static func areMadeAtStart(_ settings: Settings) -> Bool {
+        let paths = missing(settings)
+        let directory = settings.simulator.credentialsDirectory + "/"
+        return settings.simulator.startsWithNode && !paths.isEmpty && paths.allSatisfy { $0.hasPrefix(directory) }
+    }
+
     private static func missing(_ settings: Settings) -> [String] {
         let apps = settings.apps.filter { $0.environment == .simulator }
         let authorities = apps.map { settings.environments[$0.environment].caFile }

@@ -205,6 +205,7 @@ extension CoreLoop {
         if let trouble = app.trouble { json.member("failing_reason", trouble.reason) }
         json.object("replaced") { json in
             for (reason, count) in app.replaced { json.count(reason, count) }
+            json.count("management", app.managementReplaced.count)
         }
         guard let last = app.lastReplaced else { return }
         json.object("last_replaced") { json in

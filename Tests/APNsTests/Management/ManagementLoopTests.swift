@@ -12,6 +12,7 @@ private struct Bench {
     let app: TestApp
     let server: ScriptedServer
     let loop: ManagementLoop
+    let watch: ManagementWatch
     let resolver: Resolver
     let notices = Lock<[APNsNotice]>([])
 
@@ -26,6 +27,7 @@ private struct Bench {
         change(&settings)
         let reporter = Reporter { [notices] notice in notices.withLock { $0.append(notice) } }
         let contexts = try AppContext.make(settings, reporter)
+        watch = contexts[0].management
         loop = ManagementLoop(contexts: contexts, settings: settings, resolver: resolver)
         loop.start()
     }
@@ -150,6 +152,19 @@ private struct Bench {
         #expect(try await bench.loop.perform(.create(.none), app: 0) == .created(channelID: channel))
         #expect(bench.server.acceptedCount == 2)
         #expect(bench.notices.withLock { $0.map(\.fault.code) }.contains(.apnsConnectionReplaced))
+        let replaced = bench.watch.replacements.last
+        #expect(replaced?.connection == 1)
+        #expect(replaced?.reason.isEmpty == false)
+        bench.stop()
+    }
+
+    @Test func aRetryAfterIsNamedWhileItStands() async throws {
+        let bench = try Bench { turn in
+            for request in turn.requests { turn.respond(request, 503, fields: [("retry-after", "900")]) }
+        }
+        #expect(await bench.fault(.list)?.code == .apnsBusy)
+        let detail = await bench.fault(.list)?.detail ?? ""
+        #expect(detail.contains("Retry-After, heeded until"), "\(detail)")
         bench.stop()
     }
 

@@ -315,6 +315,16 @@ struct MembershipBench {
         #expect((-60...60).contains(bench.membership.medianOffset ?? 999))
     }
 
+    @Test func aStepOfTheOwnClockMovesAllOffsetsAtOnce() {
+        var bench = trio()
+        bench.answerPings(tenths: 40) { _ in 0 }
+        bench.now.wallMilliseconds -= 60_000
+        bench.tick()
+        for peer in [second, third] {
+            #expect((59_900...60_100).contains(bench.membership.clockOffset(of: peer.id) ?? 0))
+        }
+    }
+
     /// The one member whose clock was measured is doubted: without it nothing would be known of clocks.
     @Test func aSuspectMembersClockCounts() {
         var bench = trio()

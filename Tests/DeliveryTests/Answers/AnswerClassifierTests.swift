@@ -149,7 +149,7 @@ import Testing
         let gone = Answer(status: 410, reason: Reason("Unregistered"), sinceMilliseconds: 1_789_999_000_123)
         #expect(
             AnswerClassifier.classify(.device, gone).reaction == .dropToken(sinceMilliseconds: 1_789_999_000_123))
-        for (asked, believed) in [(5000, 5000), (-1, 0), (Int64.max, 60_000)] as [(Int64, Int64)] {
+        for (asked, believed) in [(5000, 5000), (-1, 0), (Int64.max, 3_600_000)] as [(Int64, Int64)] {
             let answer = Answer(status: 429, reason: Reason("TooManyRequests"), retryAfterMilliseconds: asked)
             #expect(AnswerClassifier.classify(.broadcast, answer).reaction == .later(milliseconds: believed))
         }

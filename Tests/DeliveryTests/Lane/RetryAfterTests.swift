@@ -4,15 +4,29 @@ import Testing
 
 /// What a server says of when to come back.
 @Suite struct RetryAfterTests {
-    /// One strange answer must not make devices old for an hour, and people see until when it counts.
-    @Test func aLongRetryAfterIsHeededForAMinute() throws {
+    @Test(arguments: [(429, "TooManyRequests"), (503, "Shutdown"), (400, "TopicDisallowed")] as [(UInt16, String)])
+    func aRetryAfterStandsAgainstNewerStates(status: UInt16, reason: String) throws {
+        var bench = LaneBench()
+        bench.offer(item(1))
+        let sent = try bench.sent()
+        let answer = Answer(status: status, reason: Reason(reason), retryAfterMilliseconds: 1_800_000)
+        bench.table.answered(
+            sent.id, AnswerClassifier.classify(.broadcast, answer), now: bench.now, into: &bench.effects)
+        bench.offer(item(2))
+        #expect(bench.table.nextDeadline == bench.now.bootMilliseconds + 1_800_000)
+        let told = bench.table.record(of: Outlet(app: 0, broadcast: true))?.streak?.reason ?? ""
+        if status == 429 { #expect(told.contains("Retry-After, heeded until ")) }
+    }
+
+    /// An absurd value must not silence a destination for good, and people see until when it counts.
+    @Test func aLongRetryAfterIsHeededForAnHour() throws {
         var bench = LaneBench()
         bench.offer(item(1))
         let sent = try bench.sent()
         let answer = Answer(status: 503, reason: Reason("ServiceUnavailable"), retryAfterMilliseconds: 86_400_000)
         bench.table.answered(
             sent.id, AnswerClassifier.classify(.broadcast, answer), now: bench.now, into: &bench.effects)
-        #expect(bench.table.nextDeadline == bench.now.bootMilliseconds + 60_000)
+        #expect(bench.table.nextDeadline == bench.now.bootMilliseconds + 3_600_000)
         let reports = bench.reports()
         #expect(reports.count == 1 && reports[0].contains("Retry-After, heeded until "), "\(reports)")
     }

@@ -29,6 +29,22 @@ extension EndToEnd {
             #expect(try trial.run(["node", "--check"]).status == .success, "there is only one")
         }
 
+        @Test(.timeLimit(.minutes(1))) func theCheckNamesEveryObstacleAtOnce() throws {
+            let trial = try Trial(startsNode: false)
+            defer { trial.end() }
+            let junk = trial.cluster.directory + "/junk"
+            try TextFile.write("junk", to: junk)
+            let environment: [String] = [
+                "CARILLON_APP_CRICKET_KEY_FILE=\(junk)", "CARILLON_APP_CRICKET_SCHEMA_FILE=\(junk).json",
+                "CARILLON_NODE_N1_DATA_DIR=\(junk)/data", "CARILLON_NODE_N1_PRODUCERS=tcp://192.0.2.1:7701",
+            ]
+            let check = try trial.run(["node", "--check"], environment: environment)
+            #expect(check.status != .success)
+            for code in ["CRL-A101", "CRL-C100", "CRL-S101", "CRL-P120"] {
+                #expect(check.errors.contains(code), "\(check.errors)")
+            }
+        }
+
         @Test(.timeLimit(.minutes(1))) func mistakesInTheConfigurationAreAllNamedWithTheirPlace() throws {
             let trial = try Trial(startsNode: false)
             defer { trial.end() }

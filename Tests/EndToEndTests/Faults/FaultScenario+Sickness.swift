@@ -126,6 +126,7 @@ extension FaultScenario {
             #expect(made.status == .success, "\(made.errors)")
         }
         try run.waitUntilServed()
+        try run.waitUntilSaid("management connection")
     }
 
     private func cutFromAPNs(_ run: FaultRun) throws {

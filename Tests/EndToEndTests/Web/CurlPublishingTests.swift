@@ -90,6 +90,8 @@ extension EndToEnd {
             let made = try run(["init"])
             #expect(made.status == .success && made.errors.contains("carillon node"), "\(made.errors)")
             #expect(try run(["init"]).status == .cannotCreate, "nothing is overwritten")
+            let check = try run(["node", "--check"])
+            #expect(!check.errors.contains("CRL-A100"), "the simulator makes its key when the node starts")
             let node = try ChildProcess(
                 program: try Binary.path(), arguments: ["node", "--config", home + "/cluster.toml"],
                 environment: ["PATH=/usr/bin:/bin"] + place.variables, output: log, errors: log)

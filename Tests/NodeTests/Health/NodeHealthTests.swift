@@ -126,7 +126,33 @@ import Wire
         let members = [0, 7_200_000, 7_200_010, 7_199_990, nil].enumerated().map { number, offset in
             NodeFacts.MemberFact(name: "n\(number + 1)", clockOffset: offset)
         }
-        #expect(NodeHealth.clocksOff(members).map(\.name) == ["n1"], "this node itself is wrong")
+        #expect(NodeHealth.clocksOff(members, hasLease: false).map(\.name) == ["n1"], "this node itself is wrong")
+    }
+
+    @Test func oneWrongClockBlamesOneNode() {
+        var members = Self.facts().members
+        members[1].clockOffset = 60_000
+        members[2].clockOffset = nil
+        #expect(NodeHealth.clocksOff(members, hasLease: false).isEmpty, "the third clock will decide")
+        members[2].clockOffset = -60_000
+        members[2].isHeard = false
+        #expect(NodeHealth.clocksOff(members, hasLease: true).map(\.name) == ["n2"])
+        #expect(NodeHealth.clocksOff(members, hasLease: false).map(\.name) == ["n1"])
+    }
+
+    @Test func aReplacedManagementConnectionIsNamed() {
+        let facts = Self.app { $0.managementReplaced = (2, "it refused a request") }
+        let text = "management connection 2 of n1 to APNs for cricket was replaced: it refused a request"
+        #expect(NodeHealth.troubles(facts).map(\.text) == [text])
+    }
+
+    @Test func aLateStateAlwaysHasAReason() {
+        var facts = Self.app(late: 1) { $0.first.reason = "" }
+        #expect(NodeHealth.troubles(facts).first?.text.hasSuffix(": APNs has not answered yet") == true)
+        facts.apps[0].failing = (0, "TopicDisallowed")
+        #expect(NodeHealth.troubles(facts).first?.text.hasSuffix(": TopicDisallowed") == true)
+        facts.apps[0].delay = .copies
+        #expect(NodeHealth.troubles(facts).first?.text.hasSuffix(": too few nodes have a copy yet") == true)
     }
 
     @Test func onlyWhatStaysIsWorthALine() {
