@@ -30,10 +30,24 @@ await() { # FILE TEXT: until every client has written it; 30 s, or until the cli
     done
 }
 
-publish() { # ID REVISION: gives every client an event
-    local input
-    for input in "${inputs[@]}"; do
-        echo "$1 $2 {\"aps\":{\"event\":\"update\",\"content-state\":{\"home\":$2,\"away\":0}}}" >&"$input"
+publish() { # ID REVISION [FIRST]: starts every client with an event; FIRST is an address to try before the node's
+    local name program
+    clients=()
+    for name in "${names[@]}"; do
+        case $name in
+        python3) program=(python3 Docs/Clients/publish.py) ;;
+        node) program=(node Docs/Clients/publish.mjs) ;;
+        java) program=(java Docs/Clients/Publish.java) ;;
+        php) program=(php -d display_errors=stderr Docs/Clients/publish.php) ;;
+        go) program=("$home/publish") ;;
+        esac
+        # The files are emptied here, so that `await` cannot find what the last run wrote.
+        : >"$home/$name.out" 2>"$home/$name.err"
+        "${program[@]}" "${3:+$3,}$address" "cricket/channels/match%2F$name" "$1" "$2" \
+            "{\"aps\":{\"event\":\"update\",\"content-state\":{\"home\":$2,\"away\":0}}}" \
+            >"$home/$name.out" 2>"$home/$name.err" &
+        clients+=($!)
+        children+=($!)
     done
 }
 
@@ -43,53 +57,33 @@ export TOKEN=$token # as the clients want it
 start_node
 
 stage "clients"
-names=() inputs=() left_out=()
-run() { # NAME COMMAND...: starts a client whose language is there
-    local name=$1 input
-    if ! command -v "$2" >/dev/null; then
-        left_out+=("$name")
-        return
-    fi
-    ask "channels/match%2F$name" --request PUT --output /dev/null
-    mkfifo "$home/$name.events"
-    # The first address is nobody's: a client has to go on to the next.
-    "${@:2}" "http://127.0.0.1:9,$address" "cricket/channels/match%2F$name" \
-        <"$home/$name.events" >"$home/$name.out" 2>"$home/$name.err" &
-    clients+=($!)
-    children+=($!)
-    exec {input}>"$home/$name.events"
-    names+=("$name")
-    inputs+=("$input")
-}
-run python python3 Docs/Clients/publish.py
-run node node Docs/Clients/publish.mjs
-run java java Docs/Clients/Publish.java
-run php php Docs/Clients/publish.php
+names=() left_out=()
+for name in python3 node java php go; do
+    if command -v "$name" >/dev/null; then names+=("$name"); else left_out+=("$name"); fi
+done
 # The first time Go compiles its library as well, which can take longer than a client may.
 if command -v go >/dev/null; then CGO_ENABLED=0 go build -o "$home/publish" Docs/Clients/publish.go; fi
-run go "$home/publish"
 if [ ${#names[@]} -eq 0 ]; then
     echo "None of these languages is there, so nothing was tried: ${left_out[*]}" >&2
     exit 1
 fi
 echo "run: ${names[*]}; left out, because the language is not there: ${left_out[*]:-none}"
-publish one 1
-await out '^one '
+publish one 1 http://127.0.0.1:9 # Nobody listens there: a client has to go on to the next address.
+await out '"copies":1'
 
 stage "the node is killed"
 kill -KILL "$node"
 wait "$node" 2>/dev/null || true
 publish two 2
-await err '^two again in'
+await err 'trying again'
 start_node
-await out '^two '
+await out '"copies":1'
 publish three 3
-await out '^three '
+await out '"copies":1'
 
 stage "an old event"
 publish late 1
-for input in "${inputs[@]}"; do exec {input}>&-; done
-await err '^late refused: 409 .*revision 1 is below 3.*CRL-P108'
+await err '409 .*revision 1 is below 3.*CRL-P108'
 for client in "${clients[@]}"; do
     if wait "$client"; then
         echo "A client ended as if nothing had been refused." >&2

@@ -1,39 +1,28 @@
-// Publishes to Carillon over HTTP: TOKEN=… node publish.mjs NODE[,NODE…] APP/channels/NAME < EVENTS
-// An event is a line: ID REVISION PAYLOAD. A slash inside of the name is written %2F.
-import { createInterface } from "node:readline";
+// Publishes one event: TOKEN=… node publish.mjs NODE[,NODE…] APP/channels/NAME ID REVISION PAYLOAD
+import { setTimeout as sleep } from "node:timers/promises";
 
-export async function publish(nodes, token, path, event, revision, payload, seconds = 60) {
-  const end = Date.now() + seconds * 1000;
-  for (let attempt = 0; ; attempt++) {
-    let wait = Math.min(200 * 2 ** attempt, 5000), trouble;
+async function publish(nodes, path, id, revision, payload) {
+  let trouble;
+  for (let attempt = 0; attempt < 30; attempt++) {
+    let after;
     try {
       const answer = await fetch(`${nodes[attempt % nodes.length]}/v1/apps/${path}/events?revision=${revision}`, {
         method: "POST", body: payload, signal: AbortSignal.timeout(10_000),
-        headers: { "Authorization": `Bearer ${token}`, "Idempotency-Key": event, "Content-Type": "application/json" },
+        headers: { "Authorization": `Bearer ${process.env.TOKEN}`, "Idempotency-Key": id },
       });
-      const text = await answer.text(), after = answer.headers.get("Retry-After");
-      if (answer.ok) return text;
+      const text = await answer.text();
+      if (answer.status === 202) return text;
       trouble = `${answer.status} ${text}`;
-      if (after === null && answer.status < 502) throw Object.assign(new Error(trouble), { refused: true });
-      wait = Math.max(wait, Number(after) * 1000 || 0);
-    } catch (silence) { // it may have been accepted: the ID makes that harmless
-      if (silence.refused) throw silence;
-      trouble = `no answer: ${silence.cause?.message ?? silence.message}`;
+      after = answer.headers.get("Retry-After");
+      if (!after && answer.status < 502) break;
+    } catch (error) { // The ID makes it harmless to send the event again.
+      trouble = error.cause?.message ?? error.message;
     }
-    wait *= 1 + Math.random() / 2; // never sooner than the node said, and not all at once
-    if (Date.now() + wait > end) throw new Error(trouble);
-    console.error(`${event} again in ${(wait / 1000).toFixed(1)} s: ${trouble}`);
-    await new Promise((done) => setTimeout(done, wait));
+    console.error("trying again:", trouble);
+    await sleep(((Number(after) || 1) + Math.random()) * 1000);
   }
+  throw new Error(trouble);
 }
 
-const [nodes, path] = process.argv.slice(2);
-for await (const line of createInterface({ input: process.stdin })) {
-  const [, event, revision, payload] = line.match(/^(\S+) (\S+) (.*)$/);
-  try {
-    console.log(event, await publish(nodes.split(","), process.env.TOKEN, path, event, revision, payload));
-  } catch (refusal) {
-    console.error(`${event} refused: ${refusal.message}`);
-    process.exit(1);
-  }
-}
+const [nodes, ...event] = process.argv.slice(2);
+console.log(await publish(nodes.split(","), ...event));

@@ -1,43 +1,28 @@
 <?php
-// Publishes to Carillon over HTTP: TOKEN=… php publish.php NODE[,NODE…] APP/channels/NAME < EVENTS
-// An event is a line: ID REVISION PAYLOAD. A slash inside of the name is written %2F.
+// Publishes one event: TOKEN=… php publish.php NODE[,NODE…] APP/channels/NAME ID REVISION PAYLOAD
 
-function publish($nodes, $token, $path, $event, $revision, $payload, $seconds = 60) {
-    $end = microtime(true) + $seconds;
-    for ($attempt = 0; ; $attempt++) {
-        $context = stream_context_create(["http" => [
-            "method" => "POST", "content" => $payload, "timeout" => 10, "ignore_errors" => true,
-            "header" => ["Authorization: Bearer $token", "Idempotency-Key: $event", "Content-Type: application/json"],
-        ]]);
+function publish($nodes, $path, $id, $revision, $payload) {
+    $token = getenv("TOKEN");
+    $context = stream_context_create(["http" => [
+        "method" => "POST", "content" => $payload, "timeout" => 10, "ignore_errors" => true,
+        "header" => ["Authorization: Bearer $token", "Idempotency-Key: $id", "Content-Type: application/json"],
+    ]]);
+    for ($attempt = 0; $attempt < 30; $attempt++) {
         $address = $nodes[$attempt % count($nodes)] . "/v1/apps/$path/events?revision=$revision";
-        $wait = min(0.2 * 2 ** $attempt, 5);
-        $answer = @fopen($address, "r", false, $context);
-        if ($answer) {
+        if ($answer = @fopen($address, "r", false, $context)) {
             $header = implode("\n", stream_get_meta_data($answer)["wrapper_data"]);
-            $text = stream_get_contents($answer);
-            $status = (int) explode(" ", $header)[1];
-            if ($status < 300) return $text;
+            [$status, $text] = [(int) explode(" ", $header)[1], stream_get_contents($answer)];
+            if ($status === 202) return $text;
             $trouble = "$status $text";
-            $after = preg_match('/^Retry-After: *(\d+)/mi', $header, $found) ? (int) $found[1] : null;
-            if ($after === null && $status < 502) throw new RuntimeException($trouble);
-            $wait = max($wait, $after ?? 0);
-        } else { // it may have been accepted: the ID makes that harmless
-            $trouble = "no answer: " . (error_get_last()["message"] ?? "");
+            $after = preg_match('/^Retry-After: *(\d*)/mi', $header, $found) ? (int) $found[1] : null;
+            if ($after === null && $status < 502) break;
+        } else { // The ID makes it harmless to send the event again.
+            [$trouble, $after] = [error_get_last()["message"] ?? "no answer", null];
         }
-        $wait *= 1 + mt_rand() / mt_getrandmax() / 2; // never sooner than the node said, and not all at once
-        if (microtime(true) + $wait > $end) throw new RuntimeException($trouble);
-        fprintf(STDERR, "%s again in %.1f s: %s\n", $event, $wait, $trouble);
-        usleep((int) ($wait * 1e6));
+        error_log("trying again: $trouble");
+        time_nanosleep($after ?: 1, random_int(0, 999_999_999));
     }
+    throw new RuntimeException($trouble);
 }
 
-while (($line = fgets(STDIN)) !== false) {
-    [$event, $revision, $payload] = explode(" ", rtrim($line, "\n"), 3);
-    try {
-        $answer = publish(explode(",", $argv[1]), getenv("TOKEN"), $argv[2], $event, $revision, $payload);
-        echo "$event $answer\n";
-    } catch (RuntimeException $refusal) {
-        fwrite(STDERR, "$event refused: {$refusal->getMessage()}\n");
-        exit(1);
-    }
-}
+echo publish(explode(",", $argv[1]), ...array_slice($argv, 2)), "\n";
