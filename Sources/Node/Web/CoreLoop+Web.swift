@@ -20,7 +20,8 @@ extension CoreLoop {
             case .pulse(let number):
                 // The loops of a node that stops end on purpose.
                 let isLive = phase != .running || apns.loopsTurn(nowMilliseconds: now.bootMilliseconds)
-                let isReady = opens(now: now) && phase == .running
+                // Readiness must not depend on peers. Requests that come before `opens` are kept until then.
+                let isReady = phase == .running
                 web.answers.post(.pulse(number: number, isReady: isReady, isLive: isLive))
             case .endingTokens(let tokens): web.endingTokens = tokens
             case .status(let number):

@@ -30,6 +30,26 @@ extension EndToEnd {
 
         private let channel = "/v1/apps/cricket/channels/match%2F7"
 
+        @Test(.timeLimit(.minutes(1))) func aNodeIsReadyWithoutItsPeers() throws {
+            var options = LocalCluster.Options(program: try Binary.path())
+            options.nodes = 3
+            let cluster = try LocalCluster(options)
+            defer {
+                cluster.stop()
+                cluster.remove()
+            }
+            _ = try cluster.startSimulator()
+            try cluster.startNode()
+            let address = cluster.node("n1").probes.replacing("tcp://", with: "http://")
+            func passes(_ path: String) throws -> Bool {
+                let arguments = ["--silent", "--fail", address + path]
+                return try ClientProgram("curl").run(arguments, directory: cluster.directory).status == 0
+            }
+            let isLive = try eventually(pause: 100) { try passes("/live") }
+            let isReady = try passes("/ready")
+            #expect(isLive && isReady)
+        }
+
         @Test(.timeLimit(.minutes(2))) func oneCurlBringsAGoalToThePhones() throws {
             let trial = try Trial(startsNode: false)
             defer { trial.end() }
