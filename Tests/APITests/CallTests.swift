@@ -93,7 +93,7 @@ import Wire
     @Test func aSlipInANameIsToldAndNotIgnored() throws {
         let query = try refusal("POST", channel + "/events?recepits=true", key: "a", "{}")
         #expect(query["field"]?.string == "recepits" && query["status"]?.integer == 400)
-        #expect(query["detail"]?.string?.contains("did you mean 'receipts'?") == true)
+        #expect(query["detail"]?.string?.contains("did you mean 'receipts'? Correct") == true)
         let body = try refusal("POST", "/v1/apps/cricket/activities/a/tokens", #"{"tokn":"abcd"}"#)
         #expect(body["detail"]?.string?.contains("did you mean 'token'?") == true)
         #expect(try refusal("POST", channel + "/events", "{}")["field"]?.string == "Idempotency-Key")

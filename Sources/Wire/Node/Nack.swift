@@ -29,7 +29,8 @@ public struct Nack: Hashable, Sendable, HeaderCoded {
         self.sequence = sequence
         self.code = code.id
         slug = code.slug
-        text = (detail.isEmpty ? code.meaning : detail + ".") + " " + code.action
+        let sentence: String = detail.hasSuffix("?") ? detail : detail + "."
+        text = (detail.isEmpty ? code.meaning : sentence) + " " + code.action
         self.field = field
         self.retryMilliseconds = retryMilliseconds
         self.findings = Array(findings.prefix(ProducerProtocol.findingsMax))
