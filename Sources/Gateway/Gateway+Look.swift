@@ -42,7 +42,7 @@ extension Gateway {
 extension DocumentQuery {
     /// The name that it is about; nil: it is about a node.
     var name: Key? {
-        if case .name(let target, _) = subject { return target.name }
+        if case .name(let target, _, _, _) = subject { return target.name }
         return nil
     }
 

@@ -8,8 +8,8 @@ public struct Page: Sendable {
     enum View: Sendable, Hashable {
         case now
         case names(text: String, after: [String: Int64])
-        /// `at`: what its phones showed then.
-        case name(Target, at: Int64?)
+        /// `at`: what its phones showed then. `text` and `after` choose a page of its followers.
+        case name(Target, at: Int64?, text: String = "", after: Int64 = 0)
         case why(String)
         case event(EventID)
         case apns
@@ -47,7 +47,8 @@ public struct Page: Sendable {
                     app: value("app"), kind: isChannel ? .channel : .activity,
                     name: value(isChannel ? "channel" : "activity"))
             else { return nil }
-            view = .name(found, at: Int64(value("at")).flatMap { $0 >= 0 ? $0 : nil })
+            let time: Int64? = Int64(value("at")).flatMap { $0 >= 0 ? $0 : nil }
+            view = .name(found, at: time, text: value("text"), after: Int64(value("after")) ?? 0)
         case "why": view = .why(value("phone"))
         case "event":
             guard let id = EventID(value("id")) else { return nil }
@@ -80,7 +81,8 @@ public struct Page: Sendable {
             nodes.filter { after.isEmpty || after[$0] != nil }.map {
                 Question(.names(holding: text, after: after[$0] ?? 0), of: $0)
             }
-        case .name(let target, let time): [Question(.name(target, at: time))]
+        case .name(let target, let time, let text, let after):
+            [Question(.name(target, at: time, holding: text, after: after))]
         case .why(let text):
             text.isEmpty ? [] : nodes.map { Question(.phone(text), of: $0) }
         case .event(let id): nodes.map { Question(.trace(id), of: $0) }
@@ -99,7 +101,8 @@ public struct Page: Sendable {
             let command = text.isEmpty ? "carillon names" : "carillon names \(ShellWord.quoted(text))"
             return Frame(known, .names, title: "Names", command: command)
                 .answer(NamesPage(known, text: text).body)
-        case .name(let target, let time): return NamePage(known, target, at: time).answer
+        case .name(let target, let time, let text, let after):
+            return NamePage(known, target, at: time, text: text, after: after).answer
         case .why(let text):
             let page = WhyPage(known, text: text)
             return Frame(known, .why, title: "Why is this phone wrong?", command: page.command).answer(page.body)

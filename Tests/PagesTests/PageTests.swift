@@ -249,6 +249,19 @@ import Wire
         #expect(text.contains("has no update token") && !text.contains("anna"))
     }
 
+    @Test func followersAreSearchedAndPagedByTheirOwner() throws {
+        let target = try #require(Target(app: "shop", kind: .activity, name: "a"))
+        let question = Question(.name(target, holding: "<b", after: 120))
+        let address = "/console/name?app=shop&activity=a&text=%3Cb&after=120"
+        #expect(Page(address)?.questions(["n1"]) == [question])
+        let message = question.message(sequence: 1)
+        let decoded = try ProducerMessage.decode(message.frames()).get()
+        #expect(decoded == message)
+        let one: JSONValue = ["name": ["kind": "activity"], "next": 140]
+        let text = try page(address, [question: one])
+        #expect(text.contains("after=140#followers") && text.contains("value=\"&lt;b\""))
+    }
+
     @Test func noTokenIsAReason() throws {
         let row: JSONValue = ["name": "a", "is_tokenless": true]
         #expect(try page("/", [Question(.waiting, of: "n1"): ["tokenless": [row]]]).contains("there is no token"))

@@ -84,16 +84,18 @@ extension OwnerCore {
         }
         return views
             + (group?.destinations ?? []).prefix(ActivityAnswer.entriesMax).compactMap { destination in
-                tokens[destination].map { entry in
-                    ActivityToken(
-                        destination: destination, attributesType: [],
-                        name: DeviceName(app: app, user: entry.user, device: entry.device),
-                        registeredAtMilliseconds: entry.registeredAtMilliseconds, isBehind: entry.isBehind, fault: nil)
-                }
+                tokens[destination].map { follower(destination, $0, app) }
             }
     }
 
-    private func view(_ destination: Destination, _ row: TokenRow, _ app: UInt16) -> ActivityToken {
+    func follower(_ destination: Destination, _ entry: TokenEntry, _ app: UInt16) -> ActivityToken {
+        ActivityToken(
+            destination: destination, attributesType: [],
+            name: DeviceName(app: app, user: entry.user, device: entry.device),
+            registeredAtMilliseconds: entry.registeredAtMilliseconds, isBehind: entry.isBehind, fault: nil)
+    }
+
+    func view(_ destination: Destination, _ row: TokenRow, _ app: UInt16) -> ActivityToken {
         ActivityToken(
             destination: destination, attributesType: [],
             name: DeviceName(app: app, user: row.user, device: row.device),

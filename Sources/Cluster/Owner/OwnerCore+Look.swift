@@ -93,13 +93,55 @@ extension OwnerCore {
         for start in all.suffix(Self.lookMax) {
             counts[start.state.name, default: 0] += 1
             guard start.state == .joined else { continue }
-            var owner = TokenOwner(
-                slot: slot, instance: start.instance, user: start.name.user, device: start.name.device)
-            // An app may register its token without naming the user.
-            if owners[owner] == nil { owner.user = [] }
-            if let token = owners[owner], tokens[token]?.wasServed == true { counts["updated", default: 0] += 1 }
+            if let token = reportedToken(of: start, slot), tokens[token]?.wasServed == true {
+                counts["updated", default: 0] += 1
+            }
         }
         return counts
+    }
+
+    /// The update token that a device has registered for an activity that was started on it.
+    private func reportedToken(of start: DeviceStart, _ slot: Int) -> Destination? {
+        var owner = TokenOwner(slot: slot, instance: start.instance, user: start.name.user, device: start.name.device)
+        // An app may register its token without naming the user.
+        if owners[owner] == nil { owner.user = [] }
+        return owners[owner]
+    }
+
+    /// One page of the followers whose user or device holds a text, and where the next page begins (nil at the end).
+    /// Tokens in quarantine come first, then those in use, then devices that got a start and have no update token.
+    public func followerPage(
+        of name: Key, holding text: [UInt8], from first: Int, atMost count: Int
+    ) -> (rows: [ActivityToken], next: Int?) {
+        guard let slot = index[name.base] else { return ([], nil) }
+        let (app, instance) = (slots[slot].account.app, slots[slot].instance)
+        let held: [Destination] = quarantinedBySlot[slot] ?? []
+        let used: [Destination] = slots[slot].groups.first(where: { $0.instance == instance })?.destinations ?? []
+        let started: [DeviceStart] = starts[slot]?.all ?? []
+        let total: Int = held.count + used.count + started.count
+        var place = min(max(0, first), total)
+        let end = min(total, place + Self.lookMax)
+        var rows: [ActivityToken] = []
+        while place < end {
+            var found: ActivityToken?
+            if place < held.count {
+                if let entry = quarantined[held[place]] { found = view(held[place], entry.row, app) }
+            } else if place < held.count + used.count {
+                let destination = used[place - held.count]
+                if let entry = tokens[destination] { found = follower(destination, entry, app) }
+            } else {
+                let start = started[place - held.count - used.count]
+                if reportedToken(of: start, slot) == nil, let token = deviceTable.tokens(of: start.name).first {
+                    found = ActivityToken(token, of: start.name)
+                }
+            }
+            if let found, ArraySlice(found.name.user).holds(text) || ArraySlice(found.name.device).holds(text) {
+                if rows.count == count { break }
+                rows.append(found)
+            }
+            place += 1
+        }
+        return (rows, place < total ? place : nil)
     }
 
     /// One name; nil when nothing is known of it here.

@@ -32,8 +32,8 @@ extension CoreLoop {
         case .keys(let name): keysDocument(of: name, asker: asker)
         case .waiting: waitingDocument(now: now)
         case .names(let text, let after): namesDocument(holding: text, after: after, now: now)
-        case .name(let target, let time):
-            nameDocument(of: target.name, at: time, showsPayloads: showsPayloads, now: now)
+        case .name(let target, let time, let text, let after):
+            nameDocument(of: target.name, at: time, holding: text, after: after, showsPayloads: showsPayloads, now: now)
         case .phone(let text): phoneDocument(of: text, now: now)
         }
     }

@@ -11,6 +11,8 @@ internal import Wire
 extension CoreLoop {
     /// Most names in a list.
     private static let namesShown = 50
+    /// Most followers on a page.
+    private static let followersShown = 20
 
     /// The names whose devices have lacked their newest state for longest.
     func waitingDocument(now: Moment) -> [UInt8] {
@@ -40,7 +42,9 @@ extension CoreLoop {
     }
 
     /// One name.
-    func nameDocument(of name: Key, at time: Int64?, showsPayloads: Bool, now: Moment) -> [UInt8] {
+    func nameDocument(
+        of name: Key, at time: Int64?, holding text: String, after: Int64, showsPayloads: Bool, now: Moment
+    ) -> [UInt8] {
         document { json in
             guard let view = core.owner.view(of: name, now: now) else { return }
             json.object("name") { json in writeJudged(view.row, &json) }
@@ -60,6 +64,10 @@ extension CoreLoop {
             write(states: view, at: time, showsPayloads: showsPayloads, &json)
             write(events: view, &json)
             write(view.activity, &json)
+            let page = core.owner.followerPage(
+                of: name, holding: Array(text.utf8), from: Int(clamping: after), atMost: Self.followersShown)
+            json.array("followers", page.rows) { write($0, &$1) }
+            if let next = page.next { json.count("next", next) }
             if let channel = view.channelID { json.member("channel_id", String(decoding: channel, as: UTF8.self)) }
             guard let allowance = view.allowance else { return }
             json.object("budget") { json in
@@ -190,7 +198,8 @@ extension CoreLoop {
 
     private func write(_ activity: ActivityAnswer, _ json: inout JSONWriter) {
         json.count("tokens", activity.tokenCount)
-        json.array("followers", activity.tokens) { write($0, &$1) }
+        let hasQuarantined: Bool = activity.tokens.contains { $0.fault != nil }
+        json.member("has_quarantined", hasQuarantined)
         json.array("starts", activity.starts) { write($0, &$1) }
     }
 

@@ -9,11 +9,16 @@ struct NamePage {
     private let target: Target
     /// When its phones are to be seen; nil: now.
     private let time: Int64?
+    /// What is looked for among its followers, and where their page begins.
+    private let text: String
+    private let after: Int64
     private let result: Knowledge.Answer
 
-    init(_ known: Knowledge, _ target: Target, at time: Int64? = nil) {
+    init(_ known: Knowledge, _ target: Target, at time: Int64? = nil, text: String = "", after: Int64 = 0) {
         (self.known, self.target, self.time) = (known, target, time)
-        result = known.answers[Question(.name(target, at: time))] ?? .failure(Fault(.noAnswer))
+        (self.text, self.after) = (text, after)
+        let question = Question(.name(target, at: time, holding: text, after: after))
+        result = known.answers[question] ?? .failure(Fault(.noAnswer))
     }
 
     private var command: String {
@@ -65,7 +70,7 @@ struct NamePage {
         }
         if row.delay == "not-before" { return "Its newest state waits until the time that its producer named." }
         if row.kind == "activity", document.figure("tokens") == 0 {
-            let quarantined = document["followers"]?.array?.contains { !$0.text("quarantine").isEmpty } ?? false
+            let quarantined = document["has_quarantined"]?.bool ?? false
             return quarantined
                 ? "No phone gets its states: <mark>Apple does not take the tokens</mark> of those that follow it."
                 : "No phone follows it by now."
@@ -193,17 +198,13 @@ struct NamePage {
             return .section("Followers", words)
         }
         let tokens = Self.phones(document["followers"]?.array ?? [])
-        let listed: Int = tokens.filter { $0.text("kind") == "update" && $0.text("quarantine").isEmpty }.count
-        let isCut: Bool = document.figure("tokens") > Int64(listed)
-        // A list that was cut may lack the update token of a phone that has one.
-        let started: HTML = isCut ? "was asked to start it" : "has no update token"
         let follows: HTML = document["name"]?.text("event") == "end" ? "followed until the end" : "follows"
         let rows = tokens.map { token -> HTML in
             let who = [token.text("user"), token.text("device")].filter { !$0.isEmpty }.joined(separator: ", ")
             let trouble = token.text("quarantine")
             var state: HTML = follows
             if token["is_behind"]?.bool == true { state = "waits for its first state" }
-            if token.text("kind") != "update" { state = started }
+            if token.text("kind") != "update" { state = "has no update token" }
             if !trouble.isEmpty { state = "<mark>in quarantine</mark>" }
             let address = Link(
                 "/console/why", ("phone", token.text("device").isEmpty ? token.text("user") : token.text("device")))
@@ -213,20 +214,34 @@ struct NamePage {
             return "<tr><th scope=\"row\">\(name)</th><td>\(state)</td></tr>"
         }
         let columns: [Column] = [.text("Phone"), .text("State")]
-        var table: HTML = rows.isEmpty ? "" : .table(columns, Array(rows.prefix(20)))
-        if rows.count > 20 {
-            let rest: HTML = .table(columns, Array(rows.dropFirst(20)))
-            table += "<details><summary>\(Int64(rows.count - 20)) more</summary>\(rest)</details>"
-        }
+        let table: HTML = rows.isEmpty ? "" : .table(columns, rows)
         let count = document.figure("tokens")
-        if isCut {
-            table += """
-                <p class="after">Not all are listed. To find another, type its user, device or token into
-                <a href="/console/why">Why?</a></p>
-                """
-        }
         let words = count == 0 ? "No phone gets its states." : "\(Figure.count(count, "phone")) by token."
-        return "<section><h2>Followers</h2><p>\(words)</p>\(table)</section>"
+        let list: HTML = paged(table, isEmpty: rows.isEmpty, next: document["next"]?.integer)
+        return "<section id=\"followers\"><h2>Followers</h2><p>\(words)</p>\(list)</section>"
+    }
+
+    /// Adds a search box and a link to the next page, unless the table has all followers.
+    private func paged(_ table: HTML, isEmpty: Bool, next: Int64?) -> HTML {
+        guard next != nil || after > 0 || !text.isEmpty else { return table }
+        var html: HTML = """
+            <form action="/console/name#followers" role="search">
+            <input type="hidden" name="app" value="\(target.name.app)">
+            <input type="hidden" name="activity" value="\(target.name.name)">
+            <label for="text">Part of a user or device</label><div class="row">
+            <input id="text" name="text" type="search" value="\(text)" maxlength="200" autocomplete="off">
+            <button>Search</button></div></form>\(table)
+            """
+        if isEmpty {
+            let words: String = next == nil ? "None was found." : "None so far."
+            html += "<p class=\"none\">\(words)</p>"
+        }
+        guard let next else { return html }
+        var address: Link = target.link
+        address.query.append((name: "text", value: text))
+        address.query.append((name: "after", value: String(next)))
+        html += "<p class=\"after\"><a href=\"\(address.text)#followers\">Look further</a></p>"
+        return html
     }
 
     private func facts(_ document: JSONValue, _ row: NameRow) -> HTML {

@@ -17,8 +17,9 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
         /// Names that hold a text. A node looks at some at a time: `after` is where it stopped.
         case names(holding: String, after: Int64)
         /// Everything about a name that may be seen, and what its devices showed `at` a time in milliseconds since
-        /// 1970. Its owner answers, whoever is asked.
-        case name(Target, at: Int64? = nil)
+        /// 1970. Its owner answers, whoever is asked. It lists one page of the followers whose user or device holds a
+        /// text: `after` is where the page before ended.
+        case name(Target, at: Int64? = nil, holding: String = "", after: Int64 = 0)
         /// What is known of a token, a user or a device.
         case phone(String)
     }
@@ -63,7 +64,12 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
         case .names:
             let text = try header.text("text", limit: Key.nameBytesMax)
             subject = .names(holding: text, after: try header.integer("after", in: 0...Int64(Int32.max)) ?? 0)
-        case .name: subject = .name(try Target(&header), at: try header.integer("at", in: 0...Int64.max))
+        case .name:
+            let target = try Target(&header)
+            let time = try header.integer("at", in: 0...Int64.max)
+            let text = try header.text("text", limit: Key.nameBytesMax)
+            let after = try header.integer("after", in: 0...Int64(Int32.max)) ?? 0
+            subject = .name(target, at: time, holding: text, after: after)
         case .phone:
             let limit = ProducerProtocol.tokenDigitsMax
             subject = .phone(String(decoding: try header.requireName("text", limit: limit), as: UTF8.self))
@@ -90,10 +96,12 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
             header.string("what", What.names.rawValue)
             header.text("text", text)
             header.integer("after", after)
-        case .name(let target, let time):
+        case .name(let target, let time, let text, let after):
             header.string("what", What.name.rawValue)
             target.write(&header)
             if let time { header.integer("at", time) }
+            header.text("text", text)
+            if after != 0 { header.integer("after", after) }
         case .phone(let text):
             header.string("what", What.phone.rawValue)
             header.string("text", text)

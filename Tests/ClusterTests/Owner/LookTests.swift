@@ -46,6 +46,23 @@ import Wire
         #expect(driver.core.owner.tokenlessCount == 0)
     }
 
+    @Test func everyFollowerIsOnOnePage() {
+        var driver = CoreDriver()
+        driver.registerStart("d0", "s0")
+        driver.registerStart("silent", "s1")
+        _ = driver.publishDurably(CoreDriver.start("s"))
+        for number in 0..<120 { driver.register("t\(number)", device: "d\(number)") }
+        let name = CoreDriver.activity()
+        let first = driver.core.owner.followerPage(of: name, holding: [], from: 0, atMost: 100)
+        let second = driver.core.owner.followerPage(of: name, holding: [], from: first.next ?? 0, atMost: 100)
+        let devices: [[UInt8]] = (first.rows + second.rows).map { $0.name.device }
+        #expect(devices.count == 121)
+        #expect(Set(devices).count == 121)
+        #expect(second.next == nil)
+        let found = driver.core.owner.followerPage(of: name, holding: Array("119".utf8), from: 0, atMost: 100)
+        #expect(found.rows.count == 1)
+    }
+
     @Test func startsAndChannelsAreCountedAsTheyChange() {
         var driver = CoreDriver()
         driver.registerStart("phone", "s1")
