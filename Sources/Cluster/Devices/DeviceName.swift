@@ -1,5 +1,5 @@
-/// A device in the caller's words: what push-to-start and ordinary tokens belong to, and where an activity is started
-/// once.
+/// A device as the caller names it. Push-to-start and ordinary tokens belong to a device, and an activity is started
+/// once per device.
 public struct DeviceName: Hashable, Sendable {
     /// Longest name of a user or a device in bytes.
     public static let bytesMax = 128
@@ -23,7 +23,7 @@ public struct DeviceName: Hashable, Sendable {
     var isShort: Bool { user.count <= Self.bytesMax && device.count <= Self.bytesMax }
 }
 
-/// A user of an app: whose devices a start is for.
+/// A user of an app, by which a start finds its devices.
 struct UserName: Hashable, Sendable {
     var app: UInt16
     var user: [UInt8]

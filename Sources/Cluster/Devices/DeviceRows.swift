@@ -1,13 +1,13 @@
 import Delivery
 
-/// The stored forms of what belongs to devices: their tokens, their starts, and how many starts they had.
+/// The stored forms of device tokens, starts, and the start times for the hourly limit.
 enum DeviceRows {
     /// Version of the layout of starts.
     static let layoutVersion: UInt8 = 1
-    /// Version of the layout of tokens. The one before did not say who had registered them.
+    /// Version of the token layout. Version 1 did not store the producer.
     static let tokenLayoutVersion: UInt8 = 2
     static let oldTokenLayoutVersion: UInt8 = 1
-    /// Version of the layout of times. The one before did not say whose starts they were.
+    /// Version of the layout of start times. Version 1 did not store the producer.
     static let timesLayoutVersion: UInt8 = 2
     static let oldTimesLayoutVersion: UInt8 = 1
     /// Most times of starts kept for a device.

@@ -1,6 +1,6 @@
 import Delivery
 
-/// Where the start of an activity on one device stands. Raw values are on disk: never renumber.
+/// The state of an activity's start on one device. Raw values are on disk: never renumber.
 public enum StartState: UInt8, Hashable, Sendable {
     /// Its intent is stored and it is on its way to APNs.
     case sending = 1
@@ -25,7 +25,7 @@ public enum StartState: UInt8, Hashable, Sendable {
     /// No update token came in time.
     case overdue = 11
 
-    /// The word of the protocol and the command line.
+    /// The state's name in the protocol and on the command line.
     public var name: String {
         switch self {
         case .sending: "sending"
@@ -44,7 +44,7 @@ public enum StartState: UInt8, Hashable, Sendable {
 
     /// Whether the app's update token is still awaited.
     var awaitsToken: Bool { self == .pending || self == .unknown }
-    /// Whether the device certainly has no activity from it.
+    /// Whether the start certainly created no activity on the device.
     var isVain: Bool { self == .refused || self == .limited || self == .tokenless }
 }
 
@@ -55,8 +55,8 @@ struct DeviceStart: Hashable, Sendable {
     var state: StartState
     var sinceMilliseconds: Int64
     var reason = ""
-    /// The push-to-start token it goes to; nil when it went nowhere, and after a restart.
+    /// The push-to-start token used; nil if the start was not sent, and after a restart.
     var destination: Destination?
-    /// What was started; empty when it went nowhere, and after a restart.
+    /// Empty if the start was not sent, and after a restart.
     var attributesType: [UInt8] = []
 }

@@ -7,17 +7,16 @@ struct DeviceTable: Sendable {
     static let tokensPerDeviceMax = 32
 
     private var devices: [DeviceName: [DeviceToken]] = [:]
-    /// The devices of each user that is named: only such a user is started everywhere at once.
+    /// The devices of each named user. Only a named user can have a start sent to all devices at once.
     private var users: [UserName: [DeviceName]] = [:]
     private var owners: [Destination: (name: DeviceName, place: Int)] = [:]
-    /// All tokens, for a walk that takes many turns. The last one fills the place of one that goes, so whoever walks
-    /// from the end misses none.
+    /// All tokens, for scans that span many turns. A removal moves the last token into the gap, so a scan from the end
+    /// misses none.
     private var order: [Destination] = []
 
-    /// How many tokens each producer has registered since this node has the table.
+    /// How many tokens each producer has registered since this node loaded the table.
     private(set) var holdings = Holdings()
 
-    /// How many tokens there are.
     var count: Int { owners.count }
 
     func owner(of destination: Destination) -> DeviceName? { owners[destination]?.name }
@@ -33,12 +32,12 @@ struct DeviceTable: Sendable {
         devices[name]?.first { $0.destination.kind == kind && $0.attributesType == attributesType }
     }
 
-    /// The tokens that something holds of.
+    /// The tokens that satisfy `holds`.
     func destinations(where holds: (DeviceToken) -> Bool) -> [Destination] {
         devices.values.flatMap { $0.filter(holds).map(\.destination) }
     }
 
-    /// The same among some places below `count`.
+    /// The tokens that satisfy `holds` within a range of indices below `count`.
     func destinations(at places: Range<Int>, where holds: (DeviceToken) -> Bool) -> [Destination] {
         var found: [Destination] = []
         for destination in order[places] {
@@ -47,7 +46,7 @@ struct DeviceTable: Sendable {
         return found
     }
 
-    /// The devices that a start is for, in the order of their names. One that is named but not known is among them.
+    /// The devices that a start is for, sorted by name. An explicitly named device is returned even if it is unknown.
     func devices(of audience: StartAudience, app: UInt16) -> [DeviceName] {
         guard audience.device.isEmpty else {
             return [DeviceName(app: app, user: audience.user, device: audience.device)]
@@ -57,13 +56,13 @@ struct DeviceTable: Sendable {
         }
     }
 
-    /// The devices of a name that is a user's or a device's; at most so many are looked at.
+    /// The devices whose user or device name is `text`. At most `most` devices are examined.
     func devices(called text: [UInt8], lookingAt most: Int) -> [DeviceName] {
         devices.keys.prefix(most).filter { $0.user == text || $0.device == text }
     }
 
-    /// Why one more token of this device does not fit; nil when it does. Devices without a user are nobody's: there may
-    /// be any number of them.
+    /// Why the device cannot have another token; nil if it can. The limit per user does not apply to devices without a
+    /// user.
     func obstacle(to name: DeviceName) -> String? {
         if let tokens = devices[name] {
             let isFull = tokens.count >= Self.tokensPerDeviceMax
@@ -109,7 +108,7 @@ struct DeviceTable: Sendable {
 
     mutating func mark(_ destination: Destination, _ fault: TokenFault) { change(destination) { $0.fault = fault } }
 
-    /// APNs has refused it here.
+    /// Records that APNs refused a push from this node to the token.
     mutating func noteRefusal(_ destination: Destination, now: Int64) {
         change(destination) { token in
             var refusal = token.refusal ?? DeviceToken.Refusal(since: now, triedAt: now)
@@ -121,7 +120,7 @@ struct DeviceTable: Sendable {
 
     mutating func doubt(_ destination: Destination) { change(destination) { $0.refusal?.isDoubted = true } }
 
-    /// It is sent to although APNs had refused it.
+    /// Records a trial send to a token that APNs had refused.
     mutating func noteTrial(_ destination: Destination, now: Int64) {
         change(destination) { token in
             if token.refusal == nil { token.refusal = DeviceToken.Refusal(since: now, triedAt: now) }
@@ -131,7 +130,7 @@ struct DeviceTable: Sendable {
 
     mutating func acquit(_ destination: Destination) { change(destination) { ($0.fault, $0.refusal) = (nil, nil) } }
 
-    /// The app says again that the token is good.
+    /// Renews the token's registration time and clears any dispute.
     mutating func renew(_ destination: Destination, atMilliseconds now: Int64) -> DeviceToken? {
         change(destination) { token in
             token.registeredAtMilliseconds = max(token.registeredAtMilliseconds, now)

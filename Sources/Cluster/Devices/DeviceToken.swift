@@ -2,14 +2,14 @@ public import Delivery
 
 /// A token that belongs to a device and not to an activity.
 struct DeviceToken: Hashable, Sendable {
-    /// How APNs has refused it since it took something for it. Times are in milliseconds since boot.
+    /// The token's refusals since APNs last accepted a push for it. Times are in milliseconds since boot.
     struct Refusal: Hashable, Sendable {
-        /// The first time.
+        /// When the token was first refused.
         var since: Int64
-        /// When it was sent to last.
+        /// When the token was last tried.
         var triedAt: Int64
         var count = 0
-        /// Most others were refused as well: it may be good.
+        /// Whether most other tokens were refused too, so that this one may still be valid.
         var isDoubted = false
     }
 
@@ -19,17 +19,18 @@ struct DeviceToken: Hashable, Sendable {
     var attributesType: [UInt8]
     var registeredAtMilliseconds: Int64
     var fault: TokenFault?
-    /// What this node has met with it; nil: nothing since it read the token's row, and APNs may take it.
+    /// The refusals that this node has seen. Nil if there were none since it loaded the row, so APNs may accept the
+    /// token.
     var refusal: Refusal?
-    /// The producer that registered it since this node has the table; not stored.
+    /// The producer that registered the token. Not stored, so it is empty for a token loaded from a row.
     var producer: [UInt8] = []
-    /// A number for the producer that has registered it, on every node: his bad tokens are held against him alone.
+    /// A hash of the registering producer, known on every node, so that bad tokens count only against that producer.
     var warrantor = StartTime.number(of: [])
     /// APNs has called it dead as of a time before its registration. Known to this node only.
     var isDisputed = false
 }
 
-/// A device's token that comes or goes.
+/// A request to register or unregister a device token.
 public struct DeviceTokenInput: Hashable, Sendable {
     /// The caller's connection and request.
     public var origin: UInt64
@@ -39,7 +40,7 @@ public struct DeviceTokenInput: Hashable, Sendable {
     public var destination: Destination
     /// For a push-to-start token: what it starts, 1…128 bytes.
     public var attributesType: [UInt8]
-    /// Name of the producer that brings it.
+    /// Name of the producer that makes the request.
     public var producer: [UInt8] = []
     /// Most tokens that the producer may have registered.
     public var tokensMax = Int.max

@@ -1,4 +1,4 @@
-/// Whom a start is for and how the activity that it makes goes on.
+/// The devices that a start is for, and how the new activity will get its updates.
 public struct StartAudience: Hashable, Sendable {
     /// The user as the tokens were registered; empty for devices without one.
     public var user: [UInt8]
@@ -8,7 +8,7 @@ public struct StartAudience: Hashable, Sendable {
     public var attributesType: [UInt8]
     /// The payload asks for `input-push-channel`: no update token will come.
     public var followsChannel: Bool
-    /// Where no activity can be had, the alert goes to the ordinary token.
+    /// Whether the alert goes to the ordinary token if the activity cannot be started.
     public var fallback: Bool
 
     /// Makes an audience.
@@ -23,7 +23,7 @@ public struct StartAudience: Hashable, Sendable {
         self.fallback = fallback
     }
 
-    /// One array, so that records of other events carry no more than an empty one.
+    /// The fields packed into one array, so that records of other events pay only for an empty array.
     var packed: [UInt8] {
         var row = RowWriter(capacity: user.count + device.count + attributesType.count + 8)
         row.string(user)
@@ -34,7 +34,7 @@ public struct StartAudience: Hashable, Sendable {
         return row.bytes
     }
 
-    /// Whether it can be stored.
+    /// Whether all fields are short enough to be stored.
     var isShort: Bool {
         user.count <= DeviceName.bytesMax && device.count <= DeviceName.bytesMax
             && attributesType.count <= DeviceName.bytesMax

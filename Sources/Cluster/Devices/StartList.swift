@@ -1,17 +1,16 @@
-/// What is known of a name by device: where it was started, and where apps say that the user has dismissed it. In the
-/// order in which it was noted, and one entry for each device, as on disk.
+/// The starts and dismissals of one name, in the order they were recorded. There is one entry per device, as on disk.
 struct StartList: Sendable {
-    /// Finds devices once there are many. A start is for few, but any number may have dismissed what they followed.
+    /// An index by device, built once the list is long. A start has few devices, but any number may report a dismissal.
     private struct Index: Sendable {
         var places: [DeviceName: Int] = [:]
-        /// Places of those that are more than a dismissal.
+        /// Indices of the entries that record a start and not only a dismissal.
         var started: [Int] = []
     }
 
     private static let plainMax = 16
 
     private(set) var all: [DeviceStart] = []
-    /// How many say that the user took the activity off the screen.
+    /// How many entries are in the state `dismissed`.
     private(set) var dismissals = 0
     /// How many await their update token.
     private(set) var awaited = 0
@@ -26,13 +25,13 @@ struct StartList: Sendable {
         return index.places[name]
     }
 
-    /// The first of those starts that something holds of.
+    /// The index of the first start that satisfies `holds`. Mere dismissals may be skipped.
     func placeOfStart(where holds: (DeviceStart) -> Bool) -> Int? {
         guard let index else { return all.firstIndex(where: holds) }
         return index.started.first { holds(all[$0]) }
     }
 
-    /// Notes a start, in the place of what was known of the device.
+    /// Adds a start, replacing any entry of the same device.
     mutating func put(_ start: DeviceStart) {
         if let known = place(of: start.name) { return change(known, to: start) }
         all.append(start)
@@ -41,7 +40,7 @@ struct StartList: Sendable {
         if index != nil { note(all.count - 1) } else if all.count > Self.plainMax { makeIndex() }
     }
 
-    /// `start` is of the same device as what is there.
+    /// Replaces an entry. `start` must be of the same device.
     mutating func change(_ place: Int, to start: DeviceStart) {
         if all[place].state == .dismissed { dismissals -= 1 }
         if start.state == .dismissed { dismissals += 1 }

@@ -1,9 +1,9 @@
 public import Delivery
 
-/// Starts for which an update token is awaited, by app and attributes type, since the node started. APNs takes a start
-/// also when the phone's token is dead, as after an upgrade of iOS: all that tells is that no update token comes back.
+/// Counts the starts that expect an update token, by app and attributes type, since the node started. APNs accepts a
+/// start even if the phone's token is dead, as after an iOS upgrade. The only sign is that no update token comes back.
 public struct StartTally: Hashable, Sendable {
-    /// What is started.
+    /// The app and attributes type of a start.
     public struct Kind: Hashable, Sendable {
         /// Index of the app.
         public let app: UInt16
@@ -15,21 +15,21 @@ public struct StartTally: Hashable, Sendable {
     public struct Counts: Hashable, Sendable {
         /// Handed to APNs.
         public var sent: UInt64 = 0
-        /// After which no update token came in time.
+        /// Starts after which no update token came in time.
         public var overdue: UInt64 = 0
     }
 
     private struct Entry: Hashable {
         var all = Counts()
-        /// Of the hour that is named, and of the one before.
+        /// `now` counts this hour since boot, and `before` the previous one.
         var hour: Int64 = 0
         var now = Counts()
         var before = Counts()
     }
 
-    /// Most kinds that are told apart: types are chosen by producers.
+    /// Most kinds counted separately. The bound is needed because producers choose the types.
     private static let kindsMax = 256
-    /// Fewer starts within the last two hours say nothing.
+    /// Fewer starts than this within the last two hours are too few to judge.
     private static let sentMin: UInt64 = 20
 
     private var entries: [Kind: Entry] = [:]
@@ -72,7 +72,8 @@ public struct StartTally: Hashable, Sendable {
         (entry.hour, entry.now) = (hour, Counts())
     }
 
-    /// Kinds of which a third of the starts of the last hour or two had no answer, and their counts.
+    /// Kinds for which over a third of the starts in this hour and the previous one got no update token, with their
+    /// counts.
     public func silent(now: Moment) -> [(kind: Kind, counts: Counts)] {
         sorted.compactMap { kind, entry in
             var entry = entry

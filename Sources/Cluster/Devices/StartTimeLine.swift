@@ -1,4 +1,4 @@
-/// Starts in the order of their times. An entry that no longer holds is skipped by the reader.
+/// A queue of starts ordered by time. Readers must skip obsolete entries.
 struct StartTimeLine: Sendable {
     struct Entry: Sendable {
         var slot: Int
@@ -14,7 +14,7 @@ struct StartTimeLine: Sendable {
 
     mutating func append(_ entry: Entry) { entries.append(entry) }
 
-    /// Takes entries of any times in.
+    /// Adds entries that may be out of order.
     mutating func merge(_ more: [Entry], by isBefore: (Entry, Entry) -> Bool) {
         guard !more.isEmpty else { return }
         entries = (entries[head...] + more).sorted(by: isBefore)

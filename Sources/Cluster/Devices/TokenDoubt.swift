@@ -1,19 +1,20 @@
 import Delivery
 
-/// What is known of the refusal of a token. It is stored beside the token's row and not in it: a program that does not
-/// know of it keeps the token in quarantine, and loses nothing.
+/// The details of a token's refusal. They are stored in a separate row, so that an older version that cannot read them
+/// still keeps the token in quarantine.
 struct TokenDoubt: Hashable, Sendable {
-    /// First byte of the stored form. A row of one byte 1 in this place says of a token in use that it is behind.
+    /// First byte of the stored form. The row shares the kind `behind`, where the single byte 1 marks a token that is
+    /// behind.
     private static let layoutVersion: UInt8 = 2
 
     var fault: TokenFault
-    /// The settings of its app under which APNs refused it, as `CoreSettings.grounds` has them.
+    /// The app's value in `CoreSettings.grounds` when APNs refused the token.
     var ground: UInt32
-    /// When APNs refused it last, or for the first time where it is called dead; in milliseconds since 1970.
+    /// The time of the last refusal, or of the first for a dead token, in milliseconds since 1970.
     var sinceMilliseconds: Int64
-    /// How often it was tried again in vain.
+    /// How many retries have failed.
     var tries: UInt8 = 0
-    /// APNs had served it before.
+    /// Whether APNs had accepted a push for the token before.
     var wasServed = false
 
     init(fault: TokenFault, ground: UInt32, sinceMilliseconds: Int64) {
@@ -33,7 +34,7 @@ struct TokenDoubt: Hashable, Sendable {
         return row.bytes
     }
 
-    /// Reads the stored form; nil when the bytes are none.
+    /// Decodes the stored form; nil if the bytes are invalid.
     init?(bytes: [UInt8]) {
         var row = RowReader(bytes)
         guard row.byte() == Self.layoutVersion, let fault = row.byte().flatMap(TokenFault.init(rawValue:)),

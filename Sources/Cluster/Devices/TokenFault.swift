@@ -1,6 +1,6 @@
-/// Why a token is in quarantine: APNs says that it is not of this environment or topic, which deleting would not mend
-/// (Docs/APNs.md 3.4), or has called many tokens dead at once. It is kept, shown and not sent to until it is registered
-/// again or `TokenTrials` has its turn.
+/// Why a token is in quarantine: APNs reports the wrong environment or topic, which deleting the token would not fix
+/// (Docs/APNs.md 3.4), or has reported many tokens dead at once. The token is kept and shown, but not sent to until it
+/// is registered again or `TokenTrials` retries it.
 public enum TokenFault: UInt8, Hashable, Sendable {
     /// 400 `BadDeviceToken`: no token, or one of the other environment.
     case wrongEnvironment = 1
@@ -19,7 +19,7 @@ public enum TokenFault: UInt8, Hashable, Sendable {
         }
     }
 
-    /// The word of the protocol, the log and the counters.
+    /// The fault's name in the protocol, the log and the counters.
     public var name: String {
         switch self {
         case .wrongEnvironment: "wrong-environment"
@@ -28,7 +28,7 @@ public enum TokenFault: UInt8, Hashable, Sendable {
         }
     }
 
-    /// What a token's row says. Older programs know two faults, and would leave out a row with a third.
+    /// The value in a token's row. Older versions know only two faults, and would skip a row with `dead`.
     var stored: UInt8 { self == .dead ? Self.wrongEnvironment.rawValue : rawValue }
 }
 
@@ -45,7 +45,7 @@ struct QuarantinedToken: Sendable {
     var slot: Int
     var row: TokenRow
     var doubt: TokenDoubt
-    /// Its place among those of its name.
+    /// The token's index in its name's list in `quarantinedBySlot`.
     var position: Int
 
     /// The device that it belongs to.

@@ -1,10 +1,10 @@
 import Delivery
 
-/// When tokens that APNs has refused are tried again: those of one app. Times are in milliseconds since boot.
+/// Schedules retries of one app's tokens that APNs has refused. Times are in milliseconds since boot.
 ///
-/// Where there is hope, because the app's settings have changed or APNs had served the tokens before, a few scouts go
-/// soon, and when APNs takes them the others follow, twice as many each time. All others are tried rarely, and a few
-/// times only.
+/// A token is *hopeful* if the app's settings have changed or APNs had served it before. A few of these are tried soon
+/// as *scouts*; if APNs accepts them, the rest follow in batches that double in size. Other tokens are tried rarely,
+/// and only a few times.
 struct TokenTrials: Sendable {
     private struct Entry {
         var destination: Destination
@@ -12,30 +12,29 @@ struct TokenTrials: Sendable {
         var dueAt: Int64
     }
 
-    /// How many go where nothing is known yet.
+    /// How many tokens the first batch tries.
     static let scouts = 3
-    /// Most that go within a second.
+    /// Most tokens tried within a second.
     static let batchMax = 1_000
     /// The pause before the next scouts, when the ones before were refused.
     static let pauses: ClosedRange<Int64> = 10_000...600_000
-    /// After which time a token without hope is tried, by how often it was tried before.
+    /// The wait before a token that is not hopeful is tried, by number of earlier tries.
     static let patience: [Int64] = [5, 20, 80, 320].map { $0 * 60_000 }
-    /// For so long answers are counted from a death on.
+    /// The window after a token's death in which deaths and successes are counted.
     static let countMilliseconds: Int64 = 1_000
-    /// For so long a token that died may turn out to be one of many.
+    /// How long a dead token is kept in case it turns out to be part of a mass refusal.
     static let lookMilliseconds: Int64 = 60_000
-    /// Tokens that died together are given up after so long.
+    /// How long the dead tokens of a mass refusal are kept.
     static let deadMilliseconds: Int64 = 30 * 60_000
-    /// Fewer deaths are never many.
+    /// The fewest deaths that count as a mass refusal.
     static let deathsMin = 3
 
     private var hopeful = FIFO<Entry>()
     private var waiting = [FIFO<Entry>](repeating: FIFO(), count: patience.count)
     private var dying = FIFO<Entry>()
-    /// Tokens of devices that were refused with most others: nothing is sent to them without an occasion, which is
-    /// their trial.
+    /// Device tokens from a mass refusal. They are not scheduled here, because only their next start can test them.
     private var doubted: [Destination] = []
-    /// What died since `deathsSince`.
+    /// The tokens that died since `deathsSince`.
     private var latest: [Destination] = []
     private var nextAt = Int64.min
     private var nextWaitingAt = Int64.min
@@ -44,7 +43,7 @@ struct TokenTrials: Sendable {
     /// Answers since the last batch left.
     private var taken = 0
     private var refused = 0
-    /// What APNs has said of tokens since a death, as long as that is counted.
+    /// The start of the counting window, if one is open, and the answers counted in it.
     private var deathsSince: Int64?
     private var deaths = 0
     private var served = 0
@@ -54,7 +53,7 @@ struct TokenTrials: Sendable {
 
     // MARK: Refused tokens
 
-    /// Takes a token that may well be good. The first scouts leave after `wait`.
+    /// Queues a token that may well be valid. The first scouts are sent after `wait`.
     mutating func hope(for destination: Destination, after wait: Int64, now: Int64, until end: Int64 = .max) {
         if hopeful.isEmpty {
             // Where scouts have just been refused, the pause goes on growing.
@@ -64,13 +63,13 @@ struct TokenTrials: Sendable {
         hopeful.append(Entry(destination: destination, dueAt: end))
     }
 
-    /// Takes a token that was refused `age` ago and gives no hope.
+    /// Queues a token that was refused `age` ago and is probably invalid.
     mutating func wait(for destination: Destination, tries: Int, age: Int64, now: Int64) {
         guard tries < waiting.count else { return }
         waiting[tries].append(Entry(destination: destination, dueAt: now + max(0, Self.patience[tries] - age)))
     }
 
-    /// APNs has answered to a token on trial. Returns whether it is the first that it takes.
+    /// Records APNs' answer for a token on trial. Returns whether it is the first success.
     mutating func tried(isTaken: Bool, now: Int64) -> Bool {
         guard isTaken else {
             refused += 1
@@ -79,7 +78,7 @@ struct TokenTrials: Sendable {
         taken += 1
         nextAt = min(nextAt, now + 1_000)
         defer { failures = 0 }
-        // What was refused at the same time, scouts among them, has a chance as well.
+        // Tokens refused at about the same time, including earlier scouts, become hopeful too.
         let isFirst = failures > 0 || !waiting[0].isEmpty || !waiting[1].isEmpty
         for level in 0..<2 {
             while let entry = waiting[level].removeFirst() {
@@ -89,7 +88,7 @@ struct TokenTrials: Sendable {
         return isFirst
     }
 
-    /// Whether a look at what is due is worth while.
+    /// Whether any token is due to be tried, judged or forgotten.
     func isDue(now: Int64) -> Bool {
         if let first = dying.first, first.dueAt <= now { return true }
         if let since = deathsSince, now - since >= Self.countMilliseconds { return true }
@@ -98,7 +97,7 @@ struct TokenTrials: Sendable {
         return now >= nextWaitingAt && waiting.contains { $0.first.map { $0.dueAt <= now } ?? false }
     }
 
-    /// The tokens that are to be tried now. Those that do not wait any more are passed over.
+    /// The tokens to try now. Those for which `waits` is false are dropped.
     mutating func takeDue(now: Int64, where waits: (Destination) -> Bool) -> [Destination] {
         var due = takeWaiting(now, where: waits)
         guard now >= nextAt, !hopeful.isEmpty else { return due }
@@ -120,7 +119,7 @@ struct TokenTrials: Sendable {
         return due
     }
 
-    /// At most some in a minute: APNs takes whoever brings many bad tokens for an attacker.
+    /// Takes only a few tokens a minute, because APNs treats a sender of many bad tokens as an attacker.
     private mutating func takeWaiting(_ now: Int64, where waits: (Destination) -> Bool) -> [Destination] {
         var due: [Destination] = []
         guard now >= nextWaitingAt else { return due }
@@ -139,7 +138,7 @@ struct TokenTrials: Sendable {
     /// Whether most tokens that were sent to died lately.
     func haveManyDied(now: Int64) -> Bool { manyDiedAt.map { now - $0 < Self.deadMilliseconds } ?? false }
 
-    /// APNs calls a token dead that it had served, or refuses one of a device.
+    /// Records that APNs reported a served update token dead, or refused a device token.
     mutating func died(_ destination: Destination, now: Int64) {
         if deathsSince == nil { (deathsSince, deaths, served, latest) = (now, 0, 0, []) }
         latest.append(destination)
@@ -154,14 +153,14 @@ struct TokenTrials: Sendable {
         if let since = deathsSince, now - since < Self.countMilliseconds { served += 1 }
     }
 
-    /// Where events come one by one, so do deaths: some within a minute are many when nothing was served in between.
+    /// Detects a mass refusal under light traffic: several deaths within a minute and no success in between.
     private var haveOnlyDied: Bool { deathsInARow >= Self.deathsMin && dying.count >= Self.deathsMin }
 
-    /// Whether many died a moment ago: whoever follows belongs to them.
+    /// Whether there was a mass refusal within the last minute. Further deaths count as part of it.
     private func areStillDying(now: Int64) -> Bool { manyDiedAt.map { now - $0 < Self.lookMilliseconds } ?? false }
 
-    /// Looks whether most answers of the second since the last first death were deaths, or all since some deaths: then
-    /// all that died within the last minute may live. Returns whether that is news.
+    /// Detects a mass refusal: most answers in the counting window were deaths, or several in a row were. All tokens
+    /// that died within the last minute then get another chance. Returns whether the mass refusal is new.
     mutating func judgeDeaths(now: Int64) -> Bool {
         var areMany = haveOnlyDied || deathsInARow > Self.deathsMin && areStillDying(now: now)
         if let since = deathsSince, now - since >= Self.countMilliseconds {
@@ -182,8 +181,8 @@ struct TokenTrials: Sendable {
         return isNews
     }
 
-    /// Where little is sent a few that died may have been all. Those of activities are tried until their minute is
-    /// over; one of a device has no other chance than its next start.
+    /// Under light traffic a few deaths may be all there is to see of a mass refusal. Update tokens are retried until
+    /// their minute is over; a device token can be tried only with its next start.
     private mutating func doubtFew(now: Int64) {
         for destination in latest {
             guard destination.kind == .token else {

@@ -3,7 +3,7 @@ public import Delivery
 public import LiveActivity
 public import Wire
 
-/// Who follows an activity, and where it was started.
+/// The tokens that follow an activity, and the devices on which it was started.
 public struct ActivityAnswer: Hashable, Sendable {
     /// Most tokens and most starts in one answer.
     public static let entriesMax = 100
@@ -14,23 +14,23 @@ public struct ActivityAnswer: Hashable, Sendable {
     public var event: EventKind?
     /// How many tokens follow the newest instance.
     public var tokenCount: Int
-    /// Those tokens, those in quarantine, and those of the devices in `starts`.
+    /// The quarantined tokens, the tokens of the devices in `starts`, and the tokens that follow the newest instance.
     public var tokens: [ActivityToken]
     /// The devices on which it was to be started, oldest first.
     public var starts: [ActivityStart]
 }
 
-/// A token and whose it is.
+/// A token and the device it belongs to.
 public struct ActivityToken: Hashable, Sendable {
     /// The token with its kind; to be shown only in part.
     public var destination: Destination
-    /// What a push-to-start token starts.
+    /// The attributes type that a push-to-start token starts.
     public var attributesType: [UInt8]
-    /// Whose it is.
+    /// The device that the token belongs to.
     public var name: DeviceName
-    /// In milliseconds since 1970.
+    /// When the token was registered, in milliseconds since 1970.
     public var registeredAtMilliseconds: Int64
-    /// It has not yet had the state that it was to get when it registered.
+    /// Whether the token is still owed the state that is sent on registration.
     public var isBehind: Bool
     /// Why it is in quarantine; nil when it is in use.
     public var fault: TokenFault?
@@ -42,9 +42,9 @@ public struct ActivityStart: Hashable, Sendable {
     public var name: DeviceName
     /// Which instance.
     public var instance: UInt32
-    /// Where it stands.
+    /// The state of the start.
     public var state: StartState
-    /// Since when, in milliseconds since 1970.
+    /// When the start entered this state, in milliseconds since 1970.
     public var sinceMilliseconds: Int64
     /// Why it failed; empty otherwise.
     public var reason: String
@@ -58,7 +58,7 @@ extension OwnerCore {
         answerAfterWrites(slots[slot].shard, origin, .activity(activity(slot)), into: &effects)
     }
 
-    /// Who follows the newest instance of a name, and where it was started.
+    /// The tokens and starts of a name's newest instance.
     func activity(_ slot: Int) -> ActivityAnswer {
         let instance = slots[slot].instance
         let group = slots[slot].groups.first { $0.instance == instance }
@@ -71,7 +71,7 @@ extension OwnerCore {
             })
     }
 
-    /// Those in quarantine first: they are why somebody asks.
+    /// Quarantined tokens come first, since they are the likely reason for the query.
     private func views(_ slot: Int, _ group: AudienceGroup?) -> [ActivityToken] {
         let app = slots[slot].account.app
         var views = (quarantinedBySlot[slot] ?? []).prefix(ActivityAnswer.entriesMax).compactMap { destination in

@@ -1,17 +1,17 @@
-/// A shard that is served here from now on.
+/// A shard that this node begins to serve, with its stored rows.
 public struct Adoption: Sendable {
     /// 0…4096; 4096 is the registry.
     public var shard: UInt16
     /// Ownership epoch: goes into the versions of its names.
     public var epoch: UInt64
-    /// Copies that an acknowledged event of it has.
+    /// How many copies an acknowledged event of the shard has.
     public var copies: Int
     /// Every row of its table, in any order.
     public var rows: [(kind: UInt8, key: [UInt8], value: [UInt8])]
-    /// It was another node's, or another run's of this node: what was sent within the last minute is sent again
-    /// quietly, because the former owner may have put an older message behind it.
+    /// Whether another node, or an earlier run of this one, owned the shard. Records sent within the last minute are
+    /// then resent quietly, because the former owner may have sent an older message after them.
     public var isReassertion: Bool
-    /// Newer states may have been lost, and devices may show them: nothing of what is left is sent again.
+    /// Whether newer states may have been lost. Devices may show those, so the surviving records are not sent again.
     public var isPartial: Bool
 
     /// Makes an adoption.

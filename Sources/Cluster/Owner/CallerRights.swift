@@ -3,26 +3,26 @@ import Delivery
 import LiveActivity
 import Wire
 
-/// What callers may do by the configuration as it is now. Whoever takes a request has asked already; the owner of a
-/// name asks again where much time may lie in between.
+/// The callers' rights under the current configuration. The gateway checks them when a request arrives; the owner
+/// checks again where much time may have passed since.
 public protocol CallerRights: Sendable {
-    /// Whether somebody may publish to a name and register tokens for it.
+    /// Whether `user` may publish to a name and register tokens for it.
     func allowsForwarded(user: String, app: String, name: ArraySlice<UInt8>) -> Bool
-    /// Whether somebody may start activities on the devices of `owner`.
+    /// Whether `user` may start activities on the devices of `owner`.
     func allowsForwarded(user: String, app: String, startsFor owner: [UInt8]) -> Bool
-    /// Whether somebody may bring and remove the tokens of the devices of `owner`.
+    /// Whether `user` may register and remove the device tokens of `owner`.
     func allowsForwarded(user: String, app: String, devicesOf owner: [UInt8]) -> Bool
 }
 
-/// An event may leave long after it was accepted, and by then its producer may be nobody any more.
+/// Checks rights again at release: an event may be sent long after it was accepted, when its producer has lost them.
 extension OwnerCore {
-    /// How long an event is held back before it is given up, in milliseconds: a configuration is changed on one node
-    /// after the other, and a name may have come to one that does not know its producer yet.
+    /// How long an event is held back before it fails, in milliseconds. Configuration changes reach the nodes one by
+    /// one, so a name may have moved to a node that does not know its producer yet.
     static let withheldMilliseconds: Int64 = 600_000
-    /// How often it is looked at meanwhile.
+    /// How often a withheld event is checked again.
     static let withheldPauseMilliseconds: Int64 = 10_000
 
-    /// Takes what callers may do from now on.
+    /// Installs new rights, and retries the withheld events.
     mutating func use(_ rights: any CallerRights, now: Moment) {
         self.rights = rights
         rightsSince = now.bootMilliseconds
@@ -32,7 +32,7 @@ extension OwnerCore {
     }
 
     private func mayUse(_ slot: Int, _ producer: [UInt8]) -> Bool {
-        // Without certificates nobody has a name.
+        // Without certificates, producers are anonymous.
         guard let rights, !producer.isEmpty else { return true }
         return rights.allowsForwarded(
             user: String(decoding: producer, as: UTF8.self), app: settings.apps[Int(slots[slot].account.app)],
@@ -48,12 +48,12 @@ extension OwnerCore {
             app: settings.apps[Int(slots[slot].account.app)], startsFor: audience.user)
     }
 
-    /// Whether what is due of a name is held back, because whoever published it may not do so any more. What devices
-    /// have been sent already stays the name's state.
+    /// Whether the name's due record is held back because its producer has lost the right to publish it. A record that
+    /// was already sent to devices remains the name's state.
     mutating func withhold(_ slot: Int, now: Moment, into effects: inout [CoreEffect]) -> Bool {
         guard rights != nil else { return false }
         let place = importants.isEmpty ? nil : importants[slot]
-        // Nearly always: it was accepted here, by these rights.
+        // The usual case: the record was accepted on this node under the current rights.
         if place == nil, let accepted = slots[slot].acceptedHereAt, accepted > rightsSince { return false }
         var isHeld = (important: false, newest: false)
         if let place, !place.isHanded || catchUps[slot]?.wholeImportant == true, isUnsettled(place.record, slot) {
@@ -70,7 +70,7 @@ extension OwnerCore {
         }
         let since = withheld[slot] ?? now.bootMilliseconds
         withheld[slot] = since
-        // Nobody's state waits behind what may never leave.
+        // Give up after the time limit, or at once if a permitted newer state waits behind the withheld record.
         let isOver = now.bootMilliseconds - since >= Self.withheldMilliseconds
         guard isOver || isHeld.important && newestIsDue && !isHeld.newest else { return true }
         withheld[slot] = nil
@@ -94,7 +94,7 @@ extension OwnerCore {
         conclude(slot, active, Self.notAllowed, afterWrites: true, into: &effects)
     }
 
-    /// It stays the newest record, but is over: nobody who registers later gets it.
+    /// Fails the newest record. It stays stored but expires, so tokens that register later do not get it.
     private mutating func giveUpNewest(_ slot: Int, into effects: inout [CoreEffect]) {
         guard let record = slots[slot].record else { return }
         catchUps[slot]?.newest = []
@@ -109,8 +109,9 @@ extension OwnerCore {
 
     // MARK: Tokens
 
-    /// Whether a token follows a name that the caller may not use, and that somebody else may. Each activity on a
-    /// phone has a token to itself, so it never changes hands; but whoever has seen it could take the phone away.
+    /// Whether the token follows a name that another producer may use and the caller may not. Each activity on a phone
+    /// has its own token, so a token never needs to change producers. Without this check, any caller that learned a
+    /// token could take the phone over.
     func isAnothers(_ destination: Destination, for producer: [UInt8]) -> Bool {
         let held = quarantined[destination]
         guard rights != nil, let slot = tokens[destination]?.slot ?? held?.slot, slots[slot].isUsed,
@@ -120,8 +121,8 @@ extension OwnerCore {
         return holders.contains { !$0.isEmpty && $0 != producer && mayUse(slot, $0) }
     }
 
-    /// Whether a token belongs to a device of a user whom the caller may not speak for. A phone changes its user, but
-    /// only who could unregister its token may move it.
+    /// Whether the token belongs to a user whose devices the caller may not manage. A phone can change users, but only
+    /// a caller that could unregister its token may move it.
     func isAnotherUsers(_ input: DeviceTokenInput) -> Bool {
         guard let rights, !input.producer.isEmpty, let holder = deviceTable.owner(of: input.destination),
             holder.user != input.name.user

@@ -1,7 +1,7 @@
 public import Delivery
 public import Wire
 
-/// Channels of one app whose devices miss something.
+/// The lost and recently replaced channels of one app.
 public struct ChannelTroubles: Hashable, Sendable {
     /// Index of the app.
     public var app: UInt16
@@ -9,7 +9,7 @@ public struct ChannelTroubles: Hashable, Sendable {
     public var missing = 0
     /// The one of these that has waited longest.
     public var firstMissing: Key?
-    /// For how long, in milliseconds.
+    /// How long `firstMissing` has waited, in milliseconds.
     public var milliseconds: Int64 = 0
     /// Names that have got another channel lately: devices that follow the former one get nothing.
     public var replaced = 0
@@ -17,11 +17,11 @@ public struct ChannelTroubles: Hashable, Sendable {
     public var lastReplaced: Key?
 }
 
-/// Notes which channels APNs has lost, and which were replaced lately. Every node hears of all channels.
+/// Tracks which channels APNs has lost and which were replaced recently. Every node sees all channels.
 struct ChannelWatch: Sendable {
-    /// How long a replaced channel is worth mentioning, in milliseconds: apps need the time to follow the new one.
+    /// How long a replacement is reported, in milliseconds. Apps need time to subscribe to the new channel.
     static let replacedMilliseconds: Int64 = 3_600_000
-    /// Most replaced channels that are remembered; of more the latest count.
+    /// Most replaced channels that are remembered; the oldest is dropped first.
     private static let replacedMax = 1_000
 
     private struct Note: Sendable {
@@ -45,7 +45,7 @@ struct ChannelWatch: Sendable {
             missing[key] = nil
         }
         guard let former else { return }
-        // Devices that follow the former one have it back.
+        // The former channel is served again, so its followers no longer miss events.
         if entry.replacements < former.replacements || !entry.alsoServed.isEmpty { replaced[key] = nil }
         guard entry.replacements > former.replacements else { return }
         replaced[key] = Note(app: entry.app, at: now)
@@ -60,7 +60,7 @@ struct ChannelWatch: Sendable {
 
     func troubles(now: Int64) -> [ChannelTroubles] {
         var found: [UInt16: ChannelTroubles] = [:]
-        // In an order of their own, so that the same ones are named each time.
+        // Sort, so that the same examples are reported each time.
         for (key, note) in missing.sorted(by: Self.isBefore) {
             var troubles = found[note.app] ?? ChannelTroubles(app: note.app)
             troubles.missing += 1

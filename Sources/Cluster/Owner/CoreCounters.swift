@@ -22,7 +22,7 @@ public struct CoreCounters: Hashable, Sendable {
     public var reports: UInt64 = 0
     /// Reports that fitted no event in flight.
     public var reportsUnmatched: UInt64 = 0
-    /// Events whose following was given up because too many of a name were in flight.
+    /// Events no longer tracked because their name had too many in flight.
     public var followingDropped: UInt64 = 0
     /// Tokens removed because APNs said that they are dead.
     public var tokensGone: UInt64 = 0
@@ -44,11 +44,11 @@ public struct CoreCounters: Hashable, Sendable {
     public var startsLimited: UInt64 = 0
     /// Starts for whose activity no update token came in time.
     public var startsOverdue: UInt64 = 0
-    /// The same by app and type, of those that await an update token.
+    /// Starts sent and overdue by app and attributes type, counting only starts that expect an update token.
     public var startsByType = StartTally()
-    /// Alerts sent to ordinary tokens where no activity could be had.
+    /// Alerts sent to ordinary tokens because the activity could not be started.
     public var fallbacks: UInt64 = 0
-    /// Starts and dismissals that found no place.
+    /// Starts and dismissals dropped because a limit was reached.
     public var startsDropped: UInt64 = 0
     /// Batches that could not be written.
     public var storeFailures: UInt64 = 0

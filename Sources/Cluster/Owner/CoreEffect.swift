@@ -1,26 +1,26 @@
 public import Delivery
 public import Wire
 
-/// What the core of an owner wants done. Nothing in here is done by the core itself.
+/// An action that `OwnerCore` asks its caller to perform. The core does no I/O itself.
 public enum CoreEffect: Hashable, Sendable {
-    /// Make these rows durable and copy them: the changes of one turn, those of a shard together. Batches count up by
-    /// one. What waits for them comes out after `committed` or `stored`.
+    /// Store and replicate the rows of one turn, those of a shard together. Batch numbers rise by one. Effects that
+    /// depend on the rows are emitted after `committed` or `stored`.
     case write([ShardWrite], batch: UInt64)
-    /// Answer a request. What claims that something is stored comes out only after it is.
+    /// Answer a request. A reply that confirms a write is emitted only after its commit.
     case reply(origin: UInt64, Reply)
     /// Tell the event's producer what became of it; best effort.
     case receipt(Receipt)
     /// Give the item to the lanes of these destinations. Its record is committed.
     indirect case offer(PushItem, [Destination])
-    /// The lanes forget everything of these tickets; reports on them find nothing any more.
+    /// Remove all items with these tickets from the lanes. Later reports on them are ignored.
     case withdraw(tickets: [UInt64])
     /// APNs says that the channel of this name does not exist: for the coordinator's catalogue.
     case channelLost(Key)
     /// The channel of this name ended so long ago that its app wants it deleted: for the coordinator's catalogue.
     case channelOver(Key)
-    /// APNs refused a token of a device; nil: it is dead. For the owner of the registry, which is another node.
+    /// Tell the node that owns the registry that APNs refused a device token. A nil fault means that it is dead.
     case deviceTokenRefused(Destination, TokenFault?)
-    /// APNs has taken something for a token of a device that was registered long ago. For the same owner.
+    /// Tell the node that owns the registry that APNs accepted a push for an old or previously refused device token.
     case deviceTokenUsed(Destination)
     /// Worth a line in the log.
     case notice(Notice)

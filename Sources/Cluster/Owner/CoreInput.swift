@@ -1,8 +1,7 @@
 public import Delivery
 public import Wire
 
-/// What happens to the core of an owner. `origin` names the caller's connection and request; it comes back with every
-/// answer.
+/// An input to `OwnerCore`. `origin` identifies the caller's connection and request, and is returned with every reply.
 public enum CoreInput: Sendable {
     /// An event that has been authenticated, allowed, decoded and inspected.
     case publish(PublishInput)
@@ -19,30 +18,30 @@ public enum CoreInput: Sendable {
     case unregister(RegisterInput, end: ActivityEnd?)
     /// A push-to-start or ordinary token belongs to a device from now on. For the owner of the registry.
     case registerDevice(DeviceTokenInput)
-    /// It does so no more. For the owner of the registry.
+    /// Removes a push-to-start or ordinary token. For the owner of the registry.
     case unregisterDevice(DeviceTokenInput)
     /// APNs refused a token of a device at another node; nil: it is dead. For the owner of the registry.
     case deviceTokenRefused(Destination, TokenFault?)
-    /// APNs has taken something for a token of a device, at another node. For the owner of the registry.
+    /// APNs accepted another node's push for a device token. For the owner of the registry.
     case deviceTokenUsed(Destination)
-    /// Who follows an activity, and where it was started.
+    /// Asks for an activity's tokens and starts.
     case showActivity(origin: UInt64, key: Key)
-    /// Everything known of the key's name goes: its record, tokens and starts.
+    /// Deletes the record, tokens and starts of the key's name.
     case forget(origin: UInt64, key: Key)
-    /// The cluster's catalogue has this entry for a channel of this name, or nil: none any more. Told for every
-    /// channel at the start and with every change.
+    /// The catalogue's entry for this channel; nil if it was removed. Sent for every channel at start-up and on every
+    /// change.
     case channelChanged(key: Key, ChannelEntry?)
     /// The rows of every shard are committed up to this batch: for a node whose own disk is the only copy.
     case stored(batch: UInt64)
     /// The rows of one shard are committed up to this batch.
     case committed(shard: UInt16, upTo: UInt64)
-    /// This batch and those behind it could not be written here. Events are refused until `storeRecovered`; the rows
-    /// are the caller's to write again, and are reported as committed later.
+    /// This batch and later ones could not be written locally. Events are refused until `storeRecovered`. The caller
+    /// must write the rows again and then report their commit.
     case storeFailed(batch: UInt64)
     /// The disk takes writes again.
     case storeRecovered
-    /// What lanes say. The reports that one call of a lane table gave must come in one input: a lane gives its two
-    /// items back together, so that both are stamped anew in their order.
+    /// Reports from lanes. All reports from one call of a lane table must come in one input: a lane returns its two
+    /// items together, so that both are restamped in order.
     case report([LaneReport])
     /// Time has passed.
     case tick

@@ -1,4 +1,4 @@
-/// What the core of a node is told once. Every bound has a named outcome when it is reached.
+/// The fixed settings of a node's core. Each limit says what happens when it is reached.
 public struct CoreSettings: Hashable, Sendable {
     /// Names of the apps; the position is the app's index everywhere else.
     public var apps: [String]
@@ -16,12 +16,12 @@ public struct CoreSettings: Hashable, Sendable {
     public var startTokenWaitMilliseconds: Int64 = 15 * 60_000
     /// Most starts remembered for one activity; a further device is not started, and a further dismissal not noted.
     public var startsPerActivityMax = 10_000
-    /// Most dismissals that are noted on names of one producer where the device has no token and was not started; a
-    /// further one is not noted.
+    /// Most dismissals recorded on one producer's names for devices with neither a token nor a start; further ones are
+    /// dropped.
     public var strangeDismissalsMax = 1_000
     /// Most answers waiting for the disk; further events are refused as overloaded.
     public var pendingRepliesMax = 65_536
-    /// Of these, most for one shard: one without quorum leaves room for the others.
+    /// Most waiting answers of one shard, so that a shard without quorum leaves room for the others.
     public var pendingRepliesPerShardMax = 8_192
     /// Most releases waiting for the disk; further ones wait in Admit.
     public var handoversMax = 65_536
@@ -32,8 +32,8 @@ public struct CoreSettings: Hashable, Sendable {
     public var channelsPerAppMax = 9_900
     /// Most channels of one app that are being made or deleted at a time.
     public var channelsUnderWayMax = 8
-    /// Apps of which every channel at APNs is this cluster's: after a lost answer one that no name has is taken rather
-    /// than another made. Of other apps nothing is taken that the cluster has not made.
+    /// Apps whose channels at APNs all belong to this cluster. When the answer to a create is lost, an unassigned
+    /// channel is adopted instead of creating another. For other apps the cluster uses only channels that it created.
     public var exclusiveApps: Set<UInt16> = []
     /// Most callers waiting for one channel operation; further ones are refused as overloaded.
     public var channelWaitersMax = 64
@@ -43,7 +43,8 @@ public struct CoreSettings: Hashable, Sendable {
     /// How long a push-to-start or ordinary token is kept that was neither registered again nor taken by APNs, in
     /// milliseconds.
     public var deviceTokenKeepMilliseconds: Int64 = 180 * 24 * 3_600_000
-    /// How long after its `end` a channel is deleted, in milliseconds, by app; an app without a time keeps its own.
+    /// How long after its `end` a channel is deleted, in milliseconds, by app. An app without an entry keeps its
+    /// channels.
     public var endedChannelMilliseconds: [UInt16: Int64] = [:]
     /// How long APNs may store a message that has no `expires_at`, in seconds; 8 h is its own limit for channels.
     public var storedSeconds: Int64 = 8 * 3600
@@ -55,11 +56,10 @@ public struct CoreSettings: Hashable, Sendable {
     public var overloadRetryMilliseconds: Int64 = 1_000
     /// Shortest and longest pause before an unavailable channel operation is tried again, in milliseconds.
     public var channelRetryMilliseconds: ClosedRange<Int64> = 1_000...60_000
-    /// How old the last send of a name may be to be sent again when its shard comes from another owner, in
-    /// milliseconds.
+    /// At a take-over, records sent within this many milliseconds are sent again.
     public var reassertMilliseconds: Int64 = 60_000
-    /// What APNs judges the tokens of each app by, as `ground` makes it: tokens that were refused under other settings
-    /// are tried again.
+    /// A checksum (see `ground`) of each app's settings that decide whether APNs accepts a token. Tokens that were
+    /// refused under other settings are tried again.
     public var grounds: [UInt16: UInt32] = [:]
     /// Whether `stage` effects are wanted.
     public var traces = false
@@ -69,7 +69,7 @@ public struct CoreSettings: Hashable, Sendable {
     /// Makes settings with the defaults above.
     public init(apps: [String]) { self.apps = apps }
 
-    /// A number for settings that differs, as good as always, when one of them does.
+    /// A checksum of settings, which almost certainly changes when one of them does.
     public static func ground(_ settings: [String]) -> UInt32 {
         Checksum.crc32c(Array(settings.joined(separator: "\n").utf8))
     }

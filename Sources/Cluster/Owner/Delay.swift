@@ -1,29 +1,29 @@
 public import Delivery
 
-/// What the devices of a name wait for while they lack its newest state.
+/// Why a name's newest state has not yet reached its devices.
 public enum Delay: Hashable, Sendable {
-    /// Its turn by a budget, or the time that its producer named.
+    /// The name waits for a budget, or for the time that its producer set.
     case budget(Deferral)
-    /// Nothing but its turn, which comes at once.
+    /// The name is about to be released.
     case turn
     /// This node has no lease, and so may not send.
     case lease
     /// The disk takes no writes.
     case disk
-    /// Enough other nodes do not have it yet.
+    /// Too few replicas have stored the record yet.
     case copies
     /// Its shard is on its way to another node.
     case move
-    /// As much is on its way to APNs as there is room for.
+    /// The lanes have no room for more.
     case lanes
     /// APNs cannot be reached, or wants to be asked again later.
     case apns
-    /// A channel, because APNs does not know the one that the name had.
+    /// The name waits for a channel, because APNs does not know the one that it had.
     case channel
-    /// The answer of APNs.
+    /// APNs has not answered yet.
     case answer
 
-    /// The word of documents.
+    /// The name of the delay in output documents.
     public var name: String {
         switch self {
         case .budget(.key): "key-interval"

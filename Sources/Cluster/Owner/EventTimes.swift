@@ -1,14 +1,14 @@
 import Codes
 
-/// Whether the times of an event can be meant: a wrong one is taken in silence, and phones wait for ever.
+/// Checks that an event's times are plausible. A wrong one would be accepted silently, and phones would wait for ever.
 enum EventTimes {
     private static let day: Int64 = 24 * 3_600_000
-    /// How far ahead an event may be planned: a season is published at once, nothing later.
+    /// How far ahead an event may be scheduled: enough to publish a whole season at once.
     private static let aheadMilliseconds = 366 * day
-    /// What lies so close to now in another unit is meant in that unit: ten years.
+    /// A number that is within ten years of now when read in another unit is assumed to be in that unit.
     private static let nearMilliseconds = 3_652 * day
 
-    /// What is wrong with them, as a refusal; `now` is in milliseconds since 1970.
+    /// The refusal for implausible times, or nil. `now` is in milliseconds since 1970.
     static func fault(_ event: PublishInput, now: Int64) -> Fault? {
         let (start, end) = (event.notBeforeMilliseconds, event.expiresAtMilliseconds)
         for (time, place) in [(start, "not_before_ms"), (end, "expires_at_ms")] {
@@ -25,7 +25,7 @@ enum EventTimes {
         return Fault(.badField, "is not before expires_at_ms, so the event could never be sent", at: "not_before_ms")
     }
 
-    /// The unit in which a number means a time of these years, when it does not in milliseconds.
+    /// The unit other than milliseconds in which the number would be a time near now, if any.
     private static func otherUnit(_ time: Int64, now: Int64) -> String? {
         func isNear(_ milliseconds: Int64) -> Bool {
             now - nearMilliseconds < milliseconds && milliseconds < now + nearMilliseconds

@@ -1,7 +1,7 @@
 import Delivery
 
-/// Alerts to ordinary tokens that are on their way. A lane sends each at most once; one that had no room for it has
-/// sent nothing, and gets it again.
+/// Fallback alerts in flight to ordinary tokens. A lane sends each at most once. If the lane had no room, the alert was
+/// not sent and is offered again.
 struct Fallbacks: Sendable {
     struct Fallback: Sendable {
         var slot: Int
@@ -14,7 +14,7 @@ struct Fallbacks: Sendable {
         var ticket: UInt64
     }
 
-    /// Between two offers of what found no room, in milliseconds.
+    /// The pause before alerts that found no room are offered again, in milliseconds.
     private static let pauseMilliseconds: Int64 = 1_000
 
     private var all: [Place: Fallback] = [:]
@@ -45,7 +45,7 @@ struct Fallbacks: Sendable {
         return waiting.compactMap { all[$0] }
     }
 
-    /// Forgets those of names that are not served here any more.
+    /// Drops the alerts of names that this node no longer serves.
     mutating func keep(where isServed: (Int) -> Bool) {
         guard !all.isEmpty else { return }
         all = all.filter { isServed($0.value.slot) }

@@ -23,7 +23,7 @@ struct Gate: Sendable {
         var first: Int32 = -1
         var last: Int32 = -1
         var count = 0
-        /// Its place among the shards that wait; -1 while it is empty.
+        /// The shard's index in `waiting`; -1 while the queue is empty.
         var position = -1
     }
 
@@ -74,13 +74,13 @@ struct Gate: Sendable {
         items[Int(place)].next = unused
         unused = place
         count -= 1
-        // A burst does not keep its memory for ever.
+        // Free the memory of a burst once the pool is empty.
         guard count == 0, items.count > 4096 else { return }
         items = []
         unused = -1
     }
 
-    /// Lets out what waits for the shard's batches up to `batch`; what has to wait for another shard then goes to
+    /// Emits the effects that wait for the shard's batches up to `batch`. Those that also wait for a second shard go to
     /// `seconds`.
     mutating func open(
         _ shard: UInt16, upTo batch: UInt64, into effects: inout [CoreEffect],
@@ -116,7 +116,7 @@ struct Gate: Sendable {
         while index < waiting.count {
             let shard = waiting[index]
             open(shard, upTo: batch, into: &effects, seconds: &seconds)
-            // An emptied queue gave its place to the last one.
+            // If the queue was emptied, the last shard in `waiting` has moved to this index.
             if queues[Int(shard)].position >= 0 { index += 1 }
         }
     }
@@ -129,7 +129,7 @@ struct Gate: Sendable {
         return taken + seconds.map(\.effect)
     }
 
-    /// Takes out what waits for `batch` or a later one and is chosen.
+    /// Removes and returns the effects that wait for `batch` or a later one and satisfy `isChosen`.
     mutating func take(from batch: UInt64, where isChosen: (CoreEffect) -> Bool) -> [CoreEffect] {
         var taken: [CoreEffect] = []
         for shard in waiting {

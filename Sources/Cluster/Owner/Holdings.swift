@@ -1,8 +1,8 @@
-/// How much of something each producer has, by its name: what one has cannot be had by another.
+/// Counts how much of a shared resource each producer uses, by producer name.
 struct Holdings: Sendable {
     private var counts: [[UInt8]: Int] = [:]
 
-    /// What belongs to nobody is not counted.
+    /// Anonymous producers (with an empty name) are not counted.
     subscript(producer: [UInt8]) -> Int { producer.isEmpty ? 0 : counts[producer] ?? 0 }
 
     mutating func add(_ producer: [UInt8]) {

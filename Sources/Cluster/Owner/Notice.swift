@@ -5,13 +5,14 @@ public import Wire
 public enum Notice: Hashable, Sendable {
     /// A batch could not be written; its events were refused and it is written again later.
     case storeFailed(batch: UInt64)
-    /// A row of an adopted shard cannot be used; the others of it are.
+    /// A row of an adopted shard is unusable and was skipped. The shard's other rows were loaded.
     indirect case rowLeftOut(shard: UInt16, Fault)
     /// A channel was created at APNs.
     case channelCreated(app: UInt16)
-    /// A channel that APNs had and no record named was taken for a pending intent: all of the app's channels are ours.
+    /// An unassigned channel at APNs was adopted for a pending create, because all of the app's channels are this
+    /// cluster's.
     case channelAdopted(app: UInt16)
-    /// Nobody heard what came of a create: APNs may have a channel now that no name has.
+    /// The answer to a create was lost, so APNs may now have a channel that no name uses.
     case channelMayBeLeft(app: UInt16)
     /// A channel is gone at APNs though nobody here deleted it; another is made for its name.
     case channelLost(app: UInt16)
@@ -29,9 +30,9 @@ public enum Notice: Hashable, Sendable {
     case tokenGone(app: UInt16, status: UInt16, reason: String)
     /// A token is kept but not sent to any more: it is not of this app's environment or topic.
     case tokenQuarantined(app: UInt16, fault: TokenFault, reason: String)
-    /// APNs calls most tokens dead that it had served: they are kept.
+    /// APNs reports most previously served tokens as dead. They are kept in case APNs is wrong.
     case tokensDied(app: UInt16)
-    /// APNs takes a token that it had refused: others follow.
+    /// APNs accepted a token that it had refused, so other refused tokens are tried too.
     case tokensRevived(app: UInt16)
     /// An activity was started on a device, and its app has not registered the update token in time.
     case startOverdue(app: UInt16, waitedMilliseconds: Int64)

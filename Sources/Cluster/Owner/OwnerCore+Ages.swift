@@ -1,25 +1,23 @@
 import Delivery
 
-// How old something is must not depend on a clock that somebody sets. What happens while a name is served here is
-// therefore timed by the clock of the boot, which never steps. Only what was stored before, by an earlier run or
-// another node, has no other time than that of the wall clock; it is asked anew each time, so that a clock that was
-// wrong and has been put right does no harm.
+// Ages must not depend on a clock that can be set, so events on this node are timed by the monotonic boot clock. Rows
+// stored by an earlier run or another node have only a wall-clock time. Their age is recomputed on every use, so that a
+// wrong clock does no harm once it is corrected.
 
 extension Moment {
-    /// How long ago something was stored with this time, in milliseconds; 0 for what seems to lie ahead, because clocks
-    /// were set back since.
+    /// The age of a stored wall-clock time, in milliseconds; 0 if it is in the future because clocks were set back.
     func age(ofStored milliseconds: Int64) -> Int64 {
         let (age, overflow) = wallMilliseconds.subtractingReportingOverflow(milliseconds)
         guard !overflow else { return milliseconds < 0 ? .max / 4 : 0 }
         return min(max(0, age), .max / 4)
     }
 
-    /// Whether something was stored with a time within the last so many milliseconds. What lies ahead by more than
-    /// clocks may differ was stored while they were wrong, and says nothing of now.
+    /// Whether a stored time is within the last `milliseconds`. A time further in the future than clock skew explains
+    /// came from a wrong clock and does not count.
     func isWithin(_ milliseconds: Int64, ofStored stored: Int64) -> Bool {
         wallMilliseconds &- stored > -10_000 && age(ofStored: stored) < milliseconds
     }
 
-    /// When that was, in milliseconds since boot; below zero for what is older than the boot.
+    /// A stored wall-clock time in milliseconds since boot; negative if it is before the boot.
     func bootMilliseconds(ofStored milliseconds: Int64) -> Int64 { bootMilliseconds - age(ofStored: milliseconds) }
 }

@@ -1,9 +1,9 @@
 public import Delivery
 import Wire
 
-/// What an operator has to hear of although nothing is late: tables that fill up, and stamps that have leapt.
+/// Warnings for operators that are not about delays: tables that fill up, and stamps far in the future.
 extension OwnerCore {
-    /// How much is taken of each setting of `[limits]` beyond which this node refuses what is new.
+    /// The current use of each `[limits]` setting at which this node refuses new entries.
     public var fillings: [(setting: String, count: Int, most: Int)] {
         var all: [(setting: String, count: Int, most: Int)] = [
             ("keys", index.count, settings.keysMax),
@@ -13,7 +13,7 @@ extension OwnerCore {
         return all
     }
 
-    /// A stamp that lies further ahead comes from wrong clocks or from a node that lied, in seconds.
+    /// A stamp more than this many seconds ahead comes from wrong clocks or from a node that sent false data.
     private static let leapSeconds: Int64 = 3_600
     /// Most such names that are remembered: an operator needs to know that it is many, not how many.
     private static let leaptMax = 1_000
@@ -22,8 +22,8 @@ extension OwnerCore {
         slot < slots.count && slots[slot].isUsed && slots[slot].lastStamp > now.wallSeconds + Self.leapSeconds
     }
 
-    /// Notes the names of adopted shards whose stamps lie far ahead. They are believed all the same: devices may have
-    /// been sent them, and would drop everything below.
+    /// Records adopted names whose stamps are far in the future. The stamps stay in force, because devices may have
+    /// received them and would drop any lower one.
     mutating func noteLeaps(_ adoptions: [Adoption], now: Moment) {
         var found: Set<Int> = leapt.filter { hasLeapt($0, now: now) }
         for adoption in adoptions where owns(adoption.shard) {
@@ -34,7 +34,8 @@ extension OwnerCore {
         leapt = found
     }
 
-    /// How many of those are still ahead, one of them, and by how much; nil when none is.
+    /// How many adopted names still have stamps far in the future, with one example and its lead; nil if there are
+    /// none.
     public func stampsAhead(now: Moment) -> (names: Int, first: String, seconds: Int64)? {
         let found: Set<Int> = leapt.filter { hasLeapt($0, now: now) }
         guard let slot = found.min() else { return nil }

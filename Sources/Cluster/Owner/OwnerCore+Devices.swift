@@ -62,7 +62,7 @@ extension OwnerCore {
     mutating func unregisterDevice(_ input: DeviceTokenInput, into effects: inout [CoreEffect]) {
         guard !storeIsFailing else { return refuseNotStored(input.origin, into: &effects) }
         guard owns(Shard.registry) else { return refuseMoved(input.origin, into: &effects) }
-        // A token that another user's device has by now is none of this one's business.
+        // Leave the token alone if it now belongs to another user's device.
         let name = deviceTable.owner(of: input.destination).flatMap {
             input.name.user.isEmpty || $0.user == input.name.user ? $0 : nil
         }
@@ -91,8 +91,8 @@ extension OwnerCore {
             name, app: settings.apps[Int(name.app)], token.destination.kind, token.attributesType)
     }
 
-    /// A token of a device is dead, or with a fault kept and not sent to. Where the registry is another node's that
-    /// node is told, and sends are spared here at once.
+    /// Quarantines a device token, or removes it if `fault` is nil. If another node owns the registry it is notified,
+    /// and the local copy changes at once to avoid useless sends.
     mutating func mark(_ destination: Destination, _ fault: TokenFault?, into effects: inout [CoreEffect]) {
         guard let name = deviceTable.owner(of: destination) else { return }
         if !owns(Shard.registry) { effects.append(.deviceTokenRefused(destination, fault)) }
@@ -103,11 +103,11 @@ extension OwnerCore {
 
     // MARK: Age
 
-    /// How old the time of a token's last use may be before it is written anew: most starts change nothing.
+    /// How old a token's stored time of last use may get before it is rewritten, so that most starts cause no write.
     private var useMilliseconds: Int64 { settings.deviceTokenKeepMilliseconds / 6 }
 
-    /// APNs has taken something for a device's token: it is good as of now, as if it had been registered again, also
-    /// when it had been refused.
+    /// Records that APNs accepted a push for a device token. This renews the token like a registration and clears any
+    /// fault.
     mutating func noteUse(of destination: Destination, now: Moment, into effects: inout [CoreEffect]) {
         guard let token = deviceTable.token(destination),
             token.fault != nil || now.age(ofStored: token.registeredAtMilliseconds) >= useMilliseconds
@@ -122,8 +122,8 @@ extension OwnerCore {
         write(renewed, of: name)
     }
 
-    /// Notes which tokens are old when the registry is taken over. They are looked at once more some minutes later,
-    /// when a clock that was wrong has been put right or has cost the node its lease.
+    /// Lists the long-unused tokens when the registry is adopted. They are checked again some minutes later, by when a
+    /// wrong clock has been corrected or has cost the node its lease.
     mutating func noteUnusedDeviceTokens(now: Moment) {
         let old = deviceTable.destinations { isUnused($0, now: now) }
         unusedDeviceTokens = (old, now.bootMilliseconds + Self.deviceLookMilliseconds)
@@ -133,7 +133,8 @@ extension OwnerCore {
     private static let deviceLookMilliseconds: Int64 = 600_000
     private static let deviceSearchMilliseconds: Int64 = 86_400_000
 
-    /// Does the same once a day, a piece in each turn: a node may own the registry for longer than tokens are kept.
+    /// Scans for unused tokens once a day, a piece per turn, since a node may own the registry for longer than tokens
+    /// are kept.
     mutating func searchUnusedDeviceTokens(atMost count: Int, now: Moment) {
         if deviceSearch.left == 0, deviceSearch.nextAt <= now.bootMilliseconds, unusedDeviceTokens.list.isEmpty {
             deviceSearch = (deviceTable.count, now.bootMilliseconds + Self.deviceSearchMilliseconds)
@@ -166,12 +167,12 @@ extension OwnerCore {
 
     // MARK: Quarantine
 
-    /// How long a refused token of a device is not tried again, by how often that happened, in milliseconds.
+    /// The pause before a refused device token is tried again, by number of refusals, in milliseconds.
     private static let deviceTrialPauses: [Int64] = [60_000, 300_000, 3_600_000]
 
-    /// Whether a refused token of a device may be good. Nothing is sent to one without an occasion, so it is tried with
-    /// the next, as far as `StartTrials` allows: once after this node has read its row, because settings change only
-    /// with a restart, at once when most others were refused as well, and else after pauses that grow.
+    /// Whether to try a refused device token with the next start, as far as `StartTrials` allows; there is no other way
+    /// to test it. It is tried once after this node loads its row (settings change only with a restart), without a
+    /// pause if most other tokens were refused too, and otherwise after growing pauses.
     func isWorthATrial(_ token: DeviceToken, now: Moment) -> Bool {
         guard let refusal = token.refusal, !refusal.isDoubted else { return true }
         guard token.fault != .dead else { return false }
@@ -184,7 +185,7 @@ extension OwnerCore {
         startTrials[app]?.isOpen(now: now.bootMilliseconds) ?? true
     }
 
-    /// Whether some were just tried, and their answers are about to tell whether more may be.
+    /// Whether scouts (trial sends to refused tokens) are in flight, whose answers decide if more may be tried.
     func awaitsScouts(_ app: UInt16, now: Moment) -> Bool {
         !startTrials.isEmpty && startTrials[app]?.isUndecided(now: now.bootMilliseconds) == true
     }
@@ -198,7 +199,7 @@ extension OwnerCore {
         }
     }
 
-    /// Whether a token may be sent to, which then happens.
+    /// Whether a token may be sent to. For a refused token this records a trial, so the caller must then send.
     mutating func mayUse(_ token: DeviceToken, ifRefused mayTry: Bool, now: Moment) -> Bool {
         guard token.fault != nil else { return true }
         guard mayTry, isWorthATrial(token, now: now) else { return false }
@@ -207,7 +208,8 @@ extension OwnerCore {
         return true
     }
 
-    /// APNs refuses a token of a device. Whether others fare alike is known a moment later.
+    /// Records that APNs refused a device token. `TokenTrials` decides shortly afterwards whether it was a mass
+    /// refusal.
     mutating func refused(
         _ destination: Destination, _ fault: TokenFault, now: Moment, into effects: inout [CoreEffect]
     ) {
@@ -219,8 +221,8 @@ extension OwnerCore {
         trials[destination.app, default: TokenTrials()].died(destination, now: boot)
     }
 
-    /// A token of a device was refused when most others were: it stays for the next start, unless that goes on for so
-    /// long that it is true.
+    /// Keeps a device token from a mass refusal for the next start, unless it has been refused for so long that APNs
+    /// must be right.
     mutating func doubt(ofDevice destination: Destination, now: Moment, into effects: inout [CoreEffect]) {
         guard let token = deviceTable.token(destination), token.fault != nil, let refusal = token.refusal else {
             return
@@ -231,11 +233,11 @@ extension OwnerCore {
         }
         deviceTable.doubt(destination)
         startTrials[destination.app, default: StartTrials()].doubt(destination)
-        // Whoever reads its row is to keep it.
+        // Store a fault other than `dead`, so that nodes that load the row keep the token.
         if token.fault == .dead { mark(destination, .wrongEnvironment, into: &effects) }
     }
 
-    /// A minute after its refusal nothing speaks for a token that was called dead.
+    /// Removes a device token a minute after APNs reported it dead, unless the report is in doubt.
     mutating func bury(ofDevice destination: Destination, now: Moment, into effects: inout [CoreEffect]) {
         guard let token = deviceTable.token(destination), token.fault == .dead, token.refusal?.isDoubted != true,
             token.refusal.map({ now.bootMilliseconds - $0.triedAt >= TokenTrials.lookMilliseconds }) ?? true
@@ -243,7 +245,7 @@ extension OwnerCore {
         mark(destination, nil, into: &effects)
     }
 
-    /// How many tokens of devices APNs has refused with most others lately and not taken since.
+    /// How many device tokens were part of a recent mass refusal and have not been accepted since.
     public func startTokensDoubted(app: UInt16, now: Moment) -> Int {
         guard trials[app]?.haveManyDied(now: now.bootMilliseconds) == true else { return 0 }
         return startTrials[app]?.doubted.count ?? 0

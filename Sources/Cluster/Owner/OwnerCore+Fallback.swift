@@ -1,7 +1,8 @@
 import Delivery
 import LiveActivity
 
-/// Where no activity can be had, the start's alert goes to the device's ordinary token, if the producer wants that.
+/// Sends a start's alert to the device's ordinary token when the activity cannot be started, if the producer asked for
+/// that.
 extension OwnerCore {
     /// Returns whether there was anything to send and anywhere to send it.
     mutating func sendFallback(
@@ -18,17 +19,17 @@ extension OwnerCore {
             important: true, quiet: false, priority: record.priority, expirationSeconds: expiration(of: record, slot),
             expiresAtMilliseconds: record.expiresAtMilliseconds, payload: payload.bytes, layout: payload.layout)
         item.warrantor = warrantor(of: token.destination)
-        // Its lane tries until then: nothing newer will take its place.
+        // No newer event will replace a fallback, so it needs an expiry to end its lane's retries.
         if item.expiresAtMilliseconds == nil {
             item.expiresAtMilliseconds = (record.stampSeconds + settings.storedSeconds) * 1000
         }
         fallbacks.add(item, token.destination, slot)
-        // After the rows that say that the device got no activity: a restart does not send it again.
+        // Wait for the rows that record the failed start, so that a restart does not send the alert again.
         afterWrites(slots[slot].shard, .offer(item, [token.destination]), into: &effects)
         return true
     }
 
-    /// What no lane had room for goes to it again.
+    /// Offers fallbacks again that their lanes had no room for.
     mutating func offerFallbacksAgain(now: Moment, into effects: inout [CoreEffect]) {
         for fallback in fallbacks.takeDue(now: now.bootMilliseconds) {
             afterWrites(

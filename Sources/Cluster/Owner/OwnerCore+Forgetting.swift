@@ -2,7 +2,7 @@ import Delivery
 import LiveActivity
 import Wire
 
-/// Names go when no phone can show them any more, when their channel is deleted, or when somebody says so.
+/// Forgets a name when no phone can show it any more, when its channel is deleted, or on request.
 extension OwnerCore {
     /// Names forgotten in one turn: some milliseconds' work.
     private static let forgottenPerTurn = 256
@@ -13,14 +13,14 @@ extension OwnerCore {
         return now.age(ofStored: slots[slot].usedAtMilliseconds)
     }
 
-    /// An event or a registration: the name is in use.
+    /// Records an event or a registration as the name's last use.
     mutating func noteUse(_ slot: Int, now: Moment, notBefore: Int64? = nil) {
         let wait = max(0, Moment.bounded(milliseconds: notBefore ?? 0) - now.wallMilliseconds)
         slots[slot].usedHereAt = max(slots[slot].usedHereAt ?? .min, now.bootMilliseconds + wait)
         if !slots[slot].isAging { watchAge(slot, now: now) }
     }
 
-    /// What a row says of the last use.
+    /// Records a time of use that was loaded from a row.
     mutating func noteUse(_ slot: Int, stored milliseconds: Int64) {
         slots[slot].usedAtMilliseconds = max(slots[slot].usedAtMilliseconds, milliseconds)
     }
@@ -35,15 +35,15 @@ extension OwnerCore {
         slots[slot].key.kind == .channel && channels[slots[slot].key] != nil
     }
 
-    /// What was taken over is kept for so long in any case: by then a clock that was wrong has been put right or has
-    /// cost the node its lease, and the age is asked once more.
+    /// The minimum time for which an adopted name is kept before its age is checked. By then a wrong clock has been
+    /// corrected or has cost the node its lease.
     private var secondLookMilliseconds: Int64 { min(600_000, settings.activityKeepMilliseconds / 4) }
 
-    /// Notes when the name is to be looked at next: when it may be old enough, or after an hour, because channels end.
+    /// Schedules the name's next age check: when it could expire, or in an hour for a channel, which may end meanwhile.
     mutating func watchAge(_ slot: Int, now: Moment) {
         slots[slot].isAging = true
         if aging.count > 2 * index.count + 1024 {
-            // Names that were given away and came back have several.
+            // Drop obsolete entries, left by names that were handed over and adopted again.
             let known = slots
             aging.keep { known[$0.slot].isUsed && known[$0.slot].firstTicket == $0.ticket }
         }
@@ -54,8 +54,7 @@ extension OwnerCore {
                 slot: slot, ticket: slots[slot].firstTicket, milliseconds: now.bootMilliseconds + wait))
     }
 
-    /// Forgets what nobody can use any more. A node without a lease forgets nothing: it may be the one whose clock is
-    /// wrong.
+    /// Forgets unused names and device tokens. A node without a lease forgets nothing, because its clock may be wrong.
     mutating func forgetUnused(now: Moment, into effects: inout [CoreEffect]) {
         guard maySend, !storeIsFailing else { return }
         searchUnusedDeviceTokens(atMost: Self.forgottenPerTurn, now: now)
@@ -89,17 +88,17 @@ extension OwnerCore {
         effects.append(.channelOver(slots[slot].key))
     }
 
-    /// Whether the coordinator may be about to delete the name's channel: what begins now would be deleted with it.
+    /// Whether the coordinator may be about to delete the name's channel. A new instance would be deleted with it.
     func isAboutToGo(_ slot: Int, now: Moment) -> Bool {
         slots[slot].overAt.map { now.bootMilliseconds - $0 < Self.deletionPauseMilliseconds } ?? false
     }
 
-    /// Whether nothing of the name waits for its turn.
+    /// Whether all of the name's records have been released.
     private func hasLeft(_ slot: Int) -> Bool {
         (slots[slot].isHanded || slots[slot].record?.version == nil) && importants[slot]?.isHanded != false
     }
 
-    /// Somebody wants a name forgotten, whatever it is used for.
+    /// Handles a request to forget a name, even one that is in use.
     mutating func forget(_ origin: UInt64, _ key: Key, into effects: inout [CoreEffect]) {
         let shard = shard(of: key)
         guard !storeIsFailing else { return refuseNotStored(origin, into: &effects) }
@@ -111,7 +110,7 @@ extension OwnerCore {
         forget(slot, answer: (origin, reply), into: &effects)
     }
 
-    /// `answer` leaves when no row of the name is left.
+    /// Forgets a name. `answer` is sent once all its rows are deleted.
     mutating func forget(
         _ slot: Int, answer: (origin: UInt64, reply: Reply)? = nil, into effects: inout [CoreEffect]
     ) {
@@ -136,7 +135,8 @@ extension OwnerCore {
         leave(rest, into: &effects)
     }
 
-    /// A stamp that is further ahead, in seconds, goes with its name: forgetting is the way back from one that leapt.
+    /// A forgotten name's stamp is not kept if it is more than this many seconds ahead of the clock. Forgetting a name
+    /// is thus the way to recover from a stamp far in the future.
     private static let keptStampLead: Int64 = 20
 
     private mutating func keepStamp(_ slot: Int) {
@@ -145,7 +145,7 @@ extension OwnerCore {
         shards[shard].forgottenStamp = max(shards[shard].forgottenStamp, stamp)
     }
 
-    /// The next instance begins: where the one before was started is history.
+    /// Drops the previous instance's starts when a new instance begins.
     mutating func forgetStarts(_ slot: Int, into effects: inout [CoreEffect]) {
         guard starts[slot] != nil else { return }
         var rest = Remains(name: Array(slots[slot].key.nameBytes), shard: slots[slot].shard)

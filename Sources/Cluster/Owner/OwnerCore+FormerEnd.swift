@@ -2,21 +2,21 @@ import Delivery
 import LiveActivity
 import Wire
 
-/// The end of an instance that has been followed by the next one. It stays beside the newest record, also on disk,
-/// until every token of its instance has been sent it: one that registered a moment before has no other state to
-/// show, and after a take-over nothing else would tell it.
+/// Delivers an instance's end after the next instance has begun. The end stays beside the newest record, also on disk,
+/// until every token of its instance has been sent it. A token that has just registered has no other state to show, and
+/// would otherwise miss the end after a take-over.
 extension OwnerCore {
-    /// How long an end that is settled keeps its place for tokens that registered late. A bound for what should not
-    /// happen, so that no name waits for ever.
+    /// How long a settled end keeps its place for tokens that registered late. This is a safety bound, so that no name
+    /// is blocked for ever.
     static let lateTokensMilliseconds: Int64 = 60_000
 
-    /// Whether the record beside the newest is the end of an instance before.
+    /// Whether the record beside the newest is the end of an earlier instance.
     func isForeignEnd(_ record: Record, _ slot: Int) -> Bool {
         record.event == .end && slots[slot].key.kind == .activity
             && record.version.sequence != slots[slot].record?.version.sequence
     }
 
-    /// Whether reports on a record are still to come, or, of an end, tokens that have not been sent it.
+    /// Whether the record is unsettled, or is an end that some tokens have not been sent yet.
     func isAwaited(_ record: Record, _ slot: Int) -> Bool {
         slots[slot].active.index(of: record.version.sequence) != nil
             || record.event == .end && hasTokensBehind(slot, record.instance)
@@ -43,8 +43,8 @@ extension OwnerCore {
         clearImportant(slot)
     }
 
-    /// Settles an end beside the newest that nobody was sent and nobody waits for any more: no report will say what
-    /// became of it, so it would keep its place, and the name its instance, for ever.
+    /// Settles an end beside the newest that was never offered and that no token waits for. No lane will report on it,
+    /// so it would otherwise keep its place and block further instances for ever.
     mutating func settleForsakenEnd(_ slot: Int, into effects: inout [CoreEffect]) {
         guard !importants.isEmpty, let place = importants[slot], place.isHanded, isForeignEnd(place.record, slot),
             catchUps[slot]?.wantsImportant != true, !hasTokensBehind(slot, place.record.instance),
@@ -54,8 +54,8 @@ extension OwnerCore {
         conclude(slot, active, .superseded, afterWrites: true, into: &effects)
     }
 
-    /// A token of its instance gets the end on the name's next turn, unless all get it anyway. `stale`: the version
-    /// that its lane found too old.
+    /// Queues the end for one token of its instance, unless it goes to all tokens anyway. `stale` is the version that
+    /// the token's lane found too old.
     mutating func offerEndAgain(to destination: Destination, _ slot: Int, stale: UInt64?) {
         guard catchUps[slot]?.wholeImportant != true else { return }
         catchUps[slot, default: CatchUp()].important.append(

@@ -5,7 +5,7 @@ public import Wire
 public struct LateStates: Hashable, Sendable {
     /// Index of the app.
     public var app: UInt16
-    /// How many there are.
+    /// How many names are late.
     public var names = 0
     /// Of these, channels: all devices that follow one lack its state.
     public var channels = 0
@@ -13,11 +13,11 @@ public struct LateStates: Hashable, Sendable {
     public var destinations = 0
     /// Of these, names that still wait for their turn by the budgets.
     public var waiting = 0
-    /// For how long the first of them, in milliseconds.
+    /// How long the longest-waiting name has been late, in milliseconds.
     public var milliseconds: Int64 = 0
-    /// The first of them.
+    /// The name that has waited longest.
     public var example: Key
-    /// What kept its newest state last from being taken; empty while nothing has.
+    /// The latest reason why a state of `example` was deferred or refused; empty if there is none.
     public var reason = ""
 }
 
@@ -40,7 +40,7 @@ extension OwnerCore {
             late.names += 1
             late.destinations += max(1, unservedCount(entry.slot))
             if key.kind == .channel { late.channels += 1 }
-            // One that had its turn lately only waits for the next, as every name does.
+            // A name that was released recently is just waiting for its next regular turn, and is not counted.
             if !slots[entry.slot].isHanded,
                 slots[entry.slot].handedAtMilliseconds < now.wallMilliseconds - milliseconds
             {
@@ -51,14 +51,14 @@ extension OwnerCore {
         return found.values.sorted { $0.app < $1.app }
     }
 
-    /// How many destinations have not answered for what left last; all that follow the name when nothing is under way.
+    /// How many destinations have no outcome for the last offered event; all followers if no event is in flight.
     private func unservedCount(_ slot: Int) -> Int {
         if let event = slots[slot].active.last(where: { $0.tally.offered > 0 }) { return Int(event.tally.outstanding) }
         let instance = slots[slot].instance
         return slots[slot].groups.first { $0.instance == instance }?.destinations.count ?? 0
     }
 
-    /// What kept the states of a name last from being taken; empty when nothing has since one was.
+    /// The latest reason why a state of the name was deferred or refused; empty if APNs has accepted one since.
     private func obstacle(_ slot: Int) -> String {
         if let event = slots[slot].deferredEvent { return event.deferral }
         for event in slots[slot].recent.entries.reversed() {
@@ -74,8 +74,8 @@ extension OwnerCore {
         return now.bootMilliseconds - first.milliseconds
     }
 
-    /// Names whose devices have lacked the newest state since before a time, the longest first, so many at most. What
-    /// does not hold any more is dropped on the way: under load that is nearly all, and it may not hide the rest.
+    /// Up to `count` names whose newest state has been unsent since before `limit`, oldest first. Obsolete entries are
+    /// dropped on the way: under load nearly all are obsolete, and they must not hide the rest.
     private mutating func lacking(before limit: Int64, atMost count: Int, now: Moment) -> [TimeLine.Entry] {
         var found: [TimeLine.Entry] = []
         var known: Set<Int> = []
@@ -96,7 +96,7 @@ extension OwnerCore {
             slots[slot].unsentSinceMilliseconds = nil
             return false
         }
-        // Whoever published it may want it later: it is missed from then on.
+        // An event with `not_before_ms` is late only from that time on.
         guard let wanted = slots[slot].record?.notBeforeMilliseconds else { return true }
         let due = now.bootMilliseconds - (now.wallMilliseconds - Moment.bounded(milliseconds: wanted))
         guard due > entry.milliseconds else { return true }

@@ -2,7 +2,7 @@ public import Delivery
 public import LiveActivity
 public import Wire
 
-/// A name in a list.
+/// The summary of a name in an operator's listing.
 public struct NameRow: Hashable, Sendable {
     /// App and name with the newest instance.
     public var key: Key
@@ -12,7 +12,7 @@ public struct NameRow: Hashable, Sendable {
     public var acceptedAtMilliseconds: Int64?
     /// For how long its devices have lacked it, in milliseconds; nil: nothing waits.
     public var unsentMilliseconds: Int64?
-    /// What they wait for.
+    /// Why the newest event has not reached the devices.
     public var delay: Delay?
     /// What became of its newest state. A refusal or an expiry stays here until APNs takes a state.
     public var outcome: EventOutcome?
@@ -26,27 +26,27 @@ public struct NameRow: Hashable, Sendable {
     public var newChannelID: [UInt8]?
 }
 
-/// Everything about a name that may be seen.
+/// The details of a name that an operator may see.
 public struct NameView: Sendable {
-    /// As in a list.
+    /// The summary that listings show.
     public var row: NameRow
     /// Its newest record.
     public var record: Record?
-    /// By which the lanes know the name.
+    /// The ticket that identifies the name to the lanes.
     public var ticket: UInt64
     /// The newest events, oldest first, with hashes of their IDs.
     public var events: [(mark: UInt64, instance: UInt32, outcome: EventOutcome)]
-    /// Who follows it by token, and where it was started.
+    /// The name's update tokens and starts.
     public var activity: ActivityAnswer
     /// Apple's ID of its channel.
     public var channelID: [UInt8]?
-    /// What is left of the budget that it has of its own.
+    /// What is left of the name's own budget.
     public var allowance: Allowance?
 }
 
-/// What an operator looks at. Each question costs the same however many names there are.
+/// Queries for operators. The cost of each is bounded, however many names there are.
 extension OwnerCore {
-    /// Most names that one question looks at.
+    /// Most names that one query scans.
     private static let lookMax = 20_000
 
     /// The names whose devices have lacked the newest state for longest.
@@ -56,7 +56,7 @@ extension OwnerCore {
         }.map { nameRow($0.slot, now) }
     }
 
-    /// Names that hold a text, looked for from a place on; and the place to go on from, nil at the end.
+    /// Names that contain `text`, scanning from slot `first`. `next` is the slot to continue from; nil at the end.
     public func names(
         holding text: [UInt8], from first: Int, atMost count: Int, now: Moment
     ) -> (rows: [NameRow], next: Int?) {
@@ -85,8 +85,8 @@ extension OwnerCore {
     /// The newest record of a name.
     public func newestRecord(of name: Key) -> Record? { index[name.base].flatMap { slots[$0].record } }
 
-    /// How many starts of a name are in each state, by its word. `updated` counts those for whose update token APNs has
-    /// taken a state, `counted` those that were looked at, and `known` all.
+    /// Counts a name's starts by `StartState.name`. In addition, `updated` counts starts for whose update token APNs
+    /// has accepted a state, `counted` the starts scanned, and `known` all starts.
     public func startCounts(of name: Key) -> [String: Int] {
         guard let slot = index[name.base], let all = starts[slot]?.all else { return [:] }
         var counts = ["known": all.count, "counted": min(all.count, Self.lookMax)]
@@ -137,7 +137,7 @@ extension OwnerCore {
             return admission.deferral(of: slots[slot].firstTicket).map { .budget($0) } ?? .turn
         }
         if slots[slot].offeredBatch > shard.committed { return .copies }
-        // A channel that APNs has denied stays the name's until the loss is certain.
+        // The name keeps a channel that APNs has rejected until the loss is confirmed.
         if slots[slot].active.isEmpty, let reason = misses[slot]?.outcome.reason,
             reason == "ChannelNotRegistered" || reason == "BadChannelId"
         {
@@ -148,7 +148,7 @@ extension OwnerCore {
 }
 
 extension ArraySlice<UInt8> {
-    /// Whether a text is somewhere in it.
+    /// Whether the bytes contain `text`.
     fileprivate func holds(_ text: [UInt8]) -> Bool {
         guard let first = text.first else { return true }
         guard count >= text.count else { return false }

@@ -1,7 +1,7 @@
 public import Delivery
 import Wire
 
-/// A state that will not reach its devices, although nothing of it waits any more.
+/// A state that was refused or has expired, and so will not reach its devices.
 struct Miss: Sendable {
     var sequence: UInt64
     var outcome: EventOutcome
@@ -11,14 +11,14 @@ struct Miss: Sendable {
     var isPartial = false
 }
 
-/// Names whose devices lack a state for good are noted when that happens, so that nobody has to look for them.
+/// Records misses as they happen, so that status queries need not scan all names.
 extension OwnerCore {
     /// Names whose last state was refused or has expired for a device, and of which APNs has taken none since.
     public var missedCount: Int { misses.count }
     /// Activities whose last state found no token to go to.
     public var tokenlessCount: Int { tokenless.count }
 
-    /// Nothing follows a refused end, so a miss has to stop being news by itself.
+    /// How long a miss counts as recent. It needs a time limit, because no later event clears a refused end.
     private static let missNewsMilliseconds: Int64 = 900_000
     /// Most misses that one question looks at.
     private static let missLookMax = 20_000
@@ -71,18 +71,19 @@ extension OwnerCore {
 
     mutating func clearMiss(_ slot: Int, upTo sequence: UInt64) {
         guard !misses.isEmpty, let miss = misses[slot], miss.sequence <= sequence else { return }
-        // That a newcomer gets the same state does not help those who lack it.
+        // Delivering the same state to a new token does not help the devices that missed it.
         if miss.isPartial, miss.sequence == sequence { return }
         misses[slot] = nil
     }
 
-    /// A new owner learns from the stored outcome what the former one had noted.
+    /// Rebuilds a name's miss from its stored outcome after a take-over.
     mutating func resumeMiss(_ slot: Int) {
         guard let sequence = slots[slot].recent.items.last?.sequence,
             let outcome = slots[slot].recent.outcome(ofSequence: sequence)
         else { return }
         noteOutcome(slot, sequence, outcome)
-        // The time of the miss is not stored, and a take-over must not make it news again.
+        // The time of the miss is not stored. Use the record's, so that a take-over does not make the miss recent
+        // again.
         if let accepted = slots[slot].record?.acceptedAtMilliseconds { misses[slot]?.at = accepted }
     }
 
@@ -91,7 +92,8 @@ extension OwnerCore {
         guard let sequence = slots[slot].recent.items.last?.sequence,
             let outcome = slots[slot].recent.outcome(ofSequence: sequence)
         else { return nil }
-        // An event keeps its outcome when its state goes to a new token or channel after all.
+        // An event's outcome stays a miss even if its state later reaches a new token or channel, so do not show it
+        // then.
         return outcome.isMiss && !tokenless.contains(slot) ? nil : outcome
     }
 }

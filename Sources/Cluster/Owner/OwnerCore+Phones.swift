@@ -1,7 +1,7 @@
 public import Delivery
 import Wire
 
-/// Something that is known of a phone: a token, or the start of an activity on it.
+/// One result of looking up a phone: a token, or the start of an activity on it.
 public struct PhoneRow: Hashable, Sendable {
     /// Index of the app.
     public var app: UInt16
@@ -9,25 +9,25 @@ public struct PhoneRow: Hashable, Sendable {
     public var name: NameRow?
     /// The token.
     public var token: ActivityToken?
-    /// Where the start stands.
+    /// The state of the start.
     public var start: ActivityStart?
 }
 
-/// "Why is this phone wrong?": what is known here of a token, a user or a device.
+/// Looks up a token, user or device, for an operator who asks why a phone shows the wrong state.
 extension OwnerCore {
     /// Most rows of an answer.
     private static let phonesMax = 50
-    /// Most tokens, devices and names that are looked at for a user or a device, which nothing is found by.
+    /// Most tokens, devices and names that a search by user or device scans. There is no index for such a search.
     private static let phoneLookMax = 50_000
 
-    /// What is known of a token in hexadecimal digits, or of a user or device in the caller's words. `isWhole`: all
-    /// that there is was looked at.
+    /// Looks up a token in hexadecimal, or a user or device by its registered name. `isWhole` is false if the tables
+    /// were too large to scan completely.
     public func phones(_ text: String, now: Moment) -> (rows: [PhoneRow], isWhole: Bool) {
         if let token = PushToken(text), token.digits.count >= 32 {
             return (settings.apps.indices.flatMap { phone(token, UInt16(truncatingIfNeeded: $0), now) }, true)
         }
         let name = Array(text.utf8)
-        // Those in quarantine first: they are why somebody asks.
+        // Quarantined tokens come first, since they are the likely reason for the query.
         var rows = quarantined.prefix(Self.phoneLookMax).filter {
             $0.value.row.user == name || $0.value.row.device == name
         }.map { row($0.key, $0.value, now) }

@@ -27,7 +27,8 @@ extension OwnerCore {
         }
     }
 
-    /// One event for two names: both are asked before either takes it, and one answer waits for both.
+    /// Publishes one event to two names. Both are checked before either accepts it, and the reply waits for both
+    /// commits.
     mutating func publish(
         _ channel: PublishInput, and activity: PublishInput, now: Moment, into effects: inout [CoreEffect]
     ) {
@@ -94,13 +95,13 @@ extension OwnerCore {
         return instance(for: event, slot, now: now)
     }
 
-    /// Promise 8: a repeated event ID gets the same answer and nothing is sent again. With something else in it the
-    /// event is another one: to acknowledge it would drop a state that nobody has seen.
+    /// Promise 8: a repeated event ID gets the same answer and nothing is sent again. The same ID with a different
+    /// payload is refused, because acknowledging it would silently drop a new state.
     private func repeated(_ event: PublishInput, _ slot: Int, now: Moment) -> Result<Acknowledgement, Fault>? {
         guard let known = slots[slot].recent.find(id: event.eventID, instance: event.instance),
             !isForNext(event, slot, now: now), settings.mutant != .repeatsForgotten
         else { return nil }
-        // The next match has goals of the same names.
+        // A new instance may reuse the event IDs of an earlier one, such as "goal-1" in the next match.
         if event.instance == nil, known.instance < slots[slot].instance,
             now.bootMilliseconds >= slots[slot].formerRepeatsUntil
         {
@@ -116,11 +117,11 @@ extension OwnerCore {
                 instance: known.instance, copies: place.copies, isRepeated: true, outcome: known.outcome))
     }
 
-    /// How long after an end the IDs of its instance mean repetitions also of events that begin the next one or belong
-    /// to it, in milliseconds: a producer whose connection was lost sends everything again that was not answered.
+    /// How long after an end its instance's event IDs still count as repeats, even in events for the next instance, in
+    /// milliseconds. A producer that lost its connection resends every unanswered event.
     static let repetitionMilliseconds: Int64 = 60_000
 
-    /// Whether an event begins an instance whatever its ID was before.
+    /// Whether the event begins a new instance even if its ID was used before.
     private func isForNext(_ event: PublishInput, _ slot: Int, now: Moment) -> Bool {
         guard event.begins || event.event == .start, event.instance == nil, slots[slot].record?.event == .end else {
             return false
@@ -128,8 +129,8 @@ extension OwnerCore {
         return now.age(ofStored: slots[slot].record!.acceptedAtMilliseconds) >= Self.repetitionMilliseconds
     }
 
-    /// Which instance an event is for, or why it is refused: the end is final. Only a start, an event that says that it
-    /// begins, or one that names the next instance goes on; an update that comes late never does.
+    /// The instance that an event is for, or why it is refused. An end is final: only a start, an event with `begins`,
+    /// or one that names the next instance may follow it. A late update never does.
     private func instance(for event: PublishInput, _ slot: Int?, now: Moment) -> Result<UInt32, Fault> {
         if let asked = event.instance, asked == 0 {
             return .failure(Fault(.badField, "counts from 1", at: "instance"))
@@ -169,16 +170,16 @@ extension OwnerCore {
         return next(newest + 1, slot, now: now)
     }
 
-    /// A next instance has to wait when two ends are still on their way: there is a place for one, and no end is
-    /// dropped.
+    /// Refuses a new instance while two ends are undelivered: only one fits beside the newest record, and an end is
+    /// never dropped.
     private func next(_ instance: UInt32, _ slot: Int, now: Moment) -> Result<UInt32, Fault> {
         guard holdsEnd(slot, now: now), let newest = slots[slot].record, isAwaited(newest, slot)
         else { return .success(instance) }
         return .failure(Fault(.overloaded, "the ends of two instances are still on their way"))
     }
 
-    /// Whether the newest record is a start that has not left, and the place beside the newest, where it would wait, is
-    /// taken: what followed it now would be all that is left of it.
+    /// Whether the newest record is an unreleased start and the place beside the newest is taken. An update accepted
+    /// now would replace the start, which would then never be sent.
     private func hasStartWithoutPlace(_ slot: Int, now: Moment) -> Bool {
         guard !importants.isEmpty, let held = importants[slot], !slots[slot].isHanded,
             slots[slot].record?.event == .start, slots[slot].record?.audience.isEmpty == false
@@ -188,21 +189,21 @@ extension OwnerCore {
             || isWaiting && !held.record.isExpired(atMilliseconds: now.wallMilliseconds)
     }
 
-    /// Whether a producer that has so much here has reached its limit, which is meant for a node's share of the shards.
-    /// While others are away this node serves theirs with what belongs to them, and takes as much more.
+    /// Whether a producer's `count` has reached its limit `most`. The limit assumes an even share of the shards, so it
+    /// grows in proportion while this node also serves the shards of nodes that are down.
     func hasReached(_ most: Int, _ count: Int) -> Bool {
         guard count >= most else { return false }
         let share = Int(Shard.count)
         return count >= most * max(share, shardCount * membersCount) / share
     }
 
-    /// Why a producer begins no more names here; nil while it may.
+    /// The refusal for a producer that has reached its limit of names on this node; nil below the limit.
     func refusalToBegin(_ producer: [UInt8], _ most: Int) -> Fault? {
         guard hasReached(most, namesBegun[producer]) else { return nil }
         return Fault(.producerLimit, "it has begun \(most) names that are kept here", at: "names")
     }
 
-    /// Notes who has begun a name, once.
+    /// Records the producer that created the name, unless one is recorded already.
     mutating func noteBeginner(_ slot: Int, _ producer: [UInt8]) {
         guard slots[slot].beginner.isEmpty else { return }
         slots[slot].beginner = producer
@@ -211,14 +212,14 @@ extension OwnerCore {
         dismissalsNoted.add(producer, starts[slot]?.dismissals ?? 0)
     }
 
-    /// Room for a new name; nil when the node is full or does not own it.
+    /// Allocates a slot for a new name; nil when the node is full or does not own the name's shard.
     mutating func makeSlot(_ key: Key, app: UInt16) -> Int? {
         let shard = shard(of: key)
         guard index.count < settings.keysMax, owns(shard) else { return nil }
         return makeSlot(key, app: app, shard)
     }
 
-    /// Room for a name of a shard.
+    /// Allocates a slot in the given shard without checking limits.
     mutating func makeSlot(_ key: Key, app: UInt16, _ shard: UInt16) -> Int {
         let place = freeSlots.popLast() ?? slots.count
         let ticket = makeTicket(slot: place)
@@ -239,7 +240,7 @@ extension OwnerCore {
         freeSlots.append(slot)
     }
 
-    /// An empty slot holds nothing of the name but its number; lanes' reports on it find nothing.
+    /// Clears a slot without making it available for reuse. Later lane reports for it are ignored.
     mutating func vacate(_ slot: Int) {
         misses[slot] = nil
         tokenless.remove(slot)
@@ -251,7 +252,7 @@ extension OwnerCore {
         slots[slot].isUsed = false
     }
 
-    /// A ticket that no lane has seen: a serial above the slot's number.
+    /// A new, unique ticket: a serial number in the high 32 bits and the slot's number in the low 32.
     mutating func makeTicket(slot: Int) -> UInt64 {
         lastTicketSerial += 1
         return lastTicketSerial << 32 | UInt64(slot)
@@ -317,7 +318,7 @@ extension OwnerCore {
 
     private mutating func follow(_ slot: Int, _ sequence: UInt64, _ event: PublishInput) {
         if slots[slot].active.count >= RecentEvents.countMax {
-            // Its reports will find nothing; `status` says `unknown`.
+            // Stop tracking the oldest event. Its reports will not match, and `status` says `unknown`.
             let oldest = slots[slot].active.removeFirst()
             slots[slot].recent.settle(oldest.sequence, .unknown)
             counters.followingDropped += 1
@@ -328,7 +329,7 @@ extension OwnerCore {
                 producer: event.producer, origin: event.origin, wantsReceipts: event.wantsReceipts))
     }
 
-    /// Moves or drops the record that is about to be replaced. Returns its stamp when the new one may take it over.
+    /// Moves or drops the record that is about to be replaced. Returns a stamp that the new record may reuse, if any.
     private mutating func makeWay(
         _ slot: Int, for next: PublishInput, now: Moment, into effects: inout [CoreEffect]
     ) -> Int64? {
@@ -342,7 +343,7 @@ extension OwnerCore {
         let isStart = newest.event == .start
         if stands || newest.keepsPlace && !(isStart && next.event == .end && !handed) && !(handed && isNobodys(slot)) {
             let old = slots[slot].record!
-            // What follows an end is the next instance: it brings an end forward that was to come later.
+            // Only a new instance can follow an end, so an end scheduled for later is kept and sent early.
             if !old.isExpired(atMilliseconds: now.wallMilliseconds), !hasWaited || old.event == .end,
                 keepPlace(slot, old, handed: handed, stands: stands, now: now, into: &effects)
             {
@@ -354,19 +355,19 @@ extension OwnerCore {
         if !handed {
             counters.conflated += 1
             conclude(slot, active, .superseded, afterWrites: true, into: &effects)
-            // Neither this one nor what stood before it has left: else stamps would run ahead of a fast producer.
+            // Reuse the stamp of a record that was never sent, or a fast producer would push stamps ahead of the clock.
             if let freed { slots[slot].lastStamp = freed }
             return freed ?? unhandedStamp(slot)
         }
-        // It was released while nobody followed: nothing will report on it.
+        // The record was released without followers, so no lane will report on it.
         if slots[slot].active[active].tally.offered == 0 {
             conclude(slot, active, .superseded, afterWrites: true, into: &effects)
         }
         return nil
     }
 
-    /// Whether the newest record was released while nobody followed, and no report on it will ever come. Whoever has
-    /// registered since wants the state and not what led to it; only of an ended instance he wants the end.
+    /// Whether the newest record was released without followers, so that no lane will report on it. Tokens registered
+    /// since need only the latest state, unless this record is the end of their instance.
     private mutating func isNobodys(_ slot: Int) -> Bool {
         guard let record = slots[slot].record, let active = slots[slot].active.index(of: record.version.sequence),
             slots[slot].active[active].tally.offered == 0
@@ -375,8 +376,8 @@ extension OwnerCore {
         return catchUps[slot] == nil && slots[slot].destinations(of: record).isEmpty
     }
 
-    /// Tries to give an important record, an end, or a state that stands the place beside the newest. The oldest that
-    /// still waits keeps it, but yields to an end.
+    /// Tries to move an important record, an end, or a standing state to the place beside the newest. The oldest
+    /// waiting record keeps that place, but yields it to an end.
     private mutating func keepPlace(
         _ slot: Int, _ old: Record, handed: Bool, stands: Bool, now: Moment, into effects: inout [CoreEffect]
     ) -> Bool {
@@ -384,7 +385,7 @@ extension OwnerCore {
         if let held = importants[slot] {
             let isWaiting = !held.isHanded || catchUps[slot]?.wantsImportant == true
             let isOver = !isWaiting || held.record.isExpired(atMilliseconds: now.wallMilliseconds)
-            // An end keeps the place until all have it, and takes it from anything else.
+            // An end keeps the place until all its tokens have it, and displaces any other kind of record.
             guard !holdsEnd(slot, now: now), old.event == .end || isOver && (stands || !handed) else { return false }
             leavePlace(slot, held, into: &effects)
         }
@@ -394,7 +395,7 @@ extension OwnerCore {
             handedAtMilliseconds: slots[slot].handedAtMilliseconds, batch: openBatch,
             isStored: !handed || isForeignEnd || stands, stands: stands)
         if var catchUp = catchUps[slot] {
-            // Newly registered tokens want the state, not what led to it; of an ended instance they want the end.
+            // Newly registered tokens skip the older record, unless it is their instance's end or the standing state.
             catchUp.important = catchUp.newest.filter { $0.isCounted || isForeignEnd || stands }
             catchUp.wholeImportant = catchUp.wholeNewest
             catchUp.staleImportant = catchUp.staleNewest
@@ -406,7 +407,7 @@ extension OwnerCore {
         return true
     }
 
-    /// The record beside the newest loses its place: what of it has not been sent will not be.
+    /// Evicts the record beside the newest. Sends of it that have not reached a lane count as superseded.
     mutating func leavePlace(_ slot: Int, _ held: ImportantPlace, into effects: inout [CoreEffect]) {
         let whole = catchUps[slot]?.wholeImportant ?? false
         let missed = catchUps[slot]?.important.count { $0.isCounted } ?? 0

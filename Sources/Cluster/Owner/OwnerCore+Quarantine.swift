@@ -1,7 +1,7 @@
 public import Delivery
 import LiveActivity
 
-/// Tokens that APNs has refused and that are kept: in quarantine, and on trial.
+/// Quarantines tokens that APNs has refused, and tries them again later.
 extension OwnerCore {
     /// A token that is not of this app's environment or topic is kept, shown and not sent to.
     mutating func quarantine(
@@ -60,7 +60,7 @@ extension OwnerCore {
         quarantinedBySlot[slot, default: []].append(destination)
     }
 
-    /// A token that is in quarantine no more, whatever becomes of it.
+    /// Removes a token from the quarantine in memory. Its rows and `quarantinedBySlot` are left to the caller.
     @discardableResult mutating func letGo(ofQuarantined destination: Destination) -> QuarantinedToken? {
         guard let token = quarantined.removeValue(forKey: destination) else { return nil }
         tokensBrought.remove(token.row.producer)
@@ -72,12 +72,12 @@ extension OwnerCore {
         return token
     }
 
-    /// It is registered again, which is the app's word that it is good, or is put on trial. Its row is about to be
-    /// written anew.
+    /// Takes a token out of quarantine, as when it is registered again or put on trial. The caller rewrites or deletes
+    /// the token's row.
     mutating func leaveQuarantine(_ destination: Destination) {
         guard let token = letGo(ofQuarantined: destination) else { return }
         write(token.slot, .behind, tokenKey(destination), nil)
-        // Of a name that was forgotten there is no list any more.
+        // A forgotten name has no list any more.
         guard let last = quarantinedBySlot[token.slot]?.popLast() else { return }
         if last != destination {
             quarantinedBySlot[token.slot]![token.position] = last
@@ -96,7 +96,7 @@ extension OwnerCore {
 
     // MARK: Trials
 
-    /// The settings of the token's app, as far as APNs judges tokens by them.
+    /// A checksum of the app's settings that decide whether APNs accepts a token.
     private func ground(_ destination: Destination) -> UInt32 { settings.grounds[destination.app] ?? 0 }
 
     /// How often a token that APNs had served is tried with growing pauses of ten seconds and more before it has to
@@ -120,8 +120,8 @@ extension OwnerCore {
         }
     }
 
-    /// A row says that the token is in quarantine. A former program did not note under which settings it was refused:
-    /// then it is tried as if they had changed.
+    /// Restores a quarantined token from its row. Older versions did not store the settings under which it was refused;
+    /// such a token is retried as if they had changed.
     mutating func restoreQuarantined(
         _ destination: Destination, _ slot: Int, _ row: TokenRow, _ known: TokenDoubt?, now: Moment
     ) {
@@ -173,14 +173,14 @@ extension OwnerCore {
         sendState(to: destination, held.slot, now: now)
     }
 
-    /// APNs has taken something for a token of the app, whatever kind it is of.
+    /// Records that APNs accepted a push for any kind of token of the app.
     mutating func noteServed(app: UInt16, now: Moment) {
         guard !trials.isEmpty else { return }
         trials[app]?.noteServed(now: now.bootMilliseconds)
         startTrials[app]?.noteServed(now: now.bootMilliseconds)
     }
 
-    /// APNs has taken something for an update token.
+    /// Records that APNs accepted a push for an update token.
     mutating func noteServed(_ destination: Destination, now: Moment, into effects: inout [CoreEffect]) {
         noteServed(app: destination.app, now: now)
         guard let entry = tokens[destination], !entry.wasServed || entry.doubt != nil else { return }
@@ -198,12 +198,12 @@ extension OwnerCore {
     /// How long a phone shows an activity at most (Docs/APNs.md 5.7), in milliseconds: then all its tokens die.
     private static let activityMilliseconds: Int64 = 8 * 3_600_000
 
-    /// APNs calls an update token dead. One whose phone may still show the activity is kept for a minute: when most
-    /// others die as well, that is not thousands of people who delete an app.
+    /// Handles an update token that APNs reports dead. If its phone may still show the activity, the token is kept for
+    /// a minute: when most others die too, an APNs fault is likelier than thousands of users deleting the app.
     mutating func bury(_ destination: Destination, now: Moment, into effects: inout [CoreEffect]) {
         guard let entry = tokens[destination] else { return }
         let record = slots[entry.slot].record
-        // Also when the end is refused: who does not get it shows the match for hours.
+        // Keep the token even if the record is an end: a phone that misses the end shows the activity for hours.
         guard record?.instance == entry.instance,
             now.age(ofStored: entry.followsSinceMilliseconds) < Self.activityMilliseconds,
             let doubt = takeOut(destination, .dead, now: now, into: &effects)
@@ -212,7 +212,7 @@ extension OwnerCore {
         trials[destination.app, default: TokenTrials()].died(destination, now: now.bootMilliseconds)
     }
 
-    /// How many tokens of an app are kept because most died at once; 0 while no more than some have.
+    /// How many dead tokens of an app are kept because most died at once; 0 if that has not happened recently.
     public func tokensDoubted(app: UInt16, now: Moment) -> Int {
         guard trials[app]?.haveManyDied(now: now.bootMilliseconds) == true else { return 0 }
         return deadKept[app] ?? 0

@@ -1,8 +1,8 @@
 import Codes
 import Wire
 
-/// What callers may ask for. Answers wait for the disk like acknowledgements: nobody is shown what a crash could take
-/// back.
+/// Answers `get` and `status`. Like acknowledgements, answers wait for the commit, so that callers never see state that
+/// a crash could undo.
 extension OwnerCore {
     mutating func get(_ origin: UInt64, _ key: Key, _ instance: UInt32?, into effects: inout [CoreEffect]) {
         guard let slot = index[key.base], let record = slots[slot].record,
@@ -28,7 +28,7 @@ extension OwnerCore {
         answerAfterWrites(slots[slot].shard, origin, .status(answer), into: &effects)
     }
 
-    /// Nothing is known of the key, or it is another node's to know.
+    /// Refuses a request as unknown, or as moved if this node does not own the key's shard.
     mutating func refuseUnknown(
         _ origin: UInt64, _ key: Key?, _ detail: String = "", into effects: inout [CoreEffect]
     ) {

@@ -2,14 +2,13 @@ import Delivery
 import LiveActivity
 import Wire
 
-/// Admit: what leaves when a key's turn has come.
+/// Admit: chooses the record to hand to the lanes when a key's turn comes.
 extension OwnerCore {
-    /// How long a start waits at most for the node to hear which devices there are, and how often it looks, in
-    /// milliseconds.
+    /// How long a start waits at most for the device registry, and how often it checks, in milliseconds.
     private static let devicesWaitMilliseconds: Int64 = 30_000
     private static let devicesPauseMilliseconds: Int64 = 100
 
-    /// Tells Admit what the name has to send; nothing if it has nothing.
+    /// Requests a release from Admit, or withdraws the request if the name has nothing to send.
     mutating func ask(_ slot: Int, now: Moment) {
         // Called for every event: reads single fields and copies no record.
         guard slots[slot].isUsed else { return }
@@ -48,7 +47,7 @@ extension OwnerCore {
         slots[slot].record!.important || slots[slot].record!.event == .end
     }
 
-    /// How many requests the next release means, none if nobody follows; it chooses as `release` does.
+    /// How many APNs requests the next release causes; 0 without followers. Chooses the record as `release` does.
     private func cost(_ slot: Int, importantWaits: Bool, newestWaits: Bool, _ catchUp: CatchUp?) -> Int {
         guard slots[slot].account.scope == .activity else { return slots[slot].channelCount }
         let catchesUp = catchUp?.wantsImportant == true
@@ -61,7 +60,7 @@ extension OwnerCore {
     }
 
     private func cost(_ slot: Int, _ event: EventKind, _ instance: UInt32) -> Int {
-        // Devices are counted when it is their turn: a user has few.
+        // A start's devices are looked up only at release. A user has few, so the start is charged as one request.
         guard event != .start else { return 1 }
         for index in slots[slot].groups.indices where slots[slot].groups[index].instance == instance {
             return slots[slot].groups[index].destinations.count
@@ -94,9 +93,9 @@ extension OwnerCore {
         ask(slot, now: now)
     }
 
-    /// Whether it is the turn of a start while this node has not heard which devices there are, or is about to hear
-    /// whether APNs takes their tokens again: it would begin nowhere, and nobody would hear why. The others of the key
-    /// wait behind it, so it does not wait for ever.
+    /// Whether the next record is a start that must wait for the device registry, or for scouts to show whether APNs
+    /// accepts refused tokens again. Released now, it would reach no device, with no hint why. The wait is bounded
+    /// because the key's other events queue behind it.
     private func waitsForDevices(_ slot: Int, _ now: Moment) -> Bool {
         guard !knowsDevices || awaitsScouts(slots[slot].account.app, now: now) else { return false }
         let most = knowsDevices ? StartTrials.waitMilliseconds : Self.devicesWaitMilliseconds
@@ -145,7 +144,7 @@ extension OwnerCore {
         let current = importants[slot]!
         let isFollowed = offerToAll(
             slot, current.record, current.ticket, current.batch, now: now, into: &effects)
-        // While nobody follows nothing will report on it.
+        // Without followers no lane will report on the record, so settle it here.
         if !isFollowed,
             let active = slots[slot].active.index(of: current.record.version.sequence)
         {
@@ -160,14 +159,14 @@ extension OwnerCore {
         slots[slot].outBorn = max(slots[slot].outBorn, record.born)
         slots[slot].handedAtMilliseconds = now.wallMilliseconds
         endStanding(slot, into: &effects)
-        // Everyone gets it now, those who had to catch up among them.
+        // The record goes to all destinations, including those that had to catch up.
         catchUps[slot] = nil
         guard let current = slots[slot].record else { return }
         let isFollowed = offerToAll(slot, current, slots[slot].ticket, slots[slot].batch, now: now, into: &effects)
         if !isFollowed, !awaitsChannel(slot) { slots[slot].unsentSinceMilliseconds = nil }
     }
 
-    /// Returns whether there was anyone to offer it to.
+    /// Offers the record to all its destinations, and returns whether there were any.
     private mutating func offerToAll(
         _ slot: Int, _ record: Record, _ ticket: UInt64, _ batch: UInt64, now: Moment,
         into effects: inout [CoreEffect]
@@ -186,9 +185,8 @@ extension OwnerCore {
         return !destinations.isEmpty
     }
 
-    /// Hands a version over once it, and the intent of its alert, are durable. A record beside a newer one has an
-    /// intent in any case: without one on disk a restart knows that neither has left, and may send both in their
-    /// order.
+    /// Hands a version to the lanes once it and its alert's intent are durable. A record beside a newer one gets an
+    /// intent even without an alert: if a restart finds none, neither record was sent, and both may go in order.
     private mutating func offer(
         _ slot: Int, _ record: Record, _ ticket: UInt64, _ batch: UInt64, _ destinations: [Destination],
         isQuiet: Bool, needsIntent: Bool = false, into effects: inout [CoreEffect]
@@ -226,8 +224,8 @@ extension OwnerCore {
         }
     }
 
-    /// Destinations by who vouches for them. Bad tokens are the trouble of whoever brings them: neither of others who
-    /// publish to the same name, nor of phones that were served before.
+    /// Groups destinations by warrantor: the producer that registered a token that is not yet proven. Bad tokens then
+    /// affect only that producer, not other publishers of the name or phones that were served before.
     private func byWarrantor(_ destinations: [Destination]) -> [(warrantor: UInt32, destinations: [Destination])] {
         guard destinations.first?.kind != .channel else { return [(0, destinations)] }
         var groups: [(warrantor: UInt32, destinations: [Destination])] = []
@@ -255,8 +253,8 @@ extension OwnerCore {
         return min(max(1, (expiry + 999) / 1000), record.stampSeconds + Self.storedSecondsMax)
     }
 
-    /// APNs stores nothing for longer than 30 days (Docs/APNs.md 5.5), so a producer's "never" need not be a date that
-    /// it may not know.
+    /// APNs stores nothing for longer than 30 days (Docs/APNs.md 5.5). Capping the expiry there avoids sending a
+    /// far-future date that APNs may not understand.
     private static let storedSecondsMax: Int64 = 30 * 24 * 3600
 
     // MARK: Fresh stamps (rule S2)
@@ -267,8 +265,8 @@ extension OwnerCore {
         return stale == record.version.sequence || Stamp.isStale(record.stampSeconds, clockSeconds: now.wallSeconds)
     }
 
-    /// Whether anybody is to get the record. A stamp that nobody sees may be old: whoever follows later gets a fresh
-    /// one. Else a take-over would write every record anew that nobody follows.
+    /// Whether the record has any recipient. If not, its stamp may stay stale, since a later follower gets a fresh one.
+    /// This saves a take-over from rewriting every record without followers.
     private mutating func isFollowed(_ slot: Int, _ record: Record) -> Bool {
         record.event == .start || !slots[slot].destinations(of: record).isEmpty
     }
@@ -279,8 +277,8 @@ extension OwnerCore {
         return Stamp.next(clockSeconds: now.wallSeconds, last: slots[slot].lastStamp, unhanded: unhanded)
     }
 
-    /// A record that takes over the stamp of one that was never sent may lie below that of an earlier instance's end,
-    /// which has gone to tokens of its own: the next stamp still has to lie above both.
+    /// Keeps the highest stamp. A reused stamp may be lower than that of an earlier instance's end, which went to
+    /// separate tokens, and the next stamp must exceed both.
     mutating func noteStamp(_ slot: Int, _ stamp: Int64) {
         slots[slot].lastStamp = max(slots[slot].lastStamp, stamp)
     }
@@ -299,7 +297,8 @@ extension OwnerCore {
         touchRecord(slot)
     }
 
-    /// The end of an earlier instance goes to tokens of its own: the newest and it do not meet.
+    /// Whether the record beside the newest is of another instance of an activity, so that the two go to different
+    /// tokens.
     private func isApart(_ slot: Int) -> Bool {
         slots[slot].key.kind == .activity && importants[slot]?.record.instance != slots[slot].record?.instance
     }
@@ -338,8 +337,7 @@ extension OwnerCore {
     private mutating func catchUpNewest(_ slot: Int, now: Moment, into effects: inout [CoreEffect]) {
         guard let catchUp = catchUps[slot], let record = slots[slot].record else { return }
         catchUps[slot] = nil
-        // A newly made version waits for nobody: it is fresh already when the important one was stamped anew just
-        // before.
+        // If the important record was just restamped, the newest got a fresh version with it and needs no other.
         let isStale = isStale(record, catchUp.staleNewest, now)
         if isStale, !catchUp.wholeNewest || isFollowed(slot, record) { restampNewest(slot, now: now) }
         guard let current = slots[slot].record else { return }
@@ -368,8 +366,8 @@ extension OwnerCore {
         }
     }
 
-    /// The important record goes again to destinations that could not send it. Where the newer one may have been sent
-    /// meanwhile, it stays away: the device would go back. Returns whether anything was sent.
+    /// Resends the important record to destinations whose lanes gave it back. Skips those that may have been sent a
+    /// newer record, since the device would go back to an older state. Returns whether anything was sent.
     private mutating func catchUpImportant(
         _ slot: Int, now: Moment, into effects: inout [CoreEffect]
     ) -> Bool {
@@ -382,8 +380,8 @@ extension OwnerCore {
         catchUps[slot] = catchUp.isEmpty ? nil : catchUp
         guard let place = importants[slot] else { return false }
         let isStale = isStale(place.record, staleSequence, now)
-        // The newest of now may not have left yet, and one between it and the important one may have all the same. A
-        // start goes to tokens of its own: it does not take a device back.
+        // Even if the newest record is unsent, one between it and the important record may have been sent. A start is
+        // exempt: it goes to push-to-start tokens and cannot overwrite a newer state.
         let newestIsOut =
             slots[slot].outBorn > place.record.born && !catchUp.wholeNewest && !isApart(slot)
             && place.record.event != .start

@@ -3,7 +3,7 @@ import Delivery
 import LiveActivity
 import Wire
 
-/// Rows that can be understood only when all records are there, with the shard whose table they come from.
+/// Rows that can be applied only after all records are loaded, each with the shard it came from.
 struct StagedRows: Sendable {
     var importants: [(shard: UInt16, key: [UInt8], record: Record)] = []
     var intents: [(shard: UInt16, key: [UInt8], born: UInt64)] = []
@@ -15,9 +15,9 @@ struct StagedRows: Sendable {
     var startTimes: [(name: DeviceName, times: [StartTime])] = []
 }
 
-/// What a take-over makes of a shard's rows.
+/// Rebuilds the owner's state from a shard's rows after a restart or take-over.
 extension OwnerCore {
-    /// Takes one row of a shard's table. Returns a fault when it cannot be used: it is left out, the others go on.
+    /// Loads one row of a shard's table. Returns a fault if the row is unusable; only that row is skipped.
     mutating func restore(
         _ shard: UInt16, _ kind: UInt8, _ key: [UInt8], _ value: [UInt8], _ staged: inout StagedRows
     ) -> Fault? {
@@ -79,7 +79,7 @@ extension OwnerCore {
         return slot
     }
 
-    /// A slot for a name that is acknowledged already: `keysMax` does not keep it out.
+    /// Finds or allocates the slot of a stored name. `keysMax` does not apply, since the name was already acknowledged.
     private mutating func slot(for name: [UInt8], in shard: UInt16) -> Int? {
         guard let (key, app) = key(ofName: name) else { return nil }
         if let known = index[key] { return slots[known].shard == shard ? known : nil }
@@ -99,7 +99,7 @@ extension OwnerCore {
         return nil
     }
 
-    /// Joins what the staged rows say with the records, and decides what is sent again and how.
+    /// Applies the staged rows to the records, and decides what is sent again and how.
     mutating func resume(
         _ rows: StagedRows, _ adoptions: [Adoption], _ summary: inout RecoverySummary, now: Moment,
         into effects: inout [CoreEffect]
@@ -122,8 +122,7 @@ extension OwnerCore {
                 }
                 resumeMiss(Int(slot))
                 watchAge(Int(slot), now: now)
-                // Nobody knows how long ago the instance before has ended, and producers send again what was not
-                // answered.
+                // The time of the previous instance's end is unknown, and producers resend unanswered events.
                 slots[Int(slot)].formerRepeatsUntil = now.bootMilliseconds + Self.repetitionMilliseconds
             }
         }
@@ -165,14 +164,14 @@ extension OwnerCore {
                 continue
             }
             addToken(destination, slot, row)
-            // Unless a row says that it is behind.
+            // Assume that the token was served. A `behind` row resets this later.
             tokens[destination]!.wasServed = true
             summary.tokens += 1
         }
     }
 
-    /// A token follows one activity, and its rows in two shards may say two: the later registration holds. Takes the
-    /// older one out.
+    /// A token follows one activity, but may have rows in two shards. Removes the older registration, and returns
+    /// whether `row` is the one to keep.
     private mutating func isNewest(
         _ destination: Destination, _ slot: Int, _ row: TokenRow, into effects: inout [CoreEffect]
     ) -> Bool {
@@ -189,8 +188,8 @@ extension OwnerCore {
         return true
     }
 
-    /// What had not been settled goes again. Every loaded record whose time has come counts as handed, because its
-    /// bytes may have left.
+    /// Schedules unsettled records to be sent again. Every loaded record that is due counts as handed, because it may
+    /// already have been sent.
     private mutating func resume(
         _ slot: Int, _ isReassertion: Bool, _ summary: inout RecoverySummary, now: Moment
     ) {
@@ -207,8 +206,9 @@ extension OwnerCore {
         ask(slot, now: now)
     }
 
-    /// What devices show may be newer than the record, and lost. With a fresh stamp it would take them back, so it is
-    /// over from now on, also for tokens that register and for later owners; the next event goes out as ever.
+    /// Expires a record because devices may show a newer state that the cluster has lost. With a fresh stamp the record
+    /// would overwrite that state. The expiry also applies to new tokens and later owners; the next event is sent as
+    /// usual.
     private mutating func retire(_ slot: Int, _ summary: inout RecoverySummary, now: Moment) {
         guard let record = slots[slot].record else { return }
         summary.records += 1
@@ -221,15 +221,15 @@ extension OwnerCore {
         forgetLost(slot, record)
     }
 
-    /// A record beside the newest goes again only when neither can have left: an older state must not follow a newer
-    /// one, and without its alert it is of no use. The end of an earlier instance has tokens of its own and always
-    /// goes again.
+    /// Resends the record beside the newest only if neither can have been sent: an older state must not follow a newer
+    /// one, and is useless without its alert. An earlier instance's end has its own tokens, so it is always safe to
+    /// resend.
     private mutating func resumeImportant(_ slot: Int, _ newest: Record, _ summary: inout RecoverySummary) {
         guard var place = importants[slot] else { return }
         let sequence = place.record.version.sequence
         let isForeignEnd = isForeignEnd(place.record, slot)
         let mayHaveLeft = slots[slot].intended >= place.record.born
-        // Its row goes with its outcome, also when sixteen later events have pushed it out of memory.
+        // Settling deletes the row, so a record that is no longer among the 16 recent events counts as unsettled.
         let isSettled = slots[slot].recent.outcome(ofSequence: sequence)?.isFinal ?? false
         let isOwed = isForeignEnd && hasTokensBehind(slot, place.record.instance)
         guard isOwed || !isSettled, isForeignEnd || sequence < newest.version.sequence && !mayHaveLeft
@@ -284,8 +284,8 @@ extension OwnerCore {
         noteUnsent(slot, since: now.bootMilliseconds(ofStored: record.acceptedAtMilliseconds))
     }
 
-    /// The record arrived, but the former owner may have sent an older one after it without knowing that it is the
-    /// owner no more: what devices show and APNs stores is put right. Quietly: it was heard.
+    /// Resends a settled record, because the former owner may have sent an older one after it, unaware that it had lost
+    /// the shard. This corrects what devices show and APNs stores. The alert has rung already and is left out.
     private mutating func reassert(
         _ slot: Int, _ record: Record, _ summary: inout RecoverySummary, now: Moment
     ) {
@@ -305,7 +305,7 @@ extension OwnerCore {
                 producer: record.producer, origin: nil))
     }
 
-    /// Older events whose outcome was not stored: they may have been sent, nobody can tell.
+    /// Settles older events without a stored outcome as `unknown`, since they may have been sent.
     private mutating func forgetLost(_ slot: Int, _ newest: Record) {
         let followed = Set(slots[slot].active.map(\.sequence))
         for entry in slots[slot].recent.entries where !entry.outcome.isFinal && !followed.contains(entry.sequence) {
@@ -314,8 +314,8 @@ extension OwnerCore {
         }
     }
 
-    /// Tokens that registered and had not yet had the state get it now, unless all get it anyway; those of an
-    /// instance that has been followed get its end.
+    /// Queues the current state for tokens that have not had it since they registered, unless it goes to all tokens
+    /// anyway. Tokens of an earlier instance get that instance's end.
     private mutating func resumeTokens(_ behind: [(shard: UInt16, destination: Destination)], now: Moment) -> Int {
         var count = 0
         for (shard, destination) in behind {

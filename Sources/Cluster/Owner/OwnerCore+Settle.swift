@@ -14,12 +14,12 @@ extension OwnerCore {
             return
         }
         var report = report
-        // The destination still lacks it, and gets it as a new version.
+        // The destination still lacks the record. Reporting it as stale resends it as a new version.
         if isOutlived(report, slot) { report.outcome = .stale }
         if report.outcome == .accepted, report.destination.kind == .token {
             noteServed(report.destination, now: now, into: &effects)
         }
-        // Before a dead token is forgotten: its report may not count for the event.
+        // Find out whether the report counts for the event before `noteDeath` removes a dead token.
         let isCatchUp = settleCatchUp(report, slot, now: now, into: &effects)
         noteDeath(report, slot, now: now, into: &effects)
         if report.outcome == .accepted, report.destination.kind != .token, report.destination.kind != .channel {
@@ -94,7 +94,8 @@ extension OwnerCore {
         ask(slot, now: now)
     }
 
-    /// It may ring only where the alert has certainly not been heard and was meant for when it was first handed.
+    /// A resend rings only if the alert certainly did not arrive and the token already followed when the record was
+    /// handed.
     private func target(_ report: LaneReport, _ slot: Int, handedAt: Int64) -> CatchUp.Target {
         let registeredAt = tokens[report.destination]?.followsSinceMilliseconds ?? .min
         return CatchUp.Target(
@@ -123,8 +124,8 @@ extension OwnerCore {
         conclude(slot, active, Self.outcome(of: slots[slot].active[active]), afterWrites: false, into: &effects)
     }
 
-    /// One outcome for many destinations: accepted if APNs took it for any; else unknown if it may have; else
-    /// superseded or expired if that kept it from being sent; else failed, with the first reason.
+    /// One outcome for many destinations: accepted if APNs took the event for any; else unknown if it may have; else
+    /// superseded or expired if that kept it from being sent; else failed, with the recorded refusal.
     static func outcome(of event: ActiveEvent) -> EventOutcome {
         let tally = event.tally
         if tally.accepted > 0 { return .apnsAccepted }
@@ -134,7 +135,7 @@ extension OwnerCore {
         return .failed(reason: event.refusal)
     }
 
-    /// The event is settled. `afterWrites` holds the receipt back until what settled it is durable.
+    /// Settles the event. `afterWrites` holds the receipt back until the shard's pending writes are committed.
     mutating func conclude(
         _ slot: Int, _ active: Int, _ outcome: EventOutcome, afterWrites: Bool, into effects: inout [CoreEffect]
     ) {
@@ -157,16 +158,16 @@ extension OwnerCore {
         {
             clearImportant(slot)
         }
-        // A channel that APNs does not know brought the devices nothing: they get the state when there is one again.
+        // APNs does not know the channel, so the devices lack the state until there is a channel again.
         if slots[slot].key.kind == .channel, event.tally.gone > 0, event.tally.accepted == 0 { return }
-        // Nor did a superseded event: they go on lacking what they lacked.
+        // A superseded event delivered nothing either, so the name stays marked as unsent.
         guard outcome != .superseded, let since = slots[slot].unsentSinceMilliseconds,
             let newest = slots[slot].record?.version.sequence
         else { return }
-        // Nor, perhaps, did one whose answer was lost; the newest is on its way and will tell.
+        // An event whose answer was lost may not have arrived. The outcome of the pending newest event decides.
         if outcome == .unknown, newest != event.sequence, slots[slot].recent.isPending(newest) { return }
         slots[slot].unsentSinceMilliseconds = nil
-        // While the newest waits behind an older one that has now arrived, what is lacking is the newest.
+        // An older event was settled while the newest is pending, so measure the delay from the newest.
         if newest != event.sequence, slots[slot].recent.isPending(newest) {
             noteUnsent(slot, since: slots[slot].acceptedHereAt ?? since)
         }
@@ -182,7 +183,7 @@ extension OwnerCore {
 
     // MARK: Tokens that catch up
 
-    /// A report on what a token was sent because it registered. False when it counts for the event.
+    /// Handles a report on the state that a token was sent on registration. Returns false for any other report.
     private mutating func settleCatchUp(
         _ report: LaneReport, _ slot: Int, now: Moment, into effects: inout [CoreEffect]
     ) -> Bool {
@@ -226,9 +227,9 @@ extension OwnerCore {
         ask(slot, now: now)
     }
 
-    /// The first token of an activity that nobody followed when the event was released settles it.
+    /// Settles an event that was released without followers, once APNs accepts it for the first token that registers.
     private mutating func settleLonely(_ slot: Int, _ report: LaneReport, into effects: inout [CoreEffect]) {
-        // After a restart all others may still wait for it.
+        // After a restart the event may still be waiting to go to all other tokens.
         let othersWait = catchUps[slot].map { $0.wholeNewest || $0.wholeImportant } ?? false
         guard report.outcome == .accepted, !othersWait, let active = slots[slot].active.index(of: report.sequence),
             slots[slot].active[active].tally.offered == 0
@@ -238,7 +239,7 @@ extension OwnerCore {
         conclude(slot, active, .apnsAccepted, afterWrites: false, into: &effects)
     }
 
-    /// Reports on events that are settled or no longer followed still say something about their destination.
+    /// Handles a report on an event that is settled or no longer tracked. It still updates the destination's state.
     private mutating func settleUnfollowed(
         _ report: LaneReport, _ slot: Int, now: Moment, into effects: inout [CoreEffect]
     ) {
@@ -249,12 +250,13 @@ extension OwnerCore {
             if report.outcome == .accepted { noteServed(report, slot) }
         case .failed: noteServed(report, slot)
         case .stale, .overloaded:
-            // Of an instance that has been followed: its end was sent to all again when it was the newest.
+            // A token of an earlier instance may still be owed its end, which was resent to all while it was the
+            // newest.
             let owesEnd =
                 tokens[report.destination].map { $0.isBehind && $0.instance != slots[slot].instance } ?? false
             guard owesEnd || slots[slot].destinations(of: slots[slot].record).contains(report.destination)
             else { return }
-            // A re-assertion to a channel that its lane found too old; for tokens any version will do.
+            // For a channel, retry only a re-assertion of the newest version. For a token any version causes a retry.
             guard report.destination.kind != .channel || slots[slot].record?.version.sequence == report.sequence else {
                 return
             }
@@ -263,7 +265,8 @@ extension OwnerCore {
         }
     }
 
-    /// The state that a lost channel had not brought has come with the new one, or never will.
+    /// Clears the unsent mark once APNs has accepted or finally refused the state that was resent after a channel's
+    /// loss.
     private mutating func noteServed(_ report: LaneReport, _ slot: Int) {
         guard report.destination.kind == .channel, report.sequence == slots[slot].record?.version.sequence else {
             return
@@ -271,8 +274,8 @@ extension OwnerCore {
         slots[slot].unsentSinceMilliseconds = nil
     }
 
-    /// The token has had a state since it registered, or will get none. One whose answer was lost may not have come,
-    /// and then the newer one that took its place will tell.
+    /// Clears `isBehind`: the token has had a state since it registered, or will get none. If the answer was lost and
+    /// there is a newer record, that record's report decides instead.
     private mutating func caughtUp(_ report: LaneReport, _ slot: Int) {
         let destination = report.destination
         guard let token = tokens[destination], token.isBehind else { return }
@@ -286,9 +289,9 @@ extension OwnerCore {
         clearServedEnd(token.slot)
     }
 
-    /// Whether APNs calls a token dead as of a time before its registration. Answer and registration may have crossed,
-    /// so the token is tried once more. If the answer is the same it counts for the event; the token stays, because the
-    /// app knows better.
+    /// Whether APNs reports a token dead as of a time before its registration. The answer and the registration may have
+    /// crossed, so the token is tried once more. A second such answer counts for the event, but the token stays,
+    /// because the app's registration is more recent.
     private mutating func isOutlived(_ report: LaneReport, _ slot: Int) -> Bool {
         guard case .gone(_, _, let since?) = report.outcome else { return false }
         if report.destination.kind == .token {
@@ -307,7 +310,8 @@ extension OwnerCore {
         return true
     }
 
-    /// Takes a dead destination out, unless its token was registered after APNs' time: then it lives again.
+    /// Takes a dead destination out of use, unless the token was registered after the time that APNs gives for its
+    /// death.
     private mutating func noteDeath(
         _ report: LaneReport, _ slot: Int, now: Moment, into effects: inout [CoreEffect]
     ) {

@@ -2,11 +2,11 @@ import Codes
 public import Delivery
 import Wire
 
-/// Shards come and go.
+/// Adopting shards, handing them over, and following the device registry.
 extension OwnerCore {
-    /// Serves these shards from now on: what a start does with the rows on disk, for just those shards. Any number of
-    /// times, at any moment between turns' ends; a shard that is served already is let go first. Rows that cannot be
-    /// used are left out, counted and come as notices.
+    /// Starts serving these shards by loading their rows, as a restart does. May be called any number of times within a
+    /// turn; a shard that is already served is relinquished first. Unusable rows are skipped, counted and reported as
+    /// notices.
     public mutating func adopt(
         _ adoptions: [Adoption], now: Moment, into effects: inout [CoreEffect]
     ) -> RecoverySummary {
@@ -30,7 +30,7 @@ extension OwnerCore {
         let earlier = shards[Int(adoption.shard)].adoption
         shards[Int(adoption.shard)] = ShardPlace(
             isOwned: true, epoch: adoption.epoch, copies: adoption.copies, adoption: earlier + 1)
-        // The owner's table is the registry; what was heard of it before is replaced.
+        // The adopted rows are authoritative and replace the copy of the registry that this node had received.
         if adoption.shard == Shard.registry { deviceTable = DeviceTable() }
         return true
     }
@@ -41,8 +41,8 @@ extension OwnerCore {
         shards[Int(shard)].copies = copies
     }
 
-    /// Serves these shards no more: their names, tokens and starts are forgotten here, callers that wait for them are
-    /// told to ask again, and nothing more of them leaves. The registry's tokens stay as they are, to be read.
+    /// Stops serving these shards: their names, tokens and starts are dropped from memory, waiting callers are told to
+    /// retry, and nothing more is sent for them. The registry's tokens remain readable.
     public mutating func relinquish(_ numbers: [UInt16], into effects: inout [CoreEffect]) {
         var tickets: [UInt64] = []
         var count = 0
@@ -97,7 +97,7 @@ extension OwnerCore {
 
     // MARK: Handing over
 
-    /// Releases nothing of the shard any more; what lanes have goes on. Ends with `relinquish`.
+    /// Stops releasing the shard's records until `relinquish`. Records that are already in lanes are still sent.
     public mutating func pause(_ shard: UInt16) {
         guard owns(shard) else { return }
         shards[Int(shard)].isPaused = true
@@ -115,13 +115,13 @@ extension OwnerCore {
         }
     }
 
-    /// Changes bear this number from now on, or a higher one.
+    /// Raises the number of the open batch to at least `batch`.
     mutating func open(batch: UInt64) { openBatch = max(openBatch, batch) }
 
     // MARK: The registry
 
-    /// Takes rows of the registry that its owner changed; on every node that is not the owner. `isWhole`: they are the
-    /// whole registry, what is not among them is gone. Rows that cannot be used come as notices.
+    /// Applies registry changes on a node that does not own the registry. With `isWhole` the rows replace the whole
+    /// table. Unusable rows are reported as notices.
     public mutating func observe(
         registry rows: [(kind: UInt8, key: [UInt8], value: [UInt8]?)], isWhole: Bool = false,
         into effects: inout [CoreEffect]
@@ -137,7 +137,7 @@ extension OwnerCore {
         }
     }
 
-    /// A row names device, kind and type; the token is its value.
+    /// Applies one registry row. Its key names the device, kind and attributes type; its value is the token.
     mutating func observe(_ key: [UInt8], _ value: [UInt8]?) -> Fault? {
         guard let (name, kind, type) = DeviceRows.decodeTokenKey(key, apps: appIndex) else {
             return unreadable(.deviceToken, value ?? [])
@@ -155,10 +155,10 @@ extension OwnerCore {
         if token.fault == nil {
             startTrials[token.destination.app]?.trust(token.destination)
         } else if former?.destination == token.destination {
-            // Mostly this is what the node has said itself.
+            // The change usually echoes a refusal that this node reported, so keep the local history.
             token.refusal = former?.refusal
         }
-        // It may have been another device's, whose row goes with the same change.
+        // The token may have belonged to another device, whose row is deleted in the same change.
         deviceTable.remove(token.destination)
         deviceTable.add(token, of: name)
         return nil

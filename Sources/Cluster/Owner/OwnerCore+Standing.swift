@@ -2,15 +2,16 @@ import Delivery
 import LiveActivity
 import Wire
 
-/// An event that is not to be sent before a time. Until then the state before it stands: it keeps the place beside the
-/// newest, goes to all who lack it, and to tokens that register meanwhile.
+/// Events with a `not_before_ms`. Until that time the previous state *stands*: it keeps the place beside the newest,
+/// and goes to destinations that lack it and to tokens that register meanwhile.
 extension OwnerCore {
     /// Whether the time of the newest record has come; true for one without a time.
     func isTime(_ slot: Int, _ now: Moment) -> Bool {
         (slots[slot].record?.notBeforeMilliseconds ?? .min) <= now.wallMilliseconds
     }
 
-    /// Whether the place is taken where the newest state would stand beside one that is to come later.
+    /// Whether the current state could not stand beside a scheduled event, because the place beside the newest is
+    /// taken.
     func hasStateWithoutPlace(_ slot: Int, now: Moment) -> Bool {
         guard !importants.isEmpty, let held = importants[slot], !held.stands, isTime(slot, now),
             slots[slot].record?.event == .update
@@ -19,8 +20,8 @@ extension OwnerCore {
             || isAwaited(held.record, slot) && !held.record.isExpired(atMilliseconds: now.wallMilliseconds)
     }
 
-    /// The stamp of the newest record when it has certainly not left, so that another one may take it over. What was
-    /// not accepted here may have left elsewhere.
+    /// The newest record's stamp if it was certainly never sent, so that another record may reuse it. A record loaded
+    /// from rows may have been sent by a former owner.
     func unhandedStamp(_ slot: Int) -> Int64? {
         slots[slot].isHanded || slots[slot].acceptedHereAt == nil ? nil : slots[slot].record?.stampSeconds
     }
@@ -31,8 +32,8 @@ extension OwnerCore {
         return place.record
     }
 
-    /// The newest record's time has come, or one without a time has followed it: nothing stands before it any more.
-    /// Returns the stamp of what stood when that has not left: another record may take it over.
+    /// Ends the standing state, because the newest record is due or an unscheduled one replaces it. Returns the
+    /// standing record's stamp for reuse if the record is dropped unsent.
     @discardableResult
     mutating func endStanding(_ slot: Int, into effects: inout [CoreEffect]) -> Int64? {
         guard !importants.isEmpty, let place = importants[slot], place.stands else { return nil }
@@ -40,18 +41,18 @@ extension OwnerCore {
         let active = slots[slot].active.index(of: place.record.version.sequence)
         let isOffered = active.map { slots[slot].active[$0].tally.offered > 0 } ?? false
         let isOnItsWay = !place.isHanded || isOffered || catchUps[slot]?.wantsImportant == true
-        // An important one is still to reach those who lack it.
+        // An important record keeps its place until it has reached its destinations.
         if place.record.important, active != nil, isOnItsWay { return nil }
         leavePlace(slot, place, into: &effects)
-        // It was released while nobody followed: nothing will report on it.
+        // The record was released without followers, so no lane will report on it.
         if !isOffered, let left = slots[slot].active.index(of: place.record.version.sequence) {
             conclude(slot, left, .superseded, afterWrites: true, into: &effects)
         }
         return place.isHanded ? nil : place.record.stampSeconds
     }
 
-    /// A token that has registered gets what stands on the name's next turn, quietly; unless all get it anyway.
-    /// `isStale`: its lane found the last version too old.
+    /// Queues the standing state, without its alert, for a newly registered token, unless it goes to all tokens anyway.
+    /// `isStale` means that the token's lane found the last version too old.
     mutating func offerStanding(to destination: Destination, _ slot: Int, isStale: Bool = false, now: Moment) {
         guard let place = importants[slot], place.stands, place.isHanded, catchUps[slot]?.wholeImportant != true,
             !place.record.isExpired(atMilliseconds: now.wallMilliseconds)
@@ -66,7 +67,7 @@ extension OwnerCore {
 
     // MARK: After a take-over
 
-    /// Whether the newest record of a name that is taken over has not left, because its time has not come.
+    /// Whether an adopted name's newest record is still unsent because it is not yet due.
     func isStillToCome(_ slot: Int, now: Moment) -> Bool {
         guard !isTime(slot, now), settings.mutant != .timesForgotten,
             let version = slots[slot].record?.version, let born = slots[slot].record?.born
@@ -74,8 +75,8 @@ extension OwnerCore {
         return slots[slot].recent.isPending(version.sequence) && slots[slot].intended < born
     }
 
-    /// What stands goes again where it was not settled, or where a former owner may have put something older behind
-    /// it. Quietly, if it may have been heard.
+    /// Resends the standing state if it was not settled, or if a former owner may have sent an older one after it. The
+    /// alert is left out if it may have rung.
     mutating func resumeStanding(_ slot: Int, _ isReassertion: Bool) {
         guard let place = importants[slot] else { return }
         importants[slot]!.stands = true
@@ -95,8 +96,8 @@ extension PublishInput {
 }
 
 extension KeySlot {
-    /// Whether a token that registers may be one that left while events were under way: a lane gives one report for a
-    /// version that it holds from before and is offered again, so such a token gets a version of its own.
+    /// Whether a registering token may have been removed while events were in flight. Such a token needs a new version:
+    /// its lane may still hold the current one, and would give only one report for both offers.
     func mayHaveLeft(_ destination: Destination) -> Bool {
         departed.count == Self.departedMax || departed.contains(destination)
     }

@@ -4,8 +4,8 @@ import Wire
 
 /// Push-to-start: one start per device and instance, sent at most once, and what is known of it afterwards.
 extension OwnerCore {
-    /// The push-to-start tokens that a start goes to. For every device that it is for, one row says what became of it;
-    /// the rows are in the batch that the offer waits for, so no start leaves without one.
+    /// The push-to-start tokens that a start goes to. Writes one row for each target device in the batch that the offer
+    /// waits for, so no start is sent without its row.
     mutating func startDestinations(
         _ slot: Int, _ record: Record, _ ticket: UInt64, now: Moment, into effects: inout [CoreEffect]
     ) -> [Destination] {
@@ -26,7 +26,7 @@ extension OwnerCore {
                 vain = vain ?? start.state
             }
             putStart(slot, start)
-            // It rings as a start does, so it counts like one, and what was limited rings nowhere.
+            // A fallback alert rings like a start, so it counts towards the hourly limit and is subject to it.
             if start.state.isVain, !isLimited(name, StartTime.number(of: record.producer), now: now),
                 sendFallback(slot, name, record, ticket, audience, now: now, into: &effects)
             {
@@ -39,7 +39,7 @@ extension OwnerCore {
                 destinations.count, app: slots[slot].account.app, audience.attributesType, now: now)
         }
         if destinations.isEmpty, let active = slots[slot].active.index(of: record.version.sequence) {
-            // Nobody will report on it.
+            // No lane will report on the event, so settle it here.
             let reason = (vain ?? .tokenless).name
             conclude(slot, active, .failed(reason: reason), afterWrites: true, into: &effects)
         }
@@ -85,7 +85,7 @@ extension OwnerCore {
         writeStart(slot, start)
     }
 
-    /// Keeps count of the dismissals that whoever has begun the name has here.
+    /// Changes a name's starts, and updates the counts of pending starts and of the creating producer's dismissals.
     private mutating func changeStarts(_ slot: Int, _ change: (inout StartList) -> Void) {
         let before = starts[slot]?.dismissals ?? 0
         let awaited = starts[slot]?.awaited ?? 0
@@ -118,7 +118,7 @@ extension OwnerCore {
                 slot: slot, name: start.name, instance: start.instance, milliseconds: start.sinceMilliseconds))
     }
 
-    /// Takes out what is known of a name's starts; their rows are the caller's to delete.
+    /// Removes and returns a name's starts. Deleting their rows is up to the caller.
     mutating func takeStarts(_ slot: Int) -> [DeviceStart] {
         guard let list = starts.removeValue(forKey: slot) else { return [] }
         dismissalsNoted.add(slots[slot].beginner, -list.dismissals)
@@ -126,9 +126,9 @@ extension OwnerCore {
         return list.all
     }
 
-    // MARK: What becomes of it
+    // MARK: Outcomes of starts
 
-    /// What APNs said to a start.
+    /// Records APNs' answer to a start.
     mutating func noteStart(
         _ report: LaneReport, _ slot: Int, now: Moment, into effects: inout [CoreEffect]
     ) {
@@ -144,7 +144,7 @@ extension OwnerCore {
             setStart(slot, place, .refused, reason: reason, now: now)
             guard let record = startRecord(slot, report.sequence), let audience = StartAudience(packed: record.audience)
             else { return }
-            // The start itself has been counted.
+            // The start already counted towards the hourly limit, so its fallback does not.
             _ = sendFallback(slot, start.name, record, report.ticket, audience, now: now, into: &effects)
         case .expired, .superseded: setStart(slot, place, .refused, reason: "expired", now: now)
         case .stale, .overloaded, .deferred: break
@@ -171,8 +171,8 @@ extension OwnerCore {
         if let place { setStart(slot, place, .joined, now: now) }
     }
 
-    /// The app says that its activity is over on this device: that is known from now on, unlike a token that died.
-    /// `known`: the token's entry, which is gone by now; nil when it was in quarantine, or not known here.
+    /// Records the app's report that the activity is over on a device, which a dead token alone would not prove.
+    /// `known` is the entry of the token just removed; nil if the token was quarantined or unknown.
     mutating func noteEnd(
         _ end: ActivityEnd, _ input: RegisterInput, _ known: TokenEntry?, hadToken: Bool, now: Moment
     ) {
@@ -183,15 +183,15 @@ extension OwnerCore {
         guard name.isNamed, name.isShort else { return }
         let state: StartState = end == .dismissed ? .dismissed : .ended
         if let place = startIndex(slot, name, instance) { return setStart(slot, place, state, now: now) }
-        // Of an instance that was followed nobody will ask.
+        // Only dismissals of the current instance are ever looked up.
         guard end == .dismissed, instance == slots[slot].instance, hasRoomForStart(slot) else { return }
         guard mayNoteDismissal(slot, input, hadToken: hadToken) else { return counters.startsDropped += 1 }
         putStart(
             slot, DeviceStart(name: name, instance: instance, state: state, sinceMilliseconds: now.wallMilliseconds))
     }
 
-    /// A dismissal stays for as long as the name. One that takes the place of a token counts like it; of devices of
-    /// which nobody knows anything a producer can make up as many as he likes.
+    /// Bounds dismissals, which are kept as long as the name. One that replaces a token counts against the token limit.
+    /// Those of unknown devices have their own limit, because a producer could invent any number.
     private func mayNoteDismissal(_ slot: Int, _ input: RegisterInput, hadToken: Bool) -> Bool {
         let beginner = slots[slot].beginner
         let count = dismissalsNoted[beginner]
@@ -207,7 +207,7 @@ extension OwnerCore {
         }
     }
 
-    /// Reports starts whose update token has not come, and lets go of hours that are over.
+    /// Reports starts whose update token is overdue, and drops start times older than an hour.
     mutating func watchStarts(now: Moment, into effects: inout [CoreEffect]) {
         while let first = startWaits.first,
             first.milliseconds + settings.startTokenWaitMilliseconds <= now.wallMilliseconds
@@ -233,8 +233,8 @@ extension OwnerCore {
 
     private static var hour: Int64 { 3_600_000 }
 
-    /// Counts what this owner has sent of a producer, so that nobody uses up what is another one's: a device whose
-    /// activities lie in shards of several nodes, or are of several producers, may have more in all.
+    /// Whether the device has reached its hourly limit. Starts are counted per producer, so that one cannot use up
+    /// another's allowance, and per owner. With several producers or owners a device may get more in total.
     private func isLimited(_ name: DeviceName, _ producer: UInt32, now: Moment) -> Bool {
         let recent = (startTimes[name] ?? []).count { time in
             (time.producer == producer || time.producer == 0) && now.isWithin(Self.hour, ofStored: time.milliseconds)
@@ -270,8 +270,8 @@ extension OwnerCore {
 
     // MARK: After a take-over
 
-    /// A start whose intent is stored may have been sent: it is not sent again.
-    /// `isWhole`: all rows could be read, so a name that none of them is of was forgotten.
+    /// Restores the starts. One whose intent is stored may have been sent, and is not sent again. `isWhole` means that
+    /// no rows are missing, so starts without a name belong to a forgotten name and can be deleted.
     mutating func resumeStarts(_ rows: StagedRows, isWhole: Bool, into effects: inout [CoreEffect]) -> Int {
         var waiting: [StartTimeLine.Entry] = []
         var touched: Set<Int> = []
@@ -303,7 +303,7 @@ extension OwnerCore {
         startWaits.merge(waiting) { Self.isBefore($0.milliseconds, $0.name, $1.milliseconds, $1.name) }
         resumeTimes(rows)
         guard isWhole else { return count }
-        // Their owner was stopped while he deleted them.
+        // The former owner stopped before it had finished deleting these starts.
         for name in ownerless.keys.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
             leave(ownerless[name]!, into: &effects)
         }
@@ -322,7 +322,7 @@ extension OwnerCore {
         startHours.merge(hours) { Self.isBefore($0.milliseconds, $0.name, $1.milliseconds, $1.name) }
     }
 
-    /// One order for all runs: by time, then by name.
+    /// A deterministic order: by time, then by name.
     private static func isBefore(_ left: Int64, _ name: DeviceName, _ right: Int64, _ other: DeviceName) -> Bool {
         guard left == right else { return left < right }
         guard name.app == other.app else { return name.app < other.app }

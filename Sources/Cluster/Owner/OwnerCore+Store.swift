@@ -1,14 +1,14 @@
 import Delivery
 import Wire
 
-/// Replicate: what is written when, and what waits for it.
+/// Replicate: collects writes into batches, and holds effects back until their batch is committed.
 extension OwnerCore {
     /// Writes, or with nil deletes, a row of a name's shard.
     mutating func write(_ slot: Int, _ kind: StoredKind, _ key: [UInt8], _ value: [UInt8]?) {
         write(slots[slot].shard, kind, key, value)
     }
 
-    /// Writes, or with nil deletes, a row found by the name itself.
+    /// Writes, or with nil deletes, a row whose key is the name.
     mutating func writeNamed(_ slot: Int, _ kind: StoredKind, _ value: [UInt8]?) {
         write(slots[slot].shard, kind, Array(slots[slot].key.nameBytes), value)
     }
@@ -24,7 +24,7 @@ extension OwnerCore {
     /// Whether nothing of the shard waits for copies.
     func isCommitted(_ shard: UInt16) -> Bool { shards[Int(shard)].written <= committedBatch(shard) }
 
-    /// Lets an effect out once everything written of the shard so far is committed.
+    /// Emits an effect once all of the shard's writes so far are committed.
     mutating func afterWrites(_ shard: UInt16, _ effect: CoreEffect, into effects: inout [CoreEffect]) {
         if isCommitted(shard) || isLetOutEarly(effect) {
             effects.append(effect)
@@ -46,9 +46,9 @@ extension OwnerCore {
             second: Gate.Second(shard: second, batch: place.written, adoption: place.adoption))
     }
 
-    /// Lets an effect out once the shard's rows up to `batch` are committed.
+    /// Emits an effect once the shard's rows up to `batch` are committed.
     mutating func after(_ shard: UInt16, _ batch: UInt64, _ effect: CoreEffect, into effects: inout [CoreEffect]) {
-        // A later batch than the last with rows of the shard holds nothing to wait for.
+        // There is no need to wait beyond the last batch that has rows of this shard.
         let batch = min(batch, shards[Int(shard)].written)
         if batch <= committedBatch(shard) || isLetOutEarly(effect) {
             effects.append(effect)
@@ -95,7 +95,7 @@ extension OwnerCore {
     }
 
     private mutating func encodeDirty() {
-        // First, because a record's row holds the outcomes as well.
+        // Settlements go first, while `recordIsDirty` still shows which can be skipped: a record's row includes them.
         for slot in dirtySettlements {
             slots[slot].settlementIsDirty = false
             guard slots[slot].isUsed, !slots[slot].recordIsDirty, slots[slot].record?.version != nil else { continue }
@@ -128,7 +128,8 @@ extension OwnerCore {
         for item in seconds { holdFurther(item.effect, item.second, into: &effects) }
     }
 
-    /// One shard has committed its part; the other may not have, or may have gone meanwhile.
+    /// Continues an effect whose first shard has committed. The second may still be uncommitted, or may have moved
+    /// away.
     private mutating func holdFurther(
         _ effect: CoreEffect, _ second: Gate.Second, into effects: inout [CoreEffect]
     ) {
@@ -142,15 +143,15 @@ extension OwnerCore {
         }
     }
 
-    /// What waited for a shard that is served here no more: callers are told to ask again, the rest is the next
-    /// owner's.
+    /// Drops an effect that waited for a relinquished shard. A waiting caller is told to retry; other effects are left
+    /// to the next owner.
     mutating func drop(_ effect: CoreEffect, into effects: inout [CoreEffect]) {
         guard case .reply(let origin, _) = effect else { return }
         refuseMoved(origin, into: &effects)
     }
 
-    /// Events are refused until the disk takes writes again, those that wait for the batch or later ones among them.
-    /// Everything else waits on: the rows are written again.
+    /// Refuses events until the disk recovers, including those that wait for this batch or a later one. Other effects
+    /// keep waiting, because the rows will be written again.
     mutating func storeFailed(_ batch: UInt64, into effects: inout [CoreEffect]) {
         counters.storeFailures += 1
         storeIsFailing = true

@@ -3,7 +3,7 @@ import Delivery
 import LiveActivity
 import Wire
 
-/// Who follows which activity.
+/// Registers and removes the update tokens that follow activities.
 extension OwnerCore {
     mutating func register(_ input: RegisterInput, now: Moment, into effects: inout [CoreEffect]) {
         let key = input.key.base
@@ -56,12 +56,12 @@ extension OwnerCore {
         joinStart(slot, instance, input.name, now: now)
         write(slot, .token, tokenKey(destination), row.bytes)
         sendState(to: destination, slot, now: now)
-        // What waits for its turn costs more now.
+        // The new token raises the cost of the pending release.
         if !slots[slot].isHanded { ask(slot, now: now) }
         answerAfterWrites(slots[slot].shard, input.origin, registered(true, slot, instance), into: &effects)
     }
 
-    /// Whether a token takes the place of one that is there: then there are no more of them.
+    /// Whether the registration replaces an existing token, so that the number of tokens does not grow.
     private func replaces(_ input: RegisterInput, _ slot: Int?, _ instance: UInt32) -> Bool {
         if tokens[input.destination] != nil || quarantined[input.destination] != nil { return true }
         guard let slot, !input.device.isEmpty else { return false }
@@ -72,7 +72,7 @@ extension OwnerCore {
         .registered(isNew: isNew, instance: instance, tokens: tokenCount(slot, instance))
     }
 
-    /// The app says again that the token is good: what APNs says of the time before does not hold any more.
+    /// Renews a token's registration, which overrides APNs reports that the token was dead at an earlier time.
     private mutating func renew(_ destination: Destination, _ known: TokenEntry, now: Moment) {
         var entry = known
         entry.registeredAtMilliseconds = max(known.registeredAtMilliseconds, now.wallMilliseconds)
@@ -95,8 +95,8 @@ extension OwnerCore {
         slots[slot].groups.first { $0.instance == instance }?.destinations.count ?? 0
     }
 
-    /// The instance that a token belongs to; nil when it is over. A known token stays with its own: each activity on a
-    /// phone has a token to itself, and a late repetition must not replace the one that the device has now.
+    /// The instance that a token belongs to; nil if it takes no tokens. A known token keeps its instance: each activity
+    /// on a phone has its own token, and a late repeat must not replace the device's current one.
     private func instance(for input: RegisterInput, _ slot: Int?) -> UInt32? {
         guard let slot else { return input.instance ?? 1 }
         guard let asked = input.instance ?? knownInstance(input.destination, slot) else { return slots[slot].instance }
@@ -105,8 +105,8 @@ extension OwnerCore {
         return asked == record.instance || next ? asked : nil
     }
 
-    /// Whether nobody can tell a device's next token from its first one of the instance before, which comes late: it
-    /// does not take the place of the token that the device has now. Both are sent to, and APNs says which one is dead.
+    /// Whether the token could be a late first registration for the previous instance rather than the device's next
+    /// token. If so it does not replace the current token: both are sent to, and APNs reports which is dead.
     private func mayBeLate(_ input: RegisterInput, _ slot: Int?, _ instance: UInt32) -> Bool {
         guard let slot, input.instance == nil, instance > 1, !input.device.isEmpty,
             knownInstance(input.destination, slot) == nil
@@ -123,10 +123,10 @@ extension OwnerCore {
         return known.row.instance
     }
 
-    /// Instances of a name whose tokens are kept.
+    /// Most instances of a name whose tokens are kept.
     private static let groupsMax = 8
 
-    /// A name that begins again and again keeps no places for tokens of instances that no phone shows any more.
+    /// At `groupsMax`, makes room for a new instance by dropping the tokens of the oldest finished one.
     private mutating func forgetFollowed(_ slot: Int, for instance: UInt32, into effects: inout [CoreEffect]) {
         guard slots[slot].groups.count >= Self.groupsMax, tokenCount(slot, instance) == 0,
             !slots[slot].groups.contains(where: \.isLeaving)
@@ -181,8 +181,7 @@ extension OwnerCore {
         for old in quarantinedOwners[owner] ?? [] { removeQuarantined(old) }
     }
 
-    /// The current state, or the end, goes to a token the moment it registers; quietly, because others have heard it
-    /// already.
+    /// Queues the current state, or the end, for a token that has just registered. The alert is left out as old news.
     mutating func sendState(to destination: Destination, _ slot: Int, now: Moment) {
         guard let record = slots[slot].record, destination.kind == .token, record.event != .start,
             record.instance == tokens[destination]!.instance,
@@ -190,7 +189,7 @@ extension OwnerCore {
         else { return }
         tokens[destination]!.isBehind = true
         write(slot, .behind, tokenKey(destination), [1])
-        // What has not left yet will go to this token like to all others.
+        // A record that is not yet released will go to this token along with all others.
         guard slots[slot].isHanded else { return offerStanding(to: destination, slot, now: now) }
         catchUps[slot, default: CatchUp()].newest.append(
             CatchUp.Target(destination: destination, isQuiet: true, isCounted: false))
@@ -204,8 +203,8 @@ extension OwnerCore {
         guard !storeIsFailing else { return refuseNotStored(input.origin, into: &effects) }
         let shard = shard(of: input.key)
         guard owns(shard) else { return refuseMoved(input.origin, into: &effects) }
-        // One that follows another activity by now is that one's: whoever speaks of this one is late, or has no right
-        // to the other.
+        // Leave the token alone if it now follows another activity: the request is late, or the caller has no right to
+        // that activity.
         let slot = index[input.key.base]
         let known = tokens[input.destination].flatMap { $0.slot == slot ? $0 : nil }
         let isQuarantined = quarantined[input.destination].map { $0.slot == slot } ?? false
@@ -249,7 +248,7 @@ extension OwnerCore {
         }
     }
 
-    /// A token that was to catch up does so no more; where its outcome was awaited it counts as dead.
+    /// Removes a token from the catch-up lists. Events that awaited its outcome count it as gone.
     private mutating func dropTargets(
         _ destination: Destination, _ slot: Int, into effects: inout [CoreEffect]
     ) {

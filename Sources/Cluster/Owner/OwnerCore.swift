@@ -7,21 +7,22 @@ public import Wire
 /// core thread.
 ///
 /// One turn is any number of `handle`, `adopt` and `relinquish` calls and one `endTurn`, which closes the turn's batch
-/// of rows. To take a shard over is to start it again here: `adopt` takes its rows, and the rules of a restart decide
-/// what is sent again.
+/// of rows. A take-over works like a restart of one shard: `adopt` loads its rows, and the same rules decide what is
+/// sent again.
 public struct OwnerCore: Sendable {
-    /// What it was told once.
+    /// The settings, fixed for the life of the core.
     public let settings: CoreSettings
     /// Counts since the start.
     public internal(set) var counters = CoreCounters()
-    /// Whether names may be released to lanes: false while the node has no lease. What was released before is the
-    /// lanes' to hold.
+    /// Whether names may be released to lanes: false while the node has no lease. The lanes themselves hold back
+    /// records that were released earlier.
     public var maySend = true
-    /// How many nodes there are to serve the shards, those that are away among them.
+    /// How many nodes share the shards, including nodes that are down.
     public var membersCount = 1
-    /// Whether this node has heard which devices there are; before, starts wait.
+    /// Whether this node has received the device registry. Starts wait until it has.
     public var knowsDevices = true
-    /// Whether what was released still waits for room in the lanes' mailboxes: names go on waiting here and conflate.
+    /// Whether released records still wait for room in the lanes' mailboxes. Further events then wait here and
+    /// conflate.
     public var lanesAreFull = false
 
     var shardSeed: (UInt64, UInt64)
@@ -29,13 +30,13 @@ public struct OwnerCore: Sendable {
     var admission: Admission
     /// The channels of the cluster.
     var channels: [Key: ChannelEntry] = [:]
-    /// Those of them whose devices miss something.
+    /// Tracks lost and recently replaced channels.
     var channelWatch = ChannelWatch()
     let appIndex: [String: UInt16]
 
     var slots: [KeySlot] = []
     var freeSlots: [Int] = []
-    /// How many names each producer has begun; after a restart a name counts for whoever published to it last.
+    /// How many names each producer has created. After a restart a name counts against its last publisher.
     var namesBegun = Holdings()
     var index: [Key: Int] = [:]
     var lastTicketSerial: UInt64 = 0
@@ -43,41 +44,41 @@ public struct OwnerCore: Sendable {
     var catchUps: [Int: CatchUp] = [:]
     var tokens: [Destination: TokenEntry] = [:]
     var owners: [TokenOwner: Destination] = [:]
-    /// How many update tokens each producer has registered since this node has their names, refused ones among them.
+    /// How many update tokens each producer has registered since this node adopted their names, including quarantined
+    /// tokens.
     var tokensBrought = Holdings()
-    /// Update tokens that APNs does not take here, and where to find those of a name.
+    /// Update tokens that APNs has refused, and an index of them by slot.
     var quarantined: [Destination: QuarantinedToken] = [:]
     var quarantinedBySlot: [Int: [Destination]] = [:]
-    /// Those of devices that have a name.
+    /// Quarantined tokens by device, if the registration named a device.
     var quarantinedOwners: [TokenOwner: [Destination]] = [:]
-    /// When those are tried again, by app.
+    /// The retry schedule of refused tokens, by app.
     var trials: [UInt16: TokenTrials] = [:]
-    /// How many of them APNs calls dead, by app.
+    /// How many quarantined tokens APNs has reported dead, by app.
     var deadKept: [UInt16: Int] = [:]
     var deviceTable = DeviceTable()
-    /// Which refused tokens of devices the next starts may try, by app.
+    /// Limits how many refused device tokens the next starts may try, by app.
     var startTrials: [UInt16: StartTrials] = [:]
-    /// Tokens of devices that nobody had used for long when they were looked at last, and when they are looked at
-    /// again, in milliseconds since boot.
+    /// Device tokens that were found long unused, and when to check them again, in milliseconds since boot.
     var unusedDeviceTokens: (list: [Destination], lookAt: Int64) = ([], 0)
-    /// How many tokens the daily search for those has still before it, and when the next one begins.
+    /// How many tokens the daily scan for unused ones has left to check, and when the next scan begins.
     var deviceSearch: (left: Int, nextAt: Int64) = (0, 0)
     /// On which devices a name was started.
     var starts: [Int: StartList] = [:]
-    /// How many dismissals are noted on the names that each producer has begun.
+    /// How many dismissals are recorded on the names that each producer has created.
     var dismissalsNoted = Holdings()
-    /// What is deleted in turns to come, what of it is being deleted, and when that goes on.
+    /// Deletions queued for later turns, the one in progress, and when the next piece is due.
     var remains = FIFO<Remains>()
     var openRemains: Remains?
     var remainsAt = Int64.min
     /// How many rows this turn may still delete at once.
     var deletionsLeft = OwnerCore.deletionsPerTurn
-    /// What callers may do by now, and since when that counts, in milliseconds since boot; nil: everything.
+    /// The callers' current rights (nil allows everything), and when they took effect, in milliseconds since boot.
     var rights: (any CallerRights)?
     var rightsSince = Int64.min
-    /// Names of which something is held back because its producer may not publish it, since when.
+    /// Slots with an event held back because its producer lacks the right to publish it, and when the hold began.
     var withheld: [Int: Int64] = [:]
-    /// Which starts of the last hour a device had from here: the hourly limit counts for each owner.
+    /// The starts that this node sent to each device in the last hour. Each owner applies the hourly limit separately.
     var startTimes: [DeviceName: [StartTime]] = [:]
     /// Alerts that ordinary tokens get in the place of a start, until their lanes have settled them.
     var fallbacks = Fallbacks()
@@ -88,7 +89,7 @@ public struct OwnerCore: Sendable {
     /// When names may be old enough to be forgotten.
     var aging = TimeLine()
     var unsent = TimeLine()
-    /// Names whose stamps lay far ahead when they were taken over.
+    /// Names whose stamps were far in the future at take-over.
     var leapt: Set<Int> = []
     /// Names whose devices lack a state that is not sent again.
     var misses: [Int: Miss] = [:]
@@ -106,9 +107,10 @@ public struct OwnerCore: Sendable {
     var openBatch: UInt64 = 1
     /// The rows of every shard are committed up to this batch.
     var storedBatch: UInt64 = 0
-    /// The disk does not take writes: no events until it does.
+    /// True while disk writes fail. Events are refused meanwhile.
     var storeIsFailing = false
-    /// Records accepted before come from a backup, in milliseconds since 1970: devices may show newer ones.
+    /// Records accepted before this time (milliseconds since 1970) come from a backup. They are not sent again, because
+    /// devices may show newer ones.
     var retiresBefore = Int64.min
 
     private var released: [UInt64] = []
@@ -120,7 +122,7 @@ public struct OwnerCore: Sendable {
         self.settings = settings
         self.shardSeed = shardSeed
         var admission = admission
-        // Every name can ask for its release, adopted ones beyond `keysMax` among them, so asking never fails.
+        // Leave room for every name, even adopted ones beyond `keysMax`, so that a release request never fails.
         admission.ticketsMax = Int(Int32.max)
         self.admission = Admission(settings: admission)
         appIndex = Dictionary(
@@ -128,8 +130,8 @@ public struct OwnerCore: Sendable {
             uniquingKeysWith: { first, _ in first })
     }
 
-    /// Says which hash places the keys, when the cluster's charter was not known at the start. Ignored once anything
-    /// is owned.
+    /// Sets the seed that hashes keys to shards, for a node that started without the cluster's charter. Ignored once a
+    /// shard is owned.
     public mutating func setShardSeed(_ seed: (UInt64, UInt64)) {
         guard !shards.contains(where: \.isOwned) else { return }
         shardSeed = seed
@@ -187,7 +189,7 @@ public struct OwnerCore: Sendable {
         [mayRelease ? admission.nextDeadline : nil, remainsDeadline].compactMap { $0 }.min()
     }
 
-    /// When too much waits for copies, Admit waits too: conflation goes on there.
+    /// Admit also pauses when too many effects wait for replication. Events keep conflating meanwhile.
     private var mayRelease: Bool {
         maySend && !lanesAreFull && !storeIsFailing && gate.count < settings.handoversMax + settings.pendingRepliesMax
     }
@@ -202,7 +204,7 @@ public struct OwnerCore: Sendable {
         released = due
     }
 
-    // MARK: What an operator looks at
+    // MARK: Status
 
     /// Names in memory.
     public var keyCount: Int { index.count }
@@ -248,10 +250,10 @@ public struct OwnerCore: Sendable {
         slots[slot].channel = channel
         slots[slot].formerChannels = formerChannels(key, app: app)
         slots[slot].account = account
-        // Nobody follows what is gone for good.
+        // A channel that has left the catalogue has no followers to be late for.
         if entry == nil { slots[slot].unsentSinceMilliseconds = nil }
         guard channel != nil, let record = slots[slot].record, slots[slot].isHanded else { return }
-        // Its turn came before the channel was known, or APNs did not take it for the channel that it had.
+        // Resend the record if it was released before the channel was known, or APNs did not accept it for the channel.
         let isUnsent =
             former == nil
             && slots[slot].active.index(of: record.version.sequence).map {
@@ -262,12 +264,12 @@ public struct OwnerCore: Sendable {
         ask(slot, now: now)
     }
 
-    /// Whether the newest message goes once more to a channel that APNs did not know for a while, or to the one that
-    /// has taken its place. What was refused has rung nowhere and may do so now; anything else is quiet from now on.
+    /// Whether to resend the newest record to a channel that APNs had temporarily lost, or to its replacement. A
+    /// refused record has not rung and keeps its alert; any other record that is resent is marked quiet.
     private mutating func isLacking(_ slot: Int, _ record: Record, isSame: Bool) -> Bool {
         switch slots[slot].recent.outcome(ofSequence: record.version.sequence) {
         case .failed?: return true
-        // APNs has taken it for this channel since, or is about to say what becomes of it.
+        // APNs has already accepted the record for this channel, or its answer is pending.
         case .apnsAccepted? where isSame, .accepted? where isSame, .deferred? where isSame: return false
         default: slots[slot].record!.quiet = true
         }
@@ -281,7 +283,7 @@ public struct OwnerCore: Sendable {
         return channels[slots[slot].key].map { $0.state != .deleting } ?? false
     }
 
-    /// Where to send to; nil unless the channel is in use.
+    /// The destination of the name's channel; nil unless the channel is live.
     func liveChannel(_ key: Key, app: UInt16) -> Destination? {
         guard let entry = channels[key], entry.state == .live, let id = entry.channelID else { return nil }
         return Destination(kind: .channel, app: app, address: id)
@@ -328,7 +330,7 @@ public struct OwnerCore: Sendable {
 }
 
 extension Key {
-    /// The name's key with instance 1 and partition 0: what slots are found by.
+    /// The name's key with instance 1 and partition 0, by which slots are indexed.
     var base: Key {
         if bytes[(bytes.count - 6)...].elementsEqual([0, 0, 0, 1, 0, 0]) { return self }
         return Key(bytes: Array(nameBytes) + [0, 0, 0, 1, 0, 0]) ?? self

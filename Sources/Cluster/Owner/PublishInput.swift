@@ -21,20 +21,20 @@ public struct PublishInput: Hashable, Sendable {
     public var event: EventKind
     /// Keeps a waiting place of its own until sent or expired.
     public var important: Bool
-    /// `apns-priority`, 5 or 10. What the producer leaves open is 10 for a start, an end and what is important, which a
-    /// phone shall show at once, and 5 for the rest, which costs the phone's hourly budget nothing.
+    /// `apns-priority`, 5 or 10. The default is 10 for starts, ends and important events, which a phone should show at
+    /// once. Otherwise it is 5, which does not count against the phone's hourly budget.
     public var priority: UInt8
     /// The producer's revision; a lower one than the record's is refused.
     public var revision: Int64?
     /// Not to be sent earlier, in milliseconds since 1970.
     public var notBeforeMilliseconds: Int64?
-    /// Of no use later, in milliseconds since 1970.
+    /// When the event expires, in milliseconds since 1970.
     public var expiresAtMilliseconds: Int64?
-    /// For a start of an activity: whom it is for. Nil starts nothing anywhere.
+    /// The devices that a start is for. With nil, no device is started.
     public var audience: StartAudience?
     /// The payload as the producer wrote it.
     public var payload: [UInt8]
-    /// Where stamp and alert lie in it.
+    /// The positions of the stamp and the alert in the payload.
     public var layout: PayloadLayout
     /// Whether `receipt` effects are wanted for it.
     public var wantsReceipts: Bool

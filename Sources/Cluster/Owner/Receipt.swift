@@ -39,6 +39,6 @@ public struct Receipt: Hashable, Sendable {
     public var eventID: [UInt8]
     /// The outcome; its reason is in it.
     public var outcome: EventOutcome
-    /// The destinations that it was made of.
+    /// The outcomes of the individual destinations, from which `outcome` is derived.
     public var tally: Tally
 }

@@ -8,7 +8,7 @@ public struct RecoverySummary: Hashable, Sendable {
     public var unsettled = 0
     /// Of the settled: sent within the last minute by another owner, so sent again quietly.
     public var reasserted = 0
-    /// Of the unsettled: with an alert that may have been heard, so it is sent without it.
+    /// Unsettled records that are resent without their alert, because it may have rung.
     public var quieted = 0
     /// Important events that waited beside a newer one.
     public var importants = 0

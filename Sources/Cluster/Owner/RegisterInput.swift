@@ -1,7 +1,7 @@
 public import Delivery
 public import Wire
 
-/// A token that follows an activity, or does so no more.
+/// A request to register or unregister an activity's update token.
 public struct RegisterInput: Hashable, Sendable {
     /// The caller's connection and request.
     public var origin: UInt64
@@ -17,7 +17,7 @@ public struct RegisterInput: Hashable, Sendable {
     /// The caller's name for the device, at most 128 bytes; empty when not told. A new token of the same user and
     /// device replaces the old one.
     public var device: [UInt8]
-    /// Name of the producer that brings it; a token may begin a name.
+    /// Name of the producer that registers the token. A registration may create the activity's name.
     public var producer: [UInt8] = []
     /// Most names that the producer may have begun here.
     public var namesMax = Int.max

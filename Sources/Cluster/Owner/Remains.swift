@@ -1,18 +1,18 @@
 import Delivery
 
-/// Rows that are still to be deleted: of a name that was forgotten, or of an instance of one that was followed.
+/// Rows of a forgotten name, or of an earlier instance of a name, that are still to be deleted.
 struct Remains: Sendable {
     /// `Key.nameBytes`.
     var name: [UInt8]
     var shard: UInt16
-    /// Where the tokens are kept; nil: there are none.
+    /// The slot that holds the tokens; nil if there are none to delete.
     var slot: Int?
-    /// The instance whose tokens go, of a name that lives on, and the name's first ticket; nil: the slot is no name's
-    /// any more, and all go.
+    /// If the name still exists: the instance whose tokens are deleted, and the name's first ticket. Nil if the name
+    /// was forgotten and all tokens of the slot are deleted.
     var instance: (number: UInt32, ticket: UInt64)?
     var quarantined: [Destination] = []
     var starts: [DeviceStart] = []
-    /// Who is answered when everything is gone.
+    /// The reply to send once all rows are deleted.
     var answer: (origin: UInt64, reply: Reply)?
 
     init(name: [UInt8], shard: UInt16, slot: Int? = nil) {
@@ -22,10 +22,10 @@ struct Remains: Sendable {
     }
 }
 
-/// What a name can have much of goes some rows at a time: each is deleted on all replicas, and a turn that deletes a
-/// hundred thousand costs every node its lease.
+/// Deletes a name's tokens and starts in pieces. Every replica repeats each deletion, so deleting a hundred thousand
+/// rows in one turn would cost every node its lease.
 extension OwnerCore {
-    /// Most rows that are deleted at once in one turn, some milliseconds' work; what has more goes in pieces.
+    /// Most rows deleted immediately in one turn, a few milliseconds' work. Larger deletions are done in pieces.
     static let deletionsPerTurn = 1_000
     /// Rows of a piece, and the pause after it in milliseconds.
     private static let deletionsPerPiece = 500
@@ -58,7 +58,7 @@ extension OwnerCore {
         remainsAt = now.bootMilliseconds + Self.deletionPause
         var left = Self.deletionsPerPiece
         while left > 0, var rest = openRemains ?? remains.removeFirst() {
-            // Held once, or its arrays would be copied.
+            // Keep `rest` the only reference, so that changing its arrays does not copy them.
             openRemains = nil
             if !delete(&rest, &left, into: &effects) { openRemains = rest }
         }
@@ -101,8 +101,8 @@ extension OwnerCore {
         openRemains?.shard == shard || !remains.isEmpty && remains.all.contains { $0.shard == shard }
     }
 
-    /// Some shards are served here no more. Their next owner finds what is left of their names: the starts he deletes,
-    /// and tokens go when they are old.
+    /// Abandons pending deletions in relinquished shards. The next owner deletes the leftover starts, and the leftover
+    /// tokens age out.
     mutating func letGoOfRemains(into effects: inout [CoreEffect]) {
         guard openRemains != nil || !remains.isEmpty else { return }
         let all = [openRemains].compactMap { $0 } + remains.all

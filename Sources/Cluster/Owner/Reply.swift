@@ -18,7 +18,7 @@ public enum Reply: Hashable, Sendable {
     case registered(isNew: Bool, instance: UInt32, tokens: Int)
     /// The token is not registered any more; `wasKnown` is false when it was not before.
     case unregistered(wasKnown: Bool, instance: UInt32, tokens: Int)
-    /// Who follows an activity, and where it was started.
+    /// An activity's tokens and starts.
     indirect case activity(ActivityAnswer)
     /// The channel exists; `isNew` is false when it did before.
     indirect case channel(ChannelSummary, isNew: Bool)
@@ -28,7 +28,7 @@ public enum Reply: Hashable, Sendable {
     case channels([ChannelSummary])
     /// Where APNs and the catalogue differ.
     indirect case compared(ChannelComparison)
-    /// An operator's word counts for these shards; the others that were named are not stuck.
+    /// The operator's acceptance of data loss applies to these shards. Any others in the request are not stuck.
     case lossAccepted([StuckShard])
     /// The member is about to be removed.
     case memberRemoved(name: String)
@@ -66,7 +66,7 @@ public struct Acknowledgement: Hashable, Sendable {
 public struct StateAnswer: Hashable, Sendable {
     /// App, kind, name and instance.
     public var key: Key
-    /// The record as it stands.
+    /// The current record.
     public var record: Record
     /// What has become of its event so far.
     public var outcome: EventOutcome

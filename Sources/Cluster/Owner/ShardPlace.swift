@@ -2,21 +2,21 @@
 struct ShardPlace: Sendable {
     /// Whether it is served here.
     var isOwned = false
-    /// Nothing of it is released: it is being handed over.
+    /// True during a hand-over, when no record of the shard is released.
     var isPaused = false
-    /// The last stamp of names that were forgotten here. A phone may still show one of them, and would drop the first
-    /// state of the name's next life if that had the same stamp.
+    /// The highest stamp of the names forgotten here. A phone may still show such a name, and would drop the first
+    /// state after the name is reused if it had the same stamp.
     var forgottenStamp: Int64 = 0
     /// The epoch of its versions.
     var epoch: UInt64 = 0
     /// How many copies an acknowledged event has.
     var copies = 1
-    /// Counts the adoptions: what waits for an earlier one does not wait for this one.
+    /// Counts adoptions, so that commits of this one do not release effects held during an earlier one.
     var adoption: UInt64 = 0
-    /// The last batch that holds rows of it, the open one among them.
+    /// The last batch with rows of the shard, which may be the open batch.
     var written: UInt64 = 0
     /// Its rows up to this batch are committed.
     var committed: UInt64 = 0
-    /// Its names.
+    /// The slots of the shard's names.
     var slots: [Int32] = []
 }

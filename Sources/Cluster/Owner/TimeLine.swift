@@ -1,5 +1,5 @@
-/// Slots in the order of a time that was noted for them, whatever the order in which they came: what is taken over has
-/// times of its own. An entry that no longer holds is skipped by the reader.
+/// A priority queue of slots by time. Entries may be added out of order, because adopted names bring their own times.
+/// Readers must skip obsolete entries.
 struct TimeLine: Sendable {
     struct Entry: Sendable {
         var slot: Int
@@ -7,13 +7,13 @@ struct TimeLine: Sendable {
         var milliseconds: Int64
     }
 
-    /// A heap: no entry is earlier than the one at half its place.
+    /// A binary min-heap.
     private var entries: [Entry] = []
 
     var first: Entry? { entries.first }
     var count: Int { entries.count }
 
-    /// Costs one comparison when the entry is the latest, as it is for what happens now.
+    /// Costs one comparison when the entry is the latest, which is the usual case.
     mutating func append(_ entry: Entry) {
         entries.append(entry)
         var place = entries.count - 1
@@ -23,10 +23,10 @@ struct TimeLine: Sendable {
         }
     }
 
-    /// The earliest entries that hold, in their order; at most so many are looked at.
+    /// The earliest `count` entries that satisfy `holds`, in order. At most `most` entries are examined.
     func earliest(_ count: Int, lookingAt most: Int, where holds: (Entry) -> Bool) -> [Entry] {
         var found: [Entry] = []
-        // Places whose parents were looked at, the latest first.
+        // Heap indices whose parents were visited, the latest time first.
         var next = entries.isEmpty ? [] : [0]
         var looked = 0
         while found.count < count, looked < most, let place = next.popLast() {
@@ -58,7 +58,7 @@ struct TimeLine: Sendable {
         return right < entries.count && entries[right].milliseconds < entries[left].milliseconds ? right : left
     }
 
-    /// Drops entries that do not hold any more.
+    /// Drops the entries that do not satisfy `holds`.
     mutating func keep(where holds: (Entry) -> Bool) {
         entries = entries.filter(holds).sorted { $0.milliseconds < $1.milliseconds }
     }

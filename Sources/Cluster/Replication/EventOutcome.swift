@@ -4,18 +4,18 @@ public enum EventOutcome: Hashable, Sendable {
     case accepted
     /// Could not be sent yet and waits; never stored.
     case deferred
-    /// APNs said 200 for at least one destination; nobody can know more.
+    /// APNs answered 200 for at least one destination. Whether a device received the event cannot be known.
     case apnsAccepted
     /// A newer event of the key took its place.
     case superseded
     /// Its `expires_at` passed before it was sent.
     case expired
-    /// No destination took it; the first refusal in Apple's words.
+    /// APNs accepted the event for no destination. The reason is one of Apple's, or the node's own if it sent nothing.
     case failed(reason: String)
     /// It was sent and the answer was lost, or the node cannot tell after a restart.
     case unknown
 
-    /// The word of receipts and of `status`.
+    /// The outcome's name in receipts and in `status`.
     public var name: String {
         switch self {
         case .accepted: "accepted"
@@ -33,7 +33,7 @@ public enum EventOutcome: Hashable, Sendable {
         if case .failed(let reason) = self { reason } else { "" }
     }
 
-    /// Whether nothing more will be heard of the event.
+    /// Whether the event is settled.
     public var isFinal: Bool { self != .accepted && self != .deferred }
 
     /// The stored form of the kind; never renumber.

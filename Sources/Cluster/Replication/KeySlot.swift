@@ -2,7 +2,7 @@ import Delivery
 import LiveActivity
 import Wire
 
-/// Everything about one name that is in memory: its newest record, what is under way, and who follows it.
+/// The in-memory state of one name: its newest record, its events in flight, and its followers.
 ///
 /// All instances of a name share a slot: versions and stamps go on growing from one instance to the next, because on
 /// a channel they reach the same devices.
@@ -10,24 +10,23 @@ struct KeySlot: Sendable {
     /// App, kind and name, with instance 1.
     var key: Key
     var account: Account
-    /// Where its rows belong.
     var shard: UInt16
-    /// Its place among the names of its shard.
+    /// The slot's index in `ShardPlace.slots`.
     var position = 0
     /// False for a slot that waits to be used again.
     var isUsed = true
-    /// The producer that began it; empty while only tokens are known since a restart.
+    /// The producer that created the name; empty if a restart found only tokens.
     var beginner: [UInt8] = []
-    /// A number for him: names take their turns by it.
+    /// A hash of `beginner`, by which Admit shares turns among producers.
     var payer: UInt32 = 0
     /// Newest instance.
     var instance: UInt32 = 1
-    /// Lanes know the name by it; another one for each instance, so that the fences of an ended one do not hold the
-    /// next.
+    /// Identifies the name to the lanes. Each instance gets a new ticket, so that the fences of an ended instance do
+    /// not block the next.
     var ticket: UInt64
     /// The first ticket of this slot: lower ones belong to a name that was forgotten.
     var firstTicket: UInt64
-    /// The tickets of earlier instances, the latest last: lanes that APNs does not let send may still hold their ends.
+    /// The tickets of earlier instances, oldest first. Lanes held up by APNs may still contain their ends.
     private(set) var formerTickets: [UInt64] = []
     var lastSequence: UInt64 = 0
     var lastStamp: Int64 = 0
@@ -36,14 +35,14 @@ struct KeySlot: Sendable {
     /// Whether Admit released the newest record: its stamp may have left. Rule S1.
     var isHanded = true
     var handedAtMilliseconds = Int64.min
-    /// `born` of the youngest record that was handed as the newest: what came before it may not be sent after it.
+    /// `born` of the last record that was handed as the newest. Older records must not be sent after it.
     var outBorn: UInt64 = 0
     /// The batch that makes the newest record durable.
     var batch: UInt64 = 0
     /// The batch that the last offer waited for.
     var offeredBatch: UInt64 = 0
     var recent = RecentEvents()
-    /// Until when the IDs of ended instances mean repetitions, in milliseconds since boot.
+    /// Until when event IDs of ended instances count as repeats, in milliseconds since boot.
     var formerRepeatsUntil = Int64.min
     /// Events that are not settled.
     var active: [ActiveEvent] = []
@@ -53,11 +52,11 @@ struct KeySlot: Sendable {
     var asked = Asked.nothing
     /// Where a channel's events go; nil while the channel is not in use.
     var channel: Destination?
-    /// Others that the name had before, and that devices may follow.
+    /// Channels that the name had before, and that devices may still follow.
     var formerChannels: [Destination] = []
-    /// Who follows an activity.
+    /// An activity's update tokens, by instance.
     var groups: [AudienceGroup] = []
-    /// Tokens that left while events were under way.
+    /// Tokens that were removed while events were in flight.
     var departed: [Destination] = []
     /// When the newest event was accepted, in milliseconds since boot; nil when that was before the name was served
     /// here.
@@ -67,9 +66,9 @@ struct KeySlot: Sendable {
     var usedHereAt: Int64?
     /// When the coordinator was last asked to delete the name's channel, in milliseconds since boot.
     var overAt: Int64?
-    /// The same as rows tell it, in milliseconds since 1970.
+    /// The last event or registration according to the stored rows, in milliseconds since 1970.
     var usedAtMilliseconds = Int64.min
-    /// Whether it is noted when it may be old enough to be forgotten.
+    /// Whether an age check is scheduled in `OwnerCore.aging`.
     var isAging = false
     /// Since when the devices lack the newest state, in milliseconds since boot.
     var unsentSinceMilliseconds: Int64?
@@ -91,7 +90,7 @@ struct KeySlot: Sendable {
     /// Most of `formerTickets`. A next instance waits for the ends before it, so lanes hold few.
     private static let formerTicketsMax = 64
 
-    /// Another ticket from now on.
+    /// Switches to a new ticket and remembers the old one.
     mutating func renew(ticket new: UInt64) {
         if formerTickets.count == Self.formerTicketsMax { formerTickets.removeFirst() }
         formerTickets.append(ticket)
@@ -101,8 +100,8 @@ struct KeySlot: Sendable {
     /// The key of the newest instance, for people and answers.
     var instanceKey: Key { instance == 1 ? key : key.with(instance: instance) }
 
-    /// Where an event goes; a start of an activity goes to devices instead. Mutating, so that it is asked in the slot's
-    /// place, as `newest` is.
+    /// The destinations of a record; none for an activity's start, which goes to devices instead. Mutating only to
+    /// avoid copying the slot, like `newest`.
     mutating func destinations(of record: Record) -> [Destination] {
         if key.kind == .channel { return channel.map { [$0] + formerChannels } ?? [] }
         guard record.event != .start else { return [] }
@@ -114,7 +113,7 @@ struct KeySlot: Sendable {
 
     func follows(_ place: Destination) -> Bool { channel == place || formerChannels.contains(place) }
 
-    /// What every event asks of the newest record.
+    /// The fields of the newest record that every publish reads.
     struct Newest {
         var sequence: UInt64
         var event: EventKind
@@ -122,8 +121,8 @@ struct KeySlot: Sendable {
         var notBeforeMilliseconds: Int64?
     }
 
-    /// The newest record in short. Mutating, so that it is read where it lies: else the slot is copied out of its
-    /// table, and then its arrays are with the next change.
+    /// A summary of the newest record. Mutating, so that the slot is read in place. Otherwise it would be copied out of
+    /// its table, and the next change would copy its arrays too.
     mutating func newest() -> Newest? {
         record.map {
             Newest(
@@ -134,8 +133,8 @@ struct KeySlot: Sendable {
 }
 
 extension [ActiveEvent] {
-    /// Finds the event that a version belongs to. Asked of the array, because a method of the slot would copy the whole
-    /// slot out of its table.
+    /// Finds the event that a version belongs to. This is a method of the array, because one of the slot would copy the
+    /// whole slot out of its table.
     func index(of sequence: UInt64) -> Int? {
         firstIndex { $0.sequence == sequence || $0.older.contains(sequence) }
     }
@@ -159,27 +158,26 @@ struct ActiveEvent: Sendable {
     var eventID: [UInt8]
     var producer: [UInt8]
     var origin: UInt64?
-    /// Whether its producer wants to hear of it.
     var wantsReceipts = true
     var tally = Tally()
-    /// Why a lane has put it off last; empty: none has.
+    /// The reason for the latest deferral by a lane; empty if there was none.
     var deferral = ""
     var refusal = ""
 
     var isDeferred: Bool { !deferral.isEmpty }
 }
 
-/// An important record, the end of an earlier instance, or the state before one whose time has not come: it waits or is
-/// on its way beside a newer one.
+/// The waiting place beside the newest record. It holds an important record, the end of an earlier instance, or the
+/// standing state, while that waits or is in flight.
 struct ImportantPlace: Sendable {
     var record: Record
     var ticket: UInt64
     var isHanded: Bool
     var handedAtMilliseconds: Int64
     var batch: UInt64
-    /// Whether a row of it is on disk. One that has left before it was displaced is of no use after a restart.
+    /// Whether the record has its own row. One that was handed before it was displaced is of no use after a restart.
     var isStored: Bool
-    /// It counts until the time of the newest one has come.
+    /// Whether the record is the current state until the newest one is due.
     var stands = false
 }
 
@@ -187,13 +185,13 @@ struct ImportantPlace: Sendable {
 struct CatchUp: Sendable {
     struct Target: Sendable {
         var destination: Destination
-        /// It must not ring there.
+        /// Whether to leave out the alert.
         var isQuiet: Bool
         /// Its outcome counts for the event; a newly registered token's does not.
         var isCounted: Bool
     }
 
-    /// After a restart: every destination.
+    /// Whether the record goes to every destination, as after a restart.
     var wholeNewest = false
     var wholeImportant = false
     var newest: [Target] = []
@@ -210,25 +208,25 @@ struct CatchUp: Sendable {
 /// A registered token.
 struct TokenEntry: Sendable {
     var slot: Int
-    /// The group.
+    /// The instance of the token's `AudienceGroup`.
     var instance: UInt32
     var position: Int
-    /// When the app said last that the token is good.
+    /// When the token was last registered.
     var registeredAtMilliseconds: Int64
-    /// Since when it follows: what was released before is no news to it.
+    /// When the token was first registered. Records released earlier go to it without their alert.
     var followsSinceMilliseconds: Int64
     /// The newest version when APNs first called the token dead as of a time before its registration; 0: it has not.
     var disputedSequence: UInt64 = 0
-    /// Whose it is, in the caller's words; empty when not told.
+    /// The user and device as the caller named them; empty if not given.
     var user: [UInt8] = []
     var device: [UInt8] = []
-    /// Who has registered it here; empty after a take-over.
+    /// The producer that registered the token; empty after a take-over.
     var producer: [UInt8] = []
-    /// It has not had the state since it was registered.
+    /// Whether the token has not had the state since it was registered.
     var isBehind: Bool
-    /// APNs has taken something for it.
+    /// Whether APNs has accepted a push for the token.
     var wasServed = false
-    /// It is on trial: APNs had refused it.
+    /// The earlier refusal, while the token is on trial.
     var doubt: TokenDoubt?
 }
 

@@ -3,22 +3,23 @@ import Wire
 
 /// The last 16 events of a name with their versions and outcomes.
 ///
-/// Of an event ID its 64-bit hash is kept: this travels with every record to every copy, and sixteen IDs would be half
-/// of what a record takes. Among 16 events two IDs share a hash once in some 10^17 events; the later one would be
-/// answered like a repetition of the earlier one.
+/// Only a 64-bit hash of each event ID is kept: the list is replicated with every record, and sixteen full IDs would be
+/// half of a record's size. Two of 16 IDs collide about once in 10^17 events; the later event would then be treated as
+/// a repeat of the earlier one.
 struct RecentEvents: Hashable, Sendable {
     /// How many events are remembered for each name.
     static let countMax = 16
     /// Longest reason kept, in bytes.
     static let reasonBytesMax = 64
 
-    /// What a hundred thousand names have sixteen of: plain numbers, so that an array of them is one piece of memory.
+    /// The compact form of an event. Every name has up to sixteen, so it holds only numbers and an array needs one
+    /// allocation.
     struct Item: Hashable {
         var mark: UInt64
         var sequence: UInt64
         var instance: UInt32
         var code: UInt8
-        /// What `content` says of its payload: two bytes, which is room that an item has anyway.
+        /// The payload's hash from `content(of:_:)`. Two bytes fit into the item's padding.
         var content: UInt16
     }
 
@@ -34,18 +35,18 @@ struct RecentEvents: Hashable, Sendable {
         var sequence: UInt64
         var instance: UInt32
         var outcome: EventOutcome
-        /// What `content` said of its payload.
+        /// The payload's hash from `content(of:_:)`.
         var content: UInt16
     }
 
     /// Oldest first.
     private(set) var items: [Item] = []
-    /// Of those that failed; mostly none.
+    /// The reasons of failed events; usually empty.
     private(set) var reasons: [Reason] = []
 
     init() {}
 
-    /// Takes what was read from a row; nil when it cannot be.
+    /// Validates the values decoded from a row; nil if they are inconsistent.
     init?(items: [Item], reasons: [Reason]) {
         let failed = EventOutcome.failed(reason: "").code
         guard items.count <= Self.countMax, items.allSatisfy({ EventOutcome(code: $0.code, reason: []) != nil }),
@@ -71,7 +72,7 @@ struct RecentEvents: Hashable, Sendable {
         return UInt16(truncatingIfNeeded: hash >> 48)
     }
 
-    /// Eight bytes at a time: it is done for every event.
+    /// Hashes eight bytes at a time, because this runs for every event.
     private static func mix(_ seed: UInt64, _ bytes: Slice<UnsafeRawBufferPointer>) -> UInt64 {
         var hash = seed ^ UInt64(bytes.count)
         let (start, whole) = (bytes.startIndex, bytes.count & ~7)

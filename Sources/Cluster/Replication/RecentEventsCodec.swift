@@ -1,13 +1,13 @@
 /// The stored form of a name's recent events, a part of its record's row.
 ///
-/// The number of events (1 byte); if there are any, the highest sequence (8) and the highest instance (4) among them;
-/// then each event: hash of its ID (8) and of its payload (2), marks and outcome (1), how far its sequence lies below
-/// the highest (7 bits a byte, the lowest first), and, where the marks say so, its instance (4) and a reason (length 1,
-/// text). Thirteen bytes an event as a rule.
+/// The number of events (1 byte); if there are any, their highest sequence (8) and highest instance (4); then for each
+/// event the hashes of its ID (8) and payload (2), flags and outcome (1), its distance from the highest sequence (7
+/// bits a byte, the lowest first), and, if flagged, its instance (4) and a reason (length 1, text). An event usually
+/// takes about thirteen bytes.
 extension RecentEvents {
     private static let hasReason: UInt8 = 0x80
     private static let hasInstance: UInt8 = 0x40
-    /// About as long as the form gets without reasons.
+    /// The approximate size of a full list without reasons.
     static let usualBytes = 1 + 12 + countMax * 13
 
     func write(to row: inout RowWriter) {

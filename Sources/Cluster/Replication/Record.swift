@@ -8,7 +8,7 @@ public enum RecordState: UInt8, Sendable, CaseIterable {
     /// Its `end` was accepted; final.
     case ended = 2
 
-    /// The word of the protocol and the command line.
+    /// The state's name in the protocol and on the command line.
     public var name: String { self == .live ? "live" : "ended" }
 }
 
@@ -27,7 +27,7 @@ public struct Record: Hashable, Sendable {
     public var event: EventKind
     /// Keeps a waiting place of its own until sent or expired.
     public var important: Bool
-    /// Its alert may have been heard already: sent without it from now on.
+    /// Whether the record is sent without its alert, because that may have rung already.
     public var quiet: Bool
     /// `apns-priority`: 5 or 10.
     public var priority: UInt8
@@ -35,7 +35,7 @@ public struct Record: Hashable, Sendable {
     public var revision: Int64?
     /// Not to be sent earlier, in milliseconds since 1970.
     public var notBeforeMilliseconds: Int64?
-    /// Of no use later, in milliseconds since 1970.
+    /// When the event expires, in milliseconds since 1970.
     public var expiresAtMilliseconds: Int64?
     /// When the event was accepted, in milliseconds since 1970.
     public var acceptedAtMilliseconds: Int64
@@ -43,15 +43,15 @@ public struct Record: Hashable, Sendable {
     public var eventID: [UInt8]
     /// Name of the producer, for its receipts.
     public var producer: [UInt8]
-    /// For a start of an activity: whom it is for, packed; empty for everything else.
+    /// The packed `StartAudience` of an activity's start; empty for other events.
     var audience: [UInt8]
-    /// Where stamp and alert lie in the payload.
+    /// The positions of the stamp and the alert in the payload.
     public var layout: PayloadLayout
     /// The payload as the producer wrote it; shared, never copied.
     public var payload: [UInt8]
 
-    /// Makes a record from its parts. Times are moved to what can be a time: producers may send any number, and disks
-    /// and copies hold what they sent.
+    /// Makes a record from its parts. Times are clamped to a safe range, because producers may send any number, and
+    /// disks and replicas hold what they sent.
     public init(
         version: Version, born: UInt64, instance: UInt32, stampSeconds: Int64, event: EventKind, important: Bool,
         quiet: Bool, priority: UInt8, revision: Int64?, notBeforeMilliseconds: Int64?, expiresAtMilliseconds: Int64?,

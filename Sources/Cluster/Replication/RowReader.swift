@@ -48,7 +48,7 @@ struct RowReader {
 
     mutating func signed() -> Int64? { integer(count: 8).map { Int64(bitPattern: $0) } }
 
-    /// Milliseconds since 1970, which one may calculate with whatever the row says.
+    /// Milliseconds since 1970, clamped so that arithmetic on them cannot overflow.
     mutating func time() -> Int64? { signed().map(Moment.bounded(milliseconds:)) }
 
     /// The outer nil is a row that does not fit, the inner one an absent number.

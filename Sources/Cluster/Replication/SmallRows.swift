@@ -12,7 +12,7 @@ enum SmallRows {
         return row.bytes
     }
 
-    /// Reads an intent; nil when the bytes are none.
+    /// Decodes an intent; nil if the bytes are invalid.
     static func decodeIntent(_ bytes: [UInt8]) -> UInt64? {
         var row = RowReader(bytes)
         guard row.byte() == layoutVersion, let born = row.long(), row.isAtEnd else { return nil }
@@ -33,7 +33,7 @@ enum SmallRows {
         return row.bytes
     }
 
-    /// Reads outcomes; nil when the bytes are none.
+    /// Decodes outcomes; nil if the bytes are invalid.
     static func decodeSettlement(_ bytes: [UInt8]) -> [(sequence: UInt64, outcome: EventOutcome)]? {
         var row = RowReader(bytes)
         guard row.byte() == layoutVersion, let count = row.byte(), count <= RecentEvents.countMax else { return nil }

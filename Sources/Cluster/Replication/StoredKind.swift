@@ -13,9 +13,10 @@ public enum StoredKind: UInt8, Sendable, CaseIterable {
     case token = 5
     /// A channel of the catalogue. Row key: `Key.nameBytes`.
     case channel = 6
-    /// Formerly what the cluster and this node are; not written any more.
+    /// Formerly the identity of the cluster and this node; no longer written.
     case cluster = 7
-    /// A token that was registered and has not yet had the state. Row key: `TokenRow.key`.
+    /// Marks a token that has not had the state since it registered, or holds a quarantined token's `TokenDoubt`. Row
+    /// key: `TokenRow.key`.
     case behind = 8
     /// A push-to-start or ordinary token of a device. Row key: `DeviceRows.tokenKey`.
     case deviceToken = 9
@@ -26,7 +27,7 @@ public enum StoredKind: UInt8, Sendable, CaseIterable {
 
     // Rows of the node itself, not of a shard.
 
-    /// What this node is: `NodeRecord`.
+    /// This node's identity: `NodeRecord`.
     case node = 32
     /// The cluster's charter.
     case charter = 33
@@ -34,7 +35,7 @@ public enum StoredKind: UInt8, Sendable, CaseIterable {
     case consensus = 34
     /// An entry of the coordinator's log. Row key: its index, big-endian.
     case logEntry = 35
-    /// The cluster state that the log begins on.
+    /// The snapshot of the cluster state from which the log continues.
     case logSnapshot = 36
     /// Promise, watermark and base of a shard's table. Row key: its number, big-endian.
     case shardState = 37

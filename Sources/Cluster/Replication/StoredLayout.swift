@@ -1,10 +1,10 @@
 import Codes
 
-/// The form of everything that a node stores, as one number.
+/// One version number for the format of everything that a node stores.
 ///
-/// Whoever changes the form of a row, or adds a kind of row, raises `number`: `StoredLayoutTests` says when. The store
-/// writes it into the file, and a program that knows only lower ones does not start there. The versions inside of rows
-/// are for programs that read each other's rows while a cluster is upgraded.
+/// Raise `number` when you change a row's format or add a kind of row; `StoredLayoutTests` says when. The store writes
+/// it into the file, and a program that knows only lower numbers refuses to start on that file. The versions inside
+/// rows let nodes read each other's rows during an upgrade.
 public enum StoredLayout {
     /// The layout that this program writes. It reads all lower ones.
     public static let number = 3
@@ -12,10 +12,11 @@ public enum StoredLayout {
     /// Kinds of rows without which a node cannot start. They bear no checksum of their own: the store checks them.
     public static let vitalKinds = [StoredKind.node.rawValue, StoredKind.charter.rawValue]
 
-    /// What keeps a start from a row that is whole and that this program does not understand; nil when it does, or when
-    /// the disk has spoilt the row. A start that went on would delete the row or write over it.
+    /// The fault that stops start-up when a row is intact but this program does not understand it, since continuing
+    /// would delete or overwrite the row. Nil if the row is understood or is corrupt.
     ///
-    /// `isRead`: the row was read, apart from the cluster state in a snapshot of the coordinator's log.
+    /// `isRead` means that the row was decoded, except for the cluster state inside a snapshot of the coordinator's
+    /// log.
     static func obstacle(_ kind: StoredKind, key: [UInt8], value: [UInt8], isRead: Bool) -> Fault? {
         guard !isRead else {
             guard kind == .logSnapshot, let snapshot = ConsensusRows.readSnapshot(key: key, value: value) else {
@@ -24,7 +25,7 @@ public enum StoredLayout {
             return isUnderstood(state: snapshot.state) ? nil : unknown("kind \(kind)")
         }
         switch kind {
-        // The store has found them whole.
+        // The store has already verified that these rows are intact.
         case .node, .charter: return unknown("kind \(kind)")
         default: return StoredShard.isWhole(value, key: key) ? unknown("kind \(kind)") : nil
         }

@@ -4,7 +4,7 @@ import Delivery
 struct TokenRow: Hashable {
     /// Version of the layout.
     static let layoutVersion: UInt8 = 2
-    /// The version before: user and device were one, and there was no quarantine.
+    /// The previous version, which had one field for user and device, and no quarantine.
     static let oldLayoutVersion: UInt8 = 1
     /// Longest token in characters.
     static let addressBytesMax = 512
@@ -17,10 +17,10 @@ struct TokenRow: Hashable {
     var device: [UInt8]
     /// Why it is in quarantine; nil when it is in use.
     var fault: TokenFault?
-    /// Who has registered it here; not stored.
+    /// The producer that registered the token on this node; not stored.
     var producer: [UInt8] = []
 
-    /// What the row is found by: kind, app, token.
+    /// The row's key: kind, app, token.
     static func key(_ destination: Destination, app: String) -> [UInt8] {
         var row = RowWriter(capacity: destination.address.count + app.utf8.count + 5)
         row.byte(destination.kind.rawValue)
@@ -29,7 +29,7 @@ struct TokenRow: Hashable {
         return row.bytes
     }
 
-    /// Reads a row's key; nil when it is none or its app is not configured any more.
+    /// Decodes a row's key; nil if it is invalid or its app is no longer configured.
     static func destination(key: [UInt8], apps: [String: UInt16]) -> Destination? {
         var row = RowReader(key)
         guard let kind = row.byte().flatMap(Destination.Kind.init(rawValue:)), kind == .token,
@@ -52,7 +52,7 @@ struct TokenRow: Hashable {
         return row.bytes
     }
 
-    /// Reads the row's value; nil when it is none.
+    /// Decodes the row's value; nil if it is invalid.
     init?(bytes: [UInt8]) {
         var row = RowReader(bytes)
         guard let version = row.byte(), (Self.oldLayoutVersion...Self.layoutVersion).contains(version),

@@ -7,8 +7,8 @@ public struct Version: Hashable, Sendable, Comparable {
     /// Counts the versions of a name, from 1, over all its instances.
     public var sequence: UInt64
 
-    /// Highest sequence that is read from a row: no name gets there by counting, and there is room above it to count
-    /// on.
+    /// The highest sequence accepted from a row. No name reaches it by counting, and it leaves room to count on without
+    /// overflow.
     static let sequenceMax: UInt64 = 1 << 62
 
     /// Makes a version.
