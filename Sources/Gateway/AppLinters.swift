@@ -2,7 +2,7 @@ public import LiveActivity
 
 /// The linters by which the payloads of each app are judged.
 public struct AppLinters: Sendable {
-    /// The linter of names that begin alike.
+    /// The linter for names with a given prefix.
     public struct Rule: Sendable {
         let prefix: [UInt8]
         let linter: PayloadLinter

@@ -3,9 +3,9 @@ public import Codes
 public import Delivery
 import Wire
 
-/// What goes back: answers to whoever asked, and receipts to whoever published.
+/// Returns answers to callers and receipts to producers.
 extension Gateway {
-    /// The core answers a request; its session may be gone, then nobody hears it.
+    /// Passes the core's reply to the caller. The reply is dropped if the session is gone.
     public mutating func reply(_ origin: UInt64, _ reply: Reply) {
         guard let request = requests.take(origin) else { return }
         if case .refused(let fault, _) = reply, fault.code == .producerLimit,
@@ -16,12 +16,12 @@ extension Gateway {
         finish(request, NodeMessage(reply, to: request))
     }
 
-    /// Refuses a question that was to be answered here.
+    /// Refuses the pending request with this origin.
     public mutating func refuse(_ origin: UInt64, _ fault: Fault) {
         if let request = requests.take(origin) { refuse(request, fault) }
     }
 
-    /// The shell answers with a document; `refusal`: for the audit log.
+    /// Answers a request with a document from the shell. `refusal` is recorded in the audit log.
     public mutating func finish(_ origin: UInt64, document: [UInt8], refusal: String? = nil) {
         guard var request = requests.take(origin) else { return }
         if let refusal, let audited = request.audited {
@@ -31,10 +31,10 @@ extension Gateway {
         finish(request, .nodeStatus(sequence: request.sequence, document: document))
     }
 
-    /// Gives an answer to whoever asked.
+    /// Sends an answer to the request's caller.
     mutating func finish(_ request: PendingRequest, _ message: NodeMessage) { finish(request, .message(message)) }
 
-    /// The same with an answer that another node may have written.
+    /// Sends an answer, which may come from another node, to the request's caller.
     mutating func finish(_ request: PendingRequest, _ response: Response) {
         if let audited = request.audited { effects.append(.command(audited, refusal: response.refusal)) }
         switch request.caller {

@@ -4,11 +4,11 @@ public import Delivery
 import LiveActivity
 public import Wire
 
-/// Ingest: a caller's message arrives; he is known, it may be asked, and it is inspected. A clear refusal, or on it
-/// goes.
+/// Ingest: finds the caller's session, checks rights and limits, and lints events. Each message is then refused,
+/// answered or passed to Route.
 extension Gateway {
-    /// Takes a message of a connection, or why it could not be read. `who` is asked only when the connection has no
-    /// session yet, and gives nil when it is gone: one that has said `hello` and gone would stay for ever.
+    /// Handles a connection's message or its decoding error. `who` is called only for a `hello` or a connection without
+    /// a session. It must return nil if the connection has closed, since a session opened then would never be ended.
     public mutating func take(
         _ message: Result<ProducerMessage, WireFault>, from connection: Connection, _ core: borrowing NodeCore,
         now: Moment, who: () -> Visitor?
@@ -21,7 +21,7 @@ extension Gateway {
         switch message {
         case .failure(let fault):
             counters.undecodable += 1
-            // A publish that cannot be read is answered like one that can: its producer counts it against its credit.
+            // An undecodable publish needs an answer too, because its producer counts it against its credit.
             if isWithinRate { answer(.nack(Nack(fault)), to: connection) }
         case .success(let request) where !isWithinRate: refuseForRate(request.sequence, session.user, connection)
         case .success(.hello): meet(message, connection, isCounted: true, now: now, who: who)
@@ -33,7 +33,7 @@ extension Gateway {
         }
     }
 
-    /// A connection without a session speaks, or one that has one says `hello` again.
+    /// Handles a message from a connection without a session, or a repeated `hello`.
     private mutating func meet(
         _ message: Result<ProducerMessage, WireFault>, _ connection: Connection, isCounted: Bool = false, now: Moment,
         who: () -> Visitor?
@@ -50,8 +50,8 @@ extension Gateway {
         }
     }
 
-    /// Sees that a caller has a session who says no `hello`, since his door knows who he is with every request, and
-    /// what he may be by now. False, and an answer to the request, when there is no place for one more.
+    /// Opens a session, or updates its role and address, for a door that authenticates every request and has no
+    /// `hello`. If the session table is full, refuses the request and returns false.
     public mutating func greet(
         _ visitor: Visitor, on connection: Connection, client: String, sequence: Int64, now: Moment
     ) -> Bool {
@@ -84,7 +84,7 @@ extension Gateway {
         guard let role = visitor.role, role.has(.speak) else {
             return answer(.nack(Nack(.notAllowed, sequence: hello.sequence)), to: connection)
         }
-        // Who greets again goes on with his session: what he has asked for and has no answer to still counts.
+        // A repeated `hello` keeps the session, so that its unanswered requests still count against its credit.
         if let former = sessions.session(of: connection.number), former.credential == visitor.credential {
             (former.address, former.role) = (visitor.address, role)
             return welcome(former, hello, role)
@@ -119,7 +119,8 @@ extension Gateway {
             to: session.connection)
     }
 
-    /// Whether the caller's credential still counts; removing it does not end the connections that it opened.
+    /// Whether the caller's credential is still valid; closes the session if not. Revoking a credential does not close
+    /// its connections, so every request is checked.
     private mutating func isStillKnown(_ session: Session, now: Moment) -> Bool {
         session.heardAtMilliseconds = now.bootMilliseconds
         if let role = session.role, role.has(.speak) { return true }
@@ -198,7 +199,7 @@ extension Gateway {
         }
     }
 
-    /// Checks what the publish says and what it carries; hands it to Route, or returns why not.
+    /// Checks the header and payload of a publish and passes it to Route, or returns the refusal.
     private mutating func inspect(
         _ publish: Publish, _ session: Session, _ core: borrowing NodeCore, now: Moment
     ) -> Nack? {
@@ -223,7 +224,7 @@ extension Gateway {
                 .badField, sequence: sequence, detail: "the payload's event is \(event.name)", field: "event")
         }
         if let activity = publish.activity {
-            // The smaller limit of the two holds for both.
+            // The payload also goes to device tokens, so it must meet their smaller size limit too.
             let linter = settings.linters.linter(app: app, name: activity.name.ownNameBytes)
             let own = linter.lint(publish.payload.span, as: .device, nowMilliseconds: now.wallMilliseconds)
             if let error = own.firstError { return refusal(error, own, publish) }
@@ -241,7 +242,7 @@ extension Gateway {
         return nil
     }
 
-    /// Checks what only some events have: a second name, and whom a start is for.
+    /// Checks the optional targets of an event: a second name, and the user or device of a start.
     private func refusal(ofPlaces publish: Publish, _ app: UInt16, _ session: Session) -> Nack? {
         if let second = publish.activity?.name.ownNameBytes, !mayUse(second, of: app, session) {
             return Nack(.notAllowed, sequence: publish.sequence, field: "activity")

@@ -3,7 +3,7 @@ import Codes
 import Delivery
 import Wire
 
-/// Documents that another node may have to write: about that node, or about a name that it owns.
+/// Routes queries for documents to the node that they are about, or to the owner of the name that they are about.
 extension Gateway {
     mutating func look(_ query: DocumentQuery, _ call: Call, _ core: borrowing NodeCore, now: Moment) {
         var query = query
@@ -20,7 +20,7 @@ extension Gateway {
         }
     }
 
-    /// Asked by the caller's own node, which knows his role, and again by the one that owns the name.
+    /// Checked on the caller's own node, which knows the role, and again on the name's owner.
     private func maySeePayloads(_ query: DocumentQuery, _ call: Call) -> Bool {
         guard let name = query.name else { return false }
         var role: Role?
@@ -46,7 +46,7 @@ extension DocumentQuery {
         return nil
     }
 
-    /// Whether the node that is asked may have to ask another one. What names keys is only told by the node itself.
+    /// Whether the query may have to be forwarded. A `keys` query is always answered locally.
     var mayNeedAnother: Bool {
         if case .keys = subject { return false }
         return node != nil || name != nil

@@ -3,9 +3,10 @@ import Codes
 public import Delivery
 import Wire
 
-/// Producers whose events make their channels: `makes_channels` of [producer.NAME].
+/// Creates channels on their first event, for producers with `makes_channels` in [producer.NAME].
 extension Gateway {
-    /// Keeps an event back whose channel does not exist, and has it made, if its producer's events may do that.
+    /// Holds an event for a missing channel and requests the channel, if the producer may create it. Returns true if
+    /// the event was held or refused.
     mutating func waitsForNewChannel(
         _ event: InspectedPublish, _ call: Call, _ session: Session, app: UInt16, _ core: borrowing NodeCore,
         now: Moment
@@ -30,7 +31,8 @@ extension Gateway {
         return true
     }
 
-    /// Sends events on whose channels are made by now, and refuses those that waited in vain. Once in a turn.
+    /// Routes held events whose channel now exists, and refuses them if its creation failed or timed out. Call it once
+    /// per turn.
     public mutating func watchNewChannels(_ core: borrowing NodeCore, now: Moment) {
         guard !newChannels.isEmpty else { return }
         for (events, refusal) in newChannels.takeDone(now: now.bootMilliseconds, { core.hasChannel($0) }) {

@@ -7,7 +7,7 @@ import Wire
 /// Route: key → shard → owner. What this node owns goes to its own core, everything else to the node that owns it; the
 /// request is remembered so that the answer finds its way back.
 extension Gateway {
-    /// When to come again while nobody owns a shard, in milliseconds.
+    /// The retry delay suggested to callers while a shard has no owner, in milliseconds.
     static let moveRetryMilliseconds: Int64 = 100
 
     // MARK: Events
@@ -79,7 +79,7 @@ extension Gateway {
 
     // MARK: Everything else
 
-    /// Gives every other request of a session to whoever answers it.
+    /// Checks credit and rights for a request other than a publish, then routes it.
     mutating func request(
         _ request: ProducerMessage, _ session: Session, _ core: borrowing NodeCore, now: Moment
     ) {
@@ -98,9 +98,9 @@ extension Gateway {
         carry(request, call, core, now: now)
     }
 
-    /// Gives the request to whoever answers it; everything has been checked that its caller must be checked for.
+    /// Routes a request whose caller's rights have already been checked.
     mutating func carry(_ request: ProducerMessage, _ call: Call, _ core: borrowing NodeCore, now: Moment) {
-        // Whoever names no app is given the first one, which he does not use.
+        // A request that names no app gets index 0, which is not used.
         guard let app = request.appBytes.map({ appIndex($0) }) ?? 0 else {
             return refuse(pending(request.sequence, .get, call), Fault(.unknownApp))
         }
@@ -133,8 +133,7 @@ extension Gateway {
         }
     }
 
-    /// An admin's word about what is lost: copies of stuck shards, or a member that does not come back. The coordinator
-    /// hears it.
+    /// Routes an admin's command to accept the loss of shards' copies, or to remove a member, to the coordinator.
     private mutating func decide(_ word: ProducerMessage, _ call: Call, _ core: borrowing NodeCore, now: Moment) {
         let way = core.routeCoordinator()
         if way == .here { effects.append(.decision(word, by: call.user)) }
@@ -217,7 +216,7 @@ extension Gateway {
         }
     }
 
-    /// Asks the own core, hands on, or says that nobody can answer now.
+    /// Passes a request to the local core, forwards it or refuses it, according to `way`.
     private mutating func direct(
         _ request: ProducerMessage, _ kind: PendingRequest.Kind, _ call: Call, _ way: Routing,
         _ core: borrowing NodeCore, now: Moment, _ input: (UInt64) -> NodeInput
@@ -233,7 +232,7 @@ extension Gateway {
         }
     }
 
-    // MARK: Memory
+    // MARK: Pending requests
 
     func pending(_ sequence: Int64, _ kind: PendingRequest.Kind, _ call: Call) -> PendingRequest {
         PendingRequest(

@@ -1,8 +1,10 @@
 public import LiveActivity
 public import Wire
 
+/// Looks up the linter, with the app's types, that applies to a name.
 extension Gateway {
-    /// The linter that judges a name by now, which need not be the one that let its newest state in.
+    /// The linter now configured for a name. After a reload it may differ from the one that checked the name's newest
+    /// state.
     public func currentLinter(of name: Key) -> PayloadLinter? {
         guard let app = settings.apps.firstIndex(of: name.app) else { return nil }
         return settings.linters.linter(app: UInt16(app), name: name.ownNameBytes)

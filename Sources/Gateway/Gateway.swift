@@ -4,15 +4,14 @@ import Delivery
 import LiveActivity
 import Wire
 
-/// Who is asking, and who answers him: sessions, rights, credit, limits, the way to the owner of a name and back,
-/// receipts. Pure: messages and time come in, effects go out; it owns neither sockets nor clocks, and it looks at the
-/// node's core only to find out who answers.
+/// Sits between callers and the cluster: it manages sessions, rights, credit and limits, routes requests to the owner
+/// of a name, and returns answers and receipts. It is pure: messages and time come in, effects go out. It owns neither
+/// sockets nor clocks, and reads the node's core only for routing.
 ///
-/// A caller is a caller, whatever door he came through. A door decodes what it reads and hands in a `ProducerMessage`
-/// for a connection; what goes back to that connection comes out as an effect. Call `takeEffects` after every call, or
-/// after some: they are in order.
+/// All doors are treated alike. A door decodes its input and passes in a `ProducerMessage` for a connection; responses
+/// come out as effects. Effects accumulate in order, so `takeEffects` may follow one call or several.
 public struct Gateway {
-    /// What holds at the moment; `use` changes it.
+    /// The current settings; `use` replaces them.
     var settings: GatewaySettings
     private let apps: [[UInt8]: UInt16]
     var sessions: SessionTable
@@ -25,7 +24,7 @@ public struct Gateway {
     /// Which living members this node does not reach.
     public var gaps = MeshGaps()
     var backpressure: Backpressure
-    /// The placement by which requests were handed on.
+    /// The placement version that forwarded requests were last checked against.
     var forwardPlacement: UInt64 = 0
     var forwardSweepAt: Int64 = 0
     var effects: [GatewayEffect] = []
@@ -33,7 +32,7 @@ public struct Gateway {
     public internal(set) var counters = GatewayCounters()
     /// Whether new events are taken; a node that stops refuses them and finishes what is under way.
     public var takesEvents = true
-    /// What the shell's finest clock shows. It comes back with `served`, and nothing is decided by it.
+    /// The shell's high-resolution clock. It is only echoed in `served`, to measure latency, and affects no decision.
     public var nanoseconds: Int64 = 0
 
     /// Begins without sessions.
@@ -45,22 +44,22 @@ public struct Gateway {
         backpressure = Backpressure(waitingMax: settings.waitingMax, fullCredit: settings.credit)
     }
 
-    /// Gives what is to be done since the last time, and keeps the memory of `list` for the next.
+    /// Replaces the contents of `list` with the accumulated effects, and reuses its storage for the next ones.
     public mutating func takeEffects(into list: inout [GatewayEffect]) {
         list.removeAll(keepingCapacity: true)
         swap(&effects, &list)
     }
 
-    // MARK: What holds
+    // MARK: Settings
 
-    /// Takes rights, limits and schemas of a configuration that was read again. Open sessions keep their places.
+    /// Applies the rights, limits and schemas of a reloaded configuration. Open sessions stay open.
     public mutating func use(_ settings: GatewaySettings) {
         self.settings = settings
         for (user, allowance) in allowances { allowance.use(settings.limits(of: user)) }
     }
 
-    /// The list of those who are let in has changed. `role` says what somebody is by now, by his credential; nil:
-    /// nobody. Whoever lost his role hears it with his next request.
+    /// Updates every session's role after the credentials have changed. `role` maps a credential to its current role,
+    /// or to nil if it is revoked. A revoked caller is refused on its next request.
     public mutating func judgeAgain(_ role: (String) -> Role?) {
         for serial in sessions.serials {
             guard let session = sessions[serial] else { continue }
@@ -74,10 +73,10 @@ public struct Gateway {
         return apps[Array(name)]
     }
 
-    /// What a producer may have here; also asked where a request was handed on to, because the owner keeps the names.
+    /// A producer's limits. They also apply to forwarded requests, because names are counted on their owner.
     func limits(of user: [UInt8]) -> CallerLimits { settings.limits(of: String(decoding: user, as: UTF8.self)) }
 
-    /// What somebody may ask in a time, shared by all his sessions.
+    /// The rate limit that all sessions of a user share.
     mutating func allowance(of user: String) -> Allowance {
         if let known = allowances[user] { return known }
         let new = Allowance(settings.limits(of: user))
@@ -95,7 +94,7 @@ public struct Gateway {
         if let session = sessions.session(of: connection) { sessions.close(session) }
     }
 
-    /// Tells every session where else to go: the node stops.
+    /// Tells every session that this node is stopping, and which other nodes to connect to.
     public mutating func sendAway(_ core: borrowing NodeCore) {
         let own = core.record?.id
         let others = core.state.present.map(\.member).filter { $0.id != own && !$0.producers.isEmpty }
@@ -128,7 +127,7 @@ public struct Gateway {
     public var forwardCount: Int { forwards.count }
     /// What each session may have unanswered now.
     public var credit: Int { backpressure.credit }
-    /// When a request that was handed on is given up next, in milliseconds since boot.
+    /// When the next forwarded request times out, in milliseconds since boot.
     public var nextDeadline: Int64? { forwards.nextDeadline }
 }
 
@@ -138,15 +137,15 @@ public struct GatewayCounters: Hashable, Sendable {
     public var messages: UInt64 = 0
     /// Events in them, alone or in batches.
     public var events: UInt64 = 0
-    /// Those that could not be read.
+    /// Messages and batch items that could not be decoded.
     public var undecodable: UInt64 = 0
     /// Batches.
     public var batches: UInt64 = 0
-    /// Events refused for what they say.
+    /// Events refused during inspection.
     public var refused: UInt64 = 0
     /// Events beyond their session's credit.
     public var overCredit: UInt64 = 0
-    /// Sessions ended because their certificate does not count any more.
+    /// Sessions ended because their certificate was revoked.
     public var revoked: UInt64 = 0
     /// Changes of the credit.
     public var creditChanges: UInt64 = 0
@@ -154,7 +153,7 @@ public struct GatewayCounters: Hashable, Sendable {
     public var receiptsLost: UInt64 = 0
     /// Requests handed on to other nodes.
     public var forwards: UInt64 = 0
-    /// Of these, requests that a third node was to bring to where they are answered.
+    /// Forwarded requests that were sent through a relaying node.
     public var detours: UInt64 = 0
     /// Requests that other nodes have handed on.
     public var forwardsTaken: UInt64 = 0
@@ -164,9 +163,9 @@ public struct GatewayCounters: Hashable, Sendable {
     public var forwardsUnanswered: UInt64 = 0
     /// Requests that could not be sent to their node.
     public var forwardsUnsent: UInt64 = 0
-    /// Answers after that.
+    /// Answers that arrived after their forwarded request was given up.
     public var forwardsLate: UInt64 = 0
-    /// Answers to another request than the one that was handed on, and unasked messages that are no receipts.
+    /// Answers that did not match the forwarded request, and unsolicited messages other than receipts.
     public var forwardsMisanswered: UInt64 = 0
     /// Requests and answers meant for an earlier run.
     public var forwardsMisaddressed: UInt64 = 0

@@ -4,25 +4,26 @@ public import Wire
 
 /// What the gateway wants done.
 public enum GatewayEffect: Sendable {
-    /// Send to a connection; nobody hears it when that is gone.
+    /// Send to a connection; dropped if the connection is gone.
     case answer(Response, to: Connection)
     /// The same for a receipt, which is dropped when the connection's queue is full.
     case receipt(Response, to: Connection)
     /// Give this to the node's own core, before the turn ends.
     case input(NodeInput)
-    /// Send to a member, with what else the turn has for it. A `forward` that cannot leave comes back with `unsent`.
+    /// Send to a member, together with the turn's other messages for it. Report a `forward` that cannot be sent to
+    /// `unsent`.
     case send(DataMessage, to: Member)
-    /// Send to the run of a node that has asked; when that is over nobody hears it.
+    /// Send to the node that forwarded the request; dropped if that node has restarted since.
     case tell(Forwarded, to: PeerCall)
-    /// An event was answered that was taken when the shell's clock showed this.
+    /// An event was answered. The value is `Gateway.nanoseconds` at its arrival, for measuring latency.
     case served(takenAtNanoseconds: Int64)
     /// Where an event is on its way, for `carillon trace`.
     case step(eventID: [UInt8], EventStep)
-    /// Somebody said `hello`; without a refusal he has a session now.
+    /// A caller asked for a session, and has one unless `refusal` is set.
     indirect case session(Who, client: String, refusal: Code?)
     /// A command that changes something was carried out or refused: for the audit log.
     case command(AuditedCommand, refusal: String?)
-    /// Somebody was refused because he has too much of something.
+    /// A user was refused for exceeding this limit.
     case overLimit(user: String, CallerLimit)
     /// Write a document about the node for a session.
     indirect case document(DocumentQuery, for: Connection)
@@ -30,12 +31,11 @@ public enum GatewayEffect: Sendable {
     indirect case look(DocumentQuery.Subject, origin: UInt64, showsPayloads: Bool)
     /// Read the configuration again, and give the report to `finish`.
     case reload(origin: UInt64, isTrial: Bool)
-    /// An admin decides that data may be lost, or that a member does not come back. That belongs into the log whatever
-    /// comes of it.
+    /// An admin asked to accept data loss or to remove a member. Log it whatever the result.
     indirect case decision(ProducerMessage, by: [UInt8])
 }
 
-/// What somebody can have too much of, besides what his door counts; named as in `[producer.NAME]`.
+/// The limits per caller, apart from those that doors enforce; named as in `[producer.NAME]`.
 public enum CallerLimit: String, Sendable {
     case sessions = "connections"
     case requestsPerSecond = "requests_per_second"
@@ -64,7 +64,7 @@ public enum Response: Sendable {
     /// The frames of a message that another node wrote; most are passed on unread.
     case frames([[UInt8]])
 
-    /// As doors of the producer protocol send it.
+    /// The encoded form, for doors that speak the producer protocol.
     public var frames: [[UInt8]] {
         switch self {
         case .message(let message): message.frames()
@@ -72,7 +72,7 @@ public enum Response: Sendable {
         }
     }
 
-    /// As all other doors translate it.
+    /// The decoded form, for doors that translate it to another protocol.
     public var message: NodeMessage {
         switch self {
         case .message(let message): message

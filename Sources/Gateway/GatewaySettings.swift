@@ -3,7 +3,7 @@ public import Codes
 public import LiveActivity
 public import Wire
 
-/// What the gateway is told of the configuration.
+/// The part of the configuration that the gateway needs.
 public struct GatewaySettings: Sendable {
     /// The node's name.
     public var node: String
@@ -15,11 +15,11 @@ public struct GatewaySettings: Sendable {
     public var apps: [String]
     /// Who may use which app and name.
     public var access: AccessControl
-    /// What each caller may have, by name.
+    /// The limits of each caller, by name.
     public var limits: [String: CallerLimits] = [:]
-    /// The same for those who have a name and stand not there.
+    /// The limits of authenticated callers that are not listed in `limits`.
     public var otherLimits = CallerLimits.unlimited
-    /// What payloads are compared with.
+    /// The linters that check payloads.
     public var linters: AppLinters
     /// Publishes that a session may have unanswered.
     public var credit = 1000
@@ -42,7 +42,7 @@ public struct GatewaySettings: Sendable {
         self.linters = linters
     }
 
-    /// What payloads for a name are judged by; refused for a name that is not his.
+    /// The linter for a name's payloads; fails if the app is unknown or the user may not use the name.
     public func linter(of target: Target, user: String, role: Role?) -> Result<PayloadLinter, Fault> {
         let name = target.name
         guard let app = apps.firstIndex(of: name.app) else { return .failure(Fault(.unknownApp, at: "app")) }
@@ -52,11 +52,11 @@ public struct GatewaySettings: Sendable {
         return .success(linters.linter(app: UInt16(app), name: name.ownNameBytes))
     }
 
-    /// What somebody may have. Where there are no certificates nobody has a name, and so no limits.
+    /// A user's limits. Without authentication the name is empty and there are no limits.
     func limits(of user: String) -> CallerLimits { user.isEmpty ? .unlimited : limits[user] ?? otherLimits }
 }
 
-/// What one name may have of a node, over all its connections.
+/// The limits of one caller on a node, over all its connections.
 public struct CallerLimits: Hashable, Sendable {
     /// Most sessions.
     public var sessions: Int
@@ -83,7 +83,7 @@ public struct CallerLimits: Hashable, Sendable {
         self.channels = channels
     }
 
-    /// For those who have no name.
+    /// No limits, for unauthenticated callers on an insecure node.
     public static let unlimited = CallerLimits(
         sessions: .max, requestsPerSecond: .max, names: .max, deviceTokens: .max, updateTokens: .max, channels: .max)
 }

@@ -2,8 +2,8 @@ import Codes
 import Delivery
 import Wire
 
-/// The coordinator's work on channels: the catalogue, whose rows go through the log. What follows a row waits until the
-/// log has applied it.
+/// Runs the channel catalogue on the coordinator. The catalogue's rows are written through the log, and the replies and
+/// APNs requests that follow a row are held until that row is applied.
 struct ChannelDesk: Sendable {
     private struct Held: Sendable {
         var index: UInt64
@@ -15,18 +15,18 @@ struct ChannelDesk: Sendable {
     private var wanted: [ChannelCatalogue.Effect] = []
     private var held = FIFO<Held>()
     private var lastIndex: UInt64 = 0
-    /// Goes on over all catalogues: an answer to what a former one asked is not taken for another.
+    /// Carried from one catalogue to the next, so that a late APNs answer is not matched to a newer request.
     private var lastIntent: UInt64 = 0
-    /// The log did not take a row: what it has is read again when everything before is applied.
+    /// Set when the log rejected a row: the catalogue is rebuilt once this index is applied.
     private var resumesAt: UInt64?
 
     init(settings: CoreSettings) { self.settings = settings }
 
     var nextDeadline: Int64? { catalogue?.nextDeadline }
-    /// Creates that nobody heard of since this node coordinates.
+    /// Requests of the current catalogue to create a channel that APNs never answered.
     var unansweredCreates: Int { catalogue?.unansweredCreates.values.reduce(0, +) ?? 0 }
 
-    /// This node coordinates now: what the rows say is under way is taken up again.
+    /// Builds the catalogue from the log's rows and resumes their unfinished operations.
     mutating func lead(_ rows: [[UInt8]: [UInt8]], appIndex: [String: UInt16]) {
         var catalogue = ChannelCatalogue(settings: settings, lastIntent: lastIntent)
         held = FIFO()
@@ -44,7 +44,7 @@ struct ChannelDesk: Sendable {
         self.catalogue = catalogue
     }
 
-    /// It does not any more: who waits is to ask the next one.
+    /// Discards the catalogue and tells waiting callers to retry with the next coordinator.
     mutating func stepDown(into effects: inout [NodeEffect]) {
         var refused: [ChannelCatalogue.Effect] = []
         catalogue?.reset(into: &refused)
@@ -59,9 +59,9 @@ struct ChannelDesk: Sendable {
         resumesAt = nil
     }
 
-    /// The log did not take a row, so nothing may follow that was to follow it: neither what waits nor `rest`. The
-    /// catalogue begins again from the log once that has applied everything up to `index`; before, a row that is still
-    /// under way would be forgotten.
+    /// Stops after the log rejected a row. The held effects and `rest` are dropped, since they may depend on that row.
+    /// The catalogue is rebuilt once the log is applied up to `index`; doing so earlier would miss rows that are
+    /// proposed but not yet applied.
     mutating func pause(
         untilApplied index: UInt64, dropping rest: some Sequence<ChannelCatalogue.Effect>,
         into effects: inout [NodeEffect]
@@ -71,7 +71,7 @@ struct ChannelDesk: Sendable {
         resumesAt = index
     }
 
-    /// Whether the catalogue is to begin again.
+    /// Whether a paused catalogue can be rebuilt now.
     func resumes(applied: UInt64) -> Bool { resumesAt.map { $0 <= applied } ?? false }
 
     static func moved(_ origin: UInt64) -> NodeEffect {
@@ -98,7 +98,7 @@ struct ChannelDesk: Sendable {
         return wanted
     }
 
-    /// A row was proposed; what follows waits for it.
+    /// Records the log index of a proposed row; later effects are held until it is applied.
     mutating func proposed(_ index: UInt64) { lastIndex = max(lastIndex, index) }
 
     /// Lets the effect out once everything proposed so far is applied.

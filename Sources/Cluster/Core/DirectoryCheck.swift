@@ -1,34 +1,34 @@
 import Wire
 
-/// Whether the data directory is the newest that the cluster has seen of this node. A copy that was made earlier lacks
-/// what the node has acknowledged, promised and voted since, and looks whole.
+/// Checks that the data directory is the newest that the cluster has seen of this node. An older copy looks intact but
+/// lacks the node's later acknowledgements, promises and votes.
 ///
-/// Each run marks its directory every minute and says so, and the coordinator's log keeps the marks. A node that starts
-/// asks the others what their logs say and takes no part before it knows.
+/// Each run writes a new mark to its directory every minute and announces it, and the coordinator's log keeps the
+/// marks. A starting node asks its peers for the mark in their logs, and takes no part until the check is done.
 ///
-/// Old copies that are started alone believe each other. A node that knows better and comes later is a *witness*: its
-/// log and theirs have gone different ways, so it waits and keeps its data, and an operator is told.
+/// If only nodes with old copies are started, they confirm each other. A node that starts later and knows a newer mark
+/// is a *witness*: its log has diverged from theirs, so it waits and keeps its data, and an operator is told.
 struct DirectoryCheck: Sendable {
     private static let askMilliseconds: Int64 = 200
-    /// How long a node that needs nobody to coordinate waits for somebody's word.
+    /// How long a sole voter waits for an answer before it continues without one.
     private static let aloneMilliseconds: Int64 = 3_000
-    /// A witness that has said nothing for so long was stopped.
+    /// A witness that has been silent for this long is assumed to have stopped.
     private static let witnessMilliseconds: Int64 = 3_000
 
     private var kept: Incarnation
     private let isRestored: Bool
-    /// Words of nodes that do not know of themselves either, after which the directory counts as the newest: with this
-    /// node they are a majority of the voters.
+    /// How many answers confirm the directory when they come from nodes that are unconfirmed themselves: enough to make
+    /// a majority of the voters together with this node.
     private let wordsNeeded: Int
     private var giveUpAt: Int64
     private var words: Set<NodeID> = []
     /// When each witness spoke last, in milliseconds since boot.
     private var witnessedAt: [NodeID: Int64] = [:]
     private var askAt = Int64.min
-    /// The directory is the newest, or nobody can know.
+    /// The directory is accepted: it is the newest, or no peer is available to check it.
     private(set) var isDone: Bool
 
-    /// Nothing to ask: the directory is new.
+    /// Makes a finished check, for a new directory.
     init() {
         kept = Incarnation(generation: 0)
         isRestored = false
@@ -37,8 +37,8 @@ struct DirectoryCheck: Sendable {
         isDone = true
     }
 
-    /// `kept` is what the directory says of itself; `isRestored`: an operator has said that it comes from a backup, as
-    /// those of all others do.
+    /// `kept` is the mark stored in the directory. `isRestored` means that an operator has declared all nodes'
+    /// directories to be restored from backups.
     init(kept: Incarnation, isRestored: Bool, voters: VoterSet, me: NodeID, now: Int64) {
         self.kept = kept
         self.isRestored = isRestored
@@ -51,7 +51,7 @@ struct DirectoryCheck: Sendable {
     /// When `mayAsk` is to be called, in milliseconds since boot; nil: not at all.
     var nextDeadline: Int64? { isDone ? nil : min(askAt, giveUpAt) }
 
-    /// Whether it is time to ask everybody who lives; ends the wait when nobody can be expected to answer.
+    /// Whether it is time to ask the live members again. Also ends the check when a sole voter's wait is over.
     mutating func mayAsk(now: Int64) -> Bool {
         guard !isDone else { return false }
         guard now < giveUpAt else {
@@ -63,29 +63,31 @@ struct DirectoryCheck: Sendable {
         return true
     }
 
-    /// Another process has gone on with the directory that this one is a copy of, or the cluster with another
-    /// history: it must not take part with what it has.
+    /// Treats the directory as outdated: another process has continued with the original of this copy, or the cluster's
+    /// history has diverged from it. The node must not take part with this data.
     mutating func distrust() {
         kept = Incarnation(generation: 0)
         giveUpAt = .max
     }
 
-    /// Somebody is there who was not: he may know.
+    /// Makes the next request due at once, because a member has become reachable.
     mutating func hurry() { askAt = .min }
 
-    /// Takes the word of another node's log. True when it knows a newer directory of this node: this one is old.
+    /// Handles the mark that a peer's log has for this node. Returns true if it shows that this directory is old.
     mutating func hear(_ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID) -> Bool {
         guard !isDone else { return false }
-        // A distrusted directory gives way to a cluster that runs, whatever its log says, and not to others that wait.
+        // A distrusted directory is given up only for a running cluster, whatever the mark, and never for peers that
+        // are still waiting themselves.
         if kept.generation == 0, !isRestored { return standing != .unconfirmed }
-        // Backups that were made one after the other know more of each other than each of itself.
+        // Backups are taken at different times, so a restored peer may know a newer mark than this node's backup has.
         if known > kept, !(isRestored && standing == .restored) { return true }
         words.insert(node)
         isDone = standing != .unconfirmed || words.count >= wordsNeeded
         return false
     }
 
-    /// Takes the word of a node that starts when this one has gone on already, as run `generation`.
+    /// Handles a mark that arrives after this run (`generation`) finished the check. The sender is a witness if it is
+    /// still starting and knows a newer mark from an earlier run.
     mutating func hearLate(
         _ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID, generation: UInt64, now: Int64
     ) {
@@ -94,7 +96,7 @@ struct DirectoryCheck: Sendable {
         witnessedAt[node] = now
     }
 
-    /// The witnesses that run.
+    /// The witnesses that were heard from recently.
     func witnesses(now: Int64) -> [NodeID] {
         witnessedAt.filter { now - $0.value < Self.witnessMilliseconds }.keys.sorted()
     }

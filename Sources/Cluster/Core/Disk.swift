@@ -1,24 +1,24 @@
 import Delivery
 
-/// What is written when, and what waits for it: the rows of a turn are one batch, batches are written in order, and a
-/// batch that fails is written again before anything newer.
+/// Orders the node's writes and holds the effects that must wait for them. The rows of a turn are one batch, batches
+/// are written in order, and a failed batch is written again before anything newer.
 ///
-/// While the disk takes nothing, the newest value of each row waits, and few of the messages that stand for rows: who
-/// is not answered asks again.
+/// While the disk takes no writes, only the newest value of each row and a limited number of messages are kept. Further
+/// messages are dropped, since peers repeat unanswered requests.
 struct Disk: Sendable {
     private struct Held: Sendable {
         var batch: UInt64
         var effect: NodeEffect
     }
 
-    /// Messages that wait for a disk that takes no writes.
+    /// Most messages that are held while the disk takes no writes.
     private static let heldMax = 1_024
-    /// Rows that wait, in bytes, above which nothing should be taken from others that has to be written.
+    /// Bytes of waiting rows above which the node ignores replication messages that need a write.
     private static let waitingBytesMax = 32 << 20
-    /// How often it is looked whether a batch comes back, in milliseconds. Time in which nobody looked does not count:
-    /// this node may have stood still itself.
+    /// How often to check for a hanging batch, in milliseconds. Each check adds at most this much to `waited`, because
+    /// a longer gap may mean that the process itself was paused.
     private static let lookMilliseconds: Int64 = 500
-    /// Most times that the pause between two attempts grows twofold.
+    /// How many times the delay between retries may double.
     private static let patienceMax = 2
 
     /// Number of the batch that takes rows now.
@@ -26,20 +26,21 @@ struct Disk: Sendable {
     /// All batches up to this one are durable.
     private(set) var durableBatch: UInt64 = 0
     private var open: [StoreWrite] = []
-    /// The open batch holds what waited.
+    /// Whether the rows from `waiting` were moved into the open batch.
     private var openHoldsWaiting = false
-    /// A batch has failed, and what it held was not given to the store again. Only the batch that holds all of that is
-    /// a retry, after which the store takes everything; what merely waited behind a slow one goes like any other.
+    /// A batch has failed and its rows have not been resubmitted. Only the batch with all those rows is flagged as a
+    /// retry, which makes the store accept batches again. Rows that merely waited behind a slow batch go in an ordinary
+    /// one.
     private var hasLost = false
     private var underWay: [(batch: UInt64, writes: [StoreWrite])] = []
     private var held = FIFO<Held>()
     private var marks: [(batch: UInt64, mark: UInt64)] = []
     private var waiting = WaitingRows()
-    /// The batch under way that holds what waited.
+    /// The batch in flight that contains the rows from `waiting`.
     private var retryBatch: UInt64?
     private(set) var retryAt: Int64?
     private var failures = 0
-    /// For how long the oldest batch has been under way, and when that was looked at.
+    /// How long the oldest batch has been in flight, in milliseconds, as of `lookedAt`.
     private(set) var waited: Int64 = 0
     private var lookedAt = Int64.min
     private(set) var isHanging = false
@@ -54,9 +55,9 @@ struct Disk: Sendable {
         self.isCareless = isCareless
     }
 
-    /// Whether something is not written that should have been.
+    /// Whether a write hangs, or rows delayed by a failure or a hang are not durable yet.
     var isInTrouble: Bool { isHanging || !waiting.isEmpty || openHoldsWaiting || retryBatch != nil }
-    /// Whether so much waits for the disk that no more should be taken from others.
+    /// Whether so many rows are waiting that the node should accept no more from peers.
     var isCongested: Bool { waiting.byteCount > Self.waitingBytesMax }
     /// Effects that wait.
     var heldCount: Int { held.count }
@@ -70,10 +71,10 @@ struct Disk: Sendable {
         return underWay.isEmpty || lookedAt == .min ? nil : lookedAt + Self.lookMilliseconds
     }
 
-    /// What is still under way may fail too, and a retry that lacks it would leave a hole.
+    /// After a failure, the retry waits for batches in flight: they may fail too, and it must include their rows.
     private var mayRetry: Bool { !isHanging && (!hasLost || underWay.isEmpty || isCareless) }
 
-    /// Numbers may be left out, never used again.
+    /// Advances the number of the open batch. Numbers may be skipped but are never reused.
     mutating func open(batch: UInt64) { openBatch = max(openBatch, batch) }
 
     /// Adds rows to the open batch.
@@ -83,7 +84,7 @@ struct Disk: Sendable {
 
     /// Notes that everything consensus saved up to `mark` lies in the open batch or before it.
     mutating func note(mark: UInt64) {
-        // What no batch under way holds goes in one: the newest mark stands for those before it.
+        // All rows not yet submitted will go in one batch, so only the newest of their marks is needed.
         let given = underWay.last?.batch ?? durableBatch
         while let last = marks.last, last.batch > given { marks.removeLast() }
         marks.append((lastBatch, mark))
@@ -116,7 +117,7 @@ struct Disk: Sendable {
         underWay.append((openBatch, writes))
     }
 
-    /// A batch became durable, and all before it. Returns false when it says nothing new.
+    /// Records that all batches up to `batch` are durable and releases their effects. Returns false if that is not new.
     mutating func stored(upTo batch: UInt64, now: Int64, into effects: inout [NodeEffect]) -> Bool {
         guard let last = underWay.last(where: { $0.batch <= batch })?.batch, last > durableBatch else { return false }
         underWay.removeAll { $0.batch <= last }
@@ -135,7 +136,7 @@ struct Disk: Sendable {
         return true
     }
 
-    /// The highest mark of consensus that is durable since it was asked for last.
+    /// The highest consensus mark that has become durable since the last call.
     mutating func takeMark() -> UInt64? {
         let done = marks.prefix { $0.batch <= durableBatch }
         guard let mark = done.last?.mark else { return nil }
@@ -143,7 +144,7 @@ struct Disk: Sendable {
         return mark
     }
 
-    /// Nothing of the batch and of those behind it counts as stored. Returns false when nothing of that was under way.
+    /// Queues the rows of a failed batch, and of all later ones, for a retry. Returns false if none was in flight.
     mutating func failed(_ batch: UInt64, now: Int64) -> Bool {
         let given = underWay.filter { $0.batch >= batch }
         guard !given.isEmpty else { return false }
@@ -160,7 +161,7 @@ struct Disk: Sendable {
         return true
     }
 
-    /// Puts the rows that wait before the open ones when it is time.
+    /// When a retry is due, merges the waiting rows into the open batch, whose newer values win.
     mutating func retry(now: Int64) {
         guard let retryAt, retryAt <= now, mayRetry else { return }
         waiting.add(open)
@@ -170,7 +171,7 @@ struct Disk: Sendable {
         openHoldsWaiting = true
     }
 
-    /// Looks whether the oldest batch is under way for too long. True when that is new.
+    /// Checks whether the oldest batch has been in flight for too long. Returns true when it first counts as hanging.
     mutating func look(now: Int64) -> Bool {
         defer { lookedAt = now }
         guard !underWay.isEmpty, !isHanging, lookedAt != .min else { return false }

@@ -1,29 +1,29 @@
 import Wire
 
-/// Whether this node's disk is sick; then others should own what it owns.
+/// Decides whether this node's disk is sick, in which case its shards should move to other nodes.
 ///
-/// One failed write is no sickness: it has to go on for a while, or come again before the disk was well for a while.
-/// What is well again must stay so, too, before anybody is told.
+/// One failed write is not enough: the failure must last, or recur before the disk has worked for a while. A recovery
+/// must also last before it is reported.
 struct DiskWatch: Sendable {
     private let sickMilliseconds: Int64
     private let wellMilliseconds: Int64
-    /// When the trouble began that is not over, in milliseconds since boot.
+    /// When the current trouble began, in milliseconds since boot.
     private(set) var since: Int64?
-    /// The last moment at which it was seen to take no writes.
+    /// When the disk was last known to take no writes.
     private var lastSeen = Int64.min
     private var isInTrouble = false
     private var cause = DiskState.failing
-    /// What others are told.
+    /// The state reported to other nodes.
     private(set) var state = DiskState.well
 
-    /// `sick`: how long writes fail before the disk counts as sick; `well`: how long it takes them before it does not
-    /// any more. In milliseconds.
+    /// `sick` is how long writes must fail before the disk counts as sick, and `well` how long they must succeed before
+    /// it counts as well again, both in milliseconds.
     init(sick: Int64, well: Int64) {
         sickMilliseconds = sick
         wellMilliseconds = well
     }
 
-    /// When `advance` would change its mind, in milliseconds since boot; nil when nothing is to be awaited.
+    /// When `advance` is next due, in milliseconds since boot; nil if no change is pending.
     var nextDeadline: Int64? {
         guard let since else { return nil }
         if isInTrouble { return state == .well ? since + sickMilliseconds : nil }
@@ -38,7 +38,7 @@ struct DiskWatch: Sendable {
         self.cause = cause == .well ? .failing : cause
     }
 
-    /// Everything is written.
+    /// Records that all delayed rows have been written.
     mutating func recover(now: Int64) {
         guard isInTrouble else { return }
         isInTrouble = false

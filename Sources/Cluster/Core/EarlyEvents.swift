@@ -1,7 +1,7 @@
 import Wire
 
-/// Events for channels that this node's log does not have. A producer may have heard from another node that the channel
-/// is made before the log has got that far here: so they wait a moment instead of being refused.
+/// Briefly holds events for channels that are not in this node's log yet, instead of refusing them. A producer may
+/// learn from another node that a channel exists before this node has applied that entry.
 struct EarlyEvents: Sendable {
     /// How long an event waits for its channel, in milliseconds: some heartbeats of the coordinator.
     static let patienceMilliseconds: Int64 = 1_000
@@ -17,7 +17,7 @@ struct EarlyEvents: Sendable {
     /// In the order in which they came.
     private var waiting: [Early] = []
 
-    /// When the first has waited long enough, in milliseconds since boot.
+    /// When the oldest event times out, in milliseconds since boot.
     var nextDeadline: Int64? { waiting.first?.until }
 
     /// Lets an event wait; false when too many do.
@@ -27,7 +27,7 @@ struct EarlyEvents: Sendable {
         return true
     }
 
-    /// Takes the events for a channel that has come.
+    /// Removes and returns the events for a channel that now exists.
     mutating func take(for channel: Key) -> [CoreInput] {
         guard !waiting.isEmpty else { return [] }
         let due = waiting.filter { $0.channel == channel }

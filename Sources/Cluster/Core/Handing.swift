@@ -1,29 +1,31 @@
 import Wire
 
-/// Shards that are being handed over: no new versions and sends, the requests in flight are waited for, then the shard
-/// is let go and the coordinator gives it to a replica that has everything. A node that is to stop hands all over.
+/// Tracks shards that are being handed over. The owner stops new versions and sends, waits for requests in flight and
+/// releases the shard; the coordinator then gives it to an up-to-date replica. A draining node hands over all its
+/// shards.
 ///
-/// Some at a time, counted by their names and until their new owners serve them: a key is without service only for as
-/// long as the few beside it take to be read.
+/// The number of shards and names in transit is limited, and they count until their new owner serves them. A key is
+/// therefore unavailable only while that small group is loaded.
 struct Handing: Sendable {
     private static let everyMilliseconds: Int64 = 10
-    /// How long a shard that has another owner is believed to be on its way there without word, in milliseconds.
+    /// How long to wait for a new owner to confirm that it serves a shard, in milliseconds.
     private static let unservedMilliseconds: Int64 = 500
 
     /// A shard under way.
     struct Item {
-        /// When it is let go whatever is in flight, or believed to be served, in milliseconds since boot.
+        /// The deadline, in milliseconds since boot. In `shards`, the shard is then released despite requests in
+        /// flight; in `unserved`, it is then assumed to be served.
         let until: Int64
         let names: Int
     }
 
-    /// What the coordinator wants let go, with the epochs that it means.
+    /// The shards that the coordinator asked this node to release, with the epoch of each request.
     private(set) var wanted: [UInt16: UInt64] = [:]
     /// Shards to be let go as soon as they are quiet.
     private(set) var shards: [UInt16: Item] = [:]
     /// Shards that others own now and do not serve yet, as far as is known.
     private var unserved: [UInt16: Item] = [:]
-    /// Everything goes.
+    /// Whether the node is handing over all its shards.
     private(set) var isDraining = false
     /// The node leaves for good: it stays until its copies are elsewhere, too.
     private(set) var isFinal = false
@@ -33,7 +35,7 @@ struct Handing: Sendable {
     private var lookAt: Int64 = .min
     /// When draining is given up.
     private(set) var giveUpAt: Int64 = .max
-    /// Nothing is let go before the coordinator knows that this node is to have nothing, or for so long.
+    /// A drain releases no shard until the coordinator knows of the drain or this time has passed.
     private(set) var announceUntil: Int64 = .min
 
     var nextDeadline: Int64? {
@@ -46,17 +48,17 @@ struct Handing: Sendable {
     /// Shards that are under way.
     var count: Int { shards.count + unserved.count }
 
-    /// Names in these.
+    /// The number of names in the shards that are under way.
     var names: Int {
         shards.values.reduce(0) { $0 + $1.names } + unserved.values.reduce(0) { $0 + $1.names }
     }
 
-    /// The coordinator wants this one; at most one epoch of each is remembered.
+    /// Queues the coordinator's request to release a shard, replacing any earlier request for it.
     mutating func want(_ shard: UInt16, epoch: UInt64) {
         if !contains(shard) { wanted[shard] = epoch }
     }
 
-    /// It is begun with, or not meant any more.
+    /// Removes a request that was started or is obsolete.
     mutating func unwant(_ shard: UInt16) { wanted[shard] = nil }
 
     mutating func add(_ shard: UInt16, names: Int, until: Int64) {
@@ -65,16 +67,16 @@ struct Handing: Sendable {
         shards[shard] = Item(until: until, names: names)
     }
 
-    /// Somebody else owns it, and is to say when it is served.
+    /// Records that the shard has a new owner, and waits for that owner to confirm that it serves the shard.
     mutating func moveOn(_ shard: UInt16, now: Int64) {
         guard let item = shards.removeValue(forKey: shard) else { return }
         unserved[shard] = Item(until: now + Self.unservedMilliseconds, names: item.names)
     }
 
-    /// It is not to be let go any more.
+    /// Cancels the hand-over of a shard.
     mutating func forget(_ shard: UInt16) { shards[shard] = nil }
 
-    /// Its new owner serves it: there may be room for the next.
+    /// Records that the new owner serves the shard, which may make room for the next hand-over.
     mutating func noteServed(_ shard: UInt16) {
         if unserved.removeValue(forKey: shard) != nil { lookAt = .min }
     }

@@ -1,19 +1,19 @@
 import Wire
 
-/// What is wrong with the way to another node's data port and back.
+/// A fault on the link to another node's data port, in either direction.
 public enum LinkTrouble: Hashable, Sendable {
     /// Nothing is answered.
     case silent
-    /// Small messages are answered, large ones are not: something on the way drops packets as large as machines send.
+    /// Small messages are answered but large ones are not: the network drops full-sized packets.
     case smallOnly
 }
 
-/// Whether the data ports of the others answer. That they live says nothing of it: membership, leases and the log have
-/// ports of their own.
+/// Probes the data ports of the other members. A live member's data port may be unreachable, because membership, leases
+/// and the log use a different port.
 ///
-/// Each living member is asked all the time, now and then with a large question. A link on which much was not answered
-/// is in trouble until a large answer comes back. A node that gets no second copy of its changes for that reason is
-/// *stranded*; it is not any more when its links have been well for a while, which grows when that does not last.
+/// Each live member is probed regularly, now and then with a large probe. After several unanswered probes a link is in
+/// trouble until a large one is answered. A node whose changes get no second copy for that reason is *stranded* until
+/// its links have worked for a while. That wait grows with each relapse.
 struct LinkWatch: Sendable {
     struct Question {
         let node: NodeID
@@ -22,35 +22,35 @@ struct LinkWatch: Sendable {
     }
 
     private struct Link {
-        /// Questions since the last answer. They are counted rather than timed: when this machine stands still nobody
-        /// is asked, and nobody owes an answer.
+        /// Probes since the last answer. They are counted rather than timed, so that a pause of this machine does not
+        /// make its peers look silent.
         var unanswered = 0
-        /// The large question that is under way.
+        /// The number of the large probe in flight.
         var large: UInt64?
-        /// Large questions in a row that were not answered while later ones were.
+        /// Consecutive large probes that went unanswered although later probes were answered.
         var largeLost = 0
         var largeAt = Int64.min
         var trouble: LinkTrouble?
     }
 
-    /// Between two questions to a member, in milliseconds.
+    /// The interval between probes of a member, in milliseconds.
     private static let askMilliseconds: Int64 = 500
-    /// So many unanswered questions in a row make a link silent: others have noticed by then when the node is dead.
+    /// Consecutive unanswered probes that make a link silent. By then membership would have noticed a dead node.
     private static let unansweredMax = 6
-    /// Between two large questions that are answered.
+    /// The interval between large probes while they are answered.
     private static let largeMilliseconds: Int64 = 60_000
-    /// The same while they get lost, at first. Each holds up the small messages behind it for seconds.
+    /// The initial interval between large probes while they get lost. Each delays the messages behind it for seconds.
     private static let lostMilliseconds: Int64 = 15_000
     private static let wellMilliseconds: Int64 = 5_000
     private static let doublingsMax = 4
-    /// A node that was well for so long begins with the shortest wait again.
+    /// After this long without trouble, the count of relapses starts over.
     private static let forgivenMilliseconds: Int64 = 600_000
 
     private var links: [NodeID: Link] = [:]
     private var number: UInt64 = 0
     private(set) var nextDeadline: Int64? = .min
     private(set) var isStranded = false
-    /// When it was seen last that copies are lacking, and how often that came back soon.
+    /// When changes last lacked copies because of a link.
     private var lackedAt = Int64.min
     private var relapses = 0
 
@@ -63,7 +63,7 @@ struct LinkWatch: Sendable {
 
     // MARK: Links
 
-    /// Whom to ask what now. `members` may be dead for a while; only the `living` owe answers.
+    /// Returns the probes to send now. State is kept for all `members`, but only the `living` are probed.
     mutating func ask(_ living: [NodeID], of members: Set<NodeID>, now: Int64) -> [Question] {
         nextDeadline = now + Self.askMilliseconds
         links = links.filter { members.contains($0.key) }
@@ -86,7 +86,7 @@ struct LinkWatch: Sendable {
         return Question(node: node, number: number, isLarge: isLarge)
     }
 
-    /// A member has answered a question. Answers come in the order of the questions.
+    /// Records the answer to a probe. Answers arrive in the order of the probes.
     mutating func answered(_ number: UInt64, by node: NodeID, now: Int64) {
         guard var link = links[node], number <= self.number else { return }
         link.unanswered = 0
@@ -97,7 +97,7 @@ struct LinkWatch: Sendable {
                 link.trouble = nil
                 link.largeAt = now + Self.largeMilliseconds
             } else {
-                // One may have been lost with its connection, so it is tried again at once.
+                // A single loss may be due to a broken connection, so the first retry is immediate.
                 link.largeLost += 1
                 link.largeAt = now + (link.largeLost > 1 ? Self.lostMilliseconds << min(link.largeLost - 2, 1) : 0)
                 if link.largeLost > 1 { link.trouble = .smallOnly }
@@ -106,12 +106,12 @@ struct LinkWatch: Sendable {
         links[node] = link
     }
 
-    /// A member has answered something else on the same way.
+    /// Records an answer to a replication message, which also shows that the link works.
     mutating func heard(_ node: NodeID) { links[node]?.unanswered = 0 }
 
     // MARK: The node
 
-    /// Takes whether copies are lacking because of links; true when `isStranded` has changed.
+    /// Updates `isStranded` from whether link trouble leaves changes short of copies. Returns true if it changed.
     mutating func judge(lacksCopies: Bool, now: Int64) -> Bool {
         guard lacksCopies else {
             let patience = Self.wellMilliseconds << min(relapses, Self.doublingsMax)

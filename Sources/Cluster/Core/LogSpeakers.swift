@@ -1,30 +1,31 @@
 import Wire
 
-/// Whom a node believes about the coordinator's log. A follower takes and commits at once what the leader of a higher
-/// term says, so only who may lead is heard: else any node's key would be one to the whole cluster. Docs/Security.md
-/// says what is left to a voter's key.
+/// Decides whose consensus messages a node accepts. A follower at once appends and commits what the leader of a higher
+/// term sends, so only nodes that may lead are trusted. Otherwise any node's key would control the whole cluster.
+/// Docs/Security.md describes what a voter's key can still do.
 struct LogSpeakers: Sendable {
-    /// Who speaks, as far as this node knows.
+    /// What this node knows about the sender of a message.
     struct Speaker: Sendable {
         var node: NodeID
-        /// The one in its certificate.
+        /// The name in the sender's certificate.
         var name: String?
         /// The log says that it was removed for good.
         var isRemoved: Bool
     }
 
-    /// How long a node with a log hears no coordinator before it believes any member. Its log may be so old that it
-    /// names none of those who vote by now, and it cannot tell them from others: no vote of theirs is signed.
+    /// How long a node with a log goes without a leader before it trusts any member. Its log may be too old to name any
+    /// current voter, and votes are not signed, so it cannot tell voters from other members.
     static let patienceMilliseconds: Int64 = 30_000
-    /// The same for a newcomer, who has nothing to lose.
+    /// The same wait for a node with an empty log, which has nothing to lose.
     static let newcomerMilliseconds: Int64 = 3_000
-    /// How often a node that does not vote may name a later term than the leader's. One that voted once may know one,
-    /// and the leader has to begin above it.
+    /// The minimum interval at which a non-voter may report a later term than the leader's. A former voter may really
+    /// know such a term, and the leader then has to move above it.
     static let laterTermMilliseconds: Int64 = 60_000
 
-    /// Who is to vote by the configuration, whatever the log here says: a voter whose disk was replaced has another ID.
+    /// The configured voters, trusted whatever the local log says. They are matched by name because a voter gets a new
+    /// ID when its disk is replaced.
     private let names: Set<String>
-    /// When somebody led last, in milliseconds since boot.
+    /// When this node last knew of a leader, in milliseconds since boot.
     private var ledAt: Int64
     private var laterTermAt: [NodeID: Int64] = [:]
 
@@ -33,11 +34,11 @@ struct LogSpeakers: Sendable {
         ledAt = now
     }
 
-    /// Somebody leads, this node perhaps. To be told before time makes consensus forget it.
+    /// Records that there is a leader, possibly this node. Call it before a consensus tick can time the leader out.
     mutating func noteLeader(now: Int64) { ledAt = now }
 
-    /// Whether a message counts. `isRecovered`: an operator has made this node the only voter; it gives way when
-    /// another one was recovered, too.
+    /// Whether to accept a message. `isRecovered` means that an operator made this node the only voter. It then listens
+    /// to non-voters, so that it can yield to another node that was also recovered.
     mutating func hears(
         _ message: ConsensusMessage, from speaker: Speaker, _ consensus: Consensus, isRecovered: Bool, now: Int64
     ) -> Bool {
@@ -46,14 +47,14 @@ struct LogSpeakers: Sendable {
         switch message {
         case .append, .snapshot, .voteRequest, .transfer:
             return isRecovered && consensus.voters.voters == [consensus.me]
-        // Consensus takes them from voters only.
+        // Consensus itself ignores votes from non-voters.
         case .vote: return true
         case .appended(let term, _, _, _, _), .snapshotTaken(let term, _, _):
             return term <= consensus.term || mayNameLaterTerm(speaker.node, now: now)
         }
     }
 
-    /// Whether somebody may lead as far as this node can know.
+    /// Whether the sender could be a legitimate leader, as far as this node can tell.
     func mayLead(_ speaker: Speaker, _ consensus: Consensus, now: Int64) -> Bool {
         guard !speaker.isRemoved else { return false }
         if consensus.leader == speaker.node || consensus.mayVote(speaker.node) { return true }
@@ -71,8 +72,8 @@ struct LogSpeakers: Sendable {
 }
 
 extension Consensus {
-    /// Whether a node votes in the newest set that is certain, or in one behind it: a change of leader may bring any of
-    /// them back.
+    /// Whether a node is a voter in the newest committed configuration or a later one. Any of these may be in force
+    /// after a change of leader.
     func mayVote(_ node: NodeID) -> Bool {
         let certain = configurations.lastIndex { $0.index <= committed } ?? 0
         return configurations[certain...].contains { $0.set.voters.contains(node) }
@@ -80,21 +81,21 @@ extension Consensus {
 }
 
 extension NodeCore {
-    /// Whether a message about the coordinator's log counts.
+    /// Whether to accept a consensus message from this sender.
     mutating func hears(_ message: ConsensusMessage, from node: NodeID, now: Int64) -> Bool {
         guard let consensus else { return false }
         let (speaker, isRecovered) = (speaker(node), isRecovered)
         return speakers.hears(message, from: speaker, consensus, isRecovered: isRecovered, now: now)
     }
 
-    /// Whether a node may speak for the coordinator's log.
+    /// Whether a node could legitimately lead the coordinator's log.
     func speaksForLog(_ node: NodeID, now: Int64) -> Bool {
         guard let consensus else { return false }
         return speakers.mayLead(speaker(node), consensus, now: now)
     }
 
-    /// Whether a node may say that this one's data directory is old. Where only this node votes, all who can know are
-    /// those who do not.
+    /// Whether to trust a peer's report on this node's data directory. With a single voter, any node that was not
+    /// removed is trusted, since only non-voters can check that voter.
     func knowsDirectories(_ node: NodeID, now: Int64) -> Bool {
         speaksForLog(node, now: now) || voters.count == 1 && state.members[node]?.isRemoved != true
     }

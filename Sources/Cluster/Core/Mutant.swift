@@ -9,7 +9,7 @@ public enum Mutant: String, CaseIterable, Sendable {
     case ignoreLogFreshness
     /// Half of the voters count as a majority.
     case majorityTooSmall
-    /// A follower acknowledges entries behind the ones it has compared.
+    /// A follower acknowledges entries beyond the ones it has compared.
     case staleTailAcknowledged
     /// A conflicting tail is cut in memory and not on disk.
     case truncateNotSaved
@@ -37,13 +37,13 @@ public enum Mutant: String, CaseIterable, Sendable {
     case leaseNotBoundToGeneration
     /// Shards are reassigned while their owner's lease runs.
     case reassignWithoutLeaseEnd
-    /// What has been decided once is not decided again when it was lost.
+    /// The coordinator does not repeat a decision that was lost.
     case edgeTriggered
     /// A change of replicas forgets the former ones at once.
     case formerNotKept
     /// A learner becomes a replica before it is in step.
     case swapInUnsyncedLearner
-    /// A lease counts before its holder knows what was decided of its shards meanwhile.
+    /// A lease takes effect before its holder has applied the placement changes that preceded it.
     case leaseBeforeState
     /// A node whose clock is off gets a lease.
     case clockRuleDropped
@@ -62,7 +62,7 @@ public enum Mutant: String, CaseIterable, Sendable {
 
     /// A change counts as committed when the owner alone has it.
     case copiesOnOwnerOnly
-    /// A new owner reads nobody.
+    /// A new owner does not read the other replicas.
     case noQuorumRead
     /// Replicas take copies of epochs below their promise.
     case noEpochFence
@@ -89,7 +89,7 @@ public enum Mutant: String, CaseIterable, Sendable {
 
     /// A node goes on with an old copy of its data directory.
     case oldDirectoryTrusted
-    /// What waited for a slow disk counts as a retry although batches before it may still fail.
+    /// Rows that waited for a slow disk are flagged as a retry although earlier batches may still fail.
     case retryLacksRows
     /// A node whose disk takes no writes tells nobody.
     case sickDiskHidden
@@ -100,7 +100,7 @@ public enum Mutant: String, CaseIterable, Sendable {
     case sendWithoutLease
     /// A take-over sends nothing again.
     case noReassertion
-    /// A take-over sends what is not to be sent yet.
+    /// A take-over sends records before their `not_before_ms`.
     case timesForgotten
     /// A re-assertion rings.
     case reassertionRings
@@ -116,20 +116,20 @@ public enum Mutant: String, CaseIterable, Sendable {
     case sendBeforeCommit
     /// An ended name takes updates.
     case endNotFinal
-    /// Repeated event IDs are events again.
+    /// An event with a repeated ID is treated as a new event.
     case repeatsForgotten
     /// A shard that moved away goes on being sent from here.
     case lanesKeepMovedShards
     /// A start that was under way when its shard moved is sent again.
     case startSentAgain
-    /// Who takes the registry over begins with an empty one.
+    /// A node that takes over the registry begins with an empty one.
     case registryForgotten
-    /// A node that does not keep the registry does not listen to it.
+    /// A node that does not own the registry ignores its changes.
     case registryNotHeard
 
-    /// A token that was taken off stays on disk.
+    /// A removed update token stays on disk.
     case tokenStaysStored
-    /// So does a push-to-start token.
+    /// A removed push-to-start token stays on disk.
     case startTokenStaysStored
     /// A release costs one request, however many follow the name.
     case audienceNotCounted
@@ -138,6 +138,6 @@ public enum Mutant: String, CaseIterable, Sendable {
 
     /// An answered event goes on counting against its session's credit.
     case creditKept
-    /// A receipt is told twice.
+    /// A receipt is sent twice.
     case receiptToldTwice
 }

@@ -1,37 +1,37 @@
 import Delivery
 
-/// What time it is, whatever somebody does to the machine's wall clock.
+/// Keeps the node's time steady when the machine's wall clock jumps.
 ///
-/// The wall clock is believed as long as it runs with the clock of the boot. When it jumps against that one, somebody
-/// has set it, or the machine was paused while its clock of the boot stood still. From then on the time is reckoned
-/// from before the jump, and the node has no lease, until the coordinator has given one to the new clock.
+/// The wall clock is trusted while it advances with the boot clock. A jump between the two means that the wall clock
+/// was set, or that the machine was paused with its boot clock stopped. The node then keeps the offset from before the
+/// jump, and has no lease until the coordinator accepts the new time by granting one.
 struct NodeClock: Sendable {
-    /// What a look at the clocks has shown.
+    /// How the wall clock has changed relative to the boot clock.
     enum Change: Hashable {
         case none
         /// The wall clock has moved a little, in milliseconds.
         case moved(Int64)
-        /// It was set, by so many milliseconds.
+        /// The wall clock has jumped by this many milliseconds.
         case stepped(Int64)
     }
 
-    /// Readings of two clocks are this far apart, in milliseconds, though none has moved.
+    /// Changes of the offset up to this many milliseconds are noise from reading two clocks.
     private static let jitterMilliseconds: Int64 = 20
 
-    /// The right time minus the clock of the boot; nil before the first look.
+    /// The trusted time minus the boot clock, in milliseconds; nil before the first `read`.
     private(set) var right: Int64?
-    /// The same of what the wall clock shows.
+    /// The machine's wall clock minus the boot clock, in milliseconds.
     private var shown: Int64 = 0
-    /// Whether the coordinator has given a lease to the clock as it is now.
+    /// Whether the coordinator has granted a lease since the start or the last step.
     private(set) var isProven = false
-    /// The wall clock was set, and nobody has judged it since.
+    /// A step of the wall clock that the coordinator has not accepted yet.
     private(set) var step: ClockStep?
     private let isCareless: Bool
 
-    /// `isCareless`: believes whatever the wall clock shows, a known fault.
+    /// `isCareless` injects the fault `clockStepIgnored`: the wall clock is always trusted.
     init(isCareless: Bool) { self.isCareless = isCareless }
 
-    /// Looks at the machine's clocks; to be called before anything is done at that moment.
+    /// Compares the machine's clocks. Call it before `now` is used for anything else.
     mutating func read(_ now: Moment) -> Change {
         let before = shown
         shown = now.clockMilliseconds
@@ -39,7 +39,7 @@ struct NodeClock: Sendable {
             self.right = shown
             return .none
         }
-        // A clock that was set is looked at for its next step only.
+        // After a step, compare with the previous reading, so that the same step is not reported again.
         let move = shown &- (step == nil ? right : before)
         if move.magnitude > SendingLease.stepMilliseconds.magnitude {
             isProven = false
@@ -51,7 +51,7 @@ struct NodeClock: Sendable {
         return .moved(move)
     }
 
-    /// The coordinator has given a lease to the clock as it is: it is right. Returns the step that is over with that.
+    /// Trusts the current wall clock because the coordinator granted a lease. Returns the step that this resolves.
     mutating func prove() -> ClockStep? {
         defer { step = nil }
         if step != nil { right = shown }
@@ -59,14 +59,14 @@ struct NodeClock: Sendable {
         return step
     }
 
-    /// The moment with the right time in the place of what the wall clock shows.
+    /// `now` with the trusted time in place of the machine's wall clock.
     func corrected(_ now: Moment) -> Moment {
         Moment(
             wallMilliseconds: now.bootMilliseconds &+ (right ?? now.clockMilliseconds),
             bootMilliseconds: now.bootMilliseconds)
     }
 
-    /// The moment as the machine's own clocks show it: for others, who are to judge them.
+    /// `now` with the machine's own wall clock, for peers that check this node's clock.
     func uncorrected(_ now: Moment) -> Moment {
         Moment(wallMilliseconds: now.bootMilliseconds &+ shown, bootMilliseconds: now.bootMilliseconds)
     }

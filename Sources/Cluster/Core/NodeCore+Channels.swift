@@ -38,7 +38,7 @@ extension NodeCore {
         }
     }
 
-    /// Whether the log takes the row.
+    /// Proposes a channel row to the log; false if the log rejects it.
     private mutating func propose(_ key: [UInt8], _ value: [UInt8]?, now: Moment) -> Bool {
         let command = ClusterCommand.channel(key: key, value: value)
         let index = consensus?.propose(
@@ -47,9 +47,9 @@ extension NodeCore {
         return index != nil
     }
 
-    /// The catalogue begins again from what the log has, after the log did not take one of its rows.
+    /// Rebuilds the catalogue from the log after one of its rows was rejected.
     mutating func resumeChannels() {
-        // While another is to lead the log takes nothing: a channel made now could not be written down.
+        // The log rejects proposals during a leadership transfer, so a channel created now could not be recorded.
         guard coordinatesTerm != nil, consensus?.handOver == nil, channels.resumes(applied: stateIndex) else { return }
         channels.lead(state.channels, appIndex: owner.appIndex)
     }
@@ -57,7 +57,7 @@ extension NodeCore {
     /// Whether this node knows a channel of this name that takes events.
     public func hasChannel(_ key: Key) -> Bool { owner.channels[key.base]?.takesEvents == true }
 
-    /// The owner learns what the log says of a channel.
+    /// Passes a channel's state from the log to `OwnerCore`, followed by the events that waited for the channel.
     mutating func showChannel(_ row: [UInt8], now: Moment, into effects: inout [NodeEffect]) {
         let name = FormerChannels.name(besideKey: row) ?? row
         guard let key = Key(bytes: name + Key.firstInstance), let app = owner.appIndex[key.app] else { return }
@@ -71,8 +71,8 @@ extension NodeCore {
 
     // MARK: Events that come before their channel
 
-    /// Keeps an event back for whose channel the log may still come; false when it is to be answered now. The
-    /// coordinator knows every channel that anybody was told of.
+    /// Holds an event whose channel may yet appear in the log, or refuses it if too many wait. Returns false if the
+    /// request should be handled now. The coordinator never waits: it knows every channel whose creation was confirmed.
     mutating func waitsForChannel(_ request: CoreInput, now: Moment, into effects: inout [NodeEffect]) -> Bool {
         guard let (channel, origin) = request.channelEvent, owner.channels[channel]?.takesEvents != true,
             coordinatesTerm == nil

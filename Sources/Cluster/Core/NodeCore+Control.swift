@@ -2,7 +2,7 @@ import Codes
 import Delivery
 import Wire
 
-/// The control plane: who may speak, and which part hears it.
+/// Validates messages from other nodes, dispatches them to the parts of the core, and sends messages.
 extension NodeCore {
     mutating func control(
         _ message: ControlMessage, _ header: MeshHeader, now: Moment, into effects: inout [NodeEffect]
@@ -43,7 +43,7 @@ extension NodeCore {
         }
     }
 
-    /// Whether the sender's run is over, because a newer one has been heard of, or waits beside another process.
+    /// Whether the message is from a superseded run of the sender, or from a twin process that is kept waiting.
     func isOutdated(_ header: MeshHeader) -> Bool {
         guard let membership, let known = membership.row(header.sender)?.member.incarnation.generation else {
             return false
@@ -56,7 +56,7 @@ extension NodeCore {
         clusterOf[header.sender] = header.cluster
     }
 
-    /// A node of our cluster's name that belongs to none yet is told what the cluster is.
+    /// Sends the charter to a node that is configured with this cluster's name but has not joined yet.
     private mutating func greet(_ header: MeshHeader, now: Moment, into effects: inout [NodeEffect]) {
         guard let charter, header.cluster == .none, membership?.row(header.sender) != nil else { return }
         // The cluster may have been given another name since it was made.
@@ -85,7 +85,7 @@ extension NodeCore {
             let term = lease?.term
             lease?.handle(message, from: header.sender, now: now.bootMilliseconds, into: &answers)
             carryOut(answers, into: &effects)
-            // What was said of the shards when the coordinator was elected may have come before it coordinated.
+            // The report sent at the election may have arrived before the new leader began to coordinate.
             if lease?.term != term { shards?.reportAll(into: &shardEffects) }
         case .handOver(let term, let shards):
             guard term == consensus?.term, mayCoordinate(header.sender, now) else { return }
@@ -119,7 +119,8 @@ extension NodeCore {
         }
     }
 
-    /// Others do not say who a newcomer is, and without that it gets no answer.
+    /// Introduces the sender of a lease request to membership. Gossip does not introduce newcomers, and an unknown node
+    /// cannot be answered.
     private mutating func meet(_ message: CoordinationMessage, _ header: MeshHeader, now: Moment) {
         guard case .leaseRequest(_, let member, _, _) = message, member.id == header.sender,
             membership?.row(member.id) == nil
@@ -127,7 +128,7 @@ extension NodeCore {
         membership?.meet(member, cluster: header.cluster, now: clock.uncorrected(now), into: &membershipEffects)
     }
 
-    /// Whether a node may speak as the coordinator: nobody else does, as far as is known here.
+    /// Whether to accept a node as the coordinator: it is the known leader or, if there is none, it could lead.
     private func mayCoordinate(_ node: NodeID, _ now: Moment) -> Bool {
         consensus?.leader.map { $0 == node } ?? speaksForLog(node, now: now.bootMilliseconds)
     }
@@ -136,8 +137,8 @@ extension NodeCore {
         consensus?.canBe(term: term, wallMilliseconds: now.wallMilliseconds) ?? true
     }
 
-    /// Whether a node can be heard but has not answered a ping for so long that it is taken for dead: it would not hear
-    /// that it has a lease either, and others can serve what it owns.
+    /// Whether membership considers the sender dead although its messages arrive. A node that gets no pings would not
+    /// get its lease either, so its shards are better served by others.
     private func isDeaf(_ header: MeshHeader) -> Bool {
         guard let row = membership?.row(header.sender), row.state == .dead else { return false }
         return row.member.incarnation.generation == header.generation
@@ -153,7 +154,7 @@ extension NodeCore {
             return counters.leaps += 1
         }
         if hearLink(message, header, now: now, into: &effects) { return }
-        // Who is not answered asks again; what is missing here is found out when the disk takes writes.
+        // Dropping is safe: peers repeat unanswered requests, and gaps are detected once the disk takes writes again.
         guard takesPart, !(disk.isCongested && message.isToBeWritten) else { return counters.notTaken += 1 }
         shards?.handle(
             message, from: header.sender, generation: header.generation, batch: disk.openBatch,
@@ -162,7 +163,8 @@ extension NodeCore {
 
     // MARK: Sending
 
-    /// Sends on the control plane; to itself without the network. Nothing leaves before the generation is durable.
+    /// Sends on the control plane, or through `loopback` to this node itself. Nothing leaves the node before its
+    /// generation is durable.
     mutating func send(_ message: ControlMessage, to node: NodeID, into effects: inout [NodeEffect]) {
         if let effect = outgoing(message, to: node) { effects.append(effect) }
     }

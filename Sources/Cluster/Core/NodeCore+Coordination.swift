@@ -7,11 +7,11 @@ extension NodeCore {
     /// How often a coordinator that cannot serve looks whether another voter should lead, in milliseconds.
     private static let resignMilliseconds: Int64 = 1_000
 
-    /// Lets everything move on that waits for time.
+    /// Runs the timers of the core's parts.
     mutating func advance(now: Moment, into effects: inout [NodeEffect]) {
         let boot = now.bootMilliseconds
         watchReach(now: now, into: &effects)
-        // Nothing is said before the generation is durable, and what would be said is not said again for a second.
+        // Messages are dropped until the generation is durable, and membership would take a second to repeat them.
         if disk.durableBatch > 0 { membership?.tick(now: clock.uncorrected(now), into: &membershipEffects) }
         tryBootstrap(now: now, into: &effects)
         watchDirectory(now: now, into: &effects)
@@ -28,7 +28,7 @@ extension NodeCore {
         carryOutChannels(now: now, into: &effects)
     }
 
-    /// Says of this node whether it reaches APNs; the coordinator decides what follows.
+    /// Announces whether this node reaches APNs. The coordinator decides whether to move its shards.
     private mutating func watchReach(now: Moment, into effects: inout [NodeEffect]) {
         guard reachWatch.advance(now: now.bootMilliseconds) else { return }
         let isCutOff = reachWatch.isCutOff
@@ -39,8 +39,8 @@ extension NodeCore {
 
     // MARK: Role
 
-    /// The leader coordinates from the moment when it has applied an entry of its own term: then its state is the
-    /// cluster's.
+    /// Starts or stops coordinating when leadership changes. A leader coordinates once it has applied an entry of its
+    /// own term, because only then is its state known to be current.
     mutating func watchRole(now: Moment, into effects: inout [NodeEffect]) {
         guard let consensus else { return }
         if consensus.leader != knownCoordinator {
@@ -72,8 +72,9 @@ extension NodeCore {
         settle(now: now, into: &effects)
     }
 
-    /// Who coordinates talks to APNs about channels: a voter that reaches it should, once what this node owned is with
-    /// others. One whose disk is sick counts on the copies that others have of the log.
+    /// Transfers leadership from a hindered coordinator to a healthy voter, once its own shards have moved away. A
+    /// coordinator needs APNs to manage channels, and one with a sick disk depends on the other voters' copies of the
+    /// log.
     private mutating func resignIfHindered(now: Moment) {
         guard isHindered, now.bootMilliseconds >= resignAt, let consensus, let membership else { return }
         resignAt = now.bootMilliseconds + Self.resignMilliseconds
@@ -115,8 +116,8 @@ extension NodeCore {
         settle(now: now, into: &effects)
     }
 
-    /// Whom to ask who coordinates: the voters. Where none of those that are known lives any more, as for a newcomer
-    /// to a cluster whose first voters were all replaced, anybody who lives.
+    /// The nodes to ask when looking for the coordinator: normally the voters. A non-voter that knows no live voter
+    /// asks all live members, as when it joins a cluster whose first voters were all replaced.
     private func whoMayCoordinate(_ consensus: Consensus, _ membership: Membership) -> [NodeID] {
         let voters = consensus.voters.voters
         guard let me = record?.id, !voters.contains(me) else { return voters }
@@ -187,13 +188,13 @@ extension NodeCore {
         return Wire.shard(of: key, seed: (seed[0], seed[1]))
     }
 
-    /// Who answers for a key.
+    /// Where to send a request about a key.
     public func route(_ key: Key, now: Moment) -> Routing {
         guard let shard = shard(of: key) else { return .nowhere(Fault(.shardMoves, "the node has no cluster yet")) }
         return route(shard: shard, now: now)
     }
 
-    /// Who keeps the tokens of devices.
+    /// Where to send a request about the tokens of devices: to the registry's owner.
     public func routeRegistry(now: Moment) -> Routing { route(shard: Shard.registry, now: now) }
 
     private func route(shard: UInt16, now: Moment) -> Routing {
@@ -211,14 +212,14 @@ extension NodeCore {
         return .here
     }
 
-    // One part each, as for `nextDeadline`: reading several parts in one function costs the compiler very much.
+    // Each accessor reads one field, to keep the compile time down; see the note below `nextDeadline`.
     private var isCoordinator: Bool { coordinatesTerm != nil }
     private func placedOwner(of shard: UInt16) -> NodeID? { state.placement.owner(of: shard) }
     private func isActive(_ shard: UInt16) -> Bool { shards?.isActive(shard) == true }
     private func owns(_ shard: UInt16) -> Bool { owner.owns(shard) }
     private func isHandedOver(_ shard: UInt16) -> Bool { handing.contains(shard) }
 
-    /// Who answers for channels.
+    /// Where to send a request for the coordinator, such as one about channels.
     public func routeCoordinator() -> Routing {
         if isCoordinator { return .here }
         guard let leader = coordinatorID, leader != id else {

@@ -1,12 +1,12 @@
 import Wire
 
-/// What another node says of shards is compared with the coordinator's log, which alone gives epochs: a promise of a
-/// far one, or rows that bear it, would take a shard from everybody who gets it later, on every disk and for good.
+/// Checks the epochs in replication messages against the coordinator's log, which alone assigns them. A promise or row
+/// with an epoch far in the future would be stored on every replica and lock out all later owners for good.
 extension NodeCore {
-    /// This node may have heard one entry less than the one that speaks. Who is further behind is asked again.
+    /// How far a sender's epoch may be ahead, since the local log may lag. If it lags further, the sender retries.
     private static let epochsAhead: UInt64 = 1
 
-    /// The message without what cannot be; nil when nothing is left.
+    /// The message without its implausible parts; nil when nothing is left.
     func credible(_ message: ReplicationMessage) -> ReplicationMessage? {
         switch message {
         case .promise(let requests):

@@ -1,15 +1,15 @@
 import Delivery
 import Wire
 
-/// Whether this node may go on with what it has on disk.
+/// Runs the `DirectoryCheck`, which keeps a node from running on an old copy of its data directory.
 extension NodeCore {
-    /// Whether the node takes part: its data directory is the newest that anybody knows of it, and it understands what
-    /// the cluster is.
+    /// Whether the node takes part in the cluster: its data directory is confirmed, its run is not over, and it can
+    /// decode the cluster state.
     var takesPart: Bool { isConfirmed && !isOver && !isLeftBehind }
     private var isConfirmed: Bool { directory.isDone }
 
-    /// The node knows its cluster, from its directory or by the word of others. A directory of an earlier run is asked
-    /// about in both cases: a copy that was made before the node had joined bears its ID, too.
+    /// Starts the check once the charter is known, from disk or from a peer. A directory of an earlier run is checked
+    /// in both cases, because a copy made before the node joined has the same node ID.
     mutating func beginDirectoryCheck(among voters: VoterSet, now: Int64) {
         if let record, record.kept.generation != record.generation {
             directory = DirectoryCheck(
@@ -18,7 +18,7 @@ extension NodeCore {
         if directory.isDone { keepDirectory(now: now) }
     }
 
-    /// Asks about the directory until that is known, and marks it every minute afterwards.
+    /// Asks peers about the directory until the check is done, and then marks the directory every minute.
     mutating func watchDirectory(now: Moment, into effects: inout [NodeEffect]) {
         guard disk.durableBatch > 0 else { return }
         let boot = now.bootMilliseconds
@@ -40,14 +40,14 @@ extension NodeCore {
 
     private mutating func askAboutDirectory(into effects: inout [NodeEffect]) {
         for row in members where row.member.id != record?.id && row.state == .alive {
-            // The other node may have gone on with an old directory, and asks nobody any more.
+            // Send the peer its own mark unasked: it may be running on an old directory and have stopped asking.
             tellDirectory(of: row.member.id, into: &effects)
             send(.coordination(.directoryAsked), to: row.member.id, into: &effects)
         }
     }
 
-    /// From now on the directory is this run's. No lease is asked for before that is durable: the log must not know a
-    /// run that the directory does not.
+    /// Marks the directory with this run's generation. No lease is requested until that is durable; otherwise the log
+    /// could record a newer run than the directory does.
     mutating func keepDirectory(now: Int64) {
         record?.keep()
         writeRecord()
@@ -67,7 +67,7 @@ extension NodeCore {
         if let record { disk.write([record.write]) }
     }
 
-    /// Another node starts and wants to know what the log here says of its directory.
+    /// Answers a starting node with its mark from the local log, or with `diverged` if it is a witness.
     mutating func answerDirectory(_ node: NodeID, now: Moment, into effects: inout [NodeEffect]) {
         guard witnessesOfOldDirectory(now: now).contains(node) else { return tellDirectory(of: node, into: &effects) }
         send(.coordination(.directoryKnown(Incarnation(generation: 0), .diverged)), to: node, into: &effects)
@@ -86,7 +86,8 @@ extension NodeCore {
         state.members[node]?.mark ?? Incarnation(generation: 0)
     }
 
-    /// Of the entries of the log that are not known to be committed: no node says a mark before it is durable there.
+    /// A node's newest mark in the entries that are not applied yet. Uncommitted entries count too, because a node
+    /// announces a mark only once it is durable in its directory.
     private func laterMark(of node: NodeID) -> Incarnation {
         var newest = Incarnation(generation: 0)
         guard let consensus else { return newest }
@@ -106,8 +107,8 @@ extension NodeCore {
         return newest
     }
 
-    /// What another node's log says. An old directory is of no use: with it this node would vote twice, break promises
-    /// and count as a copy of what it does not have. It ends here, and begins anew with an empty one.
+    /// Handles a peer's report of this node's mark. With an old directory the node could vote twice, break promises and
+    /// count as a replica of rows that it lacks, so the run ends and the node restarts with an empty directory.
     mutating func hearOfDirectory(
         _ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID, now: Moment,
         into effects: inout [NodeEffect]
@@ -118,7 +119,8 @@ extension NodeCore {
             return directory.hearLate(known, standing, from: node, generation: run, now: now.bootMilliseconds)
         }
         guard knowsDirectories(node, now: now.bootMilliseconds) else { return counters.unheard += 1 }
-        // The others forget with their next start why this node waits, and must not get its rows mixed into theirs.
+        // Store the distrust: the peers forget the divergence when they restart, and this node's rows must never be
+        // merged with theirs.
         guard standing != .diverged else { return distrustDirectory() }
         let isOld = directory.hear(known, standing, from: node)
         if isOld, settings.mutant == .oldDirectoryTrusted { directory = DirectoryCheck() }

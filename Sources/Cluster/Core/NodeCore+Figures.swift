@@ -1,18 +1,19 @@
 public import Delivery
 public import Wire
 
-/// What an operator looks at, and what the shell needs to know.
+/// Read-only views of the core, for operators and the shell.
 ///
-/// Each of these reads one part. Where a function reads several parts of a value that cannot be copied, the compiler
-/// looks for each at every field of all others, which takes it up to a minute: callers with much to ask use these.
+/// Each accessor reads one part of the core. A function that reads several parts of a noncopyable value can take a
+/// minute to compile, because the compiler checks each access against every other field. Such functions should use
+/// these accessors.
 extension NodeCore {
-    /// Who this node is; nil until `finishRestore`.
+    /// This node's ID; nil until `finishRestore`.
     public var id: NodeID? { record?.id }
 
     /// The present run of this node; 0 until `finishRestore`.
     public var generation: UInt64 { record?.generation ?? 0 }
 
-    /// Where this node is.
+    /// This node's failure domain.
     public var zone: String { description.zone }
 
     /// The cluster's identity; nil until there is one.
@@ -24,13 +25,13 @@ extension NodeCore {
     /// Whether the log counts a node among the members.
     public func isPresent(_ node: NodeID) -> Bool { state.members[node]?.isRemoved == false }
 
-    /// Who has what of a shard.
+    /// A shard's entry in the placement.
     public func entry(of shard: UInt16) -> ShardEntry { state.placement[shard] }
 
     /// Effects that wait for disk and copies.
     public var heldBackCount: Int { owner.heldBackCount + disk.heldCount }
 
-    /// How long the devices of the worst key that is owned here have lacked its newest state, in milliseconds.
+    /// The longest time for which the devices of a key owned here have lacked its newest state, in milliseconds.
     public mutating func ageOfNewestUnsent(now: Moment) -> Int64 { owner.ageOfNewestUnsent(now: now) }
 
     /// The names owned here that have lacked their newest state for longer than this, by app.
@@ -43,14 +44,14 @@ extension NodeCore {
         owner.channelTroubles(now: now)
     }
 
-    /// What others are told of this node's disk, and since when it has been in trouble, in milliseconds since boot; nil
-    /// while it takes writes.
+    /// The disk state reported to peers and when the trouble began, in milliseconds since boot; nil while the disk
+    /// counts as well.
     public var diskTrouble: (state: DiskState, since: Int64)? {
         guard diskWatch.state != .well, let since = diskWatch.since else { return nil }
         return (diskWatch.state, since)
     }
 
-    /// What is wrong with the way to another member's data port and back; nil while messages get through.
+    /// The fault on the link to a member's data port; nil while messages get through.
     public func linkTrouble(with node: NodeID) -> LinkTrouble? { linkWatch.trouble(with: node) }
 
     // MARK: Members
@@ -61,10 +62,10 @@ extension NodeCore {
     /// What membership knows of a node.
     public func member(_ id: NodeID) -> MemberRow? { membership?.row(id) }
 
-    /// The member of a name: who is alive or suspect rather than not, then the latest run.
+    /// The member with this name. If there are several, prefers one that is alive or suspect, then the latest run.
     public func member(named name: String) -> Member? { membership?.member(named: name) }
 
-    /// The name of a node as far as the cluster's own word goes: of the log or the charter rather than of gossip.
+    /// A node's name, taken from the log or the charter if possible and otherwise from gossip.
     public func knownName(of id: NodeID) -> String? {
         state.members[id]?.member.name ?? charter?.voters.first { $0.id == id }?.name
             ?? membership?.row(id)?.member.name
@@ -76,20 +77,20 @@ extension NodeCore {
     /// How long a ping to a node takes there and back, in milliseconds; nil until it was measured.
     public func roundTrip(to id: NodeID) -> Int64? { membership?.roundTrip(to: id) }
 
-    /// Whether the disk has spoilt this node's vote or its copy of the coordinator's log: it neither votes nor stands.
+    /// Whether this node's stored vote or log is corrupt. It then neither votes nor stands for election.
     public var isVoteDamaged: Bool { consensus?.isDamaged ?? false }
 
-    /// The nodes that wait outside because they know a newer data directory of this node than the one it went on with.
+    /// The nodes that do not join because they know a newer data directory of this node than the one it is using.
     public func witnessesOfOldDirectory(now: Moment) -> [NodeID] { directory.witnesses(now: now.bootMilliseconds) }
 
-    /// What the coordinator knows of a member's clock; nil on every other node, and for who has not asked for a lease
+    /// What the coordinator knows of a member's clock; nil on other nodes, or if the member has not asked for a lease
     /// lately.
     public func memberClock(of id: NodeID, now: Moment) -> MemberClock? {
         coordinatesTerm == nil ? nil : coordinator?.clock(of: id, now: now)
     }
 
-    /// How far this machine's wall clock was set, while the coordinator has not found it right again: the node has no
-    /// lease for that reason. Nil when the clock is well.
+    /// A jump of this machine's wall clock that the coordinator has not accepted yet, or nil. The node has no lease
+    /// meanwhile.
     public var clockStep: ClockStep? { clock.step }
 
     /// What membership counted.
@@ -103,8 +104,8 @@ extension NodeCore {
     /// The coordinator's term; 0 before there is a cluster.
     public var term: UInt64 { consensus?.term ?? 0 }
 
-    /// How long a member still owns nothing because it flaps, in milliseconds; nil when it may own, or this node does
-    /// not coordinate.
+    /// How much longer a flapping member is barred from owning shards, in milliseconds; nil if it is not barred or this
+    /// node does not coordinate.
     public func flapPenalty(of id: NodeID, now: Moment) -> Int64? {
         coordinatesTerm == nil ? nil : coordinator?.flapPenalty(of: id, now: now)
     }
@@ -123,10 +124,10 @@ extension NodeCore {
 
     // MARK: Shards
 
-    /// What this node is for a shard.
+    /// This node's role for a shard.
     public func role(of shard: UInt16) -> ShardRole { shards?.role(shard) ?? .none }
 
-    /// Whether this node's copy of a shard counts when a new owner reads.
+    /// Whether this node's copy of a shard counts towards a new owner's read quorum.
     public func isValid(_ shard: UInt16) -> Bool { shards?.isValid(shard) ?? false }
 
     /// Whether another member has every change of a shard that is owned here.
@@ -143,7 +144,7 @@ extension NodeCore {
 }
 
 extension NodeCore {
-    /// Whether a caller is served: the node has its lease, and every shard that it owns has been taken over whole.
+    /// Whether the node is ready for callers: it has its lease and has finished taking over all its shards.
     public func isServing(now: Moment) -> Bool {
         guard let record, maySend(now: now), activated.isEmpty, state.placement.version > 0 else { return false }
         return owner.shardCount >= state.placement.entries.count { $0.owner == record.id }

@@ -1,10 +1,10 @@
 import Delivery
 import Wire
 
-/// How shards leave this node while it lives.
+/// Hands shards over to other nodes, at the coordinator's request or during a drain.
 extension NodeCore {
-    /// The coordinator asks for shards; those at other epochs are not meant. A node that drains lets everything go
-    /// anyway.
+    /// Queues the shards that the coordinator wants released, if this node owns them at the given epochs. A draining
+    /// node ignores the request, since it releases all its shards anyway.
     mutating func hand(_ items: [Progress.ShardEpoch]) {
         guard !handing.isDraining else { return }
         for item in items where isMine(item) { handing.want(item.shard, epoch: item.epoch) }
@@ -14,7 +14,7 @@ extension NodeCore {
         state.placement[item.shard].owner == record?.id && state.placement[item.shard].epoch == item.epoch
     }
 
-    /// Another node serves what it had from here.
+    /// Handles a new owner's confirmation that it serves shards that this node handed over.
     mutating func hearServed(_ items: [Progress.ShardEpoch], now: Moment) {
         for item in items where item.epoch >= state.placement[item.shard].epoch {
             if state.placement[item.shard].owner != record?.id {
@@ -33,7 +33,8 @@ extension NodeCore {
         membership?.describe({ $0.drain(forGood: isFinal) }, now: now)
     }
 
-    /// Lets go what is quiet, says so, and ends when nothing is left or nobody takes it.
+    /// Releases quiet shards and reports them to the coordinator. Ends a drain when it is complete, times out, or no
+    /// other node can take over.
     mutating func watchHanding(now: Moment, into effects: inout [NodeEffect]) {
         guard handing.isDue(now: now.bootMilliseconds), let record else { return }
         if handing.isDraining {
@@ -49,7 +50,7 @@ extension NodeCore {
                 continue
             }
             guard now.bootMilliseconds >= item.until || owner.isQuiet(shard) else { continue }
-            // One that is still being taken over, too: it would be served after all.
+            // Release a shard that is still being taken over too, or it would become active later.
             gone.append(shard)
             released.append(Progress.ShardEpoch(shard: shard, epoch: state.placement[shard].epoch))
         }
@@ -71,15 +72,15 @@ extension NodeCore {
         if isOver { endDrain(now: now, into: &effects) }
     }
 
-    /// Who leaves for good does not lead: it takes another coordinator to let it go. Asked for again and again: while
-    /// the lead is on its way that changes nothing.
+    /// Transfers leadership, because a node that leaves for good must be removed by another coordinator. Repeated calls
+    /// during the transfer have no effect.
     private mutating func resign(now: Moment, into effects: inout [NodeEffect]) {
         guard coordinatesTerm != nil else { return }
         consensus?.transfer(to: nil, now: now.bootMilliseconds, into: &consensusEffects)
         settle(now: now, into: &effects)
     }
 
-    /// Begins with as many shards as there is room for.
+    /// Starts handing over as many shards as the limits allow.
     private mutating func beginHanding(now: Moment) {
         guard handing.isDraining else {
             for (shard, epoch) in handing.wanted.sorted(by: { $0.key < $1.key }) {
@@ -95,20 +96,20 @@ extension NodeCore {
         }
     }
 
-    /// Who cannot serve has nothing to spare.
+    /// The limits do not apply to a hindered node, whose shards are not being served anyway.
     private var hasRoom: Bool {
         isHindered || handing.count < settings.handedShardsMax && handing.names < settings.handedNamesMax
     }
 
-    /// Where APNs is out of reach nothing is in flight that could be waited for.
+    /// Pauses a shard for its hand-over. A node that is cut off from APNs has no requests in flight to wait for.
     private mutating func begin(_ shard: UInt16, now: Moment) {
         let patience = reachWatch.isCutOff ? 0 : settings.drainMilliseconds
         handing.add(shard, names: owner.nameCount(of: shard), until: now.bootMilliseconds + patience)
         owner.pause(shard)
     }
 
-    /// Whether another replica stays to take the shard over. Nodes that all drain, as when everything is stopped, would
-    /// give it to each other for as long as they wait.
+    /// Whether a live replica that is not draining can take the shard. Without this check, nodes that all drain at once
+    /// would pass it back and forth until they time out.
     private func hasHeir(_ entry: ShardEntry) -> Bool {
         entry.replicas.contains { node in
             guard node != record?.id, let row = membership?.row(node) else { return false }
@@ -116,13 +117,13 @@ extension NodeCore {
         }
     }
 
-    /// Whether a shard counts on this node's copy.
+    /// Whether this node is still a replica or former replica of any shard.
     private var holdsCopies: Bool {
         guard let me = record?.id, state.members[me]?.isRemoved == false else { return false }
         return state.placement.entries.contains { $0.replicas.contains(me) || $0.former.contains(me) }
     }
 
-    /// Whether the coordinator gives this node nothing more.
+    /// Whether the log shows that this node takes no more shards.
     private var isKnownToDrain: Bool {
         record.flatMap { state.members[$0.id] }.map { $0.member.isDraining || !$0.takesShards } ?? false
     }

@@ -1,7 +1,8 @@
 public import Delivery
 public import Wire
 
-/// What a simulation looks at to judge a node by what is true of it and not by what it says. Nothing else reads it.
+/// Exposes internal state, so that the simulation can check a node without relying on its messages. Nothing else uses
+/// it.
 extension NodeCore {
     // MARK: The coordinator's log
 
@@ -17,8 +18,8 @@ extension NodeCore {
     /// Index of the last entry, committed or not.
     public var lastLogIndex: UInt64 { consensus?.lastIndex ?? 0 }
 
-    /// The sets of voters that may yet hold as far as this node knows, by index: the newest committed one and all
-    /// behind it, any of which a change of leader may bring back.
+    /// The newest committed set of voters and all later ones, with their log indices. Any of them may be in force after
+    /// a change of leader.
     public var possibleVoters: [(index: UInt64, voters: [NodeID])] {
         guard let consensus else { return [] }
         let first = consensus.configurations.lastIndex { $0.index <= consensus.committed } ?? 0
@@ -40,17 +41,16 @@ extension NodeCore {
 
     // MARK: Shards
 
-    /// Up to where this node's copy of a shard is complete.
+    /// The version up to which this node's copy of a shard is complete.
     public func watermark(of shard: UInt16) -> ShardVersion { shards?.watermark(shard) ?? .zero }
 
-    /// The epoch that this node has opened for a shard that it owns, and the change that it begins on; nil when it has
-    /// not come so far.
+    /// The epoch that this node opened for a shard, and the last version before it; nil unless the shard is open here.
     public func opened(_ shard: UInt16) -> (epoch: UInt64, base: ShardVersion)? { shards?.opened(shard) }
 
-    /// The change up to which this node's copy of a shard has forgotten what was deleted.
+    /// The version up to which this node has dropped a shard's tombstones.
     public func purged(of shard: UInt16) -> ShardVersion { shards?.purged(shard) ?? .zero }
 
-    /// The newest change of a shard that this node owns and takes for committed; zero when there is none.
+    /// The newest version of an owned shard that this node considers committed; zero when there is none.
     public func committed(of shard: UInt16) -> ShardVersion { shards?.committed(shard) ?? .zero }
 }
 

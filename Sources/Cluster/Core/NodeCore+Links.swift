@@ -1,19 +1,19 @@
 import Delivery
 import Wire
 
-/// The ways to the data ports of the other members.
+/// Sends and answers the probes of `LinkWatch` on the data plane.
 extension NodeCore {
     /// Larger than any packet that a machine sends.
     private static let largeBytes = 10_000
 
-    /// Asks the others whether they are reached, and says of this node whether its changes get their copies; the
-    /// coordinator decides what follows.
+    /// Probes the other members and announces whether this node is stranded. The coordinator decides whether to move
+    /// its shards.
     mutating func watchLinks(now: Moment, into effects: inout [NodeEffect]) {
         guard charter != nil, disk.durableBatch > 0, linkWatch.isDue(now: now.bootMilliseconds), let me = record?.id
         else { return }
         let members = Set(state.present.map(\.member.id)).subtracting([me])
         let rows = members.compactMap { membership?.row($0) }.filter { $0.state == .alive }
-        // While nodes are upgraded one by one, older ones are among them.
+        // Probe only if all live members support it; during a rolling upgrade some may not.
         let living = rows.allSatisfy(\.member.knowsLinks) ? rows.map(\.member.id).sorted() : []
         for question in linkWatch.ask(living, of: members, now: now.bootMilliseconds) {
             let padding = [UInt8](repeating: 0, count: question.isLarge ? Self.largeBytes : 0)
@@ -30,8 +30,8 @@ extension NodeCore {
         effects.append(.clusterNotice(.stranded(isStranded)))
     }
 
-    /// Whether the changes of a shard that is or may be owned here would be on too few disks, because of a link in
-    /// trouble. Where only nodes are missing, no other owner would do better.
+    /// Whether link trouble leaves a shard of which this node is a replica with too few reachable replicas to commit.
+    /// Dead nodes alone do not count, since another owner would do no better.
     private func lacksCopies(_ me: NodeID) -> Bool {
         let troubled = linkWatch.troubled
         guard !troubled.isEmpty else { return false }
@@ -47,7 +47,8 @@ extension NodeCore {
         return state == .alive || state == .suspect
     }
 
-    /// Takes what a message says of the way that it came; true when it says nothing else.
+    /// Answers probes and records answers as proof of a working link. Returns true if the message needs no further
+    /// handling.
     mutating func hearLink(
         _ message: ReplicationMessage, _ header: MeshHeader, now: Moment, into effects: inout [NodeEffect]
     ) -> Bool {

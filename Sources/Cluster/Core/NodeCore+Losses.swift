@@ -2,7 +2,7 @@ import Codes
 public import Delivery
 public import Wire
 
-/// Shards that are stuck, and the operator's word that sets them free.
+/// Lists stuck shards, and carries out an operator's commands to accept data loss or remove a member.
 extension NodeCore {
     /// The shards that nobody can serve at the moment; empty on a node that does not coordinate.
     public func stuckShards(now: Moment) -> [StuckShard] {
@@ -20,8 +20,8 @@ extension NodeCore {
         if !stuck.isEmpty { effects.append(.clusterNotice(.lossAccepted(shards: stuck.map(\.shard)))) }
     }
 
-    /// This node is to serve shards with what could be read of them. Those that it may not serve at these epochs get
-    /// another one when it lets go.
+    /// Opens shards with whatever copies could be read. Shards that are closed at these epochs are released, so that
+    /// the coordinator assigns new epochs.
     mutating func beginWithLoss(_ items: [Progress.ShardEpoch], into effects: inout [NodeEffect]) {
         var released: [Progress.ShardEpoch] = []
         for item in items where shards?.epoch(item.shard) == item.epoch {
@@ -47,7 +47,8 @@ extension NodeCore {
         effects.append(.clusterNotice(.memberRemoved(name: name)))
     }
 
-    /// Others say that this node was removed. Worth a word unless it is about to end for that very reason.
+    /// Records that the cluster has removed this node. Logs it once, unless the node is draining and about to stop
+    /// anyway.
     mutating func noteOwnRemoval(into effects: inout [NodeEffect]) {
         handing.noteRemoved()
         guard !isRemoved, !handing.isDraining else { return }
@@ -55,7 +56,7 @@ extension NodeCore {
         effects.append(.clusterNotice(.removed))
     }
 
-    /// The voters that come or go, or do not live; empty on a node that does not coordinate.
+    /// The voters that are joining, leaving or not alive; empty on a node that does not coordinate.
     public func unsettledVoters(now: Moment) -> [NodeID] {
         guard coordinatesTerm != nil, let coordinator, let membership, let consensus, let charter else { return [] }
         return coordinator.unsettledVoters(

@@ -2,7 +2,7 @@ public import Codes
 public import Delivery
 import Wire
 
-/// What a start makes of the rows on disk.
+/// Restores the core from the stored rows at startup, and bootstraps a new cluster.
 extension NodeCore {
     /// Takes one stored row; any order.
     public mutating func restore(kind: UInt8, key: [UInt8], value: [UInt8]) {
@@ -19,11 +19,11 @@ extension NodeCore {
         if record == nil { obstacle = StoredLayout.obstacle(known, key: key, value: value, isRead: false) }
     }
 
-    /// Ends the start. `randomBytes` (at least 64) make the node's identity, and the cluster's if this node makes one.
-    /// The generation grows in any case and is durable before the first packet leaves. Returns the faults of rows that
-    /// the disk has spoilt: they are left out, the others go on.
+    /// Ends the restore. `randomBytes` (at least 64) supply the identity of a new node, and of the cluster if this node
+    /// creates one. The generation always grows and is durable before the first packet leaves. Corrupt rows are
+    /// skipped, and a fault is returned for each.
     ///
-    /// When the node has no `id` afterwards it must not start, for the reason that is returned, and nothing is written.
+    /// If `id` is nil afterwards, the node must not start: the returned fault says why, and nothing is written.
     public mutating func finishRestore(
         randomBytes: [UInt8], now: Moment, into effects: inout [NodeEffect]
     ) -> [Fault] {
@@ -49,7 +49,7 @@ extension NodeCore {
         promisedBefore = shards.shards.map(\.promised)
         self.shards = shards
         if settings.isRestored { owner.retiresBefore = now.wallMilliseconds }
-        // Who keeps the registry sends what changes; what does not change is here already.
+        // The registry's owner sends only changes, so the stored copy is loaded first.
         observeRegistry()
         alignBatches()
         let me = description.member(record)
@@ -69,7 +69,7 @@ extension NodeCore {
         return faults
     }
 
-    /// Without a record the core does nothing, and what it has begun to write does not leave.
+    /// Clears `record`, which disables the core and keeps its pending writes from reaching the store.
     private mutating func refuseStart(_ obstacle: Fault) -> [Fault] {
         record = nil
         return [obstacle]
@@ -98,11 +98,11 @@ extension NodeCore {
 
     // MARK: Bootstrap
 
-    /// Makes the cluster if it may be made here and now: this node is the first of the voters, all of them live, and
-    /// nobody who was heard belongs to a cluster.
+    /// Creates the cluster if this node is the first configured voter, all voters are alive, and no live node already
+    /// belongs to a cluster.
     ///
-    /// A lone voter has no other one who would know, and may have lost the disk of a cluster that lives on in the
-    /// copies of others: it waits until everybody whom its configuration names has said that there is none.
+    /// A sole voter may have lost its disk while the cluster survives on other nodes, and has no other voter to ask. It
+    /// therefore waits until every seed has reported that it belongs to no cluster.
     mutating func tryBootstrap(now: Moment, into effects: inout [NodeEffect]) {
         guard charter == nil, settings.voters.first == description.name, disk.durableBatch > 0, !meetsCluster else {
             return
@@ -117,7 +117,7 @@ extension NodeCore {
         charterCluster(voters, seedBytes, now: now, into: &effects)
     }
 
-    /// Whether somebody lives who belongs to a cluster of this one's name: it is about to say which.
+    /// Whether a live node already belongs to a cluster of this name. That node will send its charter shortly.
     private var meetsCluster: Bool {
         (membership?.rows ?? []).contains { row in
             row.state == .alive && clusterOf[row.member.id].map { $0 != NodeID.none } ?? false
@@ -143,7 +143,7 @@ extension NodeCore {
         adopt(charter, now: now, into: &effects)
     }
 
-    /// This is the cluster from now on: there is no other way back than a wiped directory.
+    /// Joins the cluster of this charter. Only wiping the data directory undoes that.
     mutating func adopt(_ charter: Charter, now: Moment, into effects: inout [NodeEffect]) {
         guard self.charter == nil else { return }
         self.charter = charter

@@ -2,10 +2,10 @@ import Codes
 import Delivery
 import Wire
 
-/// What the parts want of each other: carried out until nobody wants anything more.
+/// Passes effects between the parts of the core until none is left.
 extension NodeCore {
     mutating func settle(now: Moment, into effects: inout [NodeEffect]) {
-        // Every round answers something that happened; a bound keeps a fault of ours from hanging the node.
+        // The effects should always run out. The bound keeps a bug from hanging the node.
         for _ in 0..<10_000 {
             if !membershipEffects.isEmpty {
                 settleMembership(now: now, into: &effects)
@@ -121,7 +121,8 @@ extension NodeCore {
         owner.membersCount = max(1, state.members.values.count(where: \.takesShards))
     }
 
-    /// Tells membership whom the log names and, once a lease has shown that it is up to date, that there are no others.
+    /// Tells membership which nodes the log has removed. Once a lease has shown the log to be current, also gives it
+    /// the full list of admitted nodes.
     mutating func noteMembers() {
         let removed = Set(state.members.filter(\.value.isRemoved).keys)
         membership?.setRemoved(removed)
@@ -129,7 +130,7 @@ extension NodeCore {
         membership?.setAdmitted(Set(state.members.keys).subtracting(removed))
     }
 
-    /// What others have said of a newcomer before was not believed.
+    /// Introduces a newly admitted node to membership, which has ignored gossip about it so far.
     private mutating func noteAdmitted(_ node: NodeID, now: Moment) {
         noteMembers()
         guard membership?.knowsAdmitted == true, let charter, let member = state.members[node]?.member else { return }
@@ -140,7 +141,7 @@ extension NodeCore {
         _ bytes: [UInt8], _ index: UInt64, now: Moment, into effects: inout [NodeEffect]
     ) {
         guard let installed = ClusterState(bytes: bytes) else {
-            // Whoever went on would serve by a state that is not the cluster's, and write it over the one on disk.
+            // Continuing would serve from an outdated state and overwrite the stored snapshot with it.
             isLeftBehind = true
             counters.unreadableEntries += 1
             return effects.append(.clusterNotice(.leftBehind))
@@ -174,7 +175,8 @@ extension NodeCore {
         shards?.place(shard, entry, batch: disk.openBatch, now: now.bootMilliseconds, into: &shardEffects)
     }
 
-    /// Consensus counts as applied what it has handed out; the state is that of this entry, which others may follow.
+    /// Takes a snapshot when the log is long. It uses the `index` just applied to `state`, because `consensus.applied`
+    /// also counts entries that are still queued as effects.
     private mutating func compactLog(upTo index: UInt64) {
         guard !isLeftBehind, let consensus, consensus.logEntries > settings.logEntriesKept else { return }
         let bytes = state.encode()
@@ -198,11 +200,11 @@ extension NodeCore {
             case .activated(let shard, _): activated.append(shard)
             case .deactivated(let shard):
                 gone.append(shard)
-                // Served, and not yet given to the owner.
+                // The registry was active but `OwnerCore` had not adopted it yet, so it has not seen these rows.
                 if shard == Shard.registry, !owner.owns(shard) { observeRegistry() }
             case .registryChanged(let rows):
                 if gone.contains(Shard.registry) {
-                    // Else it would count as kept here, and what came after it was let go would not be read.
+                    // Relinquish the registry first: `OwnerCore` ignores observed changes while it still owns it.
                     letGo(gone, now: now, into: &effects)
                     gone = []
                 }
@@ -259,7 +261,7 @@ extension NodeCore {
         takingOver = (0, 0)
     }
 
-    /// A node lets go no faster than others take over.
+    /// Tells former owners which shards are served now. They pace their hand-overs by these confirmations.
     private mutating func tellFormerOwners(
         _ formers: [NodeID: [Progress.ShardEpoch]], into effects: inout [NodeEffect]
     ) {
@@ -269,7 +271,7 @@ extension NodeCore {
         }
     }
 
-    /// The registry as it lies here is what this node reads until it keeps it or hears of changes.
+    /// Gives `OwnerCore` the whole local copy of the registry to look up tokens in.
     mutating func observeRegistry() {
         owner.observe(
             registry: rows(of: Shard.registry).map { (kind: $0.kind, key: $0.key, value: $0.value) }, isWhole: true,
@@ -289,8 +291,7 @@ extension NodeCore {
 
     // MARK: The owner
 
-    /// Carries out what the owner wants. Its rows go to the tables of their shards, which give them versions, store
-    /// them and send the copies.
+    /// Carries out the effects of `OwnerCore`. Its writes go to `ShardSet`, which versions, stores and replicates them.
     mutating func translateOwner(now: Moment, into effects: inout [NodeEffect]) {
         guard !ownerEffects.isEmpty else { return }
         let wanted = ownerEffects

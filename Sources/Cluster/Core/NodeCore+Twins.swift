@@ -1,15 +1,15 @@
 public import Delivery
 public import Wire
 
-/// Two processes that are this node: a clone of its disk was started, or a second container.
+/// Handles twins: two processes with one node's identity, as when a cloned disk or a second container is started.
 extension NodeCore {
-    /// For how long a refusal says something; it is repeated every minute.
+    /// How long a refusal stays current. Peers repeat it every minute.
     private static let refusalMilliseconds: Int64 = 70_000
 
-    /// Processes that run under the name of a member, which goes on.
+    /// Extra processes that use the name of a running member.
     public var twins: [Twin] { membership?.provenTwins ?? [] }
 
-    /// Why this node is not let in; nil when it is, or nobody has said so.
+    /// Why peers refuse to admit this node; nil if it is admitted or was not refused recently.
     public func refusal(now: Moment) -> (reason: RefusalReason, detail: String)? {
         guard let refusal, !takesPart || charter == nil || isShutOut(now: now),
             now.bootMilliseconds - refusal.bootMilliseconds < Self.refusalMilliseconds
@@ -22,19 +22,20 @@ extension NodeCore {
     private var hasHeardOfLaterRun: Bool { laterRun > 0 }
     private func isShutOut(now: Moment) -> Bool { !maySend(now: now) }
 
-    /// Somebody does not let this node in.
+    /// Records a peer's refusal to admit this node.
     ///
-    /// When that is because another process is this node, and this one does not take part yet, its directory is a copy:
-    /// the other one has gone on since it was made. That is kept, so that no later start trusts it either. The node
-    /// goes on asking, and others see it waiting.
+    /// If another process is running as this node and the directory check is not done, this directory is an outdated
+    /// copy. That is stored, so that later starts distrust it too. The node keeps asking to join, so peers see it
+    /// waiting.
     mutating func hearRefusal(_ reason: RefusalReason, _ detail: String, now: Moment) {
         refusal = (reason, detail, now.bootMilliseconds)
         guard reason == .running, !directory.isDone else { return }
         distrustDirectory()
     }
 
-    /// Others believe in a later run of this node: a copy of its directory was started, or somebody lies. Whoever
-    /// starts last is the one that counts, so the next run begins above it. That is at once when this one is shut out.
+    /// Handles a message addressed to a later generation of this node, which means that a copy of its directory was
+    /// started or the number is forged. The highest generation wins, so the number is stored and the next run starts
+    /// above it. If this run has no lease, it ends as soon as that is durable.
     mutating func noteLaterRun(_ generation: UInt64, now: Moment, into effects: inout [NodeEffect]) {
         guard let record, generation > record.generation, membership?.canHaveBegun(generation, now: now) == true else {
             return

@@ -2,30 +2,30 @@ import Codes
 public import Delivery
 public import Wire
 
-/// The core of a node: membership, consensus, placement, copies and the keys it owns, joined. Pure: time comes in,
-/// effects go out. Runs on the core thread.
+/// The core of a node: it joins membership, consensus, placement, replication and the keys that the node owns. It is
+/// pure (time comes in, effects go out) and runs on the core thread.
 ///
 /// One turn is any number of `handle` calls and one `endTurn`, which closes the turn's batch: all its rows become
-/// durable together. After a start, `restore` takes every stored row and `finishRestore` ends it. Docs/Cluster.md says
-/// how the parts work together.
+/// durable together. At startup, call `restore` for every stored row and then `finishRestore`. Docs/Cluster.md says how
+/// the parts work together.
 ///
-/// It cannot be copied: a look at one of its parts would else copy hundreds of references.
+/// The type is noncopyable because reading one of its parts could otherwise copy hundreds of references.
 public struct NodeCore: ~Copyable, Sendable {
-    /// What it was told once.
+    /// The settings, fixed at startup.
     public let settings: NodeCoreSettings
-    /// How it describes itself.
+    /// The node's name, zone, weight and addresses.
     public let description: NodeDescription
     /// The part that serves the shards this node owns.
     public internal(set) var owner: OwnerCore
-    /// Who this node is; nil until `finishRestore`.
+    /// The node's stored identity; nil until `finishRestore`.
     public internal(set) var record: NodeRecord?
-    /// What the cluster is; nil until there is one.
+    /// The cluster's identity, shard seed and first voters; nil until the node belongs to a cluster.
     public internal(set) var charter: Charter?
     /// What the log has built so far: members, placement, channels.
     public internal(set) var state = ClusterState()
     /// Counts since the start.
     public internal(set) var counters = NodeCounters()
-    /// What the shards that this node took over since its start had in them.
+    /// A summary of the contents of all shards taken over since the start.
     public internal(set) var adopted = RecoverySummary()
 
     var membership: Membership?
@@ -41,14 +41,14 @@ public struct NodeCore: ~Copyable, Sendable {
     var disk: Disk
     /// Whether the data directory is the newest that the cluster has seen of this node.
     var directory = DirectoryCheck()
-    /// The batch with which the directory became this run's.
+    /// The batch that marks the directory with this run's generation.
     var keptBatch: UInt64 = 0
     /// When the directory is marked next, in milliseconds since boot, and the mark that is on its way to disk.
     var markAt = Int64.max
     var marked: (batch: UInt64, mark: UInt32)?
-    /// The directory is an old copy: this run does nothing any more.
+    /// The run has ended and ignores all input: its directory is an old copy, or a later run superseded it.
     var isOver = false
-    /// A newer coordinator has said what the cluster is, in a form that this program does not know.
+    /// A coordinator with newer software sent a snapshot that this version cannot decode.
     var isLeftBehind = false
     var handing = Handing()
     var reachWatch: ReachWatch
@@ -60,7 +60,7 @@ public struct NodeCore: ~Copyable, Sendable {
     /// Why this program must not start with the data directory.
     var obstacle: Fault?
     var random: SplitMix64
-    /// What a cluster is made from, if this node makes one.
+    /// Random bytes for the cluster's ID and shard seed, in case this node bootstraps it.
     var seedBytes: [UInt8] = []
 
     /// Control messages of this node to itself.
@@ -77,19 +77,17 @@ public struct NodeCore: ~Copyable, Sendable {
     var clusterOf: [NodeID: NodeID] = [:]
     /// The cluster has removed this node for good, which it learns from others: its own log may end before that.
     public internal(set) var isRemoved = false
-    /// When the log that this node was recovered with gave way to that of another recovered one, in milliseconds since
-    /// boot.
+    /// When this node's recovered log was replaced by that of another recovered node, in milliseconds since boot.
     public internal(set) var gaveWayAt: Int64?
     var announcedLease = SendingLease(untilBootMilliseconds: .min)
     var hadLease = false
-    /// The epochs that this node had promised when it started, by shard: until it has heard the log, all it knows of
-    /// them.
+    /// The promised epoch of each shard at startup. Until the log is applied, peers' epochs are checked against these.
     var promisedBefore: [UInt64] = []
-    /// The latest run of this node that others believe in, when that is not this one.
+    /// The highest generation above its own by which peers have addressed this node; 0 if none.
     var laterRun: UInt64 = 0
-    /// The batch with which the next run begins above that.
+    /// The batch that stores `laterRun`.
     var laterRunBatch: UInt64 = 0
-    /// Why others did not let this node in, and when they said so last.
+    /// Why and when a peer last refused to admit this node.
     var refusal: (reason: RefusalReason, detail: String, bootMilliseconds: Int64)?
     var knownCoordinator: NodeID?
 
@@ -114,13 +112,13 @@ public struct NodeCore: ~Copyable, Sendable {
         diskWatch = DiskWatch(sick: settings.sickMilliseconds, well: settings.foundMilliseconds)
     }
 
-    /// The sending threads have not taken yet all that was released: nothing more is until they have.
+    /// Whether released records still wait for the sending threads. No more are released while this is true.
     public var lanesAreFull: Bool {
         get { owner.lanesAreFull }
         set { owner.lanesAreFull = newValue }
     }
 
-    /// Takes what callers may do from now on. Before it is told, everybody may do everything.
+    /// Sets the callers' rights. Until the first call, everything is allowed.
     public mutating func use(_ rights: any CallerRights, now: Moment) { owner.use(rights, now: now) }
 
     // MARK: Turns
@@ -167,7 +165,7 @@ public struct NodeCore: ~Copyable, Sendable {
         alignBatches()
     }
 
-    /// The owner's changes of a turn bear the number of the batch that their rows are in.
+    /// Gives `OwnerCore` and `Disk` the same open batch number, so that changes name the batch that stores their rows.
     mutating func alignBatches() {
         let batch = max(disk.openBatch, owner.openBatch)
         disk.open(batch: batch)
@@ -185,8 +183,8 @@ public struct NodeCore: ~Copyable, Sendable {
         ].compactMap { $0 }.min()
     }
 
-    // One part each: in a function that reads several parts of a value that cannot be copied, the compiler looks for
-    // each of them at every field of all others. Together these lines took 40 seconds of every build.
+    // Each accessor reads one part. When a function reads several parts of a noncopyable value, the compiler checks
+    // each access against every other field; as one function, these lines added 40 seconds to every build.
     private var hasActivated: Bool { !activated.isEmpty }
     private var isOnDisk: Bool { disk.durableBatch > 0 }
     private var hasCluster: Bool { charter != nil }
@@ -250,8 +248,8 @@ public struct NodeCore: ~Copyable, Sendable {
         noteTrouble(cause, batch, since: now.bootMilliseconds, now: now, into: &effects)
     }
 
-    /// Looks whether the disk still answers, and says of this node whether it does; the coordinator decides what
-    /// follows.
+    /// Checks for hanging writes and announces changes of the disk's state. The coordinator decides whether to move
+    /// shards.
     private mutating func watchDisk(now: Moment, into effects: inout [NodeEffect]) {
         if disk.look(now: now.bootMilliseconds) {
             let since = now.bootMilliseconds - disk.waited
@@ -268,12 +266,12 @@ public struct NodeCore: ~Copyable, Sendable {
         _ cause: DiskState, _ batch: UInt64, since: Int64, now: Moment, into effects: inout [NodeEffect]
     ) {
         diskWatch.fail(cause, since: since, now: now.bootMilliseconds)
-        // It would vote for itself and never have that on disk.
+        // The node must not stand for election, because it could not store its own vote.
         consensus?.mayStand = false
         handOver(.storeFailed(batch: batch), now: now, into: &effects)
     }
 
-    /// It lives and cannot serve what it owns: others should, if they can.
+    /// Whether the node is alive but cannot serve its shards, which should then move to other nodes if possible.
     var isHindered: Bool { isCutOff || isSick || isStranded }
     private var isCutOff: Bool { reachWatch.isCutOff }
     private var isStranded: Bool { linkWatch.isStranded }
@@ -284,9 +282,9 @@ public struct NodeCore: ~Copyable, Sendable {
 public struct NodeCounters: Hashable, Sendable {
     /// Control messages that named another cluster, another node or an old generation.
     public var misaddressed: UInt64 = 0
-    /// Messages with a term, an index or a generation that nobody can have counted to.
+    /// Messages with an implausibly high term, index, epoch or generation.
     public var leaps: UInt64 = 0
-    /// Messages about the coordinator's log of nodes that may not speak for it.
+    /// Consensus messages and directory reports that were ignored because the sender may not lead the log.
     public var unheard: UInt64 = 0
     /// Messages for nodes that are not known.
     public var unaddressable: UInt64 = 0
@@ -296,10 +294,10 @@ public struct NodeCounters: Hashable, Sendable {
     public var letGo: UInt64 = 0
     /// How often this machine's wall clock was set.
     public var clockSteps: UInt64 = 0
-    /// Messages about copies that were not taken: too much waited for a disk that took no writes, or this node did not
-    /// know yet whether its data directory is an old one.
+    /// Replication messages that were dropped because the disk was congested or the node was not taking part, as during
+    /// its directory check.
     public var notTaken: UInt64 = 0
-    /// Stored rows that the disk had spoilt, left out at the start.
+    /// Corrupt stored rows that were skipped at the start.
     public var spoiltRows: UInt64 = 0
     /// Log entries that could not be read.
     public var unreadableEntries: UInt64 = 0

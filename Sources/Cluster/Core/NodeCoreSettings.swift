@@ -1,13 +1,13 @@
 public import Delivery
 import Wire
 
-/// What the core of a node is told once.
+/// The settings of a node's core, fixed at startup.
 public struct NodeCoreSettings: Sendable {
     /// How keys are served.
     public var core: CoreSettings
     /// Budgets and pacing.
     public var admission = AdmissionSettings()
-    /// What the configuration calls the cluster; a node of another name is refused.
+    /// The cluster's configured name. Nodes configured with another cluster name are refused.
     public var clusterName: String
     /// Names of the nodes that vote at bootstrap, in the configuration's order.
     public var voters: [String]
@@ -29,25 +29,25 @@ public struct NodeCoreSettings: Sendable {
     public var adoptedRowsPerTurn = 1_000
     /// Most shards of a node that are on their way to others at once.
     public var handedShardsMax = 128
-    /// Names after which no further shard is let go before others serve some of those that were: each is without
-    /// service until all that are on their way with it are read.
+    /// No further hand-over starts while this many names are in transit. A name is unavailable until all that move with
+    /// it are loaded.
     public var handedNamesMax = 4_096
     /// How long a node that is to stop waits for requests in flight before it lets its shards go, in milliseconds.
     public var drainMilliseconds: Int64 = 1_500
     /// How long a node that leaves for good waits for its copies to be replaced before it goes anyway, in milliseconds.
     public var leaveMilliseconds: Int64 = 50_000
-    /// How long APNs is out of reach before the node says that others should own what it owns, in milliseconds.
+    /// How long APNs must be unreachable before the node reports that it is cut off, in milliseconds.
     public var cutOffMilliseconds: Int64 = 2_000
     /// How often the data directory is marked, so that older copies of it are known, in milliseconds.
     public var markMilliseconds: Int64 = 60_000
-    /// An operator says that the data directory comes from a backup, as those of all other nodes do: nobody can know
-    /// better, and nothing that it holds is sent again.
+    /// An operator has declared all nodes' data directories to be restored from backups. Newer marks known to other
+    /// restored nodes are then ignored, and the restored records are not sent again.
     public var isRestored = false
-    /// How long the disk takes no writes before the node says so of itself, in milliseconds.
+    /// How long writes must fail before the node reports its disk as sick, in milliseconds.
     public var sickMilliseconds: Int64 = 2_000
     /// How long a write may be under way before the disk counts as one that hangs, in milliseconds.
     public var hangMilliseconds: Int64 = 5_000
-    /// How long APNs is reached, or the disk takes writes, again before it says that it may own, in milliseconds.
+    /// How long APNs or the disk must work again before the node reports that it can own shards, in milliseconds.
     public var foundMilliseconds: Int64 = 5_000
     /// A known fault, for the simulation.
     public var mutant: Mutant?

@@ -5,10 +5,9 @@ public import Wire
 public enum MeshTarget: Hashable, Sendable {
     /// A node that has described itself.
     case member(Member)
-    /// An address of the configuration, of which no more is known: the name is the configuration's, for its
-    /// certificate.
+    /// A configured address whose node is not known yet. The configured name selects its certificate.
     case seed(name: String, control: String)
-    /// A process that has the name of a member, which is reached elsewhere.
+    /// A second process that uses a member's name, at a different address from that member.
     case twin(Member)
 }
 
@@ -19,7 +18,8 @@ public enum NodeEffect: Hashable, Sendable {
     case store(batch: UInt64, writes: [StoreWrite], isRetry: Bool)
     /// Send on the control plane, now or not at all.
     case sendControl(ControlMessage, to: MeshTarget)
-    /// Send on the data plane, in order; what does not fit is lost, and found by the receiver.
+    /// Send on the data plane, in order. A message that does not fit the queue is dropped; the receiver detects the
+    /// gap.
     case sendReplication(ReplicationMessage, to: Member)
     /// Answer a request of this node's own callers or of one that was forwarded to it.
     case reply(origin: UInt64, Reply)
@@ -39,25 +39,25 @@ public enum NodeEffect: Hashable, Sendable {
     case clusterNotice(ClusterNotice)
     /// Where an event is on its way, for `carillon trace`.
     case stage(eventID: [UInt8], TraceStage)
-    /// The data directory is an older copy than the one that the cluster has seen of this node. This core is over: put
-    /// the directory's files aside and begin with none, as after a lost disk.
+    /// The data directory is older than the one that the cluster has seen of this node. The core has stopped: move the
+    /// directory's files aside and restart empty, as after a lost disk.
     case directoryIsOld
-    /// Others have heard a later run of this node, which is over, and hear this one no more. This core is over, too:
-    /// begin anew with the same directory.
+    /// Peers ignore this run because they have seen a later generation of this node. The core has stopped: restart with
+    /// the same directory.
     case runIsOver
     /// Everything that the node owned is handed over, or nobody could take it: it may stop.
     case drained
 }
 
-/// A step of an event that the core sees. Ingest and Route are the shell's to note.
+/// A step of an event that the core sees. The shell records the Ingest and Route steps.
 public enum TraceStage: Hashable, Sendable {
-    /// It has its version; the copies leave.
+    /// The event has its version and is being replicated.
     case versioned(shard: UInt16, ShardVersion)
     /// It is on W copies.
     case replicated(copies: Int)
-    /// Its turn has come: it goes to the lanes.
+    /// The event was released to the lanes.
     case admitted
-    /// Its turn has come after this had held it up.
+    /// The event was released to the lanes after being deferred for this reason.
     case admittedAfter(Deferral)
     /// It leaves with a later stamp than it was accepted with.
     case restamped
@@ -91,28 +91,28 @@ public enum ClusterNotice: Hashable, Sendable {
     case digestsDiffer(shard: UInt16, member: NodeID)
     /// Shards without enough valid copies stay closed.
     case shardsClosed(count: Int)
-    /// An operator accepts that what the missing copies of these shards had is lost.
+    /// An operator accepted the loss of the missing copies of these shards.
     case lossAccepted(shards: [UInt16])
-    /// An operator says that this member does not come back.
+    /// An operator removed this member for good.
     case memberRemoved(name: String)
     /// This node has left the cluster for good and was started again: nobody lets it in.
     case removed
     /// Two nodes were recovered with `carillon cluster recover`: the log of this one has given way to the other's.
     case gaveWay
-    /// What the coordinator says of the cluster has a form that this program does not know: the node does no more.
+    /// This version cannot decode the coordinator's snapshot, so the node stops taking part.
     case leftBehind
-    /// The lease of a member lapses again and again: it owns nothing for so long, in milliseconds.
+    /// A member's lease keeps lapsing, so it may own no shards for this many milliseconds.
     case flapping(name: String, milliseconds: Int64)
-    /// APNs cannot be reached from this node although others may, or can be again.
+    /// This node has lost (true) or regained (false) its access to APNs.
     case cutOff(Bool)
-    /// Nobody takes a second copy of this node's changes, because data ports do not answer, or somebody does again.
+    /// This node's changes get no second copy because data ports do not answer (true), or get one again (false).
     case stranded(Bool)
-    /// This node's disk takes no writes for a while, or does again.
+    /// This node's disk has become sick or has recovered.
     case disk(DiskState)
     /// A clock is off by so much, in milliseconds.
     case clockOff(name: String, milliseconds: Int64)
-    /// This machine's wall clock has jumped by so much against the clock of the boot: the node waits for a new lease.
+    /// This machine's wall clock has jumped relative to the boot clock. The node waits for a new lease.
     case clockStepped(milliseconds: Int64)
-    /// The coordinator finds the wall clock right after such a jump.
+    /// The coordinator has accepted the wall clock after a jump.
     case clockAccepted(milliseconds: Int64)
 }

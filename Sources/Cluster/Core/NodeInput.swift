@@ -13,19 +13,19 @@ public enum NodeInput: Sendable {
     case stored(batch: UInt64)
     /// This batch could not be written, and why.
     case storeFailed(batch: UInt64, DiskState = .failing)
-    /// What lanes say; the reports that one call of a lane table gave come in one input.
+    /// Reports from lanes. All reports from one call of a lane table come in one input.
     case report([LaneReport])
     /// A request about channels that `routeCoordinator` said is to be answered here, or what APNs said to a `manage`
     /// effect.
     case channel(ChannelInput)
-    /// An operator's word, which `routeCoordinator` said is to be heard here: what the missing copies of these shards
-    /// had is lost; nil: of all that are stuck.
+    /// An operator accepts the loss of the missing copies of these shards; nil means all stuck shards. For the
+    /// coordinator only; see `routeCoordinator`.
     case acceptLoss(origin: UInt64, of: Set<UInt16>?)
-    /// An operator's word, heard like the one above: this member does not come back.
+    /// An operator removes a member for good. For the coordinator only.
     case remove(origin: UInt64, name: String, acceptsLoss: Bool)
     /// The node is to stop: hand over what it owns. `isFinal`: it leaves the cluster for good.
     case drain(isFinal: Bool)
-    /// What the sending loops see of APNs has changed.
+    /// The sending loops report a change in whether APNs is reachable.
     case reach(Reach)
     /// Time has passed.
     case tick

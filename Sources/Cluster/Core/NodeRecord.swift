@@ -1,17 +1,17 @@
 public import Wire
 
-/// What this node is: one stored row. It is made with the data directory and goes with it.
+/// The node's identity, stored as one row. It is created with the data directory and lost with it.
 public struct NodeRecord: Hashable, Sendable {
     /// Version of the stored form.
     static let layoutVersion: UInt8 = 2
     static let key = Array("node".utf8)
 
-    /// Who it is, for as long as the directory lives.
+    /// The node's ID, fixed for the life of the directory.
     public let id: NodeID
     /// Distinguishes its runs: grows with every start.
     public private(set) var generation: UInt64
-    /// How new the rest of the directory is: the last run that went on with it, and how often that run has marked it. A
-    /// run that has begun and does not know yet whether the directory is an old copy leaves it as it was.
+    /// The directory's mark: the generation of the last run that accepted the directory, and how often that run has
+    /// marked it. A new run leaves it unchanged while its directory check is pending.
     public private(set) var kept: Incarnation
 
     /// Makes a new node from 16 random bytes; nil when there are fewer.
@@ -39,13 +39,13 @@ public struct NodeRecord: Hashable, Sendable {
         generation = max(next, UInt64(max(0, wallMilliseconds)))
     }
 
-    /// This run goes on with the directory.
+    /// Records that this run has accepted the directory.
     mutating func keep() { kept = Incarnation(generation: generation) }
 
-    /// The directory is an old copy, whatever is found out later.
+    /// Marks the directory as an old copy, for later runs too.
     mutating func distrust() { kept = Incarnation(generation: 0) }
 
-    /// The directory is newer than every copy of it that was made before.
+    /// Advances the mark, so that earlier copies of the directory can be recognised as old.
     mutating func mark() { kept.counter &+= 1 }
 
     /// The row to be stored.

@@ -1,9 +1,9 @@
 import Delivery
 
-/// Whether this node is cut off from APNs while it may still reach its peers; then others should own what it owns.
+/// Decides whether this node is cut off from APNs, in which case its shards should move to other nodes.
 ///
-/// What is lost must stay lost for a while before anybody is told, and what is found again must stay, so that a way
-/// that comes and goes does not move shards to and fro.
+/// Both an outage and a recovery must last for a while before they are reported, so that a flapping connection does not
+/// move shards back and forth.
 struct ReachWatch: Sendable {
     private let lostMilliseconds: Int64
     private let foundMilliseconds: Int64
@@ -12,14 +12,14 @@ struct ReachWatch: Sendable {
     private var foundAt = Int64.min
     private(set) var isCutOff = false
 
-    /// `lost`: how long APNs is out of reach before the node counts as cut off; `found`: how long it is reached before
-    /// the node does not any more. In milliseconds.
+    /// `lost` is how long APNs must be unreachable before the node counts as cut off, and `found` how long it must be
+    /// reachable to end that, both in milliseconds.
     init(lost: Int64, found: Int64) {
         lostMilliseconds = lost
         foundMilliseconds = found
     }
 
-    /// When `advance` would change its mind, in milliseconds since boot; nil when nothing is to be awaited.
+    /// When `advance` will change `isCutOff`, in milliseconds since boot; nil if no change is pending.
     var nextDeadline: Int64? {
         switch reach {
         case .lost(let since, _): isCutOff ? nil : since + lostMilliseconds
@@ -27,7 +27,7 @@ struct ReachWatch: Sendable {
         }
     }
 
-    /// Takes what the pools see now.
+    /// Records whether the connection pools reach APNs now.
     mutating func take(_ next: Reach, now: Int64) {
         if case .lost = reach {
             if case .lost = next {} else { foundAt = now }

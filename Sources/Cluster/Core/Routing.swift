@@ -7,6 +7,6 @@ public enum Routing: Hashable, Sendable {
     case here
     /// Another one: one hop over the mesh.
     case node(Member)
-    /// Nobody at the moment, and why; the caller is to come again.
+    /// No node can answer at the moment, for this reason. The caller should retry.
     case nowhere(Fault)
 }

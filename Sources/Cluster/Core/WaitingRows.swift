@@ -1,4 +1,4 @@
-/// Rows that wait until the disk takes writes again: the newest value of each, so that they do not grow with time.
+/// Rows that wait until the disk takes writes again. Only the newest value of each is kept, to limit memory.
 struct WaitingRows: Sendable {
     private struct Place: Hashable, Sendable {
         var kind: StoredKind
@@ -6,9 +6,9 @@ struct WaitingRows: Sendable {
     }
 
     private var places: [Place: Int] = [:]
-    /// In no order that matters: they become durable together.
+    /// The order is irrelevant, since the rows become durable together.
     private(set) var writes: [StoreWrite] = []
-    /// About what they take in memory.
+    /// The approximate memory used by the rows.
     private(set) var byteCount = 0
 
     var isEmpty: Bool { writes.isEmpty }

@@ -1,9 +1,9 @@
 import Delivery
 import Wire
 
-/// One shard as this node has it.
+/// This node's state for one shard: its table, its promise and, on the owner, the progress of replication.
 struct HeldShard: Sendable {
-    /// Changes in the order in which they were made, with the batch that they were written in.
+    /// A change that is not committed yet, with the batch that it was written in.
     struct Uncommitted: Sendable {
         var count: UInt64
         var batch: UInt64
@@ -18,31 +18,31 @@ struct HeldShard: Sendable {
 
     /// nil while another node is the owner.
     var stage: ShardStage?
-    /// Everybody else whom the entry names.
+    /// The other nodes in the placement entry: replicas, learners and former replicas.
     var members: [ShardMember] = []
-    /// Which changes of this epoch are durable here.
+    /// The count of the last change of this epoch that is durable on this node.
     var ownDurable: UInt64 = 0
-    /// Which changes of this epoch are on W replicas.
+    /// The count of the last change of this epoch that is durable on W replicas.
     var committed: UInt64 = 0
     var uncommitted = FIFO<Uncommitted>()
-    /// Whom the rows are fetched from, since when.
+    /// The index of the peer that a take-over fetches rows from, and when the fetch last made progress.
     var source: Int?
     var sourceSince: Int64 = 0
     /// The watermark and the time at which tombstones were first seen.
     var tombstonesSince: (version: ShardVersion, time: Int64)?
-    /// An operator has said that what cannot be read is lost.
+    /// An operator has accepted the loss of the copies that cannot be read.
     var acceptsLoss = false
-    /// It begins with less than was committed, because an operator has accepted the loss of the rest.
+    /// The epoch may begin without some committed changes, because an operator has accepted their loss.
     var isPartial = false
-    /// Whether the coordinator is told that this node will not serve it in this epoch.
+    /// Whether to keep telling the coordinator that this node will not serve the shard in this epoch.
     var isGivenUp = false
-    /// Whether it is in the set's list of shards to look at.
+    /// Whether the shard is queued in `ShardSet.toCheck`.
     var isToCheck = false
     var isToEvaluate = false
-    /// Which section of the write under way is this shard's.
+    /// The index of this shard's section in the current write; valid while `sectionTurn` equals `ShardSet.serial`.
     var section = 0
     var sectionTurn: UInt64 = 0
-    /// Marks a shard that an answer under way refuses.
+    /// Equals `ShardSet.serial` if the acknowledgement being processed refuses this shard.
     var refusalTurn: UInt64 = 0
 
     var epoch: UInt64 { entry.epoch }
@@ -50,7 +50,7 @@ struct HeldShard: Sendable {
     var isLeading: Bool { stage != nil && stage != .closed }
     var isOpen: Bool { stage == .opening || stage == .active }
 
-    /// Notes a change for the moment when it is committed.
+    /// Remembers a change's batch until it is committed. At `limit`, the change replaces the newest entry.
     mutating func note(count: UInt64, batch: UInt64, limit: Int) {
         let change = Uncommitted(count: count, batch: batch)
         if uncommitted.count >= limit { uncommitted.replaceLast(change) } else { uncommitted.append(change) }
@@ -68,7 +68,7 @@ struct HeldShard: Sendable {
         return batch
     }
 
-    /// Forgets what only an owner knows.
+    /// Clears the state that only an owner keeps.
     mutating func stepDown(to stage: ShardStage?) {
         self.stage = stage
         members = []
@@ -86,11 +86,11 @@ struct HeldShard: Sendable {
 /// What an owner knows of another member of its shard.
 struct ShardMember: Sendable {
     enum State: Sendable {
-        /// It has to say where it stands.
+        /// The member must be asked for its watermark.
         case unknown
-        /// It has said so; nothing goes to it yet.
+        /// The member has reported its watermark; nothing is sent to it yet.
         case answered
-        /// Rows wait to go to it or are on their way.
+        /// The rows that the member lacks are queued or in transit.
         case syncing
         /// It gets each change as it is made.
         case streaming
@@ -104,16 +104,16 @@ struct ShardMember: Sendable {
     var state = State.unknown
     /// Whether it has promised this epoch.
     var hasPromised = false
-    /// Where it said that it stands.
+    /// The watermark that the member reported.
     var watermark = ShardVersion.zero
     var isValid = false
     /// Its table must be replaced although its watermark fits.
     var needsWhole = false
-    /// Which changes of this epoch it has durably; 0: none.
+    /// The count of the last change of this epoch that is durable on the member; 0: none.
     var matched: UInt64 = 0
-    /// The stream of copies that its streaming began with: refusals of earlier ones say nothing.
+    /// The number of the first `copies` message since streaming began. Refusals of earlier messages are ignored.
     var since: UInt64 = 0
-    /// Which of the jobs that bring it in step is the newest.
+    /// The serial of the member's newest `RowsJob`; older jobs are skipped.
     var job: UInt64 = 0
     /// Whether it was reported as in step.
     var isReported = false
@@ -121,13 +121,13 @@ struct ShardMember: Sendable {
     var isInStep: Bool { state == .streaming && matched > 0 }
 }
 
-/// Asked of the array and not of its shard: a method of the shard copies the whole of it out of its table, and these
-/// are on the way of every change.
+/// These run for every change. They extend the array because calling a method of `HeldShard` would copy the whole shard
+/// out of `ShardSet.shards`.
 extension [ShardMember] {
-    /// The place of the member that is this peer.
+    /// The index of the member with this peer index.
     func place(of peer: Int) -> Int? { firstIndex { $0.peer == peer } }
 
-    /// The highest change that so many replicas have durably, the owner with its `own` among them; 1 or 2.
+    /// The highest change count that is durable on `needed` replicas (1 or 2). The owner counts with `own`.
     func durable(on needed: Int, own: UInt64) -> UInt64 {
         guard needed > 1 else { return own }
         var first = own
@@ -143,7 +143,7 @@ extension [ShardMember] {
         return second
     }
 
-    /// The highest change that everybody who gets copies has durably.
+    /// The highest change count that is durable on the owner and on every replica and learner.
     func durableOnAll(own: UInt64) -> UInt64 {
         reduce(own) { lowest, member in
             guard member.isReplica || member.isLearner else { return lowest }

@@ -12,11 +12,11 @@ public enum ShardEffect: Hashable, Sendable {
     case committed(shard: UInt16, upTo: UInt64)
     /// The take-over is done: the shard's rows may be handed to the owner's core.
     case activated(shard: UInt16, epoch: UInt64)
-    /// The shard is not served here any more: a new placement, or somebody has promised a higher epoch.
+    /// This node stopped serving the shard: it was released or placed anew, or a higher epoch was promised.
     case deactivated(shard: UInt16)
     /// Rows of the registry that arrived on a node that is not its owner; nil values are deletions.
     case registryChanged([ShardRow])
-    /// For the coordinator, whoever it is.
+    /// A report to send to the current coordinator.
     case progress(Progress)
     /// For the coordinator: owned shards that wait for copies to read; best effort, repeated.
     case waiting([Progress.ShardEpoch])

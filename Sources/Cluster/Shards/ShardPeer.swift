@@ -1,7 +1,7 @@
 import Delivery
 import Wire
 
-/// Another node as the shards of this one see it.
+/// The state of replication between this node and one peer, for all shards.
 struct ShardPeer: Sendable {
     /// A section that the peer has not acknowledged.
     struct Copy: Sendable {
@@ -19,32 +19,32 @@ struct ShardPeer: Sendable {
     }
 
     let node: NodeID
-    /// Which run of it; 0: not heard of.
+    /// The peer's generation; 0 until it is known.
     var generation: UInt64 = 0
 
-    // Copies towards it. The upper half of a stream's number grows when something was lost, the lower half counts
-    // from 1.
+    // Outgoing copies. The upper 32 bits of `stream` identify the stream and grow when it restarts, as after a loss.
+    // The lower 32 bits count its messages from 1.
 
     var stream: UInt64
     var copies = FIFO<Copy>()
     var messages = FIFO<Message>()
     var bytesUnderWay = 0
     var probedAt: Int64 = 0
-    /// Whether this stream met a refusal, which is repeated until the stream ends.
+    /// Whether the peer refused a section of this stream. It repeats the refusal until it catches up or a new stream
+    /// begins.
     var isRefused = false
     var sections: [CopySection] = []
 
-    // Copies from it.
+    // Incoming copies.
 
     var received: UInt64 = 0
     var isAcknowledgementDue = false
     var lostStream: UInt64?
-    /// Shards of which a section was refused and nothing taken since that makes up for it, with the newest change that
-    /// was refused. Every acknowledgement names them, as the one that did so first may have been lost and the next ones
-    /// stand for all that came before.
+    /// The newest refused version of each shard that has not caught up since. Every acknowledgement lists these shards:
+    /// acknowledgements are cumulative, so if the first refusal were lost, a later one would confirm the section.
     var refused: [UInt16: ShardVersion] = [:]
 
-    // Questions to it.
+    // Outgoing requests for promises and rows.
 
     var toAsk: [UInt16] = []
     var mayBeUnknown = false
@@ -52,7 +52,7 @@ struct ShardPeer: Sendable {
     var askDelay: Int64 = 0
     var wanted: [RowsRequest] = []
 
-    // Rows towards it.
+    // Outgoing transfers of rows.
 
     var jobs = FIFO<RowsJob>()
     var transfers: [RowsTransfer] = []
@@ -63,18 +63,19 @@ struct ShardPeer: Sendable {
         self.stream = stream
     }
 
-    /// Whether one stream was begun after another: their numbers go round, so that nobody can use up the last.
+    /// Whether `stream` began after `other`. The comparison wraps around, so that a forged high number cannot exhaust
+    /// the range.
     static func isNewer(_ stream: UInt64, than other: UInt64) -> Bool {
         Int32(truncatingIfNeeded: (stream >> 32) &- (other >> 32)) > 0
     }
 
-    /// Everything of a shard up to this change is here.
+    /// Clears a shard's refusal if the table, now complete up to `version`, includes the refused change.
     mutating func makeUp(_ shard: UInt16, upTo version: ShardVersion) {
         guard let newest = refused[shard], newest <= version else { return }
         refused[shard] = nil
     }
 
-    /// A run of the peer knows nothing of what was sent to the one before.
+    /// Resets the state after the peer restarted: its new run knows nothing of the earlier streams.
     mutating func restart(generation: UInt64) {
         self = ShardPeer(node: node, stream: (stream >> 32 + 1) << 32)
         self.generation = generation
@@ -87,9 +88,9 @@ struct RowsJob: Sendable {
     var epoch: UInt64
     var from: ShardVersion
     var isWhole: Bool
-    /// The peer is a new owner that asked, and not a member of a shard that is owned here.
+    /// True if a new owner asked for the rows; false if they go to a member of a shard that this node owns.
     var isForOwner: Bool
-    /// The member's `job` while this is the newest.
+    /// The job is current only while this equals `ShardMember.job`.
     var serial: UInt64 = 0
 }
 

@@ -1,16 +1,16 @@
-/// What this node is for a shard.
+/// This node's role for a shard.
 public enum ShardRole: Hashable, Sendable {
     /// The placement does not name it, or only as a former replica.
     case none
-    /// It gets copies that do not count.
+    /// The node gets copies, but they do not count towards W.
     case learner
     /// It keeps a copy.
     case replica
-    /// It is the owner, as far as it has come.
+    /// The node is the owner, at this stage of its take-over.
     case owner(ShardStage)
 }
 
-/// How far an owner has come with its epoch.
+/// The stages of an owner's take-over of a shard.
 public enum ShardStage: UInt8, Hashable, Sendable {
     /// It may not serve this epoch: a higher one was promised, or an earlier run of this node had it.
     case closed
@@ -18,7 +18,7 @@ public enum ShardStage: UInt8, Hashable, Sendable {
     case promising
     /// It collects promises.
     case asking
-    /// Somebody is ahead and sends what is missing.
+    /// It fetches the rows that it lacks from a member with a higher watermark.
     case fetching
     /// The change that opens the epoch is not on W replicas yet.
     case opening

@@ -1,6 +1,6 @@
 import Wire
 
-/// Rows that come to this node: it is behind, or it is a new owner and somebody else is ahead.
+/// Receives transfers of rows, as a member that is catching up or as a new owner that fetches what it lacks.
 extension ShardSet {
     mutating func rows(_ piece: RowsPiece, from place: Int, now: Int64, into effects: inout [ShardEffect]) {
         guard piece.shard <= Shard.registry else { return counters.unknownShards += 1 }
@@ -38,8 +38,8 @@ extension ShardSet {
         }
     }
 
-    /// Whether this table has taken later changes of the same epoch than the rows have: they were under way on a
-    /// connection that another one took over from, and would take the table back.
+    /// Whether the table already has later changes of the same epoch than this transfer. Such a piece was delayed on a
+    /// connection that has since been replaced, and applying it would roll the table back.
     private func isOutrun(_ piece: RowsPiece, _ index: Int) -> Bool {
         let table = shards[index].table
         return table.isValid && table.watermark.epoch == piece.epoch && piece.to < table.watermark
@@ -51,12 +51,13 @@ extension ShardSet {
         dropArrival(piece.shard)
         let table = shards[index].table
         guard piece.isWhole || (table.isValid && table.watermark == piece.from) else {
-            // Whoever sent it asks, or is asked, again when it hears where this table stands.
+            // The transfer does not start at this table's watermark. The refusal makes the owner ask for the watermark
+            // again; a fetch by this node times out and is retried.
             if !shards[index].isLeading { refuse(index, piece.to, to: place) }
             return
         }
         arrivals[piece.shard] = RowsArrival(peer: place, epoch: piece.epoch, to: piece.to)
-        // A table that does not count needs no second place for what it gets.
+        // An invalid table need not be preserved, so it is cleared and the pieces are applied without staging.
         guard piece.isWhole, !table.isValid, !piece.isLast else { return }
         var writes: [StoreWrite] = []
         removeAll(index, but: [], writes: &writes)
@@ -92,7 +93,7 @@ extension ShardSet {
                 to: peers[place].node))
     }
 
-    /// The last piece is here: the table is what the sender's was.
+    /// Applies the last piece, after which the table equals the sender's at the start of the transfer.
     private mutating func complete(
         _ piece: RowsPiece, staged: [ShardRow], _ index: Int, _ place: Int, into effects: inout [ShardEffect]
     ) {
@@ -124,7 +125,7 @@ extension ShardSet {
         evaluate(index)
     }
 
-    /// Removes all rows but those named, and gives the removed ones as deletions.
+    /// Empties the table. Rows that are not in `kept` are also deleted on disk and returned as deletions.
     @discardableResult
     private mutating func removeAll(
         _ index: Int, but kept: Set<ShardTable.Name>, writes: inout [StoreWrite]

@@ -1,9 +1,9 @@
 public import Wire
 
-/// What other nodes say about shards, and copies on the replica's side.
+/// Dispatches replication messages, and applies and acknowledges copies on a replica.
 extension ShardSet {
-    /// A message of another member's run. `batch` is the node's open batch: rows that are emitted now become durable
-    /// with it.
+    /// Handles a replication message from a peer. `batch` is the node's open batch: rows that are emitted now become
+    /// durable with it.
     public mutating func handle(
         _ message: ReplicationMessage, from node: NodeID, generation: UInt64, batch: UInt64, now: Int64,
         into effects: inout [ShardEffect]
@@ -43,7 +43,8 @@ extension ShardSet {
             if isNew || stream >> 32 == received >> 32 && stream > received {
                 peers[place].lostStream = (stream >> 32) << 32
             } else if stream >> 32 != received >> 32 {
-                // Somebody has spoken for it under a later number, which the answer tells it.
+                // A later stream was already received in this peer's name. The acknowledgement carries that number, so
+                // that the peer can continue above it.
                 peers[place].isAcknowledgementDue = true
             }
             return
@@ -75,7 +76,7 @@ extension ShardSet {
         shards[index].table.watermark = section.version
         if section.version.count == 1 { shards[index].table.base = section.previous }
         apply(section, rows: &writes)
-        // Only rows say on disk how far a table is.
+        // A restart recovers the watermark from the versions of rows, so a change without rows must store the state.
         if section.rows.isEmpty { writes.append(stateRow(index)) }
         if section.shard == Shard.registry, !section.rows.isEmpty { effects.append(.registryChanged(section.rows)) }
     }
@@ -93,8 +94,8 @@ extension ShardSet {
             && section.version > section.previous
     }
 
-    /// Whether a peer may say what a shard holds in an epoch. When the log has given the epoch to another node, what
-    /// this one says is a lie, and a false watermark would keep the owner's changes out.
+    /// Whether a peer may send a shard's contents in an epoch. It may not if the log gave that epoch to another node: a
+    /// forged watermark would make this replica refuse the real owner's changes.
     func mayLead(_ place: Int, _ index: Int, _ epoch: UInt64) -> Bool {
         shards[index].entry.epoch != epoch || shards[index].entry.owner == peers[place].node
     }

@@ -1,10 +1,10 @@
 import Delivery
 import Wire
 
-/// What the cluster state says about shards.
+/// Applies changes of the placement: this node becomes, or stops being, a shard's owner, replica or learner.
 extension ShardSet {
-    /// The cluster state names the members of a shard. Also called for every shard at the start; entries of lower
-    /// epochs than the known one are ignored. `batch` is the open batch.
+    /// Applies a shard's placement entry. Also called for every shard at the start; entries of lower epochs than the
+    /// known one are ignored. `batch` is the open batch.
     public mutating func place(
         _ shard: UInt16, _ entry: ShardEntry, batch: UInt64, now: Int64, into effects: inout [ShardEffect]
     ) {
@@ -12,7 +12,8 @@ extension ShardSet {
         let index = Int(shard)
         guard entry.epoch >= shards[index].epoch, entry != shards[index].entry else { return }
         if entry.epoch == shards[index].epoch { return amend(index, entry, now: now, into: &effects) }
-        // A set shrinks to one member that need not read itself only when the loss of the others was accepted.
+        // Several replicas shrink to this node alone, without it being in `former`, only if an operator accepted the
+        // loss of the others.
         let isPartial =
             entry.replicas == [me] && !entry.former.contains(me) && shards[index].entry.replicas.count > 1
         leave(index, stage: nil, into: &effects)
@@ -31,15 +32,15 @@ extension ShardSet {
         entry.owner == me && shards[index].stage != .closed ? stateRow(index) : nil
     }
 
-    /// A replica of a set that nobody has to be read for holds truthfully nothing when it holds nothing: either the
-    /// shard never had a change, or W of the same set have what it had.
+    /// Marks a replica's never-used table as valid if there are no former replicas to read. That is safe: either the
+    /// shard never had a change, or W replicas of this same set have its changes.
     private mutating func found(_ index: Int) {
         let entry = shards[index].entry
         guard shards[index].table.validity == .fresh, entry.former.isEmpty, entry.replicas.contains(me) else { return }
         shards[index].table.validity = .valid
     }
 
-    /// Other learners, or the former replicas need no reading any more.
+    /// Applies a change within the same epoch: the learners changed, or the former replicas were cleared.
     private mutating func amend(
         _ index: Int, _ entry: ShardEntry, now: Int64, into effects: inout [ShardEffect]
     ) {
@@ -78,7 +79,7 @@ extension ShardSet {
         return members
     }
 
-    /// This node is to own the shard.
+    /// Begins the take-over of a shard that was placed on this node.
     private mutating func take(_ index: Int, batch: UInt64, now: Int64) {
         let epoch = shards[index].epoch
         makeDo(index)
@@ -86,10 +87,11 @@ extension ShardSet {
         if settings.mutant == .countReusedAfterRestart, shards[index].table.watermark.epoch == epoch {
             return goOn(index)
         }
-        // What was lost may be a promise, or versions of this very epoch.
+        // The disk may have lost a promise or versions of this very epoch, so the epoch is not safe to use.
         guard shards[index].table.validity != .distrusted else { return shards[index].stage = .closed }
-        // An epoch that was promised is another's, or an earlier run of this node has given versions in it that nobody
-        // may remember. That run is noticed, and the next epoch comes by itself; of the other nobody else may know.
+        // An epoch must not be used twice: it was promised to another node, or an earlier run of this node gave out
+        // versions in it that may be lost. The coordinator notices a restart and assigns a new epoch unasked, but it
+        // may not know of the promise, so that case is reported.
         guard epoch > used else {
             shards[index].stage = .closed
             if shards[index].table.watermark.epoch < epoch { giveUp(index) }
@@ -100,11 +102,11 @@ extension ShardSet {
         shards[index].members = members(of: shards[index].entry)
         shards[index].stage = .promising
         promises.append(PromiseUnderWay(batch: batch, shard: UInt16(truncatingIfNeeded: index), epoch: epoch))
-        // Who needs to read nobody else opens the epoch with the batch that the promise is in.
+        // An owner with no other replica to read opens the epoch in the same batch as its promise.
         evaluate(index)
     }
 
-    /// Where nobody else has a copy, what the disk has left of this one is the shard.
+    /// Accepts a damaged table as valid if no other node has a copy of the shard.
     private mutating func makeDo(_ index: Int) {
         let entry = shards[index].entry
         let validity = shards[index].table.validity
@@ -124,26 +126,25 @@ extension ShardSet {
         lookAt(index)
     }
 
-    /// This node is no owner of the shard any more.
+    /// Stops acting as the shard's owner.
     mutating func leave(_ index: Int, stage: ShardStage?, into effects: inout [ShardEffect]) {
         let wasActive = shards[index].stage == .active
         if index == Int(Shard.registry), shards[index].isLeading, !wasActive {
-            // What came while it was being taken over was told to nobody.
+            // Registry rows that arrived during the unfinished take-over have not been announced yet.
             effects.append(.registryChanged(shards[index].table.rows.map(\.travelling)))
         }
         shards[index].stepDown(to: stage)
         if wasActive { effects.append(.deactivated(shard: UInt16(truncatingIfNeeded: index))) }
     }
 
-    /// Serves these shards no more, or does not begin to, although the placement still says so: another replica is
-    /// about to get them.
+    /// Stops serving or taking over these shards ahead of the placement, because another replica is about to get them.
     public mutating func release(_ numbers: [UInt16], into effects: inout [ShardEffect]) {
         for shard in numbers where shard <= Shard.registry && shards[Int(shard)].isLeading {
             leave(Int(shard), stage: .closed, into: &effects)
         }
     }
 
-    /// Another epoch was promised to somebody.
+    /// Closes a shard that this node leads, because a higher epoch was promised.
     mutating func fence(_ index: Int, into effects: inout [ShardEffect]) {
         guard shards[index].isLeading else { return }
         counters.fenced += 1
@@ -151,16 +152,16 @@ extension ShardSet {
         giveUp(index)
     }
 
-    /// Tells the coordinator that this node cannot serve a shard that is placed here: unless it has placed it anew
-    /// already it does so now. Else one false promise would close the shard for good.
+    /// Tells the coordinator that this node cannot serve the shard in this epoch, so that it places the shard anew.
+    /// Otherwise one forged promise would close the shard for good.
     mutating func giveUp(_ index: Int) {
         shards[index].isGivenUp = true
         openProgress.released.append(
             Progress.ShardEpoch(shard: UInt16(truncatingIfNeeded: index), epoch: shards[index].epoch))
     }
 
-    /// Drops the rows of a shard that this node has no part in and that nobody has to read here any more. The promise
-    /// stays.
+    /// Drops a shard's rows once this node is neither replica nor learner and no former replicas need to be read. The
+    /// promise is kept.
     private mutating func forgetIfUnneeded(_ index: Int, into effects: inout [ShardEffect]) {
         let entry = shards[index].entry
         guard !entry.replicas.isEmpty, entry.former.isEmpty, !entry.replicas.contains(me),

@@ -1,8 +1,9 @@
 import Delivery
 public import Wire
 
+/// Read-only queries about the shards of a node.
 extension ShardSet {
-    /// What this node is for a shard.
+    /// This node's role for a shard.
     public func role(_ shard: UInt16) -> ShardRole {
         guard shard <= Shard.registry else { return .none }
         let held = shards[Int(shard)]
@@ -22,22 +23,21 @@ extension ShardSet {
         shard <= Shard.registry && shards[Int(shard)].stage == .active
     }
 
-    /// Whether a shard that is owned here began with less than was committed, by an operator's word.
+    /// Whether an owned shard may lack committed changes because an operator accepted their loss.
     func isPartial(_ shard: UInt16) -> Bool { shard <= Shard.registry && shards[Int(shard)].isPartial }
 
-    /// Up to where the table of a shard is complete.
+    /// The version up to which the table of a shard is complete.
     public func watermark(_ shard: UInt16) -> ShardVersion {
         shard <= Shard.registry ? shards[Int(shard)].table.watermark : .zero
     }
 
-    /// The epoch that was opened here for a shard, and the change that it begins on; nil when this node has not come so
-    /// far.
+    /// The epoch that this node opened for a shard, and the last version before it; nil unless the shard is open here.
     func opened(_ shard: UInt16) -> (epoch: UInt64, base: ShardVersion)? {
         guard shard <= Shard.registry, shards[Int(shard)].isOpen else { return nil }
         return (shards[Int(shard)].epoch, shards[Int(shard)].table.base)
     }
 
-    /// Up to where the tombstones of a shard are forgotten.
+    /// The version up to which the tombstones of a shard have been dropped.
     func purged(_ shard: UInt16) -> ShardVersion { shard <= Shard.registry ? shards[Int(shard)].table.purge : .zero }
 
     /// The newest change of an open shard that is on W replicas; zero when there is none.
@@ -46,7 +46,7 @@ extension ShardSet {
         return ShardVersion(epoch: shards[Int(shard)].epoch, count: shards[Int(shard)].committed)
     }
 
-    /// Whether the table of a shard counts when a new owner reads.
+    /// Whether the table of a shard counts towards a new owner's read quorum.
     public func isValid(_ shard: UInt16) -> Bool { shard <= Shard.registry && shards[Int(shard)].table.isValid }
 
     /// Whether another member gets every change of a shard that is owned here, and has some durably.
@@ -63,7 +63,7 @@ extension ShardSet {
             hash: table.hash)
     }
 
-    /// The rows of a shard that have a value, for the core that is to own it. In an order that means nothing.
+    /// The rows of a shard without tombstones, in no particular order, for `OwnerCore` to adopt.
     public func rows(of shard: UInt16) -> [ShardRow] {
         guard shard <= Shard.registry else { return [] }
         return shards[Int(shard)].table.rows.compactMap { $0.value == nil ? nil : $0.travelling }
@@ -81,7 +81,7 @@ extension ShardSet {
     /// Tombstones of all shards.
     public var tombstoneCount: Int { shards.reduce(0) { $0 + $1.table.tombstoneCount } }
 
-    /// About what the rows of all shards take in memory.
+    /// The approximate memory used by the rows of all shards, in bytes.
     public var byteCount: Int { shards.reduce(0) { $0 + $1.table.byteCount } }
 
     /// Shards that are placed here and not served yet.

@@ -1,9 +1,9 @@
 import Delivery
 import Wire
 
-/// Rows towards a member that is behind, or to a new owner that asked for them.
+/// Sends rows to a member that is behind, or to a new owner that asked for them.
 extension ShardSet {
-    /// A member of a shard that is owned here gets what it lacks.
+    /// Queues a transfer of the rows that a member of an owned shard lacks.
     mutating func queueRows(_ index: Int, _ member: Int) {
         let held = shards[index].members[member]
         let table = shards[index].table
@@ -22,7 +22,7 @@ extension ShardSet {
         table.extends(version) || (settings.mutant == .divergentTailKept && version != .zero)
     }
 
-    /// A new owner, or a member, asks for what it lacks.
+    /// Queues transfers for a new owner that asks for the rows it lacks.
     mutating func rowsWanted(_ requests: [RowsRequest], from place: Int) {
         for request in requests {
             guard request.shard <= Shard.registry else {
@@ -81,7 +81,7 @@ extension ShardSet {
         let index = Int(job.shard)
         let table = shards[index].table
         var job = job
-        // What it lacks may have been forgotten since it was asked for.
+        // Tombstones that the peer needs may have been dropped since the job was queued.
         if !job.isWhole, !extends(table, job.from) { (job.isWhole, job.from) = (true, .zero) }
         var rows: [ShardRow] = []
         var byteCount = 0
@@ -97,7 +97,7 @@ extension ShardSet {
         sendPieces(place, peers[place].transfers.count - 1, now: now, into: &effects)
         guard byteCount <= settings.pieceBytes, !job.isForOwner, let member = shards[index].members.place(of: place)
         else { return }
-        // All of it is in one piece that stands in front of whatever copies follow.
+        // The transfer fits in one piece, which precedes any later copies, so streaming can begin now.
         shards[index].members[member].needsWhole = false
         stream(index, member)
     }
@@ -134,7 +134,7 @@ extension ShardSet {
             rows: Array(state.rows[state.next..<end]))
     }
 
-    /// A peer has taken pieces.
+    /// Handles a peer's acknowledgement of the pieces up to `piece`.
     mutating func rowsTaken(
         _ shard: UInt16, epoch: UInt64, piece: UInt32, to: ShardVersion, from place: Int, now: Int64
     ) {

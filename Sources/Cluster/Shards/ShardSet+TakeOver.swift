@@ -16,7 +16,7 @@ extension ShardSet {
             promises.removeFirst()
             let index = Int(promise.shard)
             guard shards[index].isLeading, shards[index].epoch == promise.epoch else { continue }
-            // An owner that reads nobody has opened the epoch already; its learners are asked all the same.
+            // An owner with no other replica to read has already opened the epoch, but must still ask its learners.
             ask(index)
             guard shards[index].stage == .promising else { continue }
             shards[index].stage = .asking
@@ -25,7 +25,7 @@ extension ShardSet {
         checkAll(into: &effects)
     }
 
-    /// Asks everybody who has not said where it stands.
+    /// Queues a promise request for every member whose watermark is unknown.
     mutating func ask(_ index: Int) {
         for member in shards[index].members where member.state == .unknown {
             peers[member.peer].toAsk.append(UInt16(truncatingIfNeeded: index))
@@ -35,7 +35,7 @@ extension ShardSet {
 
     mutating func flushQuestions(_ place: Int, now: Int64, into effects: inout [ShardEffect]) {
         if !peers[place].toAsk.isEmpty {
-            // The placement may have moved on since the turn put them here: only an owner asks.
+            // The placement may have changed since these shards were queued, and only an owner may ask.
             let requests = peers[place].toAsk.filter { shards[Int($0)].isLeading }.map {
                 PromiseRequest(shard: $0, epoch: shards[Int($0)].epoch)
             }
@@ -55,7 +55,7 @@ extension ShardSet {
 
     // MARK: On the replica
 
-    /// New owners want promises.
+    /// Answers an owner's promise requests with this node's watermarks, once the promises are durable.
     mutating func promise(_ requests: [PromiseRequest], from place: Int, into effects: inout [ShardEffect]) {
         var writes: [StoreWrite] = []
         var answers: [PromiseAnswer] = []
@@ -85,7 +85,7 @@ extension ShardSet {
 
     // MARK: On the new owner
 
-    /// Promises arrived.
+    /// Records a member's promises and watermarks, and closes shards for which it knows a higher epoch.
     mutating func promised(_ answers: [PromiseAnswer], from place: Int, into effects: inout [ShardEffect]) {
         for answer in answers {
             guard answer.shard <= Shard.registry else {
@@ -107,7 +107,7 @@ extension ShardSet {
         }
     }
 
-    /// Puts a shard on the list of those that may go on in their take-over.
+    /// Queues a shard so that `endTurn` tries to advance its take-over.
     mutating func evaluate(_ index: Int) {
         guard !shards[index].isToEvaluate else { return }
         shards[index].isToEvaluate = true
@@ -146,8 +146,9 @@ extension ShardSet {
         }
     }
 
-    /// An operator says that what the members that do not answer had is lost: the best table of those that did answer,
-    /// or the one here, becomes the shard. Only for a shard that waits here for more of them.
+    /// Continues a take-over without its read quorum, because an operator accepts the loss of the silent members'
+    /// copies. The most advanced table available, possibly this node's, is used. Does nothing unless the shard is
+    /// asking or fetching.
     public mutating func acceptLoss(_ shard: UInt16) {
         guard shard <= Shard.registry else { return }
         let index = Int(shard)
@@ -218,10 +219,10 @@ extension ShardSet {
                 watermark: isWhole ? .zero : shards[index].table.watermark))
     }
 
-    /// How long rows may make no progress, in milliseconds.
+    /// How long a transfer may go without progress before it is abandoned, in milliseconds.
     var fetchMilliseconds: Int64 { settings.promiseRetryMilliseconds * 5 }
 
-    /// Makes the change that begins the epoch: from here on this table is the shard.
+    /// Writes the first change of the epoch. From here on this node's table is authoritative.
     private mutating func open(_ index: Int, batch: UInt64, now: Int64, writes: inout [StoreWrite]) {
         let epoch = shards[index].epoch
         shards[index].table.base = shards[index].table.watermark
@@ -245,7 +246,7 @@ extension ShardSet {
         lookAt(index)
     }
 
-    /// A member has said where it stands: it gets what it lacks, then every change.
+    /// Sends a member whose watermark is known the rows that it lacks, then streams every change to it.
     mutating func bringInStep(_ index: Int, _ member: Int) {
         guard shards[index].members[member].isReplica || shards[index].members[member].isLearner else { return }
         let held = shards[index].members[member]
@@ -274,7 +275,8 @@ extension ShardSet {
 
     // MARK: Committed
 
-    /// Whether this node gives versions in this epoch. Reads single fields, because it is asked for every change.
+    /// Whether this node assigns versions in this epoch. Runs for every change, so it reads single fields to avoid
+    /// copying the shard.
     func isOpen(_ index: Int, _ epoch: UInt64) -> Bool {
         let stage = shards[index].stage
         return (stage == .opening || stage == .active) && shards[index].entry.epoch == epoch

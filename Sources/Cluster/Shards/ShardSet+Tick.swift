@@ -1,18 +1,17 @@
 import Delivery
 import Wire
 
-/// What happens because time passes.
+/// Periodic work on shards: retries, reports to the coordinator, dropping tombstones and comparing digests.
 extension ShardSet {
     private static let repeatMilliseconds: Int64 = 1000
     private static let sweepMilliseconds: Int64 = 10_000
 
-    /// When `tick` is to be called at the latest, in milliseconds of the clock that `now` is of; nil: not at all.
+    /// When `tick` is next due, in milliseconds on the same clock as `now`; nil if nothing is scheduled.
     public var nextDeadline: Int64? {
         [retryAt, repeatAt, sweepAt, digestAt].min().flatMap { $0 == .max ? nil : $0 }
     }
 
-    /// Asks again, gives up what makes no progress, repeats reports, compares digests and drops tombstones, each in its
-    /// time.
+    /// Runs the work that is due: retries, timeouts, repeated reports, digests and the sweep of tombstones.
     public mutating func tick(batch: UInt64, now: Int64, into effects: inout [ShardEffect]) {
         if now >= retryAt { retry(now: now, into: &effects) }
         if now >= repeatAt {
@@ -59,7 +58,7 @@ extension ShardSet {
                 let member = shards[index].members.place(of: place)
             else { continue }
             let held = shards[index].members[member]
-            // One that did not count may count by now.
+            // A member whose table was invalid may have a valid one by now.
             if held.state == .answered, !held.isValid { shards[index].members[member].state = .unknown }
             guard shards[index].members[member].state == .unknown else { continue }
             peers[place].toAsk.append(UInt16(truncatingIfNeeded: index))
@@ -70,7 +69,8 @@ extension ShardSet {
         peers[place].askAt = now + delay
     }
 
-    /// Nothing follows the last message of a stream, so its loss would not be noticed.
+    /// Sends an empty message when acknowledgements are overdue, and eventually restarts the stream. A peer detects
+    /// loss by a gap in the numbers, so it would not notice that the last message was lost.
     private mutating func probe(_ place: Int, now: Int64, into effects: inout [ShardEffect]) {
         guard let oldest = peers[place].messages.first, now - oldest.sentAt >= fetchMilliseconds else { return }
         if now - oldest.sentAt >= fetchMilliseconds * 5 { return loseStream(place, now: now) }
@@ -85,7 +85,7 @@ extension ShardSet {
                 retryAt = min(retryAt, shards[index].sourceSince + fetchMilliseconds)
                 continue
             }
-            // Others may do; if not, it says again where it stands.
+            // Other members may suffice for the read quorum. The stalled source counts again once it has answered anew.
             if let source = shards[index].source, let member = shards[index].members.place(of: source) {
                 shards[index].members[member].hasPromised = false
                 forget(index, member)
@@ -114,11 +114,11 @@ extension ShardSet {
             shard: UInt16(truncatingIfNeeded: index), epoch: shards[index].epoch, member: peers[member.peer].node)
     }
 
-    /// What the coordinator may not have heard: owners that it has not confirmed, learners that it may promote, and
-    /// shards that are placed here and closed.
+    /// Repeats reports that may have been lost: active shards that the coordinator has not confirmed, learners that it
+    /// may promote, and shards that are placed here but closed.
     private mutating func repeatReports() {
         for index in shards.indices where shards[index].stage == .closed {
-            // A node that has just started is given new epochs without a word.
+            // Wait one round before reporting: after a restart the coordinator assigns new epochs unasked.
             if shards[index].isGivenUp { giveUp(index) } else { shards[index].isGivenUp = true }
         }
         for index in shards.indices where shards[index].stage == .active {
@@ -165,8 +165,8 @@ extension ShardSet {
     private static let sweptAtOnce = 1_000
     private static let sweepPauseMilliseconds: Int64 = 20
 
-    /// Drops the tombstones that everybody has passed, and those that are older than their life; a change without rows
-    /// tells the others.
+    /// Drops tombstones that every replica and learner has stored, and those that have expired. A change without rows
+    /// tells the other members to do the same.
     private mutating func sweepTombstones(batch: UInt64, now: Int64, into effects: inout [ShardEffect]) {
         guard settings.mutant != .tombstonesDroppedEarly else { return }
         serial += 1
@@ -201,9 +201,9 @@ extension ShardSet {
         return since.version
     }
 
-    /// Tombstones are kept while a replica is away, so that it need not get the whole shard. Where there are more of
-    /// them than of other rows that costs more than it saves, and somebody who makes and deletes rows would fill the
-    /// memory of all nodes.
+    /// Whether to drop tombstones early. They are kept while a replica is away, to spare it a transfer of the whole
+    /// shard. Once they outnumber the live rows that costs more than it saves, and a producer that keeps creating and
+    /// deleting rows could fill the memory of all nodes.
     private func isCheaperWhole(_ index: Int, _ version: ShardVersion) -> Bool {
         let table = shards[index].table
         return table.tombstoneCount > max(Self.tombstonesWorthKeeping, table.rows.count - table.tombstoneCount)
@@ -234,7 +234,8 @@ extension ShardSet {
         }
     }
 
-    /// Digests of an owner are compared; those of a member say that it differs.
+    /// A member compares the owner's digests with its own and sends back those that differ. An owner that gets one back
+    /// sends that member the whole shard.
     mutating func compare(_ digests: [ShardDigest], from place: Int, into effects: inout [ShardEffect]) {
         var differing: [ShardDigest] = []
         for theirs in digests {

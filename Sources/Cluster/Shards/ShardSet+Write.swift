@@ -1,10 +1,10 @@
 import Delivery
 import Wire
 
-/// The owner's changes, and the copies of them that leave at once.
+/// Applies the owner's changes and streams copies of them to the other members.
 extension ShardSet {
-    /// The changes of a turn for shards that are active here; writes to others are dropped and counted. Once per turn:
-    /// each call gives one version per shard.
+    /// Applies a turn's writes to shards that are active here; writes to others are dropped and counted. Call it once
+    /// per turn, since each call uses one version per shard.
     public mutating func write(
         _ writes: [ShardWrite], batch: UInt64, now: Int64, into effects: inout [ShardEffect]
     ) {
@@ -44,7 +44,8 @@ extension ShardSet {
                 shard: shard, version: version, previous: previous, purge: purgeWithWrite(index), rows: []))
     }
 
-    /// Up to where tombstones are dropped with this change: each that everybody has passed, once there are some.
+    /// The version up to which this change drops tombstones. Once `tombstonesKept` have accumulated, it covers those
+    /// that every replica and learner has stored.
     private func purgeWithWrite(_ index: Int) -> ShardVersion {
         let purge = shards[index].table.purge
         guard shards[index].table.tombstoneCount >= Self.tombstonesKept, settings.mutant != .tombstonesDroppedEarly
@@ -54,7 +55,7 @@ extension ShardSet {
         return max(purge, ShardVersion(epoch: shards[index].table.watermark.epoch, count: passed))
     }
 
-    /// So many tombstones are dropped in one go, not one by one.
+    /// How many tombstones accumulate before a write drops them together.
     static let tombstonesKept = 16
 
     mutating func finish(_ section: CopySection, rows: inout [StoreWrite]) {
@@ -139,8 +140,8 @@ extension ShardSet {
         effects.append(.send(.copies(stream: stream, sections: sections), to: peers[place].node))
     }
 
-    /// Something on the way to a peer was lost, or it does not answer: what it has not acknowledged it lacks, until it
-    /// says where it stands.
+    /// Restarts the stream after a message was lost or the peer stopped answering. The peer must report its watermark
+    /// again for every shard with unacknowledged copies.
     mutating func loseStream(_ place: Int, now: Int64) {
         counters.streamsLost += 1
         for copy in peers[place].copies.all {
@@ -158,8 +159,8 @@ extension ShardSet {
         retryAt = min(retryAt, now + settings.promiseRetryMilliseconds)
     }
 
-    /// The peer has taken copies under a later number than any of this node's: whoever has this node's key can send
-    /// some. Nothing that follows would be taken, so it goes on above them.
+    /// Restarts the stream above a number that the peer acknowledged but this run never sent, which anyone with this
+    /// node's key can cause. Otherwise the peer would ignore all further copies.
     private mutating func beginAbove(_ stream: UInt64, _ place: Int, now: Int64) {
         peers[place].stream = (stream >> 32) << 32
         forgetProgress(of: place)
@@ -173,7 +174,7 @@ extension ShardSet {
         peers[place].isRefused = false
     }
 
-    /// A member has to say again where it stands.
+    /// Marks a member's watermark as unknown, so that the member is asked again.
     mutating func forget(_ index: Int, _ member: Int) {
         shards[index].members[member].state = .unknown
         shards[index].members[member].isReported = false
@@ -186,7 +187,7 @@ extension ShardSet {
     ) {
         if ShardPeer.isNewer(stream, than: peers[place].stream) { return beginAbove(stream, place, now: now) }
         guard stream >> 32 == peers[place].stream >> 32, stream <= peers[place].stream else { return }
-        // The stream's number alone: the peer lacks its beginning or something in the middle.
+        // A message count of 0 means that the peer found a gap in the stream.
         guard stream & 0xffff_ffff != 0 else { return loseStream(place, now: now) }
         serial += 1
         for refusal in refused where refusal.shard <= Shard.registry {

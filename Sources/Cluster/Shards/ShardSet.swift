@@ -24,7 +24,8 @@ public struct ShardSet: Sendable {
 
     let settings: ShardSettings
     let me: NodeID
-    /// The upper half of the numbers of the first streams of this run, so that no answer to an earlier run fits.
+    /// The initial stream number. It is derived from the generation, so that acknowledgements meant for an earlier run
+    /// do not match.
     private let firstStream: UInt64
     var shards = [HeldShard](repeating: HeldShard(), count: Int(Shard.registry) + 1)
     var peers: [ShardPeer] = []
@@ -39,12 +40,12 @@ public struct ShardSet: Sendable {
     var toCheck: [Int] = []
     var toEvaluate: [Int] = []
     var openProgress = Progress()
-    /// Tells the uses of marks in shards apart.
+    /// A counter that supplies unique values for `sectionTurn`, `refusalTurn` and the serials of jobs.
     var serial: UInt64 = 0
     var retryAt: Int64 = .min
     var repeatAt: Int64 = .min
     var sweepAt: Int64 = .min
-    /// The shard that the sweep goes on with.
+    /// The shard at which the sweep of tombstones resumes.
     var sweepPlace = 0
     var digestAt: Int64 = .min
     /// What happened since the start.
@@ -60,7 +61,7 @@ public struct ShardSet: Sendable {
 
     // MARK: Start
 
-    /// Takes a stored row of a shard or a shard's state, in any order; false when it is none or was spoilt.
+    /// Loads a stored shard row or shard state, in any order. Returns false if the row is neither, or is corrupt.
     public mutating func restore(kind: StoredKind, key: [UInt8], value: [UInt8]) -> Bool {
         guard let (shard, rowKey) = StoredShard.split(key: key) else { return false }
         let index = Int(shard)
@@ -84,8 +85,8 @@ public struct ShardSet: Sendable {
         return true
     }
 
-    /// All stored rows were given. Returns rows to be stored: what the disk has spoilt goes, and the table that it was
-    /// part of counts no more until another copy has replaced it.
+    /// Ends loading and returns the writes that delete corrupt rows. A table that had such a row is not valid until
+    /// another copy has replaced it.
     @discardableResult
     public mutating func finishRestore() -> [StoreWrite] {
         for index in shards.indices {
@@ -96,7 +97,7 @@ public struct ShardSet: Sendable {
         }
         var writes: [StoreWrite] = []
         for (index, kind, key) in spoilt {
-            // With its state a shard has lost its promise, too.
+            // A corrupt state row means that the shard's promise is lost as well.
             let isWorse = kind == .shardState || shards[index].table.validity == .distrusted
             shards[index].table.validity = isWorse ? .distrusted : .spoilt
             writes.append(StoreWrite(kind: kind, key: key, value: nil))
@@ -108,7 +109,7 @@ public struct ShardSet: Sendable {
 
     // MARK: Peers
 
-    /// A peer's place in `peers`, which it gets when it is first heard of.
+    /// The index of a node in `peers`; adds the node if it is new.
     mutating func peer(_ node: NodeID) -> Int {
         if let place = peerPlaces[node] { return place }
         peers.append(ShardPeer(node: node, stream: firstStream))
@@ -136,7 +137,8 @@ public struct ShardSet: Sendable {
         retryAt = min(retryAt, now)
     }
 
-    /// What a run of a peer had does not count for the next one until it says where it stands.
+    /// Forgets what a peer has acknowledged and drops its incoming transfers. The peer must report its watermarks
+    /// again.
     mutating func forgetProgress(of place: Int) {
         for index in shards.indices where shards[index].stage != nil {
             guard let member = shards[index].members.place(of: place) else { continue }
@@ -166,8 +168,8 @@ public struct ShardSet: Sendable {
 
     // MARK: End of a turn
 
-    /// Must be called at the end of each turn, with the batch that the turn's rows belong to: opens epochs, and lets
-    /// out what the turn has collected for each peer.
+    /// Opens epochs and sends the messages queued for each peer. Must be called at the end of each turn, with the batch
+    /// that the turn's rows belong to.
     public mutating func endTurn(batch: UInt64, now: Int64, into effects: inout [ShardEffect]) {
         evaluateAll(batch: batch, now: now, into: &effects)
         checkAll(into: &effects)

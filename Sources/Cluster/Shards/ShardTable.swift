@@ -1,9 +1,9 @@
 import Delivery
 import Wire
 
-/// The rows of one shard, with the place in the shard's order up to which they are complete.
+/// The rows of one shard, with the version up to which they are complete.
 struct ShardTable: Sendable {
-    /// Whether the table counts when a new owner reads.
+    /// Whether the table counts towards a new owner's read quorum. Only a `valid` one does.
     enum Validity: UInt8, Sendable {
         /// Rows of a transfer that is not complete.
         case invalid = 0
@@ -11,13 +11,13 @@ struct ShardTable: Sendable {
         case valid = 1
         /// Nothing was ever in it.
         case fresh = 2
-        /// The disk has lost what was promised, or may have.
+        /// The stored state was corrupt, so a promise may have been lost.
         case distrusted = 3
-        /// The disk has spoilt some of the rows.
+        /// Some stored rows were corrupt.
         case spoilt = 4
     }
 
-    /// What a row is found by.
+    /// The identity of a row within its shard.
     struct Name: Hashable, Sendable {
         var kind: UInt8
         var key: [UInt8]
@@ -30,7 +30,7 @@ struct ShardTable: Sendable {
 
     struct Row: Sendable {
         var name: Name
-        /// Of the name; the same on every node.
+        /// A hash of `name` that is the same on every node.
         var nameHash: UInt64
         var version: ShardVersion
         /// nil is a tombstone.
@@ -47,19 +47,19 @@ struct ShardTable: Sendable {
     }
 
     private var places: [Name: Int32] = [:]
-    /// In no order that means anything, but the same for the same changes.
+    /// The order is arbitrary but deterministic.
     private(set) var rows: [Row] = []
-    /// By version; some may be no tombstones any more.
+    /// Ordered by version. An entry is stale if its row has been written again since.
     private var tombstones = FIFO<Tombstone>()
     /// Rows without a value.
     private(set) var tombstoneCount = 0
     /// XOR of the hashes of all rows.
     private(set) var hash: UInt64 = 0
-    /// About what the rows take as messages.
+    /// The approximate size of the rows in messages.
     private(set) var byteCount = 0
-    /// Up to which change the rows are complete.
+    /// The version up to which the rows are complete.
     var watermark = ShardVersion.zero
-    /// What the watermark's epoch began on.
+    /// The last version before the watermark's epoch began.
     var base = ShardVersion.zero
     /// Tombstones up to this change are forgotten.
     var purge = ShardVersion.zero
@@ -69,13 +69,13 @@ struct ShardTable: Sendable {
 
     func row(_ name: Name) -> Row? { places[name].map { rows[Int($0)] } }
 
-    /// Whether a table that is complete up to `version` lacks nothing but the rows above it.
+    /// Whether a table that is complete up to `version` can catch up from this table's newer rows alone.
     func extends(_ version: ShardVersion) -> Bool {
         guard version != .zero, version >= purge else { return version == watermark }
         return isPrefix(version)
     }
 
-    /// Whether `version` is a change of this table's own order, as far as that is known.
+    /// Whether `version` is known to be part of this table's history.
     func isPrefix(_ version: ShardVersion) -> Bool {
         if version.epoch == watermark.epoch { return version.count <= watermark.count }
         return version.epoch == base.epoch && version.count <= base.count
@@ -120,8 +120,8 @@ struct ShardTable: Sendable {
         places[last.name] = place
     }
 
-    /// Forgets all rows and gives those that are not named. One mutation: with the rows read before it, all tables
-    /// would be copied.
+    /// Removes all rows and returns those that are not in `kept`. This is one mutation because reading the rows first,
+    /// in the caller, would copy all tables.
     mutating func removeAll(but kept: Set<Name>) -> [Row] {
         let removed = rows.filter { !kept.contains($0.name) }
         removeAll()

@@ -1,6 +1,6 @@
 import Wire
 
-/// How a shard's rows and its state stand on disk. Each ends with a checksum over its key and everything before.
+/// The disk format of a shard's rows and state. Each value ends with a checksum over the key and the preceding bytes.
 enum StoredShard {
     /// Version of the layout of `.shardState` rows.
     private static let layoutVersion: UInt8 = 2
@@ -35,7 +35,7 @@ enum StoredShard {
         withUnsafeBytes(of: checksum.bigEndian) { bytes.append(contentsOf: $0) }
     }
 
-    /// What stands before the checksum; nil when that does not fit.
+    /// The bytes before the checksum; nil if the checksum is wrong.
     private static func open(_ bytes: [UInt8], key: [UInt8]) -> [UInt8]? {
         guard bytes.count > checksumBytes else { return nil }
         let body = Array(bytes.dropLast(checksumBytes))
@@ -43,10 +43,10 @@ enum StoredShard {
         return checksum == Checksum.crc32c(key, body) ? body : nil
     }
 
-    /// Whether a row is as it was written.
+    /// Whether a row's checksum is correct.
     static func isWhole(_ bytes: [UInt8], key: [UInt8]) -> Bool { open(bytes, key: key) != nil }
 
-    /// The shard and the row's key; nil when the bytes are none.
+    /// Decodes a stored key into the shard and the row's key; nil if it is malformed.
     static func split(key: [UInt8]) -> (shard: UInt16, key: [UInt8])? {
         guard key.count >= 2 else { return nil }
         let shard = UInt16(key[0]) << 8 | UInt16(key[1])
@@ -54,7 +54,7 @@ enum StoredShard {
         return (shard, Array(key[2...]))
     }
 
-    /// The version and the value; nil when the bytes are none or were spoilt. A value of nil is a tombstone.
+    /// Decodes a stored value; nil if it is malformed or corrupt. An inner `value` of nil is a tombstone.
     static func split(value: [UInt8], key: [UInt8]) -> (version: ShardVersion, value: [UInt8]?)? {
         guard let value = open(value, key: key) else { return nil }
         var reader = RowReader(value)
@@ -80,7 +80,7 @@ enum StoredShard {
         return bytes
     }
 
-    /// Reads a `.shardState` row into a table; nil when the bytes are none or were spoilt, else the promise.
+    /// Reads a `.shardState` row into a table and returns the promised epoch; nil if the row is malformed or corrupt.
     static func readState(_ bytes: [UInt8], key: [UInt8], into table: inout ShardTable) -> UInt64? {
         guard let bytes = open(bytes, key: key) else { return nil }
         var reader = RowReader(bytes)

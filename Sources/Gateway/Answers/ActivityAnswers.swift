@@ -3,7 +3,7 @@ import Delivery
 import LiveActivity
 import Wire
 
-/// Who follows an activity, in the words of the producer protocol. Here the tokens lose their middle.
+/// Converts the core's answer about an activity to the producer protocol. Tokens are abbreviated to their two ends.
 extension ActivityReport {
     init(_ answer: ActivityAnswer, sequence: Int64) {
         let state =

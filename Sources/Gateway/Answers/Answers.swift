@@ -2,7 +2,7 @@ import Cluster
 import Codes
 import Wire
 
-/// The core's answers in the words of the producer protocol (Docs/Protocol/Producer.md).
+/// Converts the core's replies to messages of the producer protocol (Docs/Protocol/Producer.md).
 extension NodeMessage {
     init(_ reply: Reply, to request: PendingRequest) {
         let sequence = request.sequence
@@ -110,7 +110,7 @@ extension ChannelDescription {
         }
     }
 
-    /// What a request has deleted: a channel of ours by its name, or one that no name had by Apple's.
+    /// Describes a deleted channel by its name or, if it belonged to no name, by its APNs channel ID.
     fileprivate init(deletedBy request: ChannelRequest) {
         self.init(
             channel: request.channel, state: request.action == .delete ? .deleted : .unknown,

@@ -1,12 +1,12 @@
 import Wire
 
-/// Requests that other nodes are to answer, until they do, or their time is over, or their node is gone. Bounded; a
-/// full table turns requests away.
+/// Tracks forwarded requests until they are answered, time out or their node is gone. When the table is full, further
+/// requests are refused.
 struct ForwardTable {
     /// Most requests under way.
     static let capacity = 65_536
-    /// Most of them that are one name's, whatever it has open: while a node hangs nobody may use up the way to all
-    /// others.
+    /// Most requests of one user over all sessions, so that one user's requests to a hanging node cannot fill the
+    /// table.
     static let nameMax = capacity / 4
     /// How long a node may take for its answer, in milliseconds.
     static let timeoutMilliseconds: Int64 = 5000
@@ -28,19 +28,19 @@ struct ForwardTable {
     private var head = 0
     private var counts: [Destination: Int] = [:]
     private var countsByUser: [[UInt8]: Int] = [:]
-    /// Shards of which something is on a detour: by whom, and how much.
+    /// For each shard with requests on a detour, the relaying node and the number of requests.
     private var detours: [UInt16: (node: NodeID, count: Int)] = [:]
 
     var count: Int { entries.count }
-    /// When the time of the next one is over, in milliseconds since boot.
+    /// When the oldest request times out, in milliseconds since boot.
     var nextDeadline: Int64? { entries.isEmpty || head >= line.count ? nil : line[head].deadline }
     private var isFull: Bool { entries.count >= Self.capacity || line.count - head >= 2 * Self.capacity }
 
-    /// Whether one more request of a name may be handed on.
+    /// Whether another request of this user may be forwarded.
     func hasRoom(for user: [UInt8]) -> Bool { !isFull && countsByUser[user, default: 0] < Self.nameMax }
 
-    /// Notes that a member was asked, as the owner of a shard or, without one, as the coordinator; on a detour, as one
-    /// who reaches them.
+    /// Records a request sent to the owner of `shard`, or to another member such as the coordinator if `shard` is nil.
+    /// On a detour, `member` is the relaying node.
     mutating func add(
         _ origin: UInt64, of user: [UInt8] = [], to member: Member, shard: UInt16? = nil, isDetour: Bool = false,
         now: Int64
@@ -53,14 +53,14 @@ struct ForwardTable {
         line.append((now + Self.timeoutMilliseconds, origin))
     }
 
-    /// Whether a request for `owner` that leaves by `neighbour` cannot pass what left by another way before it.
+    /// Whether a request for `owner` can go via `neighbour` without overtaking earlier requests on another route.
     func keepsOrder(of shard: UInt16?, for owner: NodeID, by neighbour: NodeID) -> Bool {
         guard let shard else { return true }
         if let detour = detours[shard] { return detour.node == neighbour }
         return owner == neighbour || !counts.keys.contains { $0.node == owner }
     }
 
-    /// A node has answered; false when it was not asked, or its time was over.
+    /// Removes an answered request. Returns false if it was not sent to this node or has already been given up.
     mutating func answered(_ origin: UInt64, by node: NodeID) -> Bool {
         guard let entry = entries[origin], entry.destination.node == node else { return false }
         remove(origin, entry)
@@ -77,7 +77,7 @@ struct ForwardTable {
         detours[shard] = detour.count > 1 ? (detour.node, detour.count - 1) : nil
     }
 
-    /// Gives up the requests whose time is over.
+    /// Removes and returns the requests that have timed out.
     mutating func expire(now: Int64) -> [UInt64] {
         var over: [UInt64] = []
         while head < line.count, line[head].deadline <= now || entries[line[head].origin] == nil {
@@ -121,7 +121,7 @@ struct ForwardTable {
         return over
     }
 
-    /// Takes back a request that did not leave; false when nobody waits for it.
+    /// Removes a request that could not be sent; false if it is not in the table.
     mutating func takeBack(_ origin: UInt64) -> Bool {
         guard let entry = entries[origin] else { return false }
         remove(origin, entry)

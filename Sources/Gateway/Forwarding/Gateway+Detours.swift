@@ -3,16 +3,16 @@ import Codes
 import Delivery
 import Wire
 
-/// Two nodes that live and do not reach each other: what one has for the other goes through a third.
+/// Relays requests through a third node when two live nodes cannot reach each other.
 ///
-/// The third is the coordinator where that can be: whoever serves names has a lease, so the coordinator reaches him. A
-/// request takes one detour at most. Order is kept, because all that is about one shard goes one way at a time: what
-/// left by another way is answered first, or given up.
+/// The coordinator is the preferred relay: every serving owner has a lease, so the coordinator reaches it. A request
+/// takes at most one detour. To keep their order, the requests for a shard use one route at a time; those on another
+/// route must first be answered or given up.
 extension Gateway {
-    /// How long a third node is asked before it is another one's turn, in milliseconds.
+    /// How often the relay rotates when the coordinator cannot be used, in milliseconds.
     private static let turnMilliseconds: Int64 = 10_000
 
-    /// Whom a request for `member` is handed to: himself, or a third node. Nil: nobody at the moment.
+    /// The next hop towards `member`: the member itself or a relay; nil if no route is usable now.
     func neighbour(
         towards member: Member, shard: UInt16?, _ call: Call, _ core: borrowing NodeCore, now: Moment
     ) -> Member? {
@@ -24,8 +24,8 @@ extension Gateway {
         return forwards.keepsOrder(of: shard, for: member.id, by: neighbour.id) ? neighbour : nil
     }
 
-    /// Nobody can answer, as far as this node knows. One that the coordinator does not reach knows little: a third node
-    /// that reaches both knows more.
+    /// Handles a request that has no route. A node without a lease may have an outdated placement, so if it is missing
+    /// links it tries a relay, which may know more. Otherwise the request is refused.
     mutating func refuseOrAskAnother(
         _ request: OutgoingRequest, _ call: Call, _ fault: Fault, _ core: borrowing NodeCore, now: Moment
     ) {

@@ -4,10 +4,10 @@ public import Delivery
 import LiveActivity
 public import Wire
 
-/// Requests that another node answers: one hop over the mesh and back; for questions a second one when shards have just
-/// moved.
+/// Forwards requests over the mesh to the node that answers them, and handles requests forwarded here. A read-only
+/// request may take a second hop when shards have just moved.
 extension Gateway {
-    /// How often a question may be handed on.
+    /// How many times a read-only request may be forwarded.
     private static let hopsMax: UInt8 = 2
 
     // MARK: To other nodes
@@ -16,8 +16,8 @@ extension Gateway {
     mutating func handOn(
         _ request: OutgoingRequest, _ call: Call, to member: Member, _ core: borrowing NodeCore, now: Moment
     ) {
-        // What changes something is handed on once: on a longer way it could pass, or be passed by, what its caller
-        // sent later and straight to the new owner.
+        // A write is forwarded only once. On a longer route it could be reordered with later requests that its caller
+        // sends straight to the new owner.
         guard call.isOnDetour || call.hops < (request.kind.isQuestion ? Self.hopsMax : 1) else {
             return refuse(request, call, Fault(.shardMoves, "the nodes do not agree yet"))
         }
@@ -30,7 +30,7 @@ extension Gateway {
         handOn(request, call, by: neighbour, isDetour: neighbour.id != member.id, now: now)
     }
 
-    /// Hands a request to a neighbour, who answers it or, on a detour, brings it to whoever does.
+    /// Sends a request to the next hop, which answers it or, on a detour, relays it.
     mutating func handOn(
         _ request: OutgoingRequest, _ call: Call, by neighbour: Member, isDetour: Bool, now: Moment
     ) {
@@ -49,7 +49,7 @@ extension Gateway {
         refuse(pending(request.sequence, request.kind, call), fault)
     }
 
-    /// Refuses what was handed on and will not be answered: the time is over, or the node.
+    /// Refuses forwarded requests that have timed out, whose shard has moved, or whose node is gone.
     public mutating func watchForwards(_ core: borrowing NodeCore, now: Moment) {
         guard forwards.count > 0 else { return }
         for origin in forwards.expire(now: now.bootMilliseconds) { giveUp(origin, "the key's node is silent") }
@@ -82,7 +82,8 @@ extension Gateway {
         }
     }
 
-    /// These requests could not be sent to their node: their callers may come again at once.
+    /// Refuses requests that could not be sent to their node, so that their callers can retry without waiting for a
+    /// timeout.
     public mutating func unsent(_ origins: [UInt64]) {
         for origin in origins where forwards.takeBack(origin) {
             counters.forwardsUnsent += 1
@@ -111,7 +112,8 @@ extension Gateway {
         finish(request, .frames(answer.frames))
     }
 
-    /// Whoever has a session may get receipts of events that were handed on long ago, and nothing else unasked.
+    /// Passes a receipt on towards its session. Receipts may arrive long after the answer; any other unsolicited
+    /// message is dropped.
     private mutating func passReceipt(_ receipt: Forwarded) {
         guard NodeMessage.isReceipt(receipt.frames) else { return counters.forwardsMisanswered += 1 }
         let serial = RequestTable.session(of: receipt.request)
@@ -124,7 +126,7 @@ extension Gateway {
         }
     }
 
-    /// Requests and answers for an earlier run of this node, or from one of the sender, mean nothing any more.
+    /// Whether a message is addressed to this run of this node and does not come from an earlier run of the sender.
     private func isForThisRun(_ header: MeshHeader, _ core: borrowing NodeCore) -> Bool {
         guard let record = core.record, let charter = core.charter else { return false }
         guard header.cluster == charter.cluster, header.target == record.id,
@@ -135,7 +137,7 @@ extension Gateway {
 
     // MARK: From other nodes
 
-    /// Another node hands on what a caller of its own wants.
+    /// Handles a request that another node has forwarded for a caller.
     public mutating func take(_ forward: Forward, _ header: MeshHeader, _ core: borrowing NodeCore, now: Moment) {
         guard isForThisRun(header, core) else { return counters.forwardsMisaddressed += 1 }
         counters.forwardsTaken += 1
@@ -150,7 +152,8 @@ extension Gateway {
             case .failure(let fault): tell(peer, .message(.nack(Nack(fault))))
             case .success(let request):
                 let user = String(decoding: forward.user, as: UTF8.self)
-                // Nobody but that node knows whether its caller is who it says: so the line is here, too.
+                // Only the forwarding node has authenticated the caller, so the command is audited here too, with that
+                // node's name.
                 if request.isAudited(ofAdmin: settings.access.isAdmin(forwarded: user)) {
                     let node = core.member(header.sender)?.member.name ?? ""
                     call.audited = AuditedCommand(request, of: user, through: node)
@@ -168,7 +171,7 @@ extension Gateway {
         tell(peer, .message(.nack(Nack(.notAllowed, sequence: sequence, detail: detail))))
     }
 
-    /// Whoever handed the event on has judged its payload; here only the caller's rights are.
+    /// Handles a forwarded event. The sender has linted the payload, so only the caller's rights are checked again.
     private mutating func take(
         _ event: InspectedPublish, _ call: Call, _ peer: PeerCall, _ core: borrowing NodeCore, now: Moment
     ) {
@@ -192,7 +195,8 @@ extension Gateway {
         settings.access.allowsForwarded(user: user, app: target.name.app, name: target.name.ownNameBytes)
     }
 
-    /// Judges another node's caller like one of this node's own, so that the key of one node is not a key to all names.
+    /// Checks a forwarded request against this node's access rules, so that one node's key does not grant access to all
+    /// names.
     private func mayAsk(_ request: ProducerMessage, _ user: String) -> Bool {
         switch request {
         case .get(let get): return mayUse(get.target, user)
@@ -209,7 +213,7 @@ extension Gateway {
             }
         case .recover, .remove: return settings.access.isAdmin(forwarded: user)
         case .forget(let forget): return mayUse(forget.target, user)
-        // Whether the caller may look, his own node has judged by his role: other nodes do not know it.
+        // The caller's own node has checked the role, which is not forwarded.
         case .nodeStatus(let query): return query.mayNeedAnother
         case .publish, .reload, .hello, .batch, .ping, .bye: return false
         }
@@ -224,7 +228,7 @@ extension Gateway {
 }
 
 extension NodeCore {
-    /// The node that has handed a request on; nil when that run of it is over.
+    /// The member that forwarded a request; nil if it is unknown or has restarted since.
     public func member(of call: PeerCall) -> Member? {
         guard let row = member(call.node), row.member.incarnation.generation == call.generation else { return nil }
         return row.member

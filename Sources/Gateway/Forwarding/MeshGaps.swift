@@ -1,10 +1,10 @@
-/// Living members that this node has had no connection to for a while. Others may have one to both.
+/// Tracks live members that this node has had no connection to for a while. A third node may still reach them.
 public struct MeshGaps {
-    /// By then a member that has died is known to be dead, and a connection that broke is there again.
+    /// Long enough for a dead member to be declared dead, and for a broken connection to be reopened.
     static let patienceMilliseconds: Int64 = 3_000
     private static let everyMilliseconds: Int64 = 500
 
-    /// Since when, in milliseconds since boot, by name.
+    /// When each member was first seen disconnected, in milliseconds since boot, by name.
     private var since: [String: Int64] = [:]
     private var lookAt = Int64.min
 
@@ -25,6 +25,6 @@ public struct MeshGaps {
     /// Whether a living member was connected at the last look.
     func isConnected(_ name: String) -> Bool { since[name] == nil }
 
-    /// Whether there is any.
+    /// Whether any live member has been disconnected for `patienceMilliseconds`.
     func areThere(now: Int64) -> Bool { since.values.contains { now - $0 >= Self.patienceMilliseconds } }
 }

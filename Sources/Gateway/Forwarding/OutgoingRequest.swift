@@ -1,7 +1,7 @@
 import Cluster
 import Wire
 
-/// A request for another node, in the form in which that gets it.
+/// A request prepared for forwarding to another node.
 struct OutgoingRequest {
     let content: Forward.Content
     let sequence: Int64
@@ -19,7 +19,7 @@ struct OutgoingRequest {
         receipts = event.publish.receipts
     }
 
-    /// Anything else.
+    /// Any request other than an event.
     init(_ request: ProducerMessage, _ kind: PendingRequest.Kind, shard: UInt16?) {
         content = .frames(request.frames())
         sequence = request.sequence

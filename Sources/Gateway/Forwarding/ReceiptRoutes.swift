@@ -1,5 +1,5 @@
-/// Where receipts of events go that other nodes handed on: by the origin that this node gave the event. A ring, since
-/// nobody says when the last receipt was; an old route makes room for a new one, and its receipts are dropped.
+/// Maps the local origin of an event that was forwarded here to the node that gets its receipts. No receipt is marked
+/// as the last, so routes are kept in a ring: a new route evicts the oldest, whose receipts are then dropped.
 struct ReceiptRoutes {
     static let capacity = 65_536
 

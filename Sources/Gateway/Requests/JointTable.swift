@@ -1,8 +1,8 @@
 import Wire
 
-/// Events for a channel and an activity that have different owners: two publishes with one event ID, answered when both
-/// are. When one half is refused the whole is; the other half may have been taken, and a repetition of the event is
-/// then only told so. Bounded by the requests under way.
+/// Joins the answers to an event for a channel and an activity with different owners. The event becomes two publishes
+/// with one event ID, and is answered when both are. If either half is refused, so is the event. The other half may
+/// have been accepted, and then treats a retry as a repeat. The number of pending requests bounds the table.
 struct JointTable {
     private struct Joint {
         let request: PendingRequest
@@ -19,10 +19,10 @@ struct JointTable {
         return last
     }
 
-    /// Who waits for the whole.
+    /// The caller of the original event.
     func caller(of joint: UInt64) -> Caller? { joints[joint]?.request.caller }
 
-    /// Takes the answer to one half; both give the answer to the whole.
+    /// Records the answer to one half. Returns the combined answer once both have arrived.
     mutating func answer(
         _ joint: UInt64, _ half: Caller.Half, _ message: NodeMessage
     ) -> (request: PendingRequest, answer: NodeMessage)? {
@@ -43,7 +43,7 @@ struct JointTable {
                 instance: second.instance, epoch: second.epoch, version: second.version, repeated: second.repeated)
             return .ack(ack)
         case (.nack(let first), .nack(let second)):
-            // What will never succeed is the better answer.
+            // Prefer a permanent refusal, so that the caller does not retry in vain.
             return first.retryMilliseconds == nil ? refusal(first, "channel") : refusal(second, "activity")
         case (.nack(let first), _): return refusal(first, "channel")
         case (_, .nack(let second)): return refusal(second, "activity")

@@ -1,12 +1,12 @@
 import Codes
 import Wire
 
-/// Events whose channels are made because they came. They wait in the order in which they came, and so do all others
-/// for the same channel: an older state must not overtake a newer one. Bounded; what finds no place is refused.
+/// Holds events while their channel is created on demand. Later events for the channel queue behind them, so that
+/// states stay in order. Events beyond the capacity are refused.
 struct NewChannels {
     /// Most events that wait, of all channels; each has some kilobytes.
     static let eventsMax = 1_000
-    /// How long they wait, in milliseconds: APNs has to be asked.
+    /// How long events wait, in milliseconds. Creating a channel takes a request to APNs.
     static let patienceMilliseconds: Int64 = 10_000
 
     /// An event that waits.
@@ -19,7 +19,7 @@ struct NewChannels {
     private struct Channel {
         var events: [Waiting] = []
         let until: Int64
-        /// Why there is none.
+        /// Why the channel could not be created.
         var refusal: Nack?
     }
 
@@ -39,12 +39,13 @@ struct NewChannels {
         return true
     }
 
-    /// The coordinator has said what came of the wish for a channel. One that is made is there when the log says so.
+    /// Records a refusal to create the channel. After a success, events still wait until the channel is in the local
+    /// log.
     mutating func answered(_ key: Key, _ answer: NodeMessage) {
         if case .nack(let nack) = answer { channels[key]?.refusal = nack }
     }
 
-    /// Takes the events that wait no longer, with the reason why they are refused.
+    /// Removes and returns the events whose wait is over. `refusal` is nil if their channel now exists.
     mutating func takeDone(now: Int64, _ isMade: (Key) -> Bool) -> [(events: [Waiting], refusal: Nack?)] {
         var done: [(events: [Waiting], refusal: Nack?)] = []
         for (key, channel) in channels {

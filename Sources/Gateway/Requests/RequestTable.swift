@@ -1,6 +1,6 @@
 public import Wire
 
-/// Who asked for something.
+/// The source of a request, to which its answer is returned.
 enum Caller: Hashable {
     /// A session of this node, by its serial.
     case session(UInt32)
@@ -17,17 +17,17 @@ enum Caller: Hashable {
     }
 }
 
-/// A request that another node has handed on, and what its answer must name.
+/// Identifies a request that another node has forwarded, so that the answer can be addressed.
 public struct PeerCall: Hashable, Sendable {
-    /// The node.
+    /// The forwarding node.
     public let node: NodeID
-    /// Which run of it.
+    /// The generation of the forwarding node.
     public let generation: UInt64
     let request: UInt64
     let session: UInt64
 }
 
-/// A caller on its way through Route.
+/// The caller's details that accompany a request through Route.
 struct Call {
     let caller: Caller
     /// The name in the caller's certificate.
@@ -37,8 +37,8 @@ struct Call {
     /// What the audit log is to be told with the answer.
     var audited: AuditedCommand?
 
-    /// In the place of `hops`: the node that has the request from its caller does not reach who answers it, and this
-    /// one is to bring it there.
+    /// A special value of `hops`: the caller's node cannot reach the destination and asks the receiver to relay the
+    /// request.
     static let detour: UInt8 = 0x80
     var isOnDetour: Bool { hops == Self.detour }
 }
@@ -78,9 +78,9 @@ struct PendingRequest {
     var audited: AuditedCommand?
 }
 
-/// Requests under way, by the origin that the core carries along: session serial in the upper half (0 when another node
-/// asks), then one bit that says whether receipts are wanted, then a serial of the request. Bounded by the credit of
-/// the sessions, and by what other nodes let theirs have.
+/// Pending requests by origin, the ID that the core returns with its reply. An origin has the session's serial in its
+/// upper half (0 for forwarded requests), then one bit for whether receipts are wanted, then the request's serial. The
+/// credit of sessions, here and on forwarding nodes, bounds the table.
 struct RequestTable {
     private var pending: [UInt64: PendingRequest] = [:]
     private var lastSerial: UInt32 = 0

@@ -2,8 +2,8 @@ public import Cluster
 public import Wire
 
 extension Role {
-    /// What each role may ask for: the one table of it, by which every request is judged with the certificate of the
-    /// connection that it came on.
+    /// Whether this role has a right. Every request is checked against this one table, with the role of its
+    /// connection's certificate.
     public func has(_ right: Right) -> Bool {
         switch (self, right) {
         case (.producer, .speak), (.producer, .publish): true
@@ -16,21 +16,21 @@ extension Role {
 
 /// Who may use which app and name: the [producer.NAME] and [admin.NAME] sections of the configuration.
 public struct AccessControl: CallerRights {
-    /// What one section lets its owner use.
+    /// The rights that one configuration section grants.
     public struct Grant: Sendable {
         /// Apps by name; `*` for all.
         let apps: [String]
-        /// Beginnings of names.
+        /// Prefixes of the names that the caller may use.
         let prefixes: [[UInt8]]
-        /// Beginnings of the users whose devices' own tokens it may bring.
+        /// Prefixes of the users whose device tokens the caller may register.
         let devices: [[UInt8]]
-        /// Beginnings of the users on whose devices it may start activities.
+        /// Prefixes of the users on whose devices the caller may start activities.
         let starts: [[UInt8]]
 
-        /// Whether its events make the channels that they are for.
+        /// Whether the caller's events create missing channels.
         let makesChannels: Bool
 
-        /// Makes a grant; an empty beginning fits everything.
+        /// Makes a grant; an empty prefix matches everything.
         public init(
             apps: [String], prefixes: [String], devices: [String], starts: [String], makesChannels: Bool = false
         ) {
@@ -64,20 +64,20 @@ public struct AccessControl: CallerRights {
         self.insecure = insecure
     }
 
-    /// Whether somebody who may look may see what phones show. `role` is nil for callers of other nodes.
+    /// Whether a reader or admin may see a name's payloads. `role` is nil for forwarded requests.
     func showsPayloads(user: String, role: Role?, app: String, name: ArraySlice<UInt8>) -> Bool {
         if insecure { return true }
         let grants = [role == .reader ? nil : admins[user], role == .admin ? nil : readers[user]]
         return grants.contains { $0?.covers(app: app, name: name) == true }
     }
 
-    /// Whether this user may bring and remove the tokens that belong to the devices of `owner` and to no name.
+    /// Whether this user may register and remove the device tokens of `owner`, which belong to no name.
     func allows(user: String, role: Role?, app: String, devicesOf owner: [UInt8]) -> Bool {
         allows(user, role, app, \.devices, of: owner)
     }
 
-    /// Whether this user may start activities on the devices of `owner`. Whose name the activity has says nothing of
-    /// that: a start rings on a phone that never asked for it.
+    /// Whether this user may start activities on the devices of `owner`. The right to the activity's name is not
+    /// enough, because a start rings on a phone that never asked for it.
     func allows(user: String, role: Role?, app: String, startsFor owner: [UInt8]) -> Bool {
         allows(user, role, app, \.starts, of: owner)
     }
@@ -107,8 +107,8 @@ public struct AccessControl: CallerRights {
         return grant[keyPath: right].contains { owner.starts(with: $0) }
     }
 
-    /// What another node says of a caller is his name. It may do what the configuration of this node lets a producer or
-    /// an admin of that name do.
+    /// Whether the caller of a forwarded request may use a name. The role is not forwarded, so the caller gets the
+    /// rights that this node's configuration gives a producer or an admin called `user`.
     public func allowsForwarded(user: String, app: String, name: ArraySlice<UInt8>) -> Bool {
         allows(user: user, role: .producer, app: app, name: name)
             || allows(user: user, role: .admin, app: app, name: name)

@@ -1,4 +1,4 @@
-/// What one name may ask in a time. A class, because all sessions of the name use it up together.
+/// The request rate limit of one user. It is a class because all sessions of the user share it.
 final class Allowance {
     private var limits: CallerLimits
     private var requests: RateLimit
@@ -12,14 +12,14 @@ final class Allowance {
         RateLimit(limits.requestsPerSecond, inMilliseconds: 1000, burst: limits.requestsPerSecond)
     }
 
-    /// Takes other limits; what was taken so far is forgotten.
+    /// Applies new limits. If they differ, the usage so far is reset.
     func use(_ limits: CallerLimits) {
         guard limits != self.limits else { return }
         self.limits = limits
         requests = Self.rate(limits)
     }
 
-    /// Whether a request may come now. `weight`: as how many it counts.
+    /// Charges `weight` requests; false if that would exceed the rate.
     func take(weight: Int = 1, now bootMilliseconds: Int64) -> Bool {
         limits.requestsPerSecond == .max || requests.take(weight, now: bootMilliseconds)
     }

@@ -1,7 +1,7 @@
 public import Wire
 
-/// A command as the audit log will tell of it once its result is known. A class, because requests carry it along and
-/// most have none.
+/// A command to be written to the audit log once its result is known. It is a class to keep requests small, since most
+/// have none.
 public final class AuditedCommand: Sendable {
     /// Who gave it.
     public let who: Who
@@ -21,7 +21,7 @@ public final class AuditedCommand: Sendable {
 }
 
 extension ProducerMessage {
-    /// What the audit log has to remember: it changes something, and is not the daily work of a producer.
+    /// Whether the request is audited: it changes something and is not a producer's routine work.
     func isAudited(ofAdmin isAdmin: Bool) -> Bool {
         switch self {
         case .recover, .remove, .forget: true
@@ -34,7 +34,7 @@ extension ProducerMessage {
 }
 
 extension Session {
-    /// Who speaks, and from where.
+    /// The caller's identity and address, for the audit log.
     var who: Who { Who(user: user, credential: credential, role: role?.rawValue ?? "", address: address) }
 
     func audited(_ request: ProducerMessage) -> AuditedCommand? {

@@ -1,9 +1,9 @@
-/// How much producers may have unanswered, by how much waits for the disk: credit runs out at the producers before the
-/// queue of the node does.
+/// Reduces the producers' credit while many answers wait for the disk, so that producers pause before the node's queue
+/// is full.
 struct Backpressure {
     /// Answers that may wait for the disk before credit shrinks to a quarter.
     let high: Int
-    /// Answers at which it is whole again.
+    /// The number of waiting answers at which full credit is restored.
     let low: Int
     let fullCredit: Int
     private(set) var isTight = false

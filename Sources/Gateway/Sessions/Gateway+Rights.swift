@@ -23,7 +23,7 @@ extension Gateway {
                 refusal(ofDevice: registration, session)
             }
         case .channel(let channel): refusal(of: channel, session)
-        // Their rights are those of the role.
+        // These need only the role's rights, which Ingest has checked.
         case .recover, .remove, .reload, .nodeStatus: nil
         case .hello, .publish, .batch, .ping, .bye: Nack(.unknownCommand, sequence: request.sequence)
         }
@@ -34,15 +34,15 @@ extension Gateway {
         return refusal(of: key, app, session, sequence)
     }
 
-    /// Why a session may not use this name; nil: it may. The field says whether the app or the name is not his.
+    /// The refusal if a session may not use this name, or nil. Its field says whether the app or the name is forbidden.
     func refusal(of key: Key, _ app: UInt16, _ session: Session, _ sequence: Int64) -> Nack? {
         guard !mayUse(key.ownNameBytes, of: app, session) else { return nil }
         let isHisApp = settings.access.covers(user: session.user, role: session.role, app: settings.apps[Int(app)])
         return Nack(.notAllowed, sequence: sequence, field: isHisApp ? key.kind.name : "app")
     }
 
-    /// Tokens that belong to a device and to no name: they get the starts of every producer of the app, so they need a
-    /// right of their own.
+    /// Checks a registration of a device token, which belongs to no name. Such tokens get the starts of every producer
+    /// of the app, so they need a separate right.
     private func refusal(ofDevice registration: Registration, _ session: Session) -> Nack? {
         guard appIndex(Array(registration.app.utf8)[...]) != nil else {
             return Nack(.unknownApp, sequence: registration.sequence, field: "app")

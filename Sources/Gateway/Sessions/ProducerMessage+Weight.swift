@@ -1,8 +1,8 @@
 import Wire
 
 extension ProducerMessage {
-    /// As how many publishes a request counts for the rate of its sender: by what it takes of the node's thread. Admins
-    /// are not counted so, since they ask when something is wrong.
+    /// How many publishes this request counts as in the rate limit, by its cost on the core thread. Admins' requests
+    /// are not weighted, since admins need them when something is wrong.
     var weight: Int {
         switch self {
         case .nodeStatus(let query): query.weight
@@ -17,9 +17,9 @@ extension ProducerMessage {
 extension DocumentQuery {
     fileprivate var weight: Int {
         switch subject {
-        // A document of thousands of shards takes milliseconds, and so does a look at all tokens.
+        // Listing thousands of shards or scanning all tokens takes milliseconds.
         case .status, .shards, .phone: 2_500
-        // So does one at all that waits, or at the latest steps of all events.
+        // Scanning all waiting records or the latest steps of all events also takes milliseconds.
         case .names, .waiting, .trace: 1_000
         case .keys, .name: 100
         }

@@ -5,23 +5,23 @@ import Wire
 final class Session {
     /// The node's number for it; 0 until the table has given it one.
     fileprivate(set) var serial: UInt32 = 0
-    /// The connection that it lives and dies with, and where answers go. Its messages are known by it, and so by the
-    /// certificate that opened it: an identity can be taken by somebody else.
+    /// The connection that the session belongs to and answers go to. Messages are matched by connection, and so by its
+    /// certificate, because another caller could claim the same socket identity.
     let connection: Connection
     /// As in `Visitor`.
     let credential: String
-    /// Whom the credential names; empty only when the node is insecure.
+    /// The name in the credential; empty only when the node is insecure.
     let user: String
     /// The same in bytes, as receipts name their producer.
     let userBytes: [UInt8]
-    /// Nil once his credential does not count any more.
+    /// Nil once the credential is revoked.
     var role: Role?
-    /// Where it comes from, without a port; empty when that is not known.
+    /// The remote address without a port; empty if unknown.
     var address: String
-    /// What all sessions of this user may ask together.
+    /// The rate limit shared by all sessions of this user.
     let allowance: Allowance
     var credit: NodeCredit
-    /// When it last said something, in milliseconds since boot.
+    /// When the last request arrived, in milliseconds since boot.
     var heardAtMilliseconds: Int64
 
     init(
@@ -40,21 +40,22 @@ final class Session {
 }
 
 extension Session {
-    /// Who is to watch or mend the node gets in when producers have taken all places; each name is bounded by itself.
+    /// Readers and admins are admitted even when producers have filled the table. The limit per user still applies.
     fileprivate var hasReservedPlace: Bool { role != .producer && !user.isEmpty }
 }
 
-/// All sessions of a node; bounded. A full table gives up the session that has been silent longest, if that is long.
+/// The sessions of a node. When full, the table evicts the producer session that has been silent longest, if that
+/// exceeds `silentMilliseconds`.
 struct SessionTable {
     /// A session silent for longer may be given up for a new one, in milliseconds.
     static let silentMilliseconds: Int64 = 60_000
 
-    /// A session silent for longer gives way to another one of its producer, in milliseconds.
+    /// A session silent for longer may be evicted for a new one of the same user, in milliseconds.
     static let lostMilliseconds: Int64 = 10_000
 
     private var sessions: [UInt32: Session] = [:]
     private var byConnection: [UInt64: Session] = [:]
-    /// The session found last: messages come in runs.
+    /// Caches the last lookup, since consecutive messages often come from one session.
     private var last: Session?
     private var lastSerial: UInt32 = 0
     let capacity: Int
@@ -77,7 +78,7 @@ struct SessionTable {
         return sessions[serial]
     }
 
-    /// Opens a session, or replaces the one of the same connection; false when the table is full of lively ones.
+    /// Opens a session, replacing any on the same connection; false if the table is full and none can be evicted.
     mutating func open(_ session: Session, now bootMilliseconds: Int64) -> Bool {
         if let former = byConnection[session.connection.number] { close(former) }
         if !session.hasReservedPlace, sessions.count >= capacity, !closeSilent(now: bootMilliseconds) { return false }
@@ -88,8 +89,8 @@ struct SessionTable {
         return true
     }
 
-    /// Whether a producer may have one more session. One that has said nothing for a while gives way: its network may
-    /// be lost.
+    /// Whether a user may open another session. At the limit, evicts one that has been silent for a while, since its
+    /// network may be gone.
     mutating func makeRoom(for session: Session, most: Int, now bootMilliseconds: Int64) -> Bool {
         guard sessions.count >= most else { return true }
         let others = sessions.values.filter { $0.user == session.user && $0.connection != session.connection }
@@ -107,7 +108,7 @@ struct SessionTable {
         last = nil
     }
 
-    /// The newest session of a producer; for receipts of events that came through a connection that is gone.
+    /// A producer's most recently active session, for receipts of events whose own connection is gone.
     func newest(user: [UInt8]) -> Session? {
         sessions.values.filter { $0.userBytes == user }.max { $0.heardAtMilliseconds < $1.heardAtMilliseconds }
     }

@@ -1,33 +1,33 @@
-/// Where a caller is connected.
+/// Identifies a caller's connection.
 public struct Connection: Hashable, Sendable {
-    /// The node's number for it, of which no other door has the same.
+    /// The connection's number, unique across all doors of the node.
     public let number: UInt64
-    /// What its door needs to send something there.
+    /// The routing bytes that the door needs to send to this connection.
     public let route: [UInt8]
 
-    /// Makes the name of a connection.
+    /// Makes a connection identifier.
     public init(number: UInt64, route: [UInt8] = []) {
         self.number = number
         self.route = route
     }
 }
 
-/// What a certificate or token lets its owner be.
+/// The role that a certificate or token grants.
 public enum Role: String, Sendable, CaseIterable {
     case producer
     case reader
     case admin
 }
 
-/// Who is at the other end of a connection, as its door has found out.
+/// The caller on a connection, as authenticated by its door.
 public struct Visitor: Sendable {
-    /// Whom his credential names; empty only where there are none.
+    /// The name in the credential; empty only without authentication.
     public var user: String
-    /// What `Gateway.judgeAgain` asks by: the name and what proves it.
+    /// The name and its proof, by which `Gateway.judgeAgain` looks up the role.
     public var credential: String
-    /// Nil: he may not speak.
+    /// The caller's role; nil if the caller is not admitted.
     public var role: Role?
-    /// Where he comes from, without a port; empty when that is not known.
+    /// The remote address without a port; empty if unknown.
     public var address: String
 
     /// Makes a visitor.
@@ -39,16 +39,16 @@ public struct Visitor: Sendable {
     }
 }
 
-/// Who speaks, for the audit log.
+/// A caller's identity, for the audit log.
 public struct Who: Hashable, Sendable {
-    /// The name in his credential.
+    /// The name in the credential.
     public let user: String
     /// The credential.
     public let credential: String
-    /// His role's name; empty for somebody without.
+    /// The role's name; empty if there is none.
     public let role: String
-    /// Where he comes from; empty when that is not known.
+    /// The remote address; empty if unknown.
     public let address: String
-    /// The node that says so of a caller of its own; empty for one of this node, who has proved it.
+    /// The node that forwarded the request and vouches for the caller; empty if the caller authenticated here.
     public var through = ""
 }
