@@ -2,11 +2,11 @@ public import Wire
 
 /// A member as the cluster state knows it.
 public struct AdmittedMember: Hashable, Sendable {
-    /// A small number that no other member has. It is given again only when 65,534 others were.
+    /// A small number unique to this member. Numbers are reused only after all 65,534 have been assigned.
     public var number: UInt16
-    /// The run that its shards' epochs are made for; leases go to no other.
+    /// The run of the node that its shards' epochs belong to. Only this run is granted leases.
     public var generation: UInt64
-    /// How it described itself last; the incarnation in it says nothing.
+    /// The member's latest description of itself. Use `generation`, not the incarnation in here, for its current run.
     public var member: Member
     /// It was removed for good: this identity never comes back.
     public var isRemoved: Bool
@@ -37,7 +37,7 @@ public struct AdmittedMember: Hashable, Sendable {
         self.isRemoved = isRemoved
     }
 
-    /// Reads the stored form; nil when the bytes are none.
+    /// Reads the stored form; nil when the bytes are malformed.
     init?(from row: inout RowReader) {
         guard let number = row.short(), let generation = row.long(), let isRemoved = row.flag(),
             let member = Member(from: &row)
@@ -70,7 +70,7 @@ extension Member {
         row.word(mark)
     }
 
-    /// Reads that form; nil when the bytes are none.
+    /// Reads that form; nil when the bytes are malformed.
     init?(from row: inout RowReader) {
         func text(_ limit: Int) -> String? {
             row.string(limit: limit).flatMap { String(validating: $0, as: UTF8.self) }
@@ -88,10 +88,10 @@ extension Member {
         self.mark = mark
     }
 
-    /// What it says of its data directory.
+    /// The generation and mark that the member reports for its data directory.
     var directoryMark: Incarnation { Incarnation(generation: incarnation.generation, counter: mark) }
 
-    /// Whether the description differs in anything that the cluster state keeps.
+    /// Whether the two descriptions differ in anything but the incarnation.
     func describesOtherwise(than other: Member) -> Bool {
         var same = other
         same.incarnation = incarnation

@@ -1,22 +1,23 @@
 import Codes
 import Wire
 
-/// Where APNs and the catalogue differ: channels that are gone there, and channels there that no name has.
+/// Handles differences between APNs and the catalogue: channels that APNs has lost, and channels that belong to no
+/// name.
 extension ChannelCatalogue {
-    /// How long APNs must have taken everything for a channel until an old doubt counts no more, in milliseconds.
+    /// How long after a channel's last check its counts of doubts and failed replacements are reset, in milliseconds.
     private static let trustMilliseconds: Int64 = 600_000
 
-    /// For how long both hosts must have missed a channel until another is made, in milliseconds: devices do not follow
-    /// the new one before their apps tell them to, and a channel that APNs forgets for some seconds is theirs again.
+    /// How long both APNs hosts must report a channel missing before it is replaced, in milliseconds. Devices follow a
+    /// new channel only when their apps tell them to, so it pays to wait out a brief fault at APNs.
     static let missedMilliseconds: Int64 = 10_000
 
-    /// The pause before one more channel is made for a name whose last one was denied as well, in milliseconds.
+    /// The back-off before replacing a channel whose last replacement went missing too, in milliseconds.
     private static let vainMilliseconds: ClosedRange<Int64> = 300_000...6 * 3_600_000
 
     // MARK: Channels that are gone
 
-    /// APNs did not know a channel in use when a message was sent to it. Devices follow that channel, and one wrong
-    /// answer must not part them from it: the management host is asked before another is made.
+    /// Schedules a check of a live channel that APNs reported unknown during a send. One wrong answer must not cut off
+    /// the devices that follow the channel, so the management host is asked before it is replaced.
     mutating func doubt(_ key: Key, now: Int64) {
         guard var entry = entries[key], entry.state == .live, lines[entry.app]?.doubted[key] == nil else { return }
         if entry.lookedAt < now - Self.trustMilliseconds { (entry.doubts, entry.vainReplacements) = (0, 0) }
@@ -40,9 +41,9 @@ extension ChannelCatalogue {
         case .policy:
             entry.missedAt = nil
             entry.vainReplacements = 0
-            // It was one that the name had before.
+            // The missing channel may be one of the name's former channels, which also get its events.
             if !entry.alsoServed.isEmpty { lines[entry.app]?.searches[key] = Search(dueAt: now) }
-            // What was sent meanwhile was refused: owners send the newest message again.
+            // APNs refused what was sent meanwhile. A new revision makes owners resend the newest message.
             entry.revision &+= 1
             effects.append(
                 .notice(.channelTrouble(app: entry.app, reason: "ChannelNotRegistered, but the channel is there")))
@@ -51,7 +52,7 @@ extension ChannelCatalogue {
             entry.missedAt = since
             entries[key] = entry
             lines[entry.app]?.doubted[key] = since + Self.missedMilliseconds
-            // Where the settings were wrong for a while the former one is there, and devices follow that.
+            // If the settings were wrong for a while, a former channel still exists and devices still follow it.
             search(key, into: &effects)
             return
         case .missing:
@@ -60,8 +61,8 @@ extension ChannelCatalogue {
             if entry.vainReplacements == 0 {
                 lines[entry.app]?.queue.add(key, of: entry.producer)
             } else {
-                // APNs denies whatever is made, and each one more counts against its 10,000: those that the name has
-                // had are looked for first.
+                // The last replacement went missing too, and each new channel counts against APNs' limit of 10,000.
+                // Back off, and look for the name's former channels first.
                 let pause = Self.vainMilliseconds.lowerBound << Int64(min(entry.vainReplacements - 1, 10))
                 lines[entry.app]?.refused[key] = now + min(pause, Self.vainMilliseconds.upperBound)
                 lines[entry.app]?.searches[key] = Search(dueAt: now)
@@ -80,7 +81,7 @@ extension ChannelCatalogue {
 
     // MARK: Comparing
 
-    /// An operator asks where both sides differ. Nothing is changed.
+    /// Queues an operator's request to compare APNs' channels with the catalogue. No channel is changed.
     mutating func compare(origin: UInt64, app: UInt16, isNext: Bool, into effects: inout [Effect]) {
         if isNext, let comparison = lines[app]?.comparison {
             return effects.append(.answer(origin: origin, .compared(comparison)))
@@ -119,9 +120,9 @@ extension ChannelCatalogue {
         return ChannelComparison(differences: differences, unansweredCreates: unansweredCreates[app] ?? 0)
     }
 
-    // MARK: Deleting what no name has
+    // MARK: Deleting channels without a name
 
-    /// An operator names a channel by Apple's ID. One that a name has is never deleted like that.
+    /// Queues an operator's request to delete a channel by Apple's ID. It is refused if the channel belongs to a name.
     mutating func discard(origin: UInt64, app: UInt16, channelID: [UInt8], into effects: inout [Effect]) {
         guard (lines[app]?.discards.count ?? 0) < settings.channelWaitersMax else {
             return refuse(origin, .overloaded, "too many channels are being deleted", retry: true, into: &effects)
@@ -129,7 +130,8 @@ extension ChannelCatalogue {
         lines[app, default: Line()].discards.append(Discard(origin: origin, channelID: channelID))
     }
 
-    /// The next channel to delete. Looked at only now: an operation before it may have given the channel a name.
+    /// The next channel to delete by ID. Whether it belongs to a name is checked only now, because an earlier operation
+    /// may have assigned it to one.
     mutating func nextDiscard(app: UInt16, into effects: inout [Effect]) -> Discard? {
         while let discard = lines[app]?.discards.first {
             guard

@@ -1,9 +1,9 @@
 import Codes
 import Wire
 
-/// Channels that names had before. A wrong environment or a wrong moment of APNs can make a name look as if it had lost
-/// its channel; then another is made, and devices go on following the former one. So the catalogue looks for it again:
-/// when the current one is gone it takes its place, and when both live events go to both.
+/// Tracks the former channels of names. A wrong environment or a brief fault at APNs can make a channel look lost. It
+/// is then replaced, but devices keep following the former one, so the catalogue keeps checking for it. If it
+/// reappears, it replaces a current channel that is missing; if both exist, events go to both.
 extension ChannelCatalogue {
     /// When the former channels of a name are looked for.
     struct Search: Hashable {
@@ -12,14 +12,14 @@ extension ChannelCatalogue {
         var failures = 0
     }
 
-    /// Somebody wants a name to have a channel again that it had.
+    /// An operator's request to give a name one of its former channels back.
     struct Restoration: Hashable {
         var origin: UInt64
         var key: Key
         var channelID: [UInt8]
     }
 
-    /// The pauses between two looks, in milliseconds.
+    /// The back-off between two searches, in milliseconds.
     private static let searchMilliseconds: ClosedRange<Int64> = 30_000...6 * 3_600_000
 
     // MARK: Looking
@@ -34,7 +34,7 @@ extension ChannelCatalogue {
     mutating func search(_ key: Key, into effects: inout [Effect]) -> Bool {
         guard let entry = entries[key] else { return false }
         var ids = formers[key]?.channels.map(\.id) ?? []
-        // The one that was lost has no successor yet.
+        // The lost channel has not been replaced yet, so it is not among the former ones.
         if entry.state == .replacing, let lost = entry.channelID { ids.append(lost) }
         guard entry.takesEvents, let first = ids.first else { return false }
         ask(.searching(key, candidates: ids), .read(channelID: first), entry.app, into: &effects)
@@ -49,7 +49,7 @@ extension ChannelCatalogue {
         case .policy(let policy): found(key, entry, id, policy, into: &effects)
         case .missing:
             if formers[key]?.note(id, isServed: false) == true { writeFormers(key, into: &effects) }
-        // Nobody can tell, so the others are asked later as well.
+        // The answer is inconclusive, so the remaining candidates are postponed too.
         default: return searchLater(key, app: entry.app, now: now)
         }
         let rest = Array(candidates.dropFirst())
@@ -58,14 +58,14 @@ extension ChannelCatalogue {
     }
 
     private mutating func searchLater(_ key: Key, app: UInt16, now: Int64) {
-        // A name without a channel waits for this.
+        // Do not back off while the name has no working channel.
         let failures = entries[key]?.state == .replacing ? 0 : lines[app]?.searches[key]?.failures ?? 0
         let range = Self.searchMilliseconds
         let pause = min(range.lowerBound << Int64(min(2 * failures, 20)), range.upperBound)
         lines[app]?.searches[key] = Search(dueAt: now + pause, failures: failures + 1)
     }
 
-    /// APNs has a channel again that it had denied: those of other names may be there as well.
+    /// Searches at once for all names that wait for a replacement: when one lost channel is back, theirs may be too.
     private mutating func searchAllWithout(_ app: UInt16) {
         guard let waiting = lines[app]?.refused.keys else { return }
         for key in waiting { lines[app]?.searches[key]?.dueAt = .min }
@@ -78,14 +78,14 @@ extension ChannelCatalogue {
         guard entry.state == .replacing || entry.missedAt != nil else {
             guard formers[key]?.note(id, isServed: true) == true else { return }
             writeFormers(key, into: &effects)
-            // Those who follow it lack the newest state.
+            // Devices that follow the former channel lack the newest state, so owners must resend it.
             entries[key]?.revision &+= 1
             return publish(key, .channelFound(key), into: &effects)
         }
         take(key, id, policy, currentIsServed: false, into: &effects)
     }
 
-    /// Gives a name a channel that it had.
+    /// Makes a former channel the name's current one.
     private mutating func take(
         _ key: Key, _ id: [UInt8], _ policy: StoragePolicy, currentIsServed: Bool, into effects: inout [Effect]
     ) {
@@ -126,21 +126,21 @@ extension ChannelCatalogue {
 
     // MARK: Remembering
 
-    /// A name has another channel than before.
+    /// Records a replaced channel as a former channel of the name, and schedules a search for it.
     mutating func remember(_ id: [UInt8], of key: Key, app: UInt16, now: Int64, into effects: inout [Effect]) {
         formers[key, default: FormerChannels()].add(id, isServed: false)
         lines[app]?.searches[key] = Search(dueAt: now + Self.searchMilliseconds.lowerBound)
         writeFormers(key, into: &effects)
     }
 
-    /// Owners read this row with the name's own, which is written after it.
+    /// Writes the row of former channels. Owners read it together with the name's own row, which is written after it.
     private mutating func writeFormers(_ key: Key, into effects: inout [Effect]) {
         entries[key]?.alsoServed = formers[key]?.served ?? []
         effects.append(.writeFormers(key, formers[key]?.row))
         effects.append(.changed(key))
     }
 
-    /// The name is gone, and whoever wants it gone means all of its channels.
+    /// Deletes the former channels of a deleted name, at APNs too.
     mutating func forgetFormers(_ key: Key, app: UInt16, into effects: inout [Effect]) {
         lines[app]?.searches[key] = nil
         guard let former = formers.removeValue(forKey: key) else { return }
@@ -150,12 +150,12 @@ extension ChannelCatalogue {
         }
     }
 
-    /// The name that had a channel before.
+    /// The name that this channel used to belong to.
     func formerOwner(of id: [UInt8]) -> Key? { formers.first { $0.value.contains(id) }?.key }
 
     // MARK: Restoring
 
-    /// An operator gives a name a channel by Apple's ID, as one that it had.
+    /// Queues an operator's request to assign a channel, usually a former one, to a name by Apple's ID.
     mutating func restoreChannel(_ wish: Restoration, app: UInt16, into effects: inout [Effect]) {
         guard let entry = entries[wish.key], entry.takesEvents else {
             return refuse(wish.origin, .unknownChannel, "", into: &effects)
@@ -181,7 +181,7 @@ extension ChannelCatalogue {
         }
         switch answer {
         case .policy(let policy):
-            // Devices may follow the one it has now as well.
+            // Devices may follow the current channel too, so it keeps getting events.
             take(wish.key, wish.channelID, policy, currentIsServed: entry.state == .live, into: &effects)
             effects.append(
                 .answer(origin: wish.origin, .channel(entries[wish.key]!.summary(of: wish.key), isNew: false)))

@@ -1,12 +1,12 @@
 import Codes
 import Wire
 
-/// What is asked of APNs, and what follows from its answers.
+/// Starts channel operations at APNs and handles their answers.
 extension ChannelCatalogue {
     /// The longest pause before an operation that APNs has certainly not carried out is tried again, in milliseconds.
     private static let busyMillisecondsMax: Int64 = 5_000
-    /// The pause before APNs is asked again to make a channel anew that it has refused, in milliseconds: somebody may
-    /// have made room, or switched on what was off.
+    /// The pause before retrying a replacement that APNs refused, in milliseconds. An operator may have deleted
+    /// channels or enabled broadcasting by then.
     private static let refusedMilliseconds: Int64 = 60_000
 
     /// Starts what is due in every app. `now` is in milliseconds since boot.
@@ -19,7 +19,7 @@ extension ChannelCatalogue {
         guard let line = lines[app], line.step == nil else { return }
         let doubted = nextDoubted(line, now: now).flatMap { entries[$0]?.channelID == nil ? nil : $0 }
         guard line.underWay.isEmpty else {
-            // What needs the app for itself goes next.
+            // Start no more creates or deletes while an operation that must run alone is waiting.
             if line.discards.isEmpty, line.comparers.isEmpty, line.restorations.isEmpty, doubted == nil {
                 startNext(app, now, into: &effects)
             }
@@ -37,7 +37,7 @@ extension ChannelCatalogue {
             return ask(.looking(doubted), .read(channelID: id), app, into: &effects)
         }
         startNext(app, now, into: &effects)
-        // Nobody waits for these.
+        // Searches come last because no caller waits for them.
         while let line = lines[app], line.step == nil, line.underWay.isEmpty, let key = nextSearch(line, now: now) {
             if search(key, into: &effects) { return }
             lines[app]?.searches[key] = nil
@@ -53,8 +53,9 @@ extension ChannelCatalogue {
         }
     }
 
-    /// Has as many channels made and deleted as may be under way. Nobody has more than half of the places, and there is
-    /// one place only where a lost answer costs a channel each time, or has to be found out.
+    /// Starts queued creates and deletes up to the concurrency limit; one producer gets at most half of the slots. The
+    /// limit is 1 after a failure, since each lost answer may leak a channel, and for exclusive apps, where the channel
+    /// of a lost answer has to be identified.
     private mutating func startNext(_ app: UInt16, _ now: Int64, into effects: inout [Effect]) {
         while let line = lines[app], line.step == nil, now >= line.notBefore {
             let places = line.failures > 0 || isExclusive(app) ? 1 : settings.channelsUnderWayMax
@@ -62,7 +63,7 @@ extension ChannelCatalogue {
             let busy = line.underWay.values.compactMap { entries[$0]?.producer }
             let share = max(1, places / 2)
             guard let key = lines[app]?.queue.next(where: { name in busy.count { $0 == name } < share }) else { return }
-            // It may have got a former channel back meanwhile, and be lost again.
+            // Since it was queued, the name may have got a former channel back, or even been queued again.
             guard let entry = entries[key], entry.state != .live, !line.underWay.values.contains(key) else { continue }
             start(key, entry, into: &effects)
         }
@@ -120,8 +121,8 @@ extension ChannelCatalogue {
         }
     }
 
-    /// Nobody knows whether APNs has made the channel. The caller still waits, so that the next is made at once; when
-    /// that is not answered either, it costs a channel each time, and the next waits longer and longer.
+    /// Handles a create whose outcome is unknown. The first retry is immediate because the caller is still waiting.
+    /// Later ones back off, because each lost answer may leak a channel.
     private mutating func unanswered(_ key: Key, _ entry: ChannelEntry, _ now: Int64, into effects: inout [Effect]) {
         guard !isExclusive(entry.app) else {
             entries[key]?.mayExist = true
@@ -135,13 +136,13 @@ extension ChannelCatalogue {
         goOn(with: key, entry)
     }
 
-    /// The same name is next.
+    /// Puts the name back at the front of the queue.
     private mutating func goOn(with key: Key, _ entry: ChannelEntry) {
         lines[entry.app]?.queue.add(key, of: entry.producer, isNext: true)
     }
 
-    /// APNs refused, and whoever waits hears it. A name that had a channel before goes on wanting one: nobody else
-    /// would ask for it, and what was published to it waits.
+    /// Reports APNs' refusal to the waiting callers. A new name is forgotten. A replacement is retried later, because
+    /// no caller would ask for it again and published events are waiting for it.
     private mutating func giveUp(
         _ key: Key, _ entry: ChannelEntry, _ reason: String, _ now: Int64, into effects: inout [Effect]
     ) {
@@ -150,7 +151,7 @@ extension ChannelCatalogue {
         guard entry.state == .replacing else { return forget(key, into: &effects) }
         entries[key]?.waiters = []
         lines[entry.app]?.refused[key] = now + Self.refusedMilliseconds
-        // The lost one may be there again before another can be made.
+        // The lost channel may reappear before the retry.
         lines[entry.app]?.searches[key] = Search(dueAt: now + Self.refusedMilliseconds / 2)
     }
 
@@ -253,7 +254,7 @@ extension ChannelCatalogue {
 
     // MARK: Waiting
 
-    /// Callers hear that it did not work yet; the intent stays and is tried again.
+    /// Gives the waiting callers a retryable refusal, and queues the operation again with a back-off.
     private mutating func postpone(
         _ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64, into effects: inout [Effect]
     ) {
@@ -262,9 +263,10 @@ extension ChannelCatalogue {
         guard var line = lines[entry.app] else { return }
         defer { lines[entry.app] = line }
         line.queue.add(key, of: entry.producer)
-        // Of several that were under way together only the first to come back makes the pause longer.
+        // When concurrent operations fail together, only the first failure lengthens the pause.
         guard now >= line.notBefore else { return }
-        // Only what may have made a channel has to become rare: when APNs is back, channels are to be made at once.
+        // Only creates that may have leaked a channel get the full back-off. Others should resume soon after APNs
+        // recovers.
         let isCostly = answer == .lost && entry.state != .deleting
         line.notBefore = now + min(pause(after: line.failures), isCostly ? .max : Self.busyMillisecondsMax)
         line.failures += 1

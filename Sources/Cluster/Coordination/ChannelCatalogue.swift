@@ -1,13 +1,13 @@
 import Codes
 import Wire
 
-/// The channels of all apps and what is being done about them.
+/// The coordinator's catalogue of the channels of all apps, and their pending operations.
 ///
-/// Creating is idempotent for the caller although Apple's API is not: the intent is stored before the POST, the
-/// answer before the caller hears it. A lost answer proves nothing: APNs may have a channel then that no name has, but
-/// so may another system, so another is made and the operator hears of it. Only where all channels of an app are ours
-/// is one with the right policy adopted. Channels of an app are made and deleted side by side, some at a time;
-/// everything else has the app for itself, because it compares what is there with what is known.
+/// Creating is idempotent for the caller although Apple's API is not: the intent is stored before the POST, and the
+/// result before the caller is answered. A lost answer may leave a channel without a name at APNs. An unknown channel
+/// could also belong to another system, so a new one is created and the operator is notified. Only an exclusive app
+/// (all of its channels are ours) adopts an unknown channel with the right policy. An app's creates and deletes run
+/// concurrently, up to a limit. Every other operation runs alone, because it compares APNs' state with the catalogue.
 struct ChannelCatalogue: Sendable {
     /// What the catalogue wants done. Everything but `write` waits until all writes so far are durable.
     enum Effect: Hashable, Sendable {
@@ -21,16 +21,16 @@ struct ChannelCatalogue: Sendable {
         case notice(Notice)
     }
 
-    /// What an app's line is waiting for, while no channel is being made or deleted.
+    /// An operation that runs alone, while none of the app's channels is being created or deleted.
     enum Step: Hashable {
-        /// A channel may have been made for a name without an answer.
+        /// Lists the app's channels to find one that an unanswered create may have made.
         case listing(Key)
         case reading(Key, candidates: [[UInt8]])
-        /// Whether a channel that APNs did not know when a message was sent is there.
+        /// Checks whether a channel that APNs reported unknown during a send exists.
         case looking(Key)
         case comparing
         case discarding
-        /// Whether channels are there that a name had before.
+        /// Checks whether the former channels of a name exist.
         case searching(Key, candidates: [[UInt8]])
         case restoring(Restoration)
     }
@@ -39,19 +39,19 @@ struct ChannelCatalogue: Sendable {
     struct Line: Hashable {
         /// Names whose channels are to be made or deleted.
         var queue = ChannelQueue()
-        /// Those of which APNs has been asked to, by the number of the question.
+        /// Names with a create or delete in flight, by intent number.
         var underWay: [UInt64: Key] = [:]
-        /// Names whose channels APNs did not know when a message was sent, and from when on to look, in milliseconds
-        /// since boot.
+        /// Names whose channels APNs reported unknown during a send, and when to check them, in milliseconds since
+        /// boot.
         var doubted: [Key: Int64] = [:]
-        /// Names whose channels APNs has lost and refused to make anew, and when to ask again.
+        /// Names whose lost channels could not be replaced, and when to retry.
         var refused: [Key: Int64] = [:]
         /// Names that had other channels, and when to look for these.
         var searches: [Key: Search] = [:]
         var restorations: [Restoration] = []
         var comparers: [UInt64] = []
         var discards: [Discard] = []
-        /// The last comparison, for those who read it in parts.
+        /// The last comparison, kept for callers that read it page by page.
         var comparison: ChannelComparison?
         var step: Step?
         var intent: UInt64 = 0
@@ -60,8 +60,7 @@ struct ChannelCatalogue: Sendable {
         var notBefore = Int64.min
     }
 
-    /// A channel that is to be deleted although no name has it. Without an origin it is a former one of a name that was
-    /// deleted.
+    /// A channel to delete by ID. `origin` is nil for a former channel of a deleted name: no caller waits for that.
     struct Discard: Hashable {
         var origin: UInt64?
         var channelID: [UInt8]
@@ -72,14 +71,15 @@ struct ChannelCatalogue: Sendable {
     /// Channels that names had before.
     var formers: [Key: FormerChannels] = [:]
     var lines: [UInt16: Line] = [:]
-    /// Creates of an app that nobody heard of since the coordinator began.
+    /// The number of creates with unknown outcome since this coordinator took over, by app.
     var unansweredCreates: [UInt16: Int] = [:]
     private var counts: [UInt16: Int] = [:]
     /// How many names each producer has, over all apps.
     private var made: [[UInt8]: Int] = [:]
     private(set) var lastIntent: UInt64
 
-    /// `lastIntent` is what a former catalogue of the same process gave last: an answer to it is not taken for another.
+    /// `lastIntent` is the last intent number that an earlier catalogue of this process used. Counting on from it keeps
+    /// late answers from matching new operations.
     init(settings: CoreSettings, lastIntent: UInt64 = 0) {
         self.settings = settings
         self.lastIntent = lastIntent
@@ -92,7 +92,7 @@ struct ChannelCatalogue: Sendable {
 
     /// When a postponed operation is due, in milliseconds since boot.
     var nextDeadline: Int64? {
-        // What is under way is answered, and then the rest goes on.
+        // Apps with an operation in flight need no timer: its answer advances them.
         lines.values.filter { $0.step == nil && $0.underWay.isEmpty }.compactMap { line -> Int64? in
             let queued = line.queue.isEmpty ? nil : line.notBefore
             let search = line.searches.values.lazy.map(\.dueAt).min()
@@ -105,23 +105,22 @@ struct ChannelCatalogue: Sendable {
     /// Takes a stored channel; what was under way is taken up by the next `advance`.
     mutating func restore(_ key: Key, _ entry: ChannelEntry) {
         entries[key] = entry
-        // A former program gave such names up.
+        // Earlier versions gave up on such names. Retry them.
         if entry.state == .failed { entries[key]?.state = .replacing }
         counts[entry.app, default: 0] += 1
         made[entry.producer, default: 0] += 1
     }
 
-    /// Takes what is stored of the channels that a name had before; after the name itself.
+    /// Loads the stored former channels of a name. Call it after restoring the name itself.
     mutating func restore(_ key: Key, _ former: FormerChannels) {
         guard let app = entries[key]?.app else { return }
         formers[key] = former
         entries[key]?.alsoServed = former.served
-        // Settings may have been put right, which takes a restart.
+        // Search at once: the node may have been restarted to correct its settings.
         lines[app, default: Line()].searches[key] = Search(dueAt: .min)
     }
 
-    /// Puts what was found pending into an order that does not depend on the reading order. Returns how many there
-    /// are.
+    /// Queues the restored pending operations in key order, whatever order they were read in. Returns their number.
     mutating func finishRestore(into effects: inout [Effect]) -> Int {
         var creates: [UInt16: Int] = [:]
         let pending = entries.filter { $0.value.state != .live }
@@ -129,15 +128,15 @@ struct ChannelCatalogue: Sendable {
             lines[entry.app, default: Line()].queue.add(key, of: entry.producer)
             if entry.mayExist { creates[entry.app, default: 0] += 1 }
         }
-        // Some of the creates may have been under way when the former coordinator ended, and never more than these.
+        // The previous coordinator may have had some of these creates in flight, up to the concurrency limit.
         for (app, count) in creates.sorted(by: { $0.key < $1.key }) where !isExclusive(app) {
             noteUnansweredCreates(min(count, settings.channelsUnderWayMax), app: app, into: &effects)
         }
         return pending.count
     }
 
-    /// Leadership ends: everyone who waits is told to ask again, and nothing is known any more. The next leader takes
-    /// up from the rows what was under way.
+    /// Clears the catalogue when leadership ends, and tells waiting callers to retry. The next leader resumes pending
+    /// operations from the stored rows.
     mutating func reset(into effects: inout [Effect]) {
         var waiting: [UInt64] = []
         for key in entries.keys.sorted(by: { $0.bytes.lexicographicallyPrecedes($1.bytes) }) {
@@ -182,7 +181,6 @@ struct ChannelCatalogue: Sendable {
         advance(now: now, into: &effects)
     }
 
-    /// A caller wants a channel.
     mutating func create(
         origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy, _ producer: ChannelProducer,
         into effects: inout [Effect]
@@ -239,7 +237,6 @@ struct ChannelCatalogue: Sendable {
         made[entry.producer] = left > 0 ? left : nil
     }
 
-    /// A caller wants a channel no more.
     mutating func delete(origin: UInt64, key: Key, into effects: inout [Effect]) {
         guard var entry = entries[key] else {
             return effects.append(.answer(origin: origin, .channelDeleted(wasKnown: false)))
@@ -269,7 +266,7 @@ struct ChannelCatalogue: Sendable {
         }
     }
 
-    // MARK: What the parts share
+    // MARK: Shared helpers
 
     func isExclusive(_ app: UInt16) -> Bool {
         settings.exclusiveApps.contains(app) || settings.mutant == .foreignChannelAdopted

@@ -16,9 +16,9 @@ public struct ChannelEntry: Hashable, Sendable {
 
     /// Index of the app.
     public var app: UInt16
-    /// What APNs stores of it.
+    /// Whether APNs stores the channel's last message for offline devices.
     public var policy: StoragePolicy
-    /// Where it stands.
+    /// The channel's lifecycle state.
     public var state: ChannelState
     /// Apple's ID; nil until APNs has given one.
     public var channelID: [UInt8]?
@@ -26,23 +26,20 @@ public struct ChannelEntry: Hashable, Sendable {
     public var revision: UInt32 = 0
     /// How often APNs had lost the channel and another was made for the name.
     public var replacements: UInt32 = 0
-    /// Who made the name, as in the certificate; empty when nobody has one.
+    /// The certificate name of the producer that created the channel; empty without a certificate.
     public var producer: [UInt8] = []
-    /// Apple's IDs of channels that the name had before and that are there: events go to these as well. Stored apart.
+    /// Apple's IDs of the name's former channels that still exist and also get its events. Stored in a separate row.
     var alsoServed: [[UInt8]] = []
-    /// A POST may have been carried out without our knowing. Only where all channels of the app are ours this tells
-    /// anything: then the channel is looked for before another is made.
+    /// An unanswered create may have succeeded. In an exclusive app, that channel is looked for before another is made.
     var mayExist = false
     var waiters: [Waiter] = []
     /// How often in a row APNs refused to send to the channel although it exists.
     var doubts = 0
-    /// How many channels in a row were made for the name, each soon after the one before. Known to this coordinator
-    /// only.
+    /// How many replacements were made in quick succession. Not stored, so only this coordinator knows it.
     var vainReplacements = 0
-    /// When that was looked at last, or the channel was made, in milliseconds since boot.
+    /// When the channel was last checked or replaced, in milliseconds since boot.
     var lookedAt = Int64.min
-    /// Since when the management host does not know it either, in milliseconds since boot; nil: it does, or was not
-    /// asked.
+    /// Since when the management host has reported the channel missing, in milliseconds since boot; nil if it has not.
     var missedAt: Int64?
 
     /// The stored form.
@@ -58,7 +55,7 @@ public struct ChannelEntry: Hashable, Sendable {
         return row.bytes
     }
 
-    /// Reads the stored form; nil when the bytes are none. Whatever was intended may have been carried out.
+    /// Reads the stored form; nil when the bytes are malformed. A pending create may already have succeeded at APNs.
     public init?(row bytes: [UInt8], app: UInt16) {
         var row = RowReader(bytes)
         guard row.byte() == Self.layoutVersion, let policy = row.byte().flatMap(StoragePolicy.init(rawValue:)),
@@ -82,7 +79,7 @@ public struct ChannelEntry: Hashable, Sendable {
         self.state = state
     }
 
-    /// Whether events for the name are taken: also while its channel is replaced, the newest then waits for it.
+    /// Whether events for the name are accepted. During a replacement the newest event waits for the new channel.
     var takesEvents: Bool { state == .live || state == .replacing }
 
     /// The entry as callers see it.

@@ -30,7 +30,7 @@ public enum ChannelAnswer: Hashable, Sendable {
     case deleted
     /// 200 with all IDs.
     case listed([[UInt8]])
-    /// APNs refused for good; Apple's word, or `HTTP <status>`.
+    /// APNs refused permanently. The reason is Apple's, or `HTTP <status>`.
     case refused(reason: String)
     /// Certainly not carried out, may work later: no connection, 429, 503.
     case unavailable(reason: String)
@@ -46,7 +46,7 @@ public struct ChannelSummary: Hashable, Sendable {
     public var channelID: [UInt8]?
     /// Its storage policy.
     public var policy: StoragePolicy
-    /// Where it stands.
+    /// Its lifecycle state.
     public var state: ChannelState
     /// How often APNs had lost the channel of this name, so that another was made.
     public var replacements: UInt32
@@ -58,9 +58,9 @@ public struct ChannelComparison: Hashable, Sendable {
     public struct Difference: Hashable, Sendable {
         /// Apple's ID.
         public var channelID: [UInt8]
-        /// The channel that is in use here and that APNs does not have; nil: APNs has it, and no name here does.
+        /// The catalogue's live channel that APNs lacks; nil when the channel exists only at APNs.
         public var known: ChannelSummary?
-        /// The name whose channel an unknown one was: devices may follow it.
+        /// The name that this channel used to belong to, if any. Devices may still follow it.
         public var formerlyOf: String?
 
         /// Makes a difference.
@@ -83,7 +83,7 @@ public struct ChannelComparison: Hashable, Sendable {
     }
 }
 
-/// Where a channel stands. Raw values are stored: never renumber.
+/// The lifecycle state of a channel. Raw values are stored: never renumber.
 public enum ChannelState: UInt8, Sendable, CaseIterable {
     /// Wanted; stored before APNs is asked, so that a restart knows that a channel may exist.
     case intended = 1
@@ -96,7 +96,7 @@ public enum ChannelState: UInt8, Sendable, CaseIterable {
     /// APNs has lost it, and another is being made; stored with the ID of the lost one.
     case replacing = 5
 
-    /// The word of the protocol and the command line.
+    /// The state's name in the protocol and on the command line.
     public var name: String {
         switch self {
         case .intended: "intended"

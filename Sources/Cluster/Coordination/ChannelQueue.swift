@@ -1,17 +1,17 @@
 import Wire
 
-/// Names of an app whose channels are to be made or deleted. Whoever made them takes turns with the others: one who
-/// wants thousands keeps nobody waiting.
+/// An app's names whose channels are to be created or deleted. Producers are served round-robin, so that one that asks
+/// for thousands of channels does not hold up the others.
 struct ChannelQueue: Hashable {
-    /// By the name of the producer, each in its order; nobody is left without a name.
+    /// The queue of each producer, by producer name. Empty queues are removed.
     private var waiting: [[UInt8]: [Key]] = [:]
-    /// Whose turn it is first.
+    /// The producers in the order in which they are served.
     private var turns: [[UInt8]] = []
 
     private(set) var count = 0
     var isEmpty: Bool { count == 0 }
 
-    /// Puts a name behind the others of its producer; `isNext`: before them, and its producer before the others.
+    /// Appends a name to its producer's queue. With `isNext`, both the name and its producer go to the front.
     mutating func add(_ key: Key, of producer: [UInt8], isNext: Bool = false) {
         count += 1
         let isNew = waiting[producer] == nil

@@ -1,8 +1,8 @@
 import Wire
 
-/// The clocks of the members, as their requests for leases show them, against this node's clock of the boot, which
-/// nobody sets. A request that was late makes its clock look slow; one that is later than a clock may be wrong would
-/// give no useful lease either.
+/// Finds members whose wall clocks are wrong. The times in their lease requests are measured against this node's boot
+/// clock, which cannot be set. A delayed request makes its sender's clock look slow, but a delay beyond the clock
+/// tolerance would not yield a useful lease anyway.
 struct ClockWatch: Sendable {
     enum Verdict: Hashable {
         /// Too few clocks are known to say what is right.
@@ -15,10 +15,10 @@ struct ClockWatch: Sendable {
     /// How long a clock counts after it was last seen, in milliseconds.
     private static let memoryMilliseconds: Int64 = 10_000
 
-    /// How long other clocks are awaited when two that nobody has judged yet differ, in milliseconds.
+    /// How long to wait for more clocks when unproven clocks disagree without a majority, in milliseconds.
     private static let patienceMilliseconds: Int64 = 5_000
 
-    /// No clock shows more, and sums of it are safe.
+    /// Reported times are clamped to this, so that sums cannot overflow.
     private static let wallMost: Int64 = 1 << 60
 
     private struct Clock {
@@ -41,9 +41,9 @@ struct ClockWatch: Sendable {
         offMaxMilliseconds = settings.clockOffMaxMilliseconds
     }
 
-    /// Takes what a member's wall clock showed when it asked, and judges it. `isProven`: it has had a lease with this
-    /// clock. A majority of the voters must have been seen: else the one whose clock is wrong could be the only one
-    /// that is known.
+    /// Records and judges the wall time in a member's lease request. `isProven` means that the member has had a lease
+    /// with this clock. A verdict needs the clocks of a majority of the voters; otherwise the only known clock could be
+    /// the wrong one.
     mutating func judge(
         _ node: NodeID, wallMilliseconds: Int64, isProven: Bool, voters: [NodeID], now: Int64
     ) -> Verdict {
@@ -63,9 +63,9 @@ struct ClockWatch: Sendable {
         return isOff ? .off(clock.offset) : .right
     }
 
-    /// The clock in the middle of those that most members agree on. Of equally many, those that have been found right
-    /// before are right. Where nobody has judged any of them yet, other members may soon tell; in the end this node's
-    /// own clock decides.
+    /// The median of the largest group of clocks that agree. Ties go to the group with more proven clocks, then to the
+    /// one with this node's clock. If that group has neither a proven clock nor a majority, the result is nil until
+    /// `patienceMilliseconds` have passed.
     private func median(now: Int64) -> Int64? {
         let sorted = clocks.sorted { $0.value.milliseconds < $1.value.milliseconds }
         var best = (first: 0, count: 0, proven: 0, isOwn: false)

@@ -47,7 +47,7 @@ public enum ClusterCommand: Hashable, Sendable {
 
     /// Packs commands into as few entries as `LogEntry.bytesMax` allows, in order.
     ///
-    /// A command that alone is longer cannot be made by a coordinator and is left out.
+    /// A command too large for one entry is dropped; a coordinator never produces one.
     public static func batches(_ commands: [ClusterCommand]) -> [[ClusterCommand]] {
         var batches: [[ClusterCommand]] = []
         var bytes = 0
@@ -64,7 +64,7 @@ public enum ClusterCommand: Hashable, Sendable {
         return batches
     }
 
-    /// The commands of a payload; nil when the bytes are none.
+    /// The commands of a payload; nil when the bytes are malformed.
     public static func decode(_ payload: [UInt8]) -> [ClusterCommand]? {
         var row = RowReader(payload)
         guard payload.count <= LogEntry.bytesMax, row.byte() == layoutVersion, let count = row.short().map(Int.init),

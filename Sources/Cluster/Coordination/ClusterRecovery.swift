@@ -4,30 +4,31 @@ import Wire
 /// Lets a cluster go on from the disk of one node when most voters are lost for ever: this node becomes the only voter,
 /// and the others join it again.
 ///
-/// The log goes on in a much later term and far behind its end, beginning with a snapshot. A coordinator of before
-/// steps down when it hears of that, and whoever has entries that are missing here takes the snapshot in their place.
-/// No shard is served before an operator has accepted its loss, so that nothing old is sent again.
+/// The log restarts with a snapshot whose term and index are far beyond its old end. An earlier coordinator steps down
+/// when it sees that term, and nodes with entries that this node lacks replace them with the snapshot. No shard is
+/// served until an operator has accepted its loss, so that no stale state is sent again.
 ///
-/// Whoever recovers two nodes of one cluster by mistake makes two logs that both go on. How far each leaps depends on
-/// its node's number, which no other has: the one that leapt further is ahead in everything that decides, terms,
-/// entries and epochs, and takes the place of the other as soon as the nodes meet.
+/// Recovering two nodes of one cluster by mistake creates two live logs. The size of each jump depends on the node's
+/// unique member number, so one log is ahead in terms, indexes and epochs alike, and replaces the other as soon as the
+/// nodes meet.
 public struct ClusterRecovery: Sendable {
-    /// What is skipped, as often as the node's number says.
+    /// The size of one leap. The node's member number decides how many leaps it makes.
     static let termsSkipped: UInt64 = 1_000
     static let entriesSkipped: UInt64 = 1_000_000
     static let epochsSkipped: UInt64 = 1_000
-    /// A placement takes no epochs that are further ahead than so many leaps.
+    /// Keeps the skipped epochs within `Placement.epochLeapMax`.
     private static let leapsMax: UInt64 = 1_000
 
-    /// What the disk says, and what is to be written there.
+    /// A summary of the stored log, and the writes that recover the cluster from it.
     public struct Plan: Hashable, Sendable {
         /// The cluster's name.
         public var cluster: String
-        /// The end of this log: of several disks the one with the highest term and then index knows most.
+        /// The term of the last entry. Of several disks, the one with the highest term, then index, is the most up to
+        /// date.
         public var term: UInt64
         /// Index of the last entry.
         public var index: UInt64
-        /// Names of those that voted.
+        /// Names of the voters before the recovery.
         public var voters: [String]
         /// Names of all members.
         public var members: [String]
@@ -66,7 +67,7 @@ public struct ClusterRecovery: Sendable {
         obstacle = obstacle ?? StoredLayout.obstacle(known, key: key, value: value, isRead: isRead)
     }
 
-    /// What is to be done; throws when the disk says nothing of a cluster, or what this program does not know.
+    /// Plans the recovery. Throws when the disk holds no usable cluster state, or data that this version cannot read.
     public func plan() throws(Fault) -> Plan {
         if let obstacle { throw obstacle }
         guard var record, let charter else { throw Fault(.nothingToRecover, "it never joined one") }
@@ -79,7 +80,7 @@ public struct ClusterRecovery: Sendable {
             }
             state = read
         }
-        // Entries that were not committed as far as this node knows may have been all the same.
+        // Apply all entries: they may have been committed without this node knowing.
         for entry in found.log.slice(from: found.log.baseIndex + 1, countMax: .max, bytesMax: .max) {
             if entry.kind == .command { _ = state.apply(entry.payload) }
             if entry.kind == .voters, case .success(let set) = VoterSet.decode(entry.payload) { voters = set }

@@ -16,7 +16,7 @@ public struct ClusterState: Hashable, Sendable {
 
     /// Everybody who was ever admitted, removed ones among them.
     public private(set) var members: [NodeID: AdmittedMember] = [:]
-    /// Who has which shard.
+    /// The owner and replicas of each shard.
     public private(set) var placement = Placement()
     /// The rows of the catalogue, by the bytes of their key.
     public private(set) var channels: [[UInt8]: [UInt8]] = [:]
@@ -39,8 +39,7 @@ public struct ClusterState: Hashable, Sendable {
 
     // MARK: Commands
 
-    /// Carries out the commands of one log entry. Bytes that are none, and commands that do not fit, change nothing: on
-    /// every node alike.
+    /// Applies the commands of one log entry. Every node ignores malformed payloads and inapplicable commands alike.
     public mutating func apply(_ payload: [UInt8]) -> [ClusterChange] {
         var changes: [ClusterChange] = []
         for command in ClusterCommand.decode(payload) ?? [] { apply(command, into: &changes) }
@@ -70,7 +69,8 @@ public struct ClusterState: Hashable, Sendable {
         changes.append(.admitted(member.id))
     }
 
-    /// When all were given, the lowest that nobody has: there are many more than members, removed ones included.
+    /// Assigns the next member number, or the lowest free one once all have been used. There are far more numbers than
+    /// members, removed ones included.
     private mutating func takeNumber() -> UInt16? {
         guard nextNumber == UInt16.max else {
             defer { nextNumber += 1 }
@@ -134,10 +134,10 @@ public struct ClusterState: Hashable, Sendable {
 
     // MARK: After a lost majority
 
-    /// Stands for the nodes whose disks are lost: it never answers.
+    /// A placeholder member for the nodes whose disks are lost. It never answers.
     static let lost = NodeID(high: .max, low: .max)
 
-    /// Nobody knows what the lost nodes had: every shard waits for them, until an operator accepts the loss.
+    /// Makes every shard wait for the lost nodes, which may have had newer data, until an operator accepts the loss.
     mutating func doubtCopies(skipping epochs: UInt64) {
         if members[Self.lost] == nil {
             let member = Member(
@@ -154,8 +154,7 @@ public struct ClusterState: Hashable, Sendable {
         }
     }
 
-    /// Whether this state is that of a cluster which went on from one disk, and `other` that of one which went on from
-    /// another: two nodes were recovered, and both have begun to decide.
+    /// Whether this state and `other` come from recoveries of two different disks, and this one is ahead.
     func wasRecovered(besides other: ClusterState) -> Bool {
         guard members[Self.lost] != nil, other.members[Self.lost] != nil else { return false }
         return (0...Shard.registry).allSatisfy { shard in
@@ -182,7 +181,7 @@ public struct ClusterState: Hashable, Sendable {
         return row.bytes
     }
 
-    /// Reads what `encode` gave; nil when the bytes are none.
+    /// Reads what `encode` gave; nil when the bytes are malformed.
     public init?(bytes: [UInt8]) {
         var row = RowReader(bytes)
         guard row.byte() == Self.layoutVersion, let nextNumber = row.short(), let count = row.short().map(Int.init),

@@ -1,13 +1,14 @@
 import Wire
 
+/// Grants and refuses leases.
 extension Coordinator {
-    /// How often the clock of the same member is worth a line in the log, in milliseconds.
+    /// The shortest interval between two notices about the same member's clock, in milliseconds.
     private static let clockNoticeMilliseconds: Int64 = 60_000
 
     /// How long a clock is off before it is reported, in milliseconds.
     private static let clockDoubtMilliseconds: Int64 = 500
 
-    /// A node wants a lease.
+    /// Answers a node's lease request.
     mutating func requested(
         _ request: UInt64, _ member: Member, _ state: ClusterState, lastIndex: UInt64, _ clock: ClockWatch.Verdict,
         _ now: Int64, into effects: inout [CoordinatorEffect]
@@ -45,7 +46,7 @@ extension Coordinator {
                 to: member.id))
     }
 
-    /// Whether no later run of the node is known. A new run proves that the one before is over: its lease ends at once.
+    /// Whether no later run of the node is known. A new run proves the previous one over, so the old lease is dropped.
     private mutating func isLatestRun(of member: Member, _ known: AdmittedMember) -> Bool {
         guard settings.mutant != .leaseNotBoundToGeneration else { return true }
         let generation = member.incarnation.generation
@@ -71,7 +72,7 @@ extension Coordinator {
     private mutating func noticeClock(
         of member: Member, _ offset: Int64, _ now: Int64, into effects: inout [CoordinatorEffect]
     ) {
-        // One request that was late looks like a slow clock.
+        // A single delayed request looks like a slow clock, so only a lasting offset is reported.
         guard clocks.clock(of: member.id, now: now)?.offForMilliseconds ?? 0 >= Self.clockDoubtMilliseconds else {
             return
         }

@@ -1,23 +1,23 @@
 public import Delivery
 public import Wire
 
-/// An operator's word about one shard.
+/// An operator's acceptance that the missing copies of one shard are lost.
 struct AcceptedLoss: Hashable, Sendable {
-    /// Until when it counts, in milliseconds since boot.
+    /// When the acceptance expires, in milliseconds since boot.
     let until: Int64
-    /// The epoch of which it was said.
+    /// The shard's epoch when the loss was accepted.
     let epoch: UInt64
-    /// Whose copies he was shown to be missing.
+    /// The members that were reported to the operator as missing.
     let missing: [NodeID]
 }
 
-/// What an operator may decide: that copies which do not come back are lost.
+/// Finds stuck shards, and reopens them when an operator accepts the loss of their missing copies.
 extension Coordinator {
-    /// For how long an operator's word counts, in milliseconds.
+    /// How long an acceptance is valid, in milliseconds.
     static let acceptedMilliseconds: Int64 = 60_000
 
-    /// The shards that nobody can serve at the moment, in their order. Many are so for seconds while nodes start or
-    /// take over. Empty while this node does not coordinate, or the placement is not planned yet.
+    /// The shards that no node can serve now, in ascending order. Many are stuck for a few seconds while nodes start or
+    /// take over. Empty while this node is not the coordinator or has no placement plan yet.
     ///
     /// `shards`: looks only at these.
     public func stuckShards(
@@ -36,11 +36,11 @@ extension Coordinator {
         }
     }
 
-    /// An operator says that what the missing members of these shards had is lost; nil: of all that are stuck. Returns
-    /// those for which the word counts: the others are served, or about to be.
+    /// Accepts the loss of the missing members' copies of `shards`, or of all stuck shards when nil. Returns the shards
+    /// affected; the others are served, or about to be.
     ///
-    /// It counts for a minute, for the nodes that are missing now, and is not remembered when another node coordinates:
-    /// the operator then says it again.
+    /// The acceptance lasts a minute and covers only the nodes that are missing now. The operator must repeat it if the
+    /// coordinator changes.
     public mutating func acceptLoss(
         of shards: Set<UInt16>?, state: ClusterState, view: [MemberRow], now: Moment
     ) -> [StuckShard] {
@@ -57,12 +57,12 @@ extension Coordinator {
         return stuck
     }
 
-    /// The step of a shard whose loss is accepted, instead of the one that waits for its copies.
+    /// Replaces a step that waits for missing copies, if an operator has accepted their loss.
     mutating func stepOfLoss(
         _ step: ShardStep, _ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row, _ judge: ShardJudge
     ) -> ShardStep {
         guard let word = accepted[shard] else { return step }
-        // For the take-over that it was said of and the one that it begins, never for a later one.
+        // An acceptance covers the current take-over and the one that it triggers, never a later one.
         guard judge.situation.now < word.until, entry.epoch <= word.epoch + 1, !facts.isActive || step == .closed,
             judge.stuck(shard, entry).missing.allSatisfy(word.missing.contains)
         else {
@@ -75,7 +75,7 @@ extension Coordinator {
 }
 
 extension ShardJudge {
-    /// Whether the owner says that it waits for copies to read, and has done so for long.
+    /// Whether the take-over is overdue and the owner still reports that it is waiting to read copies.
     func isUnread(_ entry: ShardEntry, _ facts: ShardFacts.Row) -> Bool {
         guard let owner = entry.owner, situation.has(owner, .mayAct), facts.epoch == entry.epoch, !facts.isActive else {
             return false
@@ -95,17 +95,17 @@ extension ShardJudge {
         entry.replicas + entry.former.filter { !entry.replicas.contains($0) }
     }
 
-    /// What becomes of the shard when the loss is accepted; nil: somebody has a copy and nobody of those may act, which
-    /// is to be mended first, or nobody at all may act.
+    /// The step that reopens the shard without its missing copies. Nil when no living holder of a copy may act (which
+    /// must be fixed first), or when no member at all can take the shard.
     func withoutMissing(_ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row) -> ShardStep? {
         let living = holders(entry).filter { situation.has($0, .living) }
         let able = living.filter { situation.has($0, .mayAct) }
         let canWrite = entry.replicas.count(where: living.contains) >= entry.copiesNeeded
-        // Who can open its epoch with the copies that live only has to be told that the others are lost.
+        // An owner that can open its epoch with the living copies only needs to be told that the others are lost.
         if canWrite, let owner = entry.owner, able.contains(owner), !facts.isActive, !facts.isReleased {
             return .acceptLoss
         }
-        // An owner that has let go may not serve what it has.
+        // Prefer the current owner, unless it has released the shard: then it may be unable to serve.
         func rank(_ node: NodeID) -> (Int, Int) {
             (node == entry.owner ? facts.isReleased ? 2 : 0 : 1, facts.synced.contains(node) ? 0 : 1)
         }
@@ -118,8 +118,8 @@ extension ShardJudge {
         }
         let begins = living.isEmpty ? newcomer(for: shard) : able.min(by: { rank($0) < rank($1) })
         guard let owner = begins else { return nil }
-        // Alone: who comes new must not count before this copy has become the shard, or two that have nothing would be
-        // enough for the next owner. Another copy that is left must be read.
+        // The owner starts as the only replica. If new replicas counted before they had its data, two empty ones could
+        // form the next owner's read quorum. Other surviving copies go into `former` so that they are read.
         let learners = shard == Shard.registry ? listeners([owner]) : []
         return .place(
             ShardEntry(
@@ -127,7 +127,7 @@ extension ShardJudge {
                 former: living.filter { $0 != owner }), isMove: false)
     }
 
-    /// A member that may get a shard of which nothing is left; others get other shards.
+    /// Picks an owner for a shard with no surviving copy, spreading such shards over the eligible members.
     private func newcomer(for shard: UInt16) -> NodeID? {
         let able = situation.present.map(\.member.id).filter {
             situation.has($0, [.mayAct, .takesShards]) && !situation.has($0, .draining)

@@ -2,11 +2,12 @@ public import Codes
 public import Delivery
 public import Wire
 
+/// Admits and removes members, and chooses the voters.
 extension Coordinator {
-    /// How long a request says something about its sender, in milliseconds.
+    /// How long a lease request is remembered, in milliseconds.
     private static let askMilliseconds: Int64 = 10_000
 
-    /// Admits who asks, takes note of new runs and descriptions, removes who has left.
+    /// Admits nodes that ask for a lease, records new generations and descriptions, and removes members that have left.
     mutating func reconcileMembers(
         _ situation: Situation, _ voters: VoterSet, into commands: inout [ClusterCommand]
     ) {
@@ -32,7 +33,8 @@ extension Coordinator {
         removeLeavers(situation, voters, into: &commands)
     }
 
-    /// A new node; when it has the name of a member that is dead it replaces that one, whose disk is lost.
+    /// Admits a new node. If a dead member has the same name, its disk is taken to be lost and the new node replaces
+    /// it.
     private mutating func admit(
         _ member: Member, _ situation: Situation, into commands: inout [ClusterCommand]
     ) {
@@ -43,8 +45,8 @@ extension Coordinator {
         commands.append(.admit(member))
     }
 
-    /// Who leaves for good votes no more before it is removed, so that it may end, and its disk with it, once it is
-    /// told.
+    /// Removes leaving members once they neither vote nor hold shards, so that a node and its disk can be disposed of
+    /// as soon as it learns of its removal.
     private mutating func removeLeavers(
         _ situation: Situation, _ voters: VoterSet, into commands: inout [ClusterCommand]
     ) {
@@ -61,8 +63,8 @@ extension Coordinator {
 
     // MARK: Voters
 
-    /// Brings the voters towards what they should be by one step: a removed one goes, then a missing one comes, then
-    /// who only stood in goes. Every other member listens.
+    /// Changes the voter set by one step: first drops removed voters, then adds missing ones, then drops stand-ins. All
+    /// other members are learners.
     mutating func reconcileVoters(
         _ situation: Situation, _ voters: VoterSet, _ charter: Charter, into effects: inout [CoordinatorEffect]
     ) {
@@ -73,10 +75,11 @@ extension Coordinator {
         effects.append(.changeVoters(set))
     }
 
-    /// The voters after the next step; those of now when there is nothing to change.
+    /// The voters after the next step; the current ones when there is nothing to change.
     ///
-    /// Only an odd number is aimed at, since one more than that survives no loss more. Who lives and is not named votes
-    /// on until somebody who is named takes the place: another coordinator may have another configuration.
+    /// The goal is an odd number, since one more voter would tolerate no additional failure. A living voter that the
+    /// configuration does not name stays until a named one replaces it, because another coordinator may be configured
+    /// differently.
     func nextVoters(_ situation: Situation, _ voters: VoterSet, _ charter: Charter) -> [NodeID] {
         let now = voters.voters
         let wanted = wantedVoters(situation, voters, charter)
@@ -97,7 +100,7 @@ extension Coordinator {
         return now.count < charter.voters.count || makesOdd || replaces ? missing.first : nil
     }
 
-    /// Who is not named and may go: one that has been dead for long, or any when that makes the number odd.
+    /// An unwanted voter that may be dropped: one that has long been dead, or any if that makes the count odd.
     private func spareVoter(_ now: [NodeID], _ wanted: [NodeID], _ situation: Situation) -> NodeID? {
         let spare = now.filter { !wanted.contains($0) && $0 != me }
         if let lost = spare.first(where: { watch.isGivenUp($0, now: situation.now) }) { return lost }
@@ -115,13 +118,13 @@ extension Coordinator {
         return situation.state.member(named: name) != nil
     }
 
-    /// Only who has listened to the log may vote: consensus refuses anybody else.
+    /// Only a learner may become a voter: consensus refuses any other node.
     private func mayVote(_ node: NodeID, _ situation: Situation, _ voters: VoterSet) -> Bool {
         voters.learners.contains(node) && situation.has(node, .mayAct)
     }
 
-    /// The members that the configuration names, or the charter where it names none, whatever their identity is now;
-    /// others stand in for those of the first hour that are missing, voters before learners.
+    /// The members named as voters by the configuration, or else by the charter, whatever their IDs are now. Other
+    /// members stand in for missing ones, up to the charter's number of voters; current voters are preferred.
     private func wantedVoters(_ situation: Situation, _ voters: VoterSet, _ charter: Charter) -> [NodeID] {
         let names = settings.voters.isEmpty ? charter.voters.map(\.name) : settings.voters
         var wanted = names.compactMap { name -> NodeID? in
@@ -140,7 +143,8 @@ extension Coordinator {
         return wanted
     }
 
-    /// Voters that come or go, or do not live: while there are any, the next loss may be one too many.
+    /// Voters that are being added or dropped, or are dead. While there are any, one more failure may cost the
+    /// majority.
     public func unsettledVoters(
         state: ClusterState, view: [MemberRow], voters: VoterSet, charter: Charter, now: Moment
     ) -> [NodeID] {
@@ -151,12 +155,12 @@ extension Coordinator {
         return coming + voters.voters.filter { !next.contains($0) || !situation.isAlive($0) }
     }
 
-    // MARK: An operator's word
+    // MARK: Removal by an operator
 
-    /// A member does not come back: its copies are made elsewhere at once, and it votes no more. Returns why not, or
-    /// nil when that is proposed.
+    /// Proposes to remove a member permanently: its copies are rebuilt elsewhere at once, and it stops being a voter.
+    /// Returns the reason for refusing, or nil.
     ///
-    /// Who answers is not removed, nor who may have the only copy of something, unless the loss is accepted.
+    /// A living member is never removed. One that stuck shards are waiting for is removed only with `acceptsLoss`.
     public mutating func remove(
         named name: String, acceptsLoss: Bool, state: ClusterState, view: [MemberRow], now: Moment,
         into effects: inout [CoordinatorEffect]

@@ -1,7 +1,9 @@
 import Wire
 
+/// Moves the placement towards the plan, one step per shard at a time.
 extension Coordinator {
-    /// Whether shards may be given to anybody: they have been, or all voters of the first hour are here.
+    /// Whether shards may be placed. The first placement waits until all of the charter's voters are admitted and
+    /// alive.
     func canPlace(_ situation: Situation, _ charter: Charter) -> Bool {
         situation.state.placement.version > 0
             || charter.voters.allSatisfy { voter in
@@ -54,8 +56,8 @@ extension Coordinator {
         }
     }
 
-    /// Whether what was found of a shard last time is still true: neither its entry nor the members have changed, and
-    /// its owner has not let go.
+    /// Whether the last scan's result for a shard still holds: neither its entry nor the members have changed, and its
+    /// owner has not released it.
     private func skips(_ index: Int, _ entry: ShardEntry, _ round: inout Round) -> Bool {
         guard accepted.isEmpty, !facts.rows[index].isReleased else { return false }
         if memory.isCalm(index, epoch: entry.epoch) { return true }
@@ -64,7 +66,7 @@ extension Coordinator {
         return true
     }
 
-    /// What one look at all shards has collected.
+    /// The results of one scan of all shards.
     private struct Round {
         var underway: Int
         let movesMax: Int
@@ -77,7 +79,7 @@ extension Coordinator {
         var confirmed: [Progress.ShardEpoch] = []
         var letGo: [NodeID: [Progress.ShardEpoch]] = [:]
         var lost: [NodeID: [Progress.ShardEpoch]] = [:]
-        /// Owners that cannot serve and have not let go for long although they were asked.
+        /// Owners that cannot serve and have ignored a hand-over request for `deafMilliseconds`.
         var deaf: Set<NodeID> = []
     }
 
@@ -92,7 +94,7 @@ extension Coordinator {
             return
         case .wait: break
         case .place(let next, let isMove):
-            // One that moves has its place already: its next learner may not wait for it.
+            // A shard with a living learner already counts as a move, so it must not wait for a second slot.
             if isMove, round.isBraked || !entry.learners.contains(where: situation.isAlive) {
                 guard round.hasRoom else {
                     memory.noteDeferred(Int(shard), epoch: entry.epoch)
@@ -110,7 +112,7 @@ extension Coordinator {
         case .handOver:
             guard let owner = entry.owner, round.handOvers < settings.handOversMax else { break }
             round.handOvers += 1
-            // It may have been asked long before, for another reason.
+            // The request may predate the owner's trouble, so the shorter of the two durations counts.
             let asked = facts.ask(ownerOf: shard, now: now)
             if let since = hindered[owner], min(asked, now - since) >= settings.deafMilliseconds {
                 round.deaf.insert(owner)
@@ -125,7 +127,7 @@ extension Coordinator {
         round.isQuiet = false
     }
 
-    /// Shards whose copies are on their way to somebody who lives. The registry's learners are not on their way.
+    /// The number of shards being copied to a living learner. The registry's learners are permanent and do not count.
     private func underway(_ situation: Situation) -> Int {
         situation.state.placement.entries.dropLast().count { $0.learners.contains(where: situation.isAlive) }
     }
@@ -140,7 +142,7 @@ extension Coordinator {
 
     // MARK: The plan
 
-    /// Makes the plan anew when the members are not those that it was made for.
+    /// Recomputes the plan when the candidates or the number of replicas have changed.
     private mutating func replan(_ situation: Situation) {
         let next = nextCandidates(situation)
         let replicas = min(settings.replicas, situation.present.count { $0.takesShards })
@@ -152,7 +154,8 @@ extension Coordinator {
             mutant: settings.mutant)
     }
 
-    /// Who may hold copies: who lives and has not just come back from the dead, and who died not long ago and has some.
+    /// The members that may hold copies: living ones that are settled or already candidates, and dead replicas that
+    /// have not been given up yet.
     private func nextCandidates(_ situation: Situation) -> [PlacementPlan.Candidate] {
         let now = situation.now
         let before = Set(candidates.map(\.id))

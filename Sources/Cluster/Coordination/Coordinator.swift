@@ -1,13 +1,13 @@
 public import Delivery
 public import Wire
 
-/// The side of the leader: admits members, gives leases, decides the placement.
+/// The consensus leader's duties: admits members, grants leases and decides the placement.
 ///
-/// Exists on every voter and acts only while its node leads with a majority behind it. Everything is decided again and
-/// again from the applied state, the leases given and what members report; nothing is remembered that would be missed
-/// after a change of leader.
+/// Exists on every voter and acts only while its node leads with a quorum. Every decision is recomputed periodically
+/// from the applied state, the granted leases and the members' reports, so a new leader needs nothing from the old
+/// one's memory.
 public struct Coordinator: Sendable {
-    /// Nodes that ask without being members: more are not remembered.
+    /// Room for remembered lease requests of non-members, on top of `ClusterState.membersMax`.
     static let strangersMax = 256
 
     /// A lease as the coordinator counts it.
@@ -17,12 +17,12 @@ public struct Coordinator: Sendable {
         var until: Int64
     }
 
-    /// The latest request of a node.
+    /// The latest lease request of a node.
     struct Ask: Hashable, Sendable {
         var member: Member
         /// In milliseconds since boot.
         var received: Int64
-        /// Something but a new generation is in its way.
+        /// The lease was refused because of the node's clock, or is being withheld.
         var isRefused = false
     }
 
@@ -43,9 +43,9 @@ public struct Coordinator: Sendable {
     var pending = PendingProposals()
     var clockNotices: [NodeID: Int64] = [:]
     var clocks: ClockWatch
-    /// Since when this coordinator knows that members cannot serve, in milliseconds since boot.
+    /// When this coordinator first saw that each member cannot serve, in milliseconds since boot.
     var hindered: [NodeID: Int64] = [:]
-    /// Members that cannot serve and do not let go of what others can: they get no lease until others own it.
+    /// Members that cannot serve and ignore hand-over requests. They get no lease until other members own their shards.
     var withheld: Set<NodeID> = []
     /// Shards of which an operator accepts the loss.
     var accepted: [UInt16: AcceptedLoss] = [:]
@@ -73,7 +73,7 @@ public struct Coordinator: Sendable {
 
     // MARK: Leadership
 
-    /// This node leads, and has applied everything up to the first entry of its own term.
+    /// Starts coordinating. Call it once this node leads and has applied the first entry of its own term.
     public mutating func begin(term: UInt64, now: Moment) {
         forget()
         self.term = term
@@ -83,13 +83,13 @@ public struct Coordinator: Sendable {
         leader = me
     }
 
-    /// This node leads no more, or is about to hand leadership over. Safe to call at any time.
+    /// Stops coordinating, when leadership is lost or about to be handed over. Safe to call at any time.
     public mutating func end() {
         forget()
         isActive = false
     }
 
-    /// Consensus says who leads, so that members that ask here are told.
+    /// Records the current leader, so that lease requests can be redirected to it.
     public mutating func know(coordinator: NodeID?) { leader = coordinator }
 
     private mutating func forget() {
@@ -125,8 +125,8 @@ public struct Coordinator: Sendable {
     /// Whether so many members look dead at once that no data moves.
     public func isBraked(at now: Moment) -> Bool { watch.isBraked(now: now.bootMilliseconds) }
 
-    /// How long a member that lives still is not given anything to own, because it comes and goes or its lease lapses
-    /// again and again, in milliseconds; nil when it may own, or has come back for the first time.
+    /// How much longer a living member may own no shards because it flaps or its lease keeps lapsing, in milliseconds.
+    /// Nil when it may own shards, or has come back only once.
     public func flapPenalty(of node: NodeID, now: Moment) -> Int64? {
         guard watch.isFlapping(node) else { return nil }
         return watch.settles(node, now: now.bootMilliseconds).map { $0 - now.bootMilliseconds }
@@ -136,9 +136,9 @@ public struct Coordinator: Sendable {
 
     /// Takes a message of a member, or of a node that wants to be one; its sender has been authenticated.
     ///
-    /// `voters` are those of the latest set of the log. `lastIndex` is the end of this node's log: what it says of an
-    /// asker's shards counts before a lease does. `hasQuorum` is consensus' word that no other leader can have been
-    /// elected.
+    /// `voters` is the log's latest voter set. `lastIndex` is the end of this node's log: a member must apply the log
+    /// that far before its lease is valid. `hasQuorum` is the guarantee from consensus that no other leader can have
+    /// been elected.
     public mutating func handle(
         _ message: CoordinationMessage, _ header: MeshHeader, state: ClusterState, lastIndex: UInt64,
         voters: [NodeID], hasQuorum: Bool, now: Moment, into effects: inout [CoordinatorEffect]
@@ -163,7 +163,7 @@ public struct Coordinator: Sendable {
         case .progress(let progress):
             guard isActive else { return }
             facts.take(progress, from: header.sender, placement: state.placement, now: now.bootMilliseconds)
-            // Nobody serves what was let go.
+            // Released shards are not served until they have a new owner, so reconcile at once.
             if !progress.released.isEmpty { nextReconcile = min(nextReconcile, now.bootMilliseconds) }
         case .waiting(let shards):
             guard isActive else { return }
@@ -174,9 +174,9 @@ public struct Coordinator: Sendable {
         }
     }
 
-    /// Looks at everything and proposes what should be otherwise, when it is time.
+    /// Reconciles members, voters and shards when that is due, and proposes the changes.
     ///
-    /// `view` is what membership of this node thinks of the others, `voters` the latest set of the log.
+    /// `view` is this node's membership table, and `voters` the log's latest voter set.
     public mutating func tick(
         state: ClusterState, view: [MemberRow], voters: VoterSet, charter: Charter, hasQuorum: Bool, now: Moment,
         into effects: inout [CoordinatorEffect]

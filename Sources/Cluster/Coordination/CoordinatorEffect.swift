@@ -1,11 +1,11 @@
 public import Wire
 
-/// What the coordinator wants done. All of it may be lost: it is decided again.
+/// What the coordinator wants done. Any effect may be dropped, because the coordinator repeats its decisions.
 public enum CoordinatorEffect: Hashable, Sendable {
     /// Put these commands into one entry of the log; they fit into one.
     case propose([ClusterCommand])
-    /// Change who votes and who listens: at most one voter more or less than now. A learner that lacks the log must be
-    /// refused as voter; it is proposed again.
+    /// Change the voters and learners, by at most one voter. Promoting a learner that is behind must be refused; the
+    /// coordinator will propose it again.
     case changeVoters(VoterSet)
     /// Send on the control plane; to this node's own parts when it is addressed to this node itself.
     case send(CoordinationMessage, to: NodeID)

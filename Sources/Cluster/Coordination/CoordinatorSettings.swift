@@ -1,12 +1,12 @@
-/// What the coordinator goes by; durations in milliseconds.
+/// The coordinator's settings; durations are in milliseconds.
 public struct CoordinatorSettings: Hashable, Sendable {
     /// How long a lease lasts, from the sending of its request.
     public var leaseMilliseconds: Int64
-    /// What a new coordinator waits beyond a whole lease: its predecessor may have given one that much later.
+    /// How long a new coordinator waits on top of a full lease, since its predecessor may have granted one that late.
     public var electionMarginMilliseconds: Int64 = 200
     /// A clock further off the median than this gets no lease.
     public var clockOffMaxMilliseconds: Int64 = 2000
-    /// How often everything is looked at.
+    /// The interval between reconciliations of members, voters and shards.
     public var reconcileMilliseconds: Int64 = 100
     /// How long a proposal or a request is believed to be under way before it is made again.
     public var proposalMilliseconds: Int64 = 1000
@@ -18,25 +18,25 @@ public struct CoordinatorSettings: Hashable, Sendable {
     public var flapMilliseconds: Int64 = 600_000
     /// More than a third of the members dying within this long stops all moves of data.
     public var brakeWindowMilliseconds: Int64 = 10_000
-    /// For how long it does.
+    /// How long moves then stay stopped.
     public var brakeMilliseconds: Int64 = 300_000
     /// How long an owner may take for its take-over before the entry may be changed for other reasons than its loss.
     public var takeOverMilliseconds: Int64 = 5000
-    /// How long an owner's word that it waits for copies counts; it is repeated every second.
+    /// How long an owner's report that it is waiting for copies is valid. The owner repeats it every second.
     public var waitingMilliseconds: Int64 = 3000
-    /// How long a member cannot serve, while others can, before they get what it owns.
+    /// How long a member may be unable to serve before its shards go to members that can.
     public var hinderedGraceMilliseconds: Int64 = 1000
-    /// How long a member that cannot serve may take to let go of a shard before it gets no lease any more: one whose
-    /// disk takes no writes may not have the log that says what it owns.
+    /// How long a member that cannot serve may take to release a shard before its lease is withheld. If its disk
+    /// rejects writes, it may lack the log entries that tell it which shards it owns.
     public var deafMilliseconds: Int64 = 3000
     /// Most shards that get new copies at a time, in the whole cluster.
     public var movesMax = 64
-    /// Most shards that change hands at a time without need.
+    /// Most shards in a planned hand-over at a time.
     public var handOversMax = 128
     /// Shards that are placed at all; nil: every one. For the simulation, which has few keys and no time for four
     /// thousand empty shards.
     public var placedOnly: Set<UInt16>?
-    /// Names of the members that are to vote, by this node's configuration; those of the charter vote in any case.
+    /// Names of the members that should vote, from this node's configuration. When empty, the charter's voters apply.
     public var voters: [String] = []
     /// Copies of every shard when there are members enough.
     public var replicas = 3
@@ -52,6 +52,6 @@ public struct CoordinatorSettings: Hashable, Sendable {
         self.mutant = mutant
     }
 
-    /// How long the coordinator counts a lease from the receipt of its request: clocks need not run alike by 5 %.
+    /// How long the coordinator treats a lease as held after receiving its request. Adds 5 % for clock drift.
     var grantMilliseconds: Int64 { leaseMilliseconds + leaseMilliseconds / 20 }
 }

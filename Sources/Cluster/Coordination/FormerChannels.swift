@@ -2,20 +2,20 @@ import Wire
 
 /// The channels that a name had before the one it has now, the oldest first: devices may follow them.
 ///
-/// They have a row of their own beside the name's, under a key that is none to a program which does not know of it: it
-/// passes over the row, and the name keeps its channel.
+/// They are stored in a separate row, under a key that older versions cannot parse. Those versions skip the row and
+/// still read the name's current channel.
 struct FormerChannels: Hashable, Sendable {
     struct Channel: Hashable, Sendable {
         /// Apple's ID.
         var id: [UInt8]
-        /// APNs had it when it was looked for last: events go there as well.
+        /// The channel existed at the last check, so it gets the name's events too.
         var isServed: Bool
     }
 
     private static let layoutVersion: UInt8 = 1
     /// First byte of the row's key, where a name's row has the version of its layout.
     private static let mark: UInt8 = 255
-    /// Most for a name. The oldest stays: most devices began with it.
+    /// Most former channels per name. The oldest is never evicted, because most devices started with it.
     private static let countMax = 3
 
     private(set) var channels: [Channel] = []
@@ -32,7 +32,7 @@ struct FormerChannels: Hashable, Sendable {
 
     mutating func remove(_ id: [UInt8]) { channels.removeAll { $0.id == id } }
 
-    /// Notes whether APNs has the channel. Returns whether that is news.
+    /// Records whether APNs has the channel. Returns whether that is a change.
     mutating func note(_ id: [UInt8], isServed: Bool) -> Bool {
         guard let place = channels.firstIndex(where: { $0.id == id }), channels[place].isServed != isServed else {
             return false
@@ -43,10 +43,10 @@ struct FormerChannels: Hashable, Sendable {
 
     // MARK: Rows
 
-    /// The key of the row that belongs to a name's.
+    /// The key of the row of former channels for a name's key.
     static func key(beside name: [UInt8]) -> [UInt8] { [mark] + name.dropFirst() }
 
-    /// The name that a row belongs to; nil when it is the name's own.
+    /// The name's key for a row of former channels; nil for any other row.
     static func name(besideKey key: [UInt8]) -> [UInt8]? {
         key.first == mark ? [Key.layoutVersion] + key.dropFirst() : nil
     }
@@ -66,7 +66,7 @@ struct FormerChannels: Hashable, Sendable {
 
     init() {}
 
-    /// Reads the stored form; nil when the bytes are none.
+    /// Reads the stored form; nil when the bytes are malformed.
     init?(row bytes: [UInt8]) {
         var row = RowReader(bytes)
         guard row.byte() == Self.layoutVersion, let count = row.byte(), count <= Self.countMax else { return nil }

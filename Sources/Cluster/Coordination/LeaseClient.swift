@@ -2,9 +2,9 @@ public import Wire
 
 /// How long leases last and how they are renewed, in milliseconds.
 public struct LeaseSettings: Hashable, Sendable {
-    /// How often a member asks.
+    /// The interval between lease requests.
     public var heartbeatMilliseconds: Int64
-    /// What a member takes off for clocks that do not run alike, beside a twentieth of the lease.
+    /// A margin for clock drift that a member subtracts from its lease, in addition to 5 % of the lease.
     public var marginMilliseconds: Int64
     /// How long an unanswered request is believed to be under way before another node is asked.
     public var patienceMilliseconds: Int64
@@ -25,13 +25,13 @@ public enum LeaseEffect: Hashable, Sendable {
     case send(CoordinationMessage, to: NodeID)
     /// The lease was renewed; it ends then, in milliseconds since boot.
     case renewed(until: Int64)
-    /// The coordinator gives none for this reason; what is held runs out by itself.
+    /// The coordinator refused a lease. The current lease stays valid until it expires.
     case refused(LeaseRefusal)
 }
 
-/// The side of the leases that every member has: asks the coordinator again and again, and knows how long it may act.
+/// The member's side of leases: renews the lease with the coordinator, and tracks how long the node may act.
 public struct LeaseClient: Sendable {
-    /// Requests whose answers are still taken.
+    /// Most outstanding requests whose answers are still accepted.
     private static let requestsMax = 16
 
     private struct Request: Hashable {
@@ -40,7 +40,7 @@ public struct LeaseClient: Sendable {
         var node: NodeID
     }
 
-    /// A lease that counts once the log is applied up to `index`.
+    /// A lease that becomes valid once the log is applied up to `index`.
     private struct Grant: Hashable {
         var end: Int64
         var index: UInt64
@@ -55,7 +55,7 @@ public struct LeaseClient: Sendable {
     private(set) var term: UInt64 = 0
     private var nextRequest = Int64.min
     private var turn = 0
-    /// Until then nobody need be suspected of not being the coordinator.
+    /// When to give up on a silent coordinator and ask the voters in turn.
     private var patientUntil = Int64.min
 
     /// When to ask again while being admitted, in milliseconds; doubles up to the heartbeat.
@@ -63,10 +63,10 @@ public struct LeaseClient: Sendable {
 
     /// When the lease ends, in milliseconds since boot; a past time when there is none.
     public private(set) var until = Int64.min
-    /// Who gave the last lease or is said to give them.
+    /// The node that is believed to be the coordinator.
     public private(set) var coordinator: NodeID?
 
-    /// Holds no lease. Answers to an earlier run are not taken: the numbers of requests begin at a random place.
+    /// Starts without a lease. Request numbers start at a random value, so that answers to an earlier run do not match.
     public init(settings: LeaseSettings, random: UInt64) {
         self.settings = settings
         lastNumber = random >> 1
@@ -78,38 +78,38 @@ public struct LeaseClient: Sendable {
     /// When `tick` wants to be called, in milliseconds since boot.
     public var nextDeadline: Int64 { nextRequest }
 
-    /// Consensus says who leads; nil, or no call at all, when it does not know.
+    /// Records the leader that consensus reports, and makes a request due at once if it changed. Nil is ignored.
     public mutating func know(coordinator: NodeID?, now: Int64) {
         guard let coordinator, coordinator != self.coordinator else { return }
         follow(coordinator, now: now)
         nextRequest = now
     }
 
-    /// Asks at the next tick: the node describes itself otherwise, and the coordinator is to know.
+    /// Sends a request at the next tick, so that the coordinator soon learns of a changed description.
     public mutating func hurry() { nextRequest = .min }
 
-    /// Gives up what is held and asks for nothing until `tick` is called again: the node stops.
+    /// Drops the lease and all outstanding requests, as when the node stops. A later `tick` asks again.
     public mutating func end() {
         until = Int64.min
         requests = []
         grants = []
     }
 
-    /// The clocks have jumped: nobody knows how long the lease has run, nor whether the time is right. Gives it up and
-    /// asks at the next tick; answers to earlier requests say nothing of the clock as it is now.
+    /// Drops the lease after a clock jump and asks again at the next tick. The lease's age is unknown, and answers to
+    /// earlier requests do not vouch for the new wall time.
     public mutating func startAnew() {
         end()
         hurry()
     }
 
-    /// The clock of the boot may have stood still for so long: everything ends that much earlier.
+    /// Shortens the current lease and pending ones by the time for which the boot clock may have been paused.
     public mutating func shorten(byMilliseconds milliseconds: Int64) {
         if until > Int64.min { until -= milliseconds }
         for index in requests.indices { requests[index].sent -= milliseconds }
         for index in grants.indices { grants[index].end -= milliseconds }
     }
 
-    /// The node has applied the log up to `index`: leases that waited for that count.
+    /// Activates the leases that were waiting for the log to be applied up to `index`.
     public mutating func applied(upTo index: UInt64, into effects: inout [LeaseEffect]) {
         guard !grants.isEmpty else { return }
         let end = grants.reduce(Int64.min) { $1.index <= index ? max($0, $1.end) : $0 }
@@ -119,7 +119,7 @@ public struct LeaseClient: Sendable {
         effects.append(.renewed(until: end))
     }
 
-    /// Asks when it is time. `voters`: whom to ask when nobody knows the coordinator.
+    /// Sends a lease request when one is due. While the coordinator is unknown, `voters` are asked in turn.
     public mutating func tick(
         me: Member, voters: [NodeID], wallMilliseconds: Int64, isProven: Bool, now: Int64,
         into effects: inout [LeaseEffect]
@@ -148,8 +148,8 @@ public struct LeaseClient: Sendable {
         patientUntil = now + settings.heartbeatMilliseconds + settings.patienceMilliseconds
     }
 
-    /// Takes an answer; a lease counts after the next `applied`. Everything that answers no request of this run, or
-    /// comes of an earlier term, is ignored.
+    /// Handles an answer. A granted lease becomes valid only through `applied`. Answers that match no request of this
+    /// run, or come from an earlier term, are ignored.
     public mutating func handle(
         _ message: CoordinationMessage, from node: NodeID, now: Int64, into effects: inout [LeaseEffect]
     ) {
@@ -164,8 +164,8 @@ public struct LeaseClient: Sendable {
         case .leaseRefused(let request, let term, let reason):
             guard take(request, from: node) != nil, accept(term) else { return }
             follow(node, now: now)
-            // Admission is a log entry away, or for ever when the name is taken. A new coordinator needs to hear of
-            // some more clocks.
+            // Retry soon: admission takes one log entry, and a new coordinator only needs to see a few more clocks.
+            // Back off, because a node whose name is taken is never admitted.
             if reason == .notAdmitted || reason == .tooEarly {
                 nextRequest = min(nextRequest, now + admissionPause)
                 admissionPause = min(2 * admissionPause, settings.heartbeatMilliseconds)
@@ -185,7 +185,7 @@ public struct LeaseClient: Sendable {
         }
     }
 
-    /// The moment at which the request was sent; each is answered once.
+    /// Removes an outstanding request and returns when it was sent.
     private mutating func take(_ number: UInt64, from node: NodeID) -> Int64? {
         guard let index = requests.firstIndex(where: { $0.number == number && $0.node == node }) else { return nil }
         return requests.remove(at: index).sent

@@ -1,6 +1,6 @@
 import Wire
 
-/// Who lives, since when, and who comes and goes: what the coordinator remembers of membership's hints and of leases.
+/// The coordinator's history of each member's liveness and leases, used to detect flapping and mass failures.
 struct MemberWatch: Sendable {
     /// What is true of a member now.
     struct Sighting: Sendable {
@@ -13,32 +13,32 @@ struct MemberWatch: Sendable {
     }
 
     private static let flapsMax = 16
-    /// Lapses of a lease that are forgiven: one long stall is none that comes again and again.
+    /// Lease lapses that carry no penalty, because a single long stall is not flapping.
     private static let lapsesFree = 1
 
     private struct Row {
         var isAlive: Bool
-        /// In milliseconds since boot; nil: as long as this coordinator has looked.
+        /// When `isAlive` last changed, in milliseconds since boot; nil if alive since this coordinator first saw it.
         var since: Int64?
         var flaps: [Int64] = []
-        /// It has lost its lease without being dead, and has none yet.
+        /// The member's lease lapsed while it was alive, and has not been renewed yet.
         var isWithoutLease = false
-        /// When it had a lease again after such a loss.
+        /// The times at which it regained a lease after such a lapse.
         var lapses: [Int64] = []
     }
 
     private let settings: CoordinatorSettings
     private var rows: [NodeID: Row] = [:]
     private var brakeUntil = Int64.min
-    /// Until then leases may be lacking because this node could give none.
+    /// Until this time lapses are not held against members, because this node may have been unable to grant leases.
     private var excusedUntil = Int64.min
     /// Members that have begun to flap since `takeFlapping`.
     private var flapping: [NodeID] = []
 
     init(settings: CoordinatorSettings) { self.settings = settings }
 
-    /// Takes what is true now of every member that is present; others are forgotten. `me` is the coordinator's node:
-    /// when its own lease has lapsed, it is to blame for those of the others too.
+    /// Records the current state of all present members and forgets the rest. `me` is the coordinator's node: if its
+    /// own lease has lapsed, the lapses of other members are not held against them.
     mutating func observe(_ members: [Sighting], me: NodeID, now: Int64) {
         if members.contains(where: { $0.node == me && $0.hasLapsed }) {
             excusedUntil = now + settings.leaseMilliseconds
@@ -63,7 +63,7 @@ struct MemberWatch: Sendable {
         brakeIfManyDied(now: now)
     }
 
-    /// A lease that ends with the death of its member is no lapse: the return counts already.
+    /// Counts lease lapses of living members. A dead member's return already counts as a flap.
     private mutating func watchLease(_ member: Sighting, _ row: inout Row, now: Int64) {
         if !member.isAlive {
             row.isWithoutLease = false
@@ -81,11 +81,11 @@ struct MemberWatch: Sendable {
             !row.isAlive && row.since.map { now - $0 <= settings.brakeWindowMilliseconds } ?? false
         }
         if died.count > 1, died.count * 3 > rows.count { brakeUntil = now + settings.brakeMilliseconds }
-        // They are back: what lacks copies must not wait.
+        // Release the brake once all members are back, so that shards short of copies need not wait.
         if rows.values.allSatisfy(\.isAlive) { brakeUntil = .min }
     }
 
-    /// So many look dead at once that the fault is more likely here or in the network: no data moves.
+    /// Whether moves are paused because so many members look dead that this node or the network is the likelier fault.
     func isBraked(now: Int64) -> Bool { now < brakeUntil }
 
     /// Whether the member is dead for so long that its copies should be made elsewhere.
@@ -95,21 +95,21 @@ struct MemberWatch: Sendable {
         return now - since >= doubled(settings.rebalanceAfterMilliseconds, row.flaps.count)
     }
 
-    /// Whether the member lives for long enough to be given something: at once unless it has just come back, or has
-    /// lost its lease again and again.
+    /// Whether the member has been stable long enough to get shards. A living member has to wait only if it has just
+    /// come back or its lease keeps lapsing.
     func isSettled(_ node: NodeID, now: Int64) -> Bool {
         guard let row = rows[node], row.isAlive else { return false }
         return now >= settles(row)
     }
 
-    /// When a member that lives and flaps may own again, in milliseconds since boot; nil when it may.
+    /// When a living member's penalty for flapping ends, in milliseconds since boot; nil when it has none.
     func settles(_ node: NodeID, now: Int64) -> Int64? {
         guard let row = rows[node], row.isAlive else { return nil }
         let time = settles(row)
         return time > now ? time : nil
     }
 
-    /// Whether that is worth a word: everybody who is started again comes back once.
+    /// Whether the member should be reported as flapping. A single return is just a restart.
     func isFlapping(_ node: NodeID) -> Bool {
         rows[node].map { $0.flaps.count > 1 || $0.lapses.count > Self.lapsesFree } ?? false
     }
@@ -126,7 +126,7 @@ struct MemberWatch: Sendable {
         return time
     }
 
-    /// Members whose lease has lapsed again since this was asked last.
+    /// Members whose lease has lapsed again since the last call.
     mutating func takeFlapping() -> [NodeID] {
         defer { flapping = [] }
         return flapping

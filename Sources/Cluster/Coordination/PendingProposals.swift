@@ -1,6 +1,6 @@
 import Wire
 
-/// What was proposed and is not seen in the state yet: not to be proposed again for a while.
+/// Remembers recent proposals, so that they are not repeated while they wait to be applied.
 struct PendingProposals: Sendable {
     /// What a proposal is about, other than the entry of a shard.
     enum Subject: Hashable {
@@ -39,7 +39,7 @@ struct PendingProposals: Sendable {
         Self.start(&confirms[Int(shard)], epoch, now, patience)
     }
 
-    /// Whether to ask the owner of this epoch now to let go.
+    /// Whether to ask the owner of this epoch for a hand-over now.
     mutating func startHandOver(_ shard: UInt16, epoch: UInt64, now: Int64) -> Bool {
         Self.start(&handOvers[Int(shard)], epoch, now, patience)
     }

@@ -1,6 +1,6 @@
 import Wire
 
-/// What a look at all shards depends on: while it stays the same and nothing was to be done, nothing is to be done.
+/// The inputs of a scan of all shards. After a scan that found nothing to do, scans are skipped until these change.
 struct ScanKey: Hashable {
     var placement: UInt64
     var facts: UInt64
@@ -9,17 +9,17 @@ struct ScanKey: Hashable {
     var replicas: Int
 }
 
-/// What looks at shards have found: shards that need no further look until their entry or the members change.
+/// Cached scan results: shards that can be skipped until their entry or the members change.
 struct ScanMemory: Sendable {
     private var abilities: [NodeID: Situation.Ability] = [:]
     private var candidates: [PlacementPlan.Candidate] = []
     private var replicas = 0
     /// Epochs at which shards were as they should be; 0: not known.
     private var calm = [UInt64](repeating: 0, count: Placement.entryCount)
-    /// Epochs at which shards were to get new copies and found no room among the moves.
+    /// Epochs at which shards needed new copies but no further move was allowed.
     private var deferred = [UInt64](repeating: 0, count: Placement.entryCount)
 
-    /// Forgets what was found of other members.
+    /// Clears the cache when the members or the number of replicas have changed.
     mutating func follow(_ key: ScanKey) {
         guard key.abilities != abilities || key.candidates != candidates || key.replicas != replicas else { return }
         self = ScanMemory()

@@ -1,6 +1,6 @@
 import Wire
 
-/// What the owners have reported of their shards, as far as it is about the epochs that the placement says now.
+/// What owners have reported about the current epochs of their shards.
 struct ShardFacts: Sendable {
     struct Row: Hashable, Sendable {
         var epoch: UInt64 = 0
@@ -9,9 +9,9 @@ struct ShardFacts: Sendable {
         var isActive = false
         var isReleased = false
         var synced: [NodeID] = []
-        /// When the owner said last that it waits for copies to read, in milliseconds since boot.
+        /// When the owner last reported that it is waiting to read copies, in milliseconds since boot.
         var waitingAt = Int64.min
-        /// When the owner was asked first to let go, in milliseconds since boot; nil: it was not.
+        /// When the owner was first asked to hand the shard over, in milliseconds since boot; nil if never.
         var askedAt: Int64?
     }
 
@@ -20,7 +20,7 @@ struct ShardFacts: Sendable {
     private(set) var version: UInt64 = 0
     private var placementVersion = UInt64.max
 
-    /// Forgets what was said of epochs that are over.
+    /// Drops the reports about past epochs.
     mutating func follow(_ placement: Placement, now: Int64) {
         guard placement.version != placementVersion else { return }
         placementVersion = placement.version
@@ -30,14 +30,14 @@ struct ShardFacts: Sendable {
         }
     }
 
-    /// The owner is asked to let go. Returns for how long it has been.
+    /// Records a hand-over request. Returns the milliseconds since the first one in this epoch.
     mutating func ask(ownerOf shard: UInt16, now: Int64) -> Int64 {
         let since = rows[Int(shard)].askedAt ?? now
         rows[Int(shard)].askedAt = since
         return now - since
     }
 
-    /// Takes an owner's word that it waits for copies of these shards.
+    /// Records an owner's report that it is waiting for copies of these shards.
     mutating func takeWaiting(
         _ shards: [Progress.ShardEpoch], from node: NodeID, placement: Placement, now: Int64
     ) {

@@ -6,25 +6,25 @@ enum ShardStep: Hashable {
     case none
     /// Something is under way, or has to be waited for.
     case wait
-    /// Nobody can take it: too few of its copies live.
+    /// No node can serve the shard, because too few of its replicas are alive.
     case closed
     /// Its entry changes; `isMove`: data begins to move.
     case place(ShardEntry, isMove: Bool)
     /// Its former replicas can be forgotten.
     case confirm
-    /// Its owner is to let go.
+    /// Its owner should release it.
     case handOver
     /// Its owner is to begin with the copies that it could read: an operator has accepted the loss of the others.
     case acceptLoss
 }
 
-/// Decides the next step of shards at one moment; pure but for the balance of what it gives away.
+/// Decides the next step of each shard. Only `owned` changes between calls, so that new owners are spread evenly.
 struct ShardJudge {
     let situation: Situation
     let settings: CoordinatorSettings
-    /// Copies that there should be.
+    /// The wanted number of replicas per shard.
     let replicas: Int
-    /// Shards owned by each member, what was decided meanwhile among them.
+    /// How many shards each member owns, including those assigned during this scan.
     var owned: [NodeID: Int]
 
     /// The next step of a shard. `goal` is the plan's.
@@ -40,7 +40,7 @@ struct ShardJudge {
         if let rescue = rescue(entry, wanted) { return rescue }
         guard living(entry.replicas) >= entry.copiesNeeded else { return .closed }
         guard entry.former.isEmpty else {
-            // Who serves has read what there was to read: it does not matter any more whether the former ones live.
+            // An active owner has finished reading the former replicas, so they need not be alive any more.
             if facts.isActive { return .confirm }
             return isReadable(entry.former) ? .wait : .closed
         }
@@ -49,7 +49,7 @@ struct ShardJudge {
 
     private func mayAct(_ node: NodeID) -> Bool { situation.has(node, .mayAct) }
 
-    /// Nobody ever had it: there is nothing to read.
+    /// Places a shard for the first time. There are no copies to read.
     private func first(_ shard: UInt16, _ entry: ShardEntry, _ goal: [NodeID]) -> ShardStep {
         guard goal.count == replicas, living(goal) == goal.count, let owner = goal.first, mayAct(owner) else {
             return .wait
@@ -65,7 +65,7 @@ struct ShardJudge {
         situation.present.filter { !$0.leaves && !replicas.contains($0.member.id) }.map(\.member.id).sorted()
     }
 
-    /// The plan's replicas; where it has too few, replicas that are dead and may come back.
+    /// The plan's replicas, topped up with current ones (dead, but they may return) when the plan has too few.
     private func wanted(_ entry: ShardEntry, _ goal: [NodeID]) -> [NodeID] {
         guard goal.count < replicas else { return goal }
         let kept = entry.replicas.filter { !goal.contains($0) && situation.has($0, .takesShards) }
@@ -74,11 +74,11 @@ struct ShardJudge {
 
     // MARK: A new owner
 
-    /// The owner is lost or has let go: another replica takes over if enough of them can be read.
+    /// Picks a new owner after the old one was lost or released the shard, provided that enough replicas can be read.
     private mutating func succeed(_ entry: ShardEntry, _ facts: ShardFacts.Row, _ wanted: [NodeID]) -> ShardStep {
         guard isReadable(entry.replicas), entry.former.isEmpty || isReadable(entry.former) else { return .closed }
         let able = entry.replicas.filter(mayAct)
-        // Who cannot serve would only be in the way of those that get their leases back a moment later.
+        // Do not pick a replica that cannot serve when a healthy one is about to regain its lease.
         if !able.isEmpty, able.allSatisfy({ situation.has($0, .hindered) }), entry.replicas.contains(where: returns) {
             return .wait
         }
@@ -96,7 +96,7 @@ struct ShardJudge {
             isMove: false)
     }
 
-    /// Whether a member can serve as soon as it has a lease, and nothing that is known keeps it from one.
+    /// Whether a member can serve as soon as it has a lease, and is not being refused one.
     private func returns(_ node: NodeID) -> Bool {
         situation.has(node, .living) && !situation.has(node, .barred) && !givesUp(node)
     }
@@ -104,8 +104,8 @@ struct ShardJudge {
     private func successor(
         _ able: [NodeID], _ entry: ShardEntry, _ facts: ShardFacts.Row, _ wanted: [NodeID]
     ) -> NodeID? {
-        // Who gives up what it owns gets it back only from others that do, and who could not serve it from nobody but
-        // itself.
+        // Prefer nodes that are neither draining nor unable to serve, and then any node over the previous owner. The
+        // planned owner wins unless it has just released the shard, or is unfit while another is fit.
         if let planned = wanted.first, able.contains(planned), !givesUp(planned) || able.allSatisfy(givesUp),
             !facts.isReleased || planned != entry.owner
         {
@@ -120,7 +120,7 @@ struct ShardJudge {
         return able.min { rank($0) < rank($1) }
     }
 
-    /// Whether so many live that any of them together have seen every committed change.
+    /// Whether the living nodes form a read quorum, which together has every committed change.
     private func isReadable(_ nodes: [NodeID]) -> Bool {
         living(nodes) >= ShardEntry.readsNeeded(of: nodes.count)
     }
@@ -139,7 +139,7 @@ struct ShardJudge {
         left.count == right.count && left.allSatisfy(right.contains)
     }
 
-    /// Whether everybody who would be new is a learner in step.
+    /// Whether every wanted node is a replica already, or a learner that has caught up.
     private func isReady(_ wanted: [NodeID], _ entry: ShardEntry, _ facts: ShardFacts.Row) -> Bool {
         wanted.allSatisfy { node in
             entry.replicas.contains(node)
@@ -148,8 +148,8 @@ struct ShardJudge {
         }
     }
 
-    /// Of two replicas one is lost for good, and both would be needed to go on: the owner has everything that was ever
-    /// committed, so a newcomer takes the place before it is in step.
+    /// Replaces the permanently lost one of two replicas, without which no write can commit. The owner has every
+    /// committed change, so the new replica need not catch up first.
     private func rescue(_ entry: ShardEntry, _ wanted: [NodeID]) -> ShardStep? {
         guard entry.replicas.count == 2, let owner = entry.owner, wanted.contains(owner),
             entry.former.isEmpty || entry.former.contains(owner) && entry.former.count <= 2,
@@ -164,7 +164,7 @@ struct ShardJudge {
             isMove: true)
     }
 
-    /// The owner is well and serves: towards the plan, data first.
+    /// Moves a shard with a working owner towards the plan: copies first, then ownership.
     private func improve(
         _ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row, _ wanted: [NodeID]
     ) -> ShardStep {
@@ -186,8 +186,8 @@ struct ShardJudge {
         return wanted.first.map { $0 != owner && isWilling($0) } ?? false ? .handOver : .none
     }
 
-    /// The owner is to have no copy any more. One of those who are to have one takes over; where none of them is a
-    /// replica yet, nobody could, and first all of them but one become replicas beside the owner.
+    /// Moves a shard off an owner that should no longer hold a copy. Only a replica can take over, so if no wanted node
+    /// is one yet, all but one of them first become replicas beside the owner.
     private func part(_ entry: ShardEntry, _ owner: NodeID, _ wanted: [NodeID], isRegistry: Bool) -> ShardStep {
         let known = wanted.filter(entry.replicas.contains)
         guard known.isEmpty else { return known.contains(where: mayAct) ? .handOver : .wait }
@@ -206,8 +206,8 @@ struct ShardJudge {
 
     private func givesUp(_ node: NodeID) -> Bool { situation.has(node, .draining) || situation.has(node, .hindered) }
 
-    /// Who is to get copies changes. Not while the owner is taking over: that would make it begin again.
-    /// The registry is small and needed everywhere: nobody waits for it as for copies, of which few move at a time.
+    /// Changes the learners, but not during a take-over, which the new epoch would restart. The registry is small and
+    /// needed everywhere, so it is exempt from the limit on moves.
     private func learn(
         _ entry: ShardEntry, _ facts: ShardFacts.Row, _ learners: [NodeID], isRegistry: Bool
     ) -> ShardStep {

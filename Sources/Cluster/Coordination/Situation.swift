@@ -1,6 +1,6 @@
 import Wire
 
-/// What is true of the members at one moment, as far as decisions need it.
+/// A snapshot of the members' condition, on which the coordinator bases its decisions.
 struct Situation {
     /// What a member can do.
     struct Ability: OptionSet, Hashable {
@@ -9,7 +9,7 @@ struct Situation {
         static let alive = Ability(rawValue: 1)
         /// It holds a lease, or will with its next request.
         static let mayAct = Ability(rawValue: 2)
-        /// It gives up what it owns: it drains, or it cannot serve and others can.
+        /// It should hand its shards over: it is draining, or it cannot serve while others can.
         static let draining = Ability(rawValue: 4)
         /// It may hold copies.
         static let takesShards = Ability(rawValue: 8)
@@ -21,7 +21,7 @@ struct Situation {
         static let leaves = Ability(rawValue: 64)
         /// It says that it cannot serve: it does not reach APNs, or its disk takes no writes.
         static let hindered = Ability(rawValue: 128)
-        /// It asks for a lease and is to get none.
+        /// Its lease requests are being refused.
         static let barred = Ability(rawValue: 256)
         /// Its copies count.
         static let living: Ability = [.alive, .present]
@@ -29,7 +29,7 @@ struct Situation {
 
     let now: Int64
     let state: ClusterState
-    /// By number.
+    /// The members that were not removed, sorted by member number.
     let present: [AdmittedMember]
     let abilities: [NodeID: Ability]
     /// Every lease of an earlier coordinator is over.
@@ -39,14 +39,15 @@ struct Situation {
 
     func isAlive(_ node: NodeID) -> Bool { has(node, .alive) }
 
-    /// Whether a lease of the node may still run, or it was heard again: nodes that were forgotten have none.
+    /// Whether the node's lease has certainly expired and no new one is about to be granted. For an unknown node that
+    /// is so once the leases of earlier coordinators have expired.
     func hasLapsed(_ node: NodeID) -> Bool {
         abilities[node].map { $0.contains(.lapsed) } ?? isPastWait
     }
 }
 
 extension Coordinator {
-    /// Puts together what is true now.
+    /// Builds the snapshot from the cluster state, the membership table and the leases.
     func situation(_ state: ClusterState, _ view: [MemberRow], _ now: Int64) -> Situation {
         let isPastWait =
             settings.mutant == .noLeaseWaitAfterElection
@@ -90,7 +91,7 @@ extension Coordinator {
         return ability
     }
 
-    /// Members that cannot serve for a while give up what they own, if anybody is there who can.
+    /// Marks members as draining that have been unable to serve for the grace period, if another member can take over.
     private func relieveHindered(_ abilities: inout [NodeID: Situation.Ability], _ now: Int64) {
         guard !hindered.isEmpty else { return }
         let hasHeir = abilities.contains { node, ability in
@@ -103,7 +104,7 @@ extension Coordinator {
         }
     }
 
-    /// Whether the node asked within the last lease and nothing but a new generation is in its way.
+    /// Whether the node asked for a lease within the last lease period and is not barred from getting one.
     private func isAsking(_ node: NodeID, _ now: Int64) -> Bool {
         asks[node].map { now - $0.received < settings.leaseMilliseconds && !$0.isRefused } ?? false
     }

@@ -1,15 +1,15 @@
 public import Wire
 
-/// A shard that nobody can serve, because too few of its copies can be read or written: it waits for their nodes, or
-/// for an operator's word that what only they have is lost.
+/// A shard that no node can serve, because too few of its copies can be read or written. It waits until the missing
+/// nodes return or an operator accepts the loss of their data.
 public struct StuckShard: Hashable, Sendable {
     /// 0…4096; 4096 is the registry.
     public var shard: UInt16
-    /// Whom it is placed on, the owner first.
+    /// Its replicas, the owner first.
     public var replicas: [NodeID]
     /// Members that live and have a copy.
     public var living: [NodeID]
-    /// Members that do not answer: what only they have is lost when the loss is accepted.
+    /// Members that do not answer. Accepting the loss gives up the data that only they have.
     public var missing: [NodeID]
 
     /// Makes a description.

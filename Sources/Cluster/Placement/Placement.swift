@@ -100,7 +100,7 @@ public struct Placement: Hashable, Sendable {
             entries.indices.map { PlacedShard(shard: UInt16($0), entry: entries[$0]) }, into: &row)
     }
 
-    /// Reads the stored form; nil when the bytes are none.
+    /// Reads the stored form; nil when the bytes are malformed.
     init?(from row: inout RowReader) {
         guard let version = row.long(), version <= Self.epochMax, let placed = PlacedShard.read(from: &row),
             placed.count == Self.entryCount
