@@ -1,5 +1,5 @@
-/// How long this node's disk takes to save a ballot. A vote counts once it is on disk at both ends, so on disks that
-/// are slower than the election time-out every election would be called off before it is won.
+/// Measures how long this node's disk takes to save a ballot. A vote counts only once both candidate and voter have
+/// saved it, so without extra time every election on slow disks would time out.
 struct BallotPace: Hashable, Sendable {
     /// Saves that are faster fit into the usual time-out.
     private static let fastMilliseconds: Int64 = 200
@@ -9,12 +9,12 @@ struct BallotPace: Hashable, Sendable {
     private var waitsSince: Int64?
     private var lastMilliseconds: Int64 = 0
 
-    /// A ballot waits for the disk.
+    /// Records that a ballot is being saved.
     mutating func wait(now: Int64) { waitsSince = waitsSince ?? now }
 
-    /// The ballot is durable. Returns how much longer than usual its election may take, in milliseconds: the other
-    /// node's disk may have a write under way before it saves the vote. Only two slow saves in a row count, because one
-    /// that hung says nothing about the next.
+    /// Records that the ballot is durable, and returns how many milliseconds to add to the election time-out. That is
+    /// twice the save time, since the other node's disk may have to finish another write first. It takes two slow saves
+    /// in a row, because a single stall does not predict the next.
     mutating func saved(now: Int64) -> Int64 {
         let milliseconds = now - (waitsSince ?? now)
         let usual = min(milliseconds, lastMilliseconds)

@@ -1,6 +1,6 @@
-/// CRC-32C (Castagnoli, reflected polynomial 0x82F63B78), which finds rows that a disk has spoilt.
+/// CRC-32C (Castagnoli, reflected polynomial 0x82F63B78), used to detect rows corrupted on disk.
 enum Checksum {
-    /// What a byte does that is followed by 0 to 7 others: eight tables, so that eight bytes are one step.
+    /// Slicing-by-8 tables: table n gives the contribution of a byte that is followed by n more.
     private static let tables: [UInt32] = {
         var tables = [UInt32](repeating: 0, count: 8 * 256)
         for index in 0..<256 {
@@ -15,7 +15,7 @@ enum Checksum {
         return tables
     }()
 
-    /// The checksum of two strings, one behind the other.
+    /// The checksum of the concatenation of two byte strings.
     static func crc32c(_ first: [UInt8], _ second: [UInt8] = []) -> UInt32 {
         ~update(update(.max, first), second)
     }

@@ -1,6 +1,6 @@
 import Wire
 
-/// Elections.
+/// Leader election, with trial votes (Raft's pre-vote).
 extension Consensus {
     struct VoteRequest {
         var term: UInt64
@@ -16,18 +16,18 @@ extension Consensus {
         var isTrial: Bool
     }
 
-    // MARK: Standing
+    // MARK: Campaigning
 
-    /// Whether this node may ask for votes. One that an uncommitted set leaves out goes on, without a vote of its own:
-    /// it may be the only one that has that set, and then nobody else can win (Ongaro, 4.2.2).
+    /// Whether this node may ask for votes. A node dropped by an uncommitted voter set still may, without counting its
+    /// own vote: if it alone has that entry, no other node may be able to win (Ongaro, 4.2.2).
     private var isEligible: Bool {
         mayStand && !isDamaged && ballot.term < Self.termMax && mayVote(me)
     }
 
-    /// Asks for votes, or first on trial whether it would get them, which disturbs nobody.
+    /// Starts an election, or a trial that asks whether this node would win without raising the term.
     mutating func campaign(isTrial: Bool, isTransfer: Bool, _ now: Int64, _ effects: inout [ConsensusEffect]) {
         electionDeadline = now + drawElection()
-        // While a request for votes or a vote waits for the disk, the election that it belongs to has not failed.
+        // Start no new trial while this node's vote is still being saved: that election has not failed yet.
         guard isEligible, !(isTrial && isBallotUnsaved && ballot.vote != nil) else { return }
         role = .candidate
         leader = nil
@@ -52,7 +52,7 @@ extension Consensus {
         if isTrial { count(voteOf: me, isTrial: true, now, &effects) }
     }
 
-    /// The request for votes, or the vote, leaves only now that it is durable: the time-out counts from here.
+    /// Extends the election time-out once the ballot is durable, because the vote or vote request is only sent then.
     mutating func beginToWaitForVotes(_ now: Int64) {
         let patience = ballotPace.saved(now: now)
         guard leader == nil, ballot.vote != nil, configuration.voters != [me] else { return }
@@ -80,12 +80,12 @@ extension Consensus {
         }
         if vote.term > ballot.term { return follow(term: vote.term, leader: nil, now) }
         guard vote.isGranted else { return }
-        // `votes` is emptied when a term is won or lost, and by a restart: nobody leads one term twice.
+        // `votes` is cleared when an election is won or lost, and by a restart, so a node cannot win one term twice.
         guard role == .candidate, !isTrial || votes.contains(me), vote.term == ballot.term else { return outdated() }
         count(voteOf: from, isTrial: false, now, &effects)
     }
 
-    /// The leader goes and wants this node to come.
+    /// Starts an election at once, because the leader is transferring leadership to this node.
     mutating func takeOver(term: UInt64, _ from: NodeID, _ now: Int64, _ effects: inout [ConsensusEffect]) {
         guard term == ballot.term, role == .follower, leader == from else { return outdated() }
         campaign(isTrial: false, isTransfer: true, now, &effects)
@@ -93,12 +93,12 @@ extension Consensus {
 
     // MARK: Voting
 
-    /// Nobody gets a vote while a leader may still count on this node's silence towards others.
+    /// Whether this node must refuse votes because a leader's lease may still rely on it not voting.
     private func isBound(_ now: Int64) -> Bool {
         role == .leader || now - leaderHeardAt < settings.electionMilliseconds.lowerBound
     }
 
-    /// A log is fresh enough when it holds all that may be committed.
+    /// Whether the candidate's log is at least as up to date as this node's.
     private func isFresh(_ request: VoteRequest) -> Bool {
         if settings.mutant == .ignoreLogFreshness { return true }
         return (request.lastTerm, request.lastIndex) >= (log.lastTerm, log.lastIndex)
@@ -138,7 +138,7 @@ extension Consensus {
         sendSaved(.vote(term: ballot.term, isGranted: isGranted, isTrial: false), to: from, &effects)
     }
 
-    /// A promise of nothing: no term is entered and no vote given.
+    /// Answers a trial vote request, without changing this node's term or vote.
     private mutating func answerTrial(
         _ request: VoteRequest, _ from: NodeID, _ effects: inout [ConsensusEffect]
     ) {
@@ -150,7 +150,7 @@ extension Consensus {
 
     // MARK: Following
 
-    /// Follows whoever leads `term`; nil: nobody known.
+    /// Becomes a follower in `term`. `leader` is nil when it is unknown.
     mutating func follow(term: UInt64, leader: NodeID?, _ now: Int64) {
         if term > ballot.term { enter(term: term) }
         if role != .follower || leader != nil { electionDeadline = now + drawElection() }

@@ -1,6 +1,6 @@
 import Wire
 
-/// Taking entries from the leader.
+/// The follower's side of log replication.
 extension Consensus {
     struct Append {
         var term: UInt64
@@ -30,8 +30,8 @@ extension Consensus {
         acknowledge(append, verified, from, &effects)
     }
 
-    /// Whether (`term`, `from`) is this node's leader, also if only from now on. A leader of the past hears of the
-    /// term that is.
+    /// Accepts `from` as the leader of `term` if possible, and returns whether it did. A stale leader is told the
+    /// current term.
     mutating func hear(
         term: UInt64, _ from: NodeID, round: UInt64, _ now: Int64, _ effects: inout [ConsensusEffect]
     ) -> Bool {
@@ -50,12 +50,12 @@ extension Consensus {
         return true
     }
 
-    /// Whether this log holds what the entries follow. What is committed is the same in the leader's log.
+    /// Whether this log has the entry that precedes the new ones. Committed entries always match the leader's.
     private func agrees(_ append: Append) -> Bool {
         append.previousIndex <= committed || log.term(at: append.previousIndex) == append.previousTerm
     }
 
-    /// Says where the logs may agree: before the whole run of entries of the term that does not fit.
+    /// Rejects an append with a hint where the logs may match: this log's end, or just before the conflicting term.
     private mutating func reject(_ append: Append, _ from: NodeID, _ effects: inout [ConsensusEffect]) {
         counters.appendsRejected += 1
         let hint =
@@ -66,7 +66,7 @@ extension Consensus {
         sendInTerm(answer, to: from, &effects)
     }
 
-    /// Stores what is new; false, and nothing more is taken, when the entries contradict what is committed.
+    /// Stores the new entries. Stops and returns false at one that conflicts with a committed entry or lowers the term.
     private mutating func store(_ entries: [LogEntry]) -> Bool {
         for entry in entries {
             if let term = log.term(at: entry.index) {
@@ -82,7 +82,7 @@ extension Consensus {
         return true
     }
 
-    /// Heartbeats are answered at once with what is durable; entries when they are.
+    /// Answers a heartbeat at once with the durable index, and new entries once they are durable.
     private mutating func acknowledge(
         _ append: Append, _ verified: UInt64, _ from: NodeID, _ effects: inout [ConsensusEffect]
     ) {
@@ -102,7 +102,7 @@ extension Consensus {
         }
     }
 
-    /// Entries follow each other and their terms never fall or lie above the leader's.
+    /// Whether the entries are well-formed and consecutive, with terms that never decrease or exceed the leader's.
     private static func isLegal(_ append: Append) -> Bool {
         guard append.previousIndex <= indexMax, append.previousTerm <= append.term else { return false }
         guard append.committed <= indexMax, (append.previousIndex == 0) == (append.previousTerm == 0) else {

@@ -1,6 +1,6 @@
 public import Wire
 
-/// Leading: making entries, sending them, counting copies.
+/// The leader's side: appends, replicates and commits entries.
 extension Consensus {
     struct Appended {
         var term: UInt64
@@ -10,7 +10,7 @@ extension Consensus {
         var round: UInt64
     }
 
-    // MARK: Coming and going
+    // MARK: Gaining and losing leadership
 
     mutating func lead(_ now: Int64, _ effects: inout [ConsensusEffect]) {
         counters.electionsWon += 1
@@ -41,7 +41,7 @@ extension Consensus {
         }
         if let handOver, now >= handOver.deadline {
             self.handOver = nil
-            // The target may still stand for election whenever the request arrives, so this leader cannot stay.
+            // The transfer request may still arrive and start an election at any time, so this leader must resign.
             if handOver.isAsked { return resign(now) }
         }
         guard now >= heartbeatAt else { return }
@@ -58,8 +58,8 @@ extension Consensus {
 
     // MARK: Making entries
 
-    /// Puts a command into the log. Its index; nil when this node does not lead or is about to go, when the payload
-    /// is longer than `LogEntry.bytesMax`, or when too much waits to be committed.
+    /// Appends a command and returns its index. Nil when this node is not the leader or is transferring leadership,
+    /// when the payload exceeds `LogEntry.bytesMax`, or when too much is uncommitted.
     public mutating func propose(
         _ payload: [UInt8], now: Int64, into effects: inout [ConsensusEffect]
     ) -> UInt64? {
@@ -89,7 +89,7 @@ extension Consensus {
 
     // MARK: Sending
 
-    /// Begins to follow new members and forgets those that are none.
+    /// Updates `peers` to match the current voters and learners.
     mutating func findPeers() {
         others = (configuration.voters + configuration.learners).sorted().filter { $0 != me }
         let former = peers
@@ -105,7 +105,7 @@ extension Consensus {
         }
     }
 
-    /// An append without entries at the place where the next ones go, so that lost ones are noticed.
+    /// Sends an empty append at the member's next index, so that lost entries are detected.
     private mutating func beat(_ member: NodeID, _ now: Int64, _ effects: inout [ConsensusEffect]) {
         guard var peer = peers[member] else { return }
         if peer.mode != .snapshot, log.term(at: peer.next - 1) == nil {
@@ -129,7 +129,7 @@ extension Consensus {
         for member in others { replicate(to: member, now, &effects) }
     }
 
-    /// Sends what the member lacks, as much as may be under way.
+    /// Sends the entries that the member lacks, up to the in-flight limit.
     mutating func replicate(to member: NodeID, _ now: Int64, _ effects: inout [ConsensusEffect]) {
         while let peer = peers[member], peer.mode != .snapshot, peer.next <= log.lastIndex {
             guard peer.inflight.count < settings.inflightMessagesMax, !(peer.mode == .probing && peer.isProbed) else {
@@ -159,7 +159,7 @@ extension Consensus {
         peers[member] = peer
     }
 
-    /// Tells a member that has everything what has been committed since; others hear it with their next entries.
+    /// Sends a new commit index to an up-to-date member. Other members get it with their next entries.
     private mutating func inform(_ member: NodeID, _ now: Int64, _ effects: inout [ConsensusEffect]) {
         guard let peer = peers[member], peer.mode == .streaming, peer.inflight.isEmpty else { return }
         if peer.committedSent < committed { beat(member, now, &effects) }
@@ -196,7 +196,7 @@ extension Consensus {
         guard log.term(at: index) == ballot.term || settings.mutant == .commitEarlierTermWithoutNoOp else { return }
         commit(to: index, &effects)
         for member in others { inform(member, now, &effects) }
-        // A leader that is no voter any more stays until that is committed, and tells the others.
+        // A leader dropped from the voters stays until that change is committed, then announces the commit and resigns.
         if votersAreCommitted, !configuration.voters.contains(me) {
             heartbeat(now, &effects)
             resign(now)
@@ -205,9 +205,9 @@ extension Consensus {
 
     // MARK: Handing over
 
-    /// Gives the lead to `target`, or to the other voter that has the most of the log. Until it has taken over, or the
-    /// longest election time-out is over, nothing can be proposed. A leader whose target was asked and does not come
-    /// resigns.
+    /// Transfers leadership to `target`, or when nil to the most up-to-date other voter. Proposals are refused until
+    /// the target takes over or the longest election time-out passes. If the target was asked but has not taken over by
+    /// then, the leader resigns.
     public mutating func transfer(to target: NodeID?, now: Int64, into effects: inout [ConsensusEffect]) {
         let candidates = configuration.voters.filter { $0 != me && (target == nil || $0 == target) }
         guard role == .leader, handOver == nil,

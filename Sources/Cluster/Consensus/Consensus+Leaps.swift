@@ -1,23 +1,22 @@
 public import Wire
 
-/// Numbers of other nodes that nobody can have counted to. A term or an index only grows and is kept on every disk: one
-/// frame near the end of the range would leave no room for an election ever again. Docs/Cluster.md has the arithmetic.
+/// Rejects implausibly high terms and indexes from other nodes. Both only grow and are stored on every disk, so one
+/// frame with a value near the maximum would prevent all future elections. Docs/Cluster.md has the arithmetic.
 extension Consensus {
-    /// The shortest time between two elections that is believed, in milliseconds.
+    /// The shortest plausible time between two elections, in milliseconds.
     private static let electionMillisecondsMin: UInt64 = 100
-    /// So many terms may be skipped whatever the clock shows: one that stands at 1970 must not shut its node out.
+    /// A jump of this many terms is always accepted, so that a clock stuck at 1970 does not shut its node out.
     private static let termLeapMax: UInt64 = 1_000
     /// The same for entries of the log.
     private static let indexLeapMax: UInt64 = 1 << 32
 
-    /// Whether the cluster can have come to this term by one election after the other since 1970.
+    /// Whether back-to-back elections since 1970 could have reached this term, or it is close to the current one.
     public func canBe(term: UInt64, wallMilliseconds: Int64) -> Bool {
         let counted = UInt64(max(0, wallMilliseconds)) / Self.electionMillisecondsMin
         return term <= max(counted, ballot.term + Self.termLeapMax)
     }
 
-    /// Whether the cluster can have come to the term of this message and to its place in the log, with no more than one
-    /// entry a millisecond.
+    /// Whether the message's term and log indexes are plausible, assuming at most one entry per millisecond since 1970.
     public func canBe(_ message: ConsensusMessage, wallMilliseconds: Int64) -> Bool {
         guard canBe(term: message.term, wallMilliseconds: wallMilliseconds) else { return false }
         let highest = max(UInt64(max(0, wallMilliseconds)), log.lastIndex + Self.indexLeapMax)

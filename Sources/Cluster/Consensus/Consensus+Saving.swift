@@ -1,6 +1,6 @@
 import Wire
 
-/// What is to be durable, and how far it is.
+/// Saves the ballot and the log, and tracks how much of them is durable.
 extension Consensus {
     /// Hands out everything that waits to be saved as one transaction.
     mutating func flush(_ effects: inout [ConsensusEffect]) {
@@ -16,7 +16,7 @@ extension Consensus {
         effects.append(.send(message, to: target, isAfterSave: true))
     }
 
-    /// Sends something that claims nothing but the term: at once, when that is durable.
+    /// Sends a message that depends only on the term, so it waits for the disk only if the ballot is unsaved.
     mutating func sendInTerm(_ message: ConsensusMessage, to target: NodeID, _ effects: inout [ConsensusEffect]) {
         flush(&effects)
         effects.append(.send(message, to: target, isAfterSave: isBallotUnsaved))
@@ -39,17 +39,16 @@ extension Consensus {
         saveBallot()
     }
 
-    /// Terms between two backups of the same night, and more.
+    /// A generous estimate of the terms that pass between two backups taken on the same night.
     private static var forgottenTerms: UInt64 { 64 }
 
-    /// What is stored comes from a backup: this node may have voted in later terms, so it begins above them. Before
-    /// `start`.
+    /// Skips terms after a restore from backup, since this node may have voted in them. Call it before `start`.
     mutating func beginAgain() {
         guard ballot.term + Self.forgottenTerms < Self.termMax else { return }
         enter(term: ballot.term + Self.forgottenTerms)
     }
 
-    /// Adds an entry that nobody had in this place.
+    /// Appends an entry to the log and queues its write.
     mutating func store(_ entry: LogEntry) {
         log.append(entry)
         writes.append(ConsensusRows.write(entry))
@@ -67,7 +66,7 @@ extension Consensus {
         }
     }
 
-    /// Takes away the entries from `index` on; another leader's come in their place.
+    /// Removes the entries from `index` on, to make way for another leader's.
     mutating func cut(from index: UInt64) {
         precondition(index > committed, "committed entry \(index) would be cut")
         counters.truncated += log.lastIndex - index + 1
@@ -79,13 +78,13 @@ extension Consensus {
         limitDurable(to: index - 1)
     }
 
-    /// What was saved of entries above `index` says nothing of those that follow in their place.
+    /// Caps the durable index, so that saves of removed entries do not count for the entries that replace them.
     mutating func limitDurable(to index: UInt64) {
         durable = min(durable, index)
         for place in saving.indices { saving[place].index = min(saving[place].index, index) }
     }
 
-    /// Commits up to `index` and hands out what was committed.
+    /// Commits up to `index` and emits `apply` for each newly committed entry.
     mutating func commit(to index: UInt64, _ effects: inout [ConsensusEffect]) {
         guard index > committed else { return }
         flush(&effects)
@@ -100,8 +99,8 @@ extension Consensus {
         mend(with: log.term(at: index) ?? 0)
     }
 
-    /// A damaged log is whole again with a committed entry of a later term: all that this node had acknowledged and
-    /// that was committed lies before it.
+    /// Marks a damaged log as repaired once an entry of a later term is committed. Every committed entry that this node
+    /// had acknowledged precedes that entry.
     mutating func mend(with term: UInt64) {
         guard ballot.damagedTerm != 0, ballot.damagedTerm != Ballot.lost, term > ballot.damagedTerm else { return }
         ballot.damagedTerm = 0
@@ -119,7 +118,7 @@ extension Consensus {
         }
     }
 
-    /// The set that holds at `index`.
+    /// The voter set in effect at `index`.
     func configuration(at index: UInt64) -> VoterSet {
         (configurations.last { $0.index <= index } ?? configurations[0]).set
     }

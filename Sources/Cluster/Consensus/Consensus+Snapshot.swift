@@ -1,6 +1,6 @@
 import Wire
 
-/// Snapshots: making the log shorter, and bringing the state to those whose next entry is gone.
+/// Snapshots: compacts the log, and sends the state to members that need entries which were compacted away.
 extension Consensus {
     struct Piece {
         var term: UInt64
@@ -12,8 +12,8 @@ extension Consensus {
         var isLast: Bool
     }
 
-    /// `state` is what all entries up to `index` have made of the state: they are not needed any more. `index` has been
-    /// applied; `state` is not longer than `snapshotBytesMax`.
+    /// Replaces the entries up to `index` with `state`, the result of applying them. `index` must have been applied,
+    /// and `state` must not exceed `snapshotBytesMax`.
     public mutating func compact(upTo index: UInt64, state: [UInt8], into effects: inout [ConsensusEffect]) {
         let former = snapshot?.index ?? 0
         guard index > former, let term = log.term(at: index) else { return }
@@ -93,11 +93,11 @@ extension Consensus {
         }
         let isProgress = offset > peer.snapshotOffset
         peers[from]?.snapshotOffset = offset
-        // A step back is an old answer or a receiver that has begun again: the next heartbeat resends.
+        // A lower offset means a stale answer or a receiver that started over. The next heartbeat resends.
         if isProgress, offset < snapshot.state.count { sendPiece(to: from, now, &effects) }
     }
 
-    // MARK: Taking
+    // MARK: Receiving
 
     mutating func take(_ piece: Piece, _ from: NodeID, _ now: Int64, _ effects: inout [ConsensusEffect]) {
         guard (1...Self.indexMax).contains(piece.index), piece.lastTerm >= 1, piece.lastTerm <= piece.term,
@@ -118,7 +118,7 @@ extension Consensus {
         acknowledgeSnapshot(piece, from, &effects)
     }
 
-    /// Puts a piece to those before it; false when it does not follow them, or is too much.
+    /// Appends a piece to the incoming snapshot; false when it is out of order or exceeds the size limit.
     private mutating func collect(_ piece: Piece, _ from: NodeID, _ effects: inout [ConsensusEffect]) -> Bool {
         var state =
             incoming
@@ -151,8 +151,8 @@ extension Consensus {
         sendSaved(answer, to: from, &effects)
     }
 
-    /// Puts the snapshot in the place of everything up to it. Entries behind it stay only if the log holds the very
-    /// entry that it ends with.
+    /// Replaces the log up to the snapshot's index. Later entries are kept only if the log has the snapshot's last
+    /// entry, with the same term.
     private mutating func install(_ snapshot: ConsensusSnapshot, _ effects: inout [ConsensusEffect]) {
         counters.snapshotsInstalled += 1
         let first = (self.snapshot?.index ?? 0) + 1

@@ -2,9 +2,9 @@ public import Wire
 
 /// Changes of the members, one step at a time.
 extension Consensus {
-    /// Puts a new set of voters and learners into the log; it holds at once. False, and nothing happens, when this node
-    /// does not lead or has not yet committed an entry of its term, while the last set is not committed, when more than
-    /// one voter would come or go, or when the voter that would come is no learner that is in step.
+    /// Appends a new set of voters and learners, which takes effect at once. Returns false and does nothing when this
+    /// node is not the leader or has committed no entry in its term, when the previous set is uncommitted, when more
+    /// than one voter would change, or when the new voter is not a learner that has caught up.
     public mutating func changeVoters(
         _ set: VoterSet, now: Int64, into effects: inout [ConsensusEffect]
     ) -> Bool {
@@ -21,8 +21,8 @@ extension Consensus {
         return true
     }
 
-    /// Two sets that follow each other have a majority in common only if one voter is the difference and the first is
-    /// committed; and a leader must have committed in its own term before (Ongaro, raft-dev, 2015).
+    /// The majorities of consecutive sets are sure to overlap only if the sets differ by at most one voter and the
+    /// first is committed. The leader must also have committed an entry in its own term (Ongaro, raft-dev, 2015).
     private func isSingleStep(to set: VoterSet) -> Bool {
         let now = Set(configuration.voters)
         let then = Set(set.voters)

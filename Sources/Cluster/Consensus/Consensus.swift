@@ -4,11 +4,11 @@ public import Wire
 /// Agreement of the voters on one log: Raft with trial votes, a leader who resigns without a majority, single steps of
 /// membership, learners and snapshots (Ongaro, "Consensus: Bridging Theory and Practice", 2014; Docs/Cluster.md).
 ///
-/// A value: messages, time and what became durable go in, effects come out. What may not be said before it is durable
-/// is a `send` with `isAfterSave`. The leader counts its own copy and a candidate its own vote only when they are
+/// A pure state machine: messages, time and completed saves go in, effects come out. A message that must wait for a
+/// save is a `send` with `isAfterSave`. A leader counts its own copy, and a candidate its own vote, only once it is
 /// durable.
 public struct Consensus: Sendable {
-    /// Highest term that is taken from anybody, so that terms cannot run out. `canBe` keeps them far below.
+    /// The highest term accepted from any node, so that terms cannot overflow. `canBe` keeps them far below it.
     public static let termMax: UInt64 = 1 << 63
     /// Highest index.
     static let indexMax: UInt64 = 1 << 62
@@ -29,7 +29,7 @@ public struct Consensus: Sendable {
     public internal(set) var leader: NodeID?
     /// Index up to which this node knows the log to be committed.
     public internal(set) var committed: UInt64
-    /// What was counted.
+    /// Event counts since the process started.
     public internal(set) var counters = ConsensusCounters()
     /// What was wrong with the stored log; a node with a damaged log gives no vote until it is whole again.
     public let fault: Fault?
@@ -38,25 +38,25 @@ public struct Consensus: Sendable {
     var writes: [StoreWrite] = []
     var lastMark: UInt64 = 0
     var savedMark: UInt64 = 0
-    /// The save with the newest ballot.
+    /// The mark of the save that contains the newest ballot.
     var ballotMark: UInt64 = 0
     /// Index up to which the log as it is now is durable.
     var durable: UInt64
-    /// What becomes durable with which save.
+    /// For each pending save, the log index that it makes durable.
     var saving: [(mark: UInt64, index: UInt64)] = []
 
     // Elections.
     private var random: UInt64
     var electionDeadline: Int64
-    /// When a leader was heard last; until the shortest election time-out is over nobody else gets a vote. A start
-    /// counts, because the node may have heard one just before it.
+    /// When a leader was last heard from. This node refuses votes for the shortest election time-out after that.
+    /// Start-up counts too, because the node may have heard from a leader just before it.
     var leaderHeardAt: Int64
     var isTrial = false
-    /// Whether this node may ask for votes. Not while its disk takes no writes: its own would never count.
+    /// Whether this node may ask for votes. False while its disk rejects writes, since it could not save its own vote.
     var mayStand = true
     /// Who would vote for this node in the next term.
     var trialVotes: Set<NodeID> = []
-    /// Who has voted for it in this term. Votes from slow disks still count while it tries out the next one.
+    /// The votes for this node in this term. Late ones from slow disks still count during the trial for the next term.
     var votes: Set<NodeID> = []
     var voteMark: UInt64 = 0
     var ballotPace = BallotPace()
@@ -69,18 +69,18 @@ public struct Consensus: Sendable {
     /// Index of the first entry of the own term.
     var termStart: UInt64 = 0
     var heartbeatAt: Int64 = 0
-    /// Answers to what was sent until then say nothing about who follows now.
+    /// Answers to heartbeats sent up to this time do not count towards `hasQuorum`.
     var doubtedUntil = Int64.min
     var handOver: HandOver?
 
     // Following.
     var incoming: IncomingSnapshot?
 
-    /// A leader that wants to go.
+    /// A leadership transfer in progress.
     struct HandOver: Hashable, Sendable {
         var target: NodeID
         var deadline: Int64
-        /// Once the target was asked, this leader cannot be sure of itself any more.
+        /// The target was told to start an election, so another leader may exist at any moment.
         var isAsked = false
     }
 
@@ -93,8 +93,8 @@ public struct Consensus: Sendable {
         var bytes: [UInt8]
     }
 
-    /// Begins where `stored` ends. `voters` are the charter's, for a log that says nothing of voters; `random` seeds
-    /// the election time-outs. `start` is due before anything else.
+    /// Resumes from `stored`. `voters` are the charter's, used when the log has no voter set; `random` seeds the
+    /// election time-outs. Call `start` next.
     public init(
         settings: ConsensusSettings, me: NodeID, voters: VoterSet, stored: StoredLog, random: UInt64, now: Int64
     ) {
@@ -117,7 +117,7 @@ public struct Consensus: Sendable {
         if configuration.voters != [me] { electionDeadline = now + drawElection() }
     }
 
-    /// Hands out the state that the log begins on, and saves what had to be mended. Once, before all else.
+    /// Emits the stored snapshot and saves any repairs to the log. Call it once, before any other input.
     public mutating func start(into effects: inout [ConsensusEffect]) {
         if let snapshot { effects.append(.install(state: snapshot.state, index: snapshot.index)) }
         flush(&effects)
@@ -125,7 +125,7 @@ public struct Consensus: Sendable {
 
     // MARK: Inputs
 
-    /// Takes a message of an admitted node. Whatever it says, nothing traps.
+    /// Handles a message from an admitted node. No message can cause a trap.
     public mutating func handle(
         _ message: ConsensusMessage, from: NodeID, now: Int64, into effects: inout [ConsensusEffect]
     ) {
@@ -138,7 +138,7 @@ public struct Consensus: Sendable {
         finish(before, &effects)
     }
 
-    /// Does what time asks for; due at `nextDeadline`.
+    /// Runs the heartbeat and election timers. Call it at `nextDeadline`.
     public mutating func tick(now: Int64, into effects: inout [ConsensusEffect]) {
         let before = standing
         if role == .leader {
@@ -195,7 +195,7 @@ public struct Consensus: Sendable {
         }
     }
 
-    // MARK: Questions
+    // MARK: Queries
 
     /// The current term.
     public var term: UInt64 { ballot.term }
@@ -203,7 +203,7 @@ public struct Consensus: Sendable {
     public var applied: UInt64 { committed }
     /// Index of the last entry, committed or not.
     public var lastIndex: UInt64 { log.lastIndex }
-    /// Who votes and who learns; the newest set holds from the moment it is in the log.
+    /// The voters and learners. The newest set takes effect as soon as it is in the log.
     public var voters: VoterSet { configuration }
     /// Whether the newest set of voters is committed.
     public var votersAreCommitted: Bool { configurations[configurations.count - 1].index <= committed }
@@ -211,24 +211,25 @@ public struct Consensus: Sendable {
     public var logBytes: Int { log.bytes(above: snapshot?.index ?? 0) }
     /// Entries that are not in the snapshot.
     public var logEntries: Int { Int(log.lastIndex - (snapshot?.index ?? 0)) }
-    /// Whether entries that this node had acknowledged may be missing: it neither votes nor stands.
+    /// Whether entries that this node had acknowledged may be missing. If so, it neither votes nor campaigns.
     public var isDamaged: Bool { ballot.damagedTerm != 0 }
 
     /// When `tick` is due, in milliseconds since boot.
     public var nextDeadline: Int64 { role == .leader ? heartbeatAt : electionDeadline }
 
-    /// Whether this node leads and nobody else can at this moment: a majority answered a heartbeat that is younger than
-    /// the shortest election time-out, in which none of them votes for another.
+    /// Whether this node is certainly the only leader: a majority answered a heartbeat sent less than the shortest
+    /// election time-out ago, and none of them votes for another node within that time.
     public func hasQuorum(now: Int64) -> Bool {
         guard role == .leader, handOver?.isAsked != true, let heardAt = majorityHeardAt(now) else { return false }
         return heardAt > doubtedUntil && now - heardAt < settings.leaseMilliseconds
     }
 
-    /// This node's clock of the boot may have stood still: others may follow another leader by now. Asks them.
+    /// Suspends `hasQuorum` until a majority answers a new heartbeat. Call it when the boot clock may have been paused,
+    /// since another leader may have been elected meanwhile.
     public mutating func doubtQuorum(now: Int64) {
         guard role == .leader, configuration.voters != [me] else { return }
         doubtedUntil = now
-        // Later than what was sent before, also by a clock that stood still.
+        // The new heartbeat must be dated after `doubtedUntil`, even if the clock has not advanced.
         heartbeatAt = now + 1
     }
 
@@ -237,7 +238,7 @@ public struct Consensus: Sendable {
         role == .leader && (committed >= termStart || settings.mutant == .commitEarlierTermWithoutNoOp)
     }
 
-    /// Whether `node` follows the log closely enough to become a voter; the leader knows.
+    /// Whether `node` has caught up enough to become a voter. Always false unless this node leads.
     public func isInStep(_ node: NodeID) -> Bool {
         guard role == .leader, let peer = peers[node], peer.mode == .streaming else { return false }
         return peer.matched + settings.inStepEntries >= log.lastIndex

@@ -4,21 +4,21 @@ public struct ConsensusCounters: Hashable, Sendable {
     public var elections: UInt64 = 0
     /// Elections that it won.
     public var electionsWon: UInt64 = 0
-    /// Times it stopped leading because it heard too few voters.
+    /// Times it resigned because too few voters answered.
     public var quorumsLost: UInt64 = 0
     /// Votes given to others.
     public var votesGiven: UInt64 = 0
     /// Requests for a vote that came while a leader was known.
     public var votesIgnored: UInt64 = 0
-    /// Entries that this node made.
+    /// Commands that this node appended as leader.
     public var proposed: UInt64 = 0
-    /// Proposals that were refused: not leading, too large, or too much waits.
+    /// Proposals that were refused: not the leader, too large, or too much uncommitted.
     public var proposalsRefused: UInt64 = 0
     /// Entries committed.
     public var committed: UInt64 = 0
     /// Entries that were cut off because another leader's took their place.
     public var truncated: UInt64 = 0
-    /// Appends that this node refused because they did not follow what it has.
+    /// Appends that this node rejected because the preceding entry did not match its log.
     public var appendsRejected: UInt64 = 0
     /// Entries that were not taken because too many wait to be committed.
     public var entriesOverflown: UInt64 = 0

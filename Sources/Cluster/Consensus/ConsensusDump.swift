@@ -1,20 +1,20 @@
 public import Wire
 
-/// The state of consensus for people.
+/// The state of consensus, for diagnostics.
 public struct ConsensusDump: Hashable, Sendable {
     /// What the leader knows of another member.
     public struct Peer: Hashable, Sendable {
-        /// Who it is.
+        /// The member's ID.
         public var node: NodeID
         /// It has everything up to here, durably.
         public var matched: UInt64
-        /// What is sent next.
+        /// The index of the next entry to send.
         public var next: UInt64
-        /// Entries follow each other without waiting.
+        /// Whether entries are sent without waiting for each answer.
         public var isStreaming: Bool
-        /// Bytes of a snapshot that it has and that there are; nil: it needs none.
+        /// The progress of its snapshot transfer; nil when it needs none.
         public var snapshot: Snapshot?
-        /// Milliseconds since the heartbeat was sent that it answered last; nil: none in this term.
+        /// The age of the last heartbeat that it answered, in milliseconds; nil if it answered none in this term.
         public var silentMilliseconds: Int64?
     }
 
@@ -26,13 +26,13 @@ public struct ConsensusDump: Hashable, Sendable {
         public var bytes: Int
     }
 
-    /// What part it plays.
+    /// This node's role.
     public var role: ConsensusRole
     /// The current term.
     public var term: UInt64
     /// Who leads, if that is known.
     public var leader: NodeID?
-    /// Whether it leads and nobody else can.
+    /// Whether this node is certainly the only leader.
     public var hasQuorum: Bool
     /// Index up to which the log is committed.
     public var committed: UInt64
@@ -50,12 +50,12 @@ public struct ConsensusDump: Hashable, Sendable {
     public var isDamaged: Bool
     /// The other members, sorted; empty unless it leads.
     public var peers: [Peer]
-    /// What was counted.
+    /// Event counts since the process started.
     public var counters: ConsensusCounters
 }
 
 extension Consensus {
-    /// The state at `now`, for people.
+    /// The state at `now`, for diagnostics.
     public func dump(now: Int64) -> ConsensusDump {
         ConsensusDump(
             role: role, term: ballot.term, leader: leader, hasQuorum: hasQuorum(now: now), committed: committed,

@@ -4,13 +4,14 @@ public import Wire
 public enum ConsensusEffect: Hashable, Sendable {
     /// Write these rows in one transaction, after everything saved before. Once they are durable `saved(mark:)` is due.
     case save(writes: [StoreWrite], mark: UInt64)
-    /// Send on the control plane. `isAfterSave`: only once everything saved before it is durable, because it claims so.
+    /// Send on the control plane. With `isAfterSave`, wait until all earlier saves are durable: the message vouches for
+    /// them.
     case send(ConsensusMessage, to: NodeID, isAfterSave: Bool)
     /// The entry is committed. Comes in order and once per run.
     case apply(LogEntry)
-    /// The applied state is from now on this one, which includes everything up to `index`.
+    /// Replace the applied state with this one, which includes all entries up to `index`.
     case install(state: [UInt8], index: UInt64)
-    /// Role, term or leader are not what they were.
+    /// The role, term or leader changed.
     case roleChanged
 }
 

@@ -1,6 +1,6 @@
 import Wire
 
-/// Entries without a gap behind (`baseIndex`, `baseTerm`), in memory.
+/// The in-memory log: consecutive entries after (`baseIndex`, `baseTerm`).
 struct ConsensusLog: Hashable, Sendable {
     private(set) var baseIndex: UInt64
     private(set) var baseTerm: UInt64
@@ -19,7 +19,7 @@ struct ConsensusLog: Hashable, Sendable {
     var lastTerm: UInt64 { entries.last?.term ?? baseTerm }
     var count: Int { entries.count }
 
-    /// Nil outside of what is known.
+    /// Nil when `index` is before the base or after the last entry.
     func term(at index: UInt64) -> UInt64? {
         if index == baseIndex { return baseTerm }
         return entry(at: index)?.term
@@ -76,7 +76,7 @@ struct ConsensusLog: Hashable, Sendable {
         return entries[Int(index - baseIndex)...].reduce(0) { $0 + $1.payload.count }
     }
 
-    /// The first index of the run of entries with the term that stands at `index`, but at least `floor`.
+    /// The first index with the same term as the entry at `index`, but at least `floor`.
     func firstIndex(ofTermAt index: UInt64, floor: UInt64) -> UInt64 {
         guard let term = term(at: index) else { return floor }
         var first = index

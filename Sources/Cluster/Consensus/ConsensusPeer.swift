@@ -2,11 +2,11 @@ import Wire
 
 /// What the leader knows of another member.
 struct ConsensusPeer: Hashable, Sendable {
-    /// How entries are brought to it.
+    /// How the leader replicates to the member.
     enum Mode: UInt8, Hashable, Sendable {
-        /// Where the logs agree is not known: one message at a time.
+        /// The last matching index is unknown, so one message is sent at a time.
         case probing
-        /// Messages follow each other without waiting.
+        /// Messages are sent without waiting for each answer.
         case streaming
         /// It needs a snapshot first.
         case snapshot
@@ -15,7 +15,7 @@ struct ConsensusPeer: Hashable, Sendable {
     var mode = Mode.probing
     /// It has everything up to here, durably.
     var matched: UInt64 = 0
-    /// What is sent next.
+    /// The index of the next entry to send.
     var next: UInt64
     /// A probe is on its way.
     var isProbed = false
@@ -35,7 +35,7 @@ struct ConsensusPeer: Hashable, Sendable {
 
     mutating func heard(_ sentAt: Int64) { heardAt = max(heardAt ?? sentAt, sentAt) }
 
-    /// Its log is the same up to `index`.
+    /// Records that the member's log matches the leader's up to `index`.
     mutating func agreed(upTo index: UInt64) {
         matched = max(matched, index)
         inflight.removeAll { $0 <= matched }
@@ -54,8 +54,7 @@ struct ConsensusPeer: Hashable, Sendable {
         }
     }
 
-    /// Its log does not go on where the entries begin; it may agree up to `hint`. An answer to an older message moves
-    /// nothing.
+    /// Goes back to probing after a rejected append; the logs may match up to `hint`. Stale rejections are ignored.
     mutating func rejected(hint: UInt64) {
         guard mode != .snapshot, hint >= matched, hint + 1 < next else { return }
         mode = .probing

@@ -109,16 +109,16 @@ enum ConsensusRows {
     }
 }
 
-/// What a voter must never forget.
+/// The term and vote, which must survive a restart.
 struct Ballot: Hashable, Sendable {
-    /// The damaged term of a node that has lost its ballot: it never votes again under its name.
+    /// The `damagedTerm` of a node that has lost its ballot. It never votes again under this identity.
     static let lost = UInt64.max
 
     var term: UInt64 = 0
     /// Who got this node's vote in `term`.
     var vote: NodeID?
-    /// 0, or: entries that this node had acknowledged may be missing, so it gives no vote until an entry of a higher
-    /// term is committed here.
+    /// Nonzero when entries that this node had acknowledged may be missing. The node then does not vote until an entry
+    /// of a higher term is committed here.
     var damagedTerm: UInt64 = 0
 }
 

@@ -1,8 +1,7 @@
-/// What consensus is tuned by. Durations are milliseconds since boot of the node's own clock.
+/// The settings of consensus. Durations are in milliseconds on the node's boot clock.
 public struct ConsensusSettings: Hashable, Sendable {
-    /// How long a voter waits for a coordinator before it stands for election, drawn anew each time. The lower bound is
-    /// also how long a voter that has heard of a coordinator gives nobody else its vote, and the coordinator's own
-    /// lease.
+    /// The range from which each election time-out is drawn. The lower bound is also how long a voter refuses votes
+    /// after hearing from a coordinator, and so limits the coordinator's own lease.
     public var electionMilliseconds: ClosedRange<Int64> = 600...1200
     /// Time between two heartbeats of the coordinator; well below the shortest election time-out.
     public var heartbeatMilliseconds: Int64 = 150
@@ -20,9 +19,9 @@ public struct ConsensusSettings: Hashable, Sendable {
     public var logEntriesMax = 1_024
     /// Payload bytes that may wait to be committed; `propose` refuses more.
     public var logBytesMax = 16 << 20
-    /// Entries kept in memory behind the newest snapshot, so that a member that is a little behind needs no snapshot.
+    /// Compacted entries kept in memory, so that a member that is a little behind needs no snapshot.
     public var keptEntriesMax = 256
-    /// Payload bytes kept behind the newest snapshot.
+    /// Most payload bytes of those entries.
     public var keptBytesMax = 1 << 20
     /// How far behind the end of the log a learner may be to become a voter, in entries.
     public var inStepEntries: UInt64 = 64
@@ -32,11 +31,11 @@ public struct ConsensusSettings: Hashable, Sendable {
     /// The defaults.
     public init() {}
 
-    /// How long after it sent a heartbeat that a majority answered the coordinator may still be sure of itself: the
-    /// shortest election time-out less a tenth for clocks that run at different rates.
+    /// How long no other leader can be elected after the sending of a heartbeat that a majority answered: the shortest
+    /// election time-out, less a tenth for clock drift.
     var leaseMilliseconds: Int64 { electionMilliseconds.lowerBound * 9 / 10 }
 
-    /// The longest round trip with which the coordinator is sure of itself without gaps, and so gives leases: the
-    /// answer to a heartbeat has to be back while the one before still counts.
+    /// The longest round trip at which the coordinator keeps its quorum without gaps, and so can grant leases. Each
+    /// heartbeat must be answered before the previous one expires.
     public var roundTripMax: Int64 { leaseMilliseconds - heartbeatMilliseconds }
 }

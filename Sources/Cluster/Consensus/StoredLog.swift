@@ -1,10 +1,10 @@
 import Codes
 import Wire
 
-/// What a node finds of its log when it starts: rows in any order, then `Consensus.init`.
+/// Collects the stored rows of consensus at start-up, in any order, for `Consensus.init`.
 ///
-/// Rows that cannot be read, or that leave a gap, make the log *damaged*: what is behind the damage is dropped, and the
-/// node gives no vote until it has from a leader of a later term all that it may have acknowledged.
+/// Unreadable rows or a gap make the log *damaged*. Entries after the damage are dropped, and the node does not vote
+/// until a leader of a later term has sent it everything that it may have acknowledged.
 public struct StoredLog: Hashable, Sendable {
     private var ballot: Ballot?
     private var entries: [UInt64: LogEntry] = [:]
@@ -43,12 +43,12 @@ public struct StoredLog: Hashable, Sendable {
         }
     }
 
-    /// What is left when everything has been restored.
+    /// The usable state after all rows have been read.
     struct Found {
         var ballot: Ballot
         var snapshot: ConsensusSnapshot?
         var log: ConsensusLog
-        /// Rows that must go because they are behind the damage.
+        /// Deletions of entries that follow the damage or are covered by the snapshot.
         var dropped: [StoreWrite]
         var fault: Fault?
     }
@@ -76,7 +76,8 @@ public struct StoredLog: Hashable, Sendable {
         return found
     }
 
-    /// A term of its own makes the leader, who counts on what is lost, begin again.
+    /// Marks the log as damaged and raises the term. That forces an election, since the current leader still believes
+    /// that this node has the lost entries.
     private func repair(_ found: inout Found) {
         let term = max(found.ballot.term, found.log.lastTerm)
         guard found.ballot.damagedTerm != Ballot.lost, term < Consensus.termMax else { return }

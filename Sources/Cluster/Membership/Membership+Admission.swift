@@ -1,14 +1,15 @@
 import Delivery
 import Wire
 
-/// Where a described member stands in the table.
+/// A member's index in the table, and whether its row is new.
 enum Place: Hashable, Sendable {
     case known(Int)
     case added(Int)
 }
 
+/// Decides which nodes get a row in the membership table.
 extension Membership {
-    /// Finds the row of a living member, or makes one; nil when it may not come in.
+    /// Finds or adds the row of a living member; nil when the member is rejected.
     mutating func place(
         for member: Member, cluster: NodeID, from teller: NodeID, now: Moment, into effects: inout [MembershipEffect]
     ) -> Place? {
@@ -44,7 +45,7 @@ extension Membership {
         return .added(index)
     }
 
-    /// Adds a member that somebody holds for suspect, dead or gone, or takes a later run of one that is known.
+    /// Adds a member that another node reports as suspect, dead or left, or records a later run of a known one.
     mutating func add(
         _ member: Member, state: MemberState, _ header: MeshHeader, now: Moment,
         into effects: inout [MembershipEffect]
@@ -73,7 +74,7 @@ extension Membership {
         recount()
     }
 
-    /// No ID, no way to it, or too long for the table.
+    /// Whether the description has an ID, a name and a control address, and all its fields are within their limits.
     func isWellFormed(_ member: Member) -> Bool {
         member.id != .none && !member.name.isEmpty && !member.control.isEmpty
             && member.incarnation.counter != .max && member.incarnation.generation <= Incarnation.generationMax
@@ -100,7 +101,8 @@ extension Membership {
         } else if let index = table.index(of: bearer.id) {
             note(twin: member, of: index, now: now, into: &effects)
         }
-        // Mostly the bearer has just died with its disk, and nobody knows yet: the newcomer asks again.
+        // Refuse only a proven twin. Usually the name's holder has just died and lost its disk, which has not been
+        // detected yet; the newcomer will ask again.
         guard twins.contains(where: { $0.isProven && $0.member.isSameRun(as: member) }) else { return }
         refuse(.nameTaken, "\(member.name) is \(bearer.id) and lives", member, into: &effects)
     }
@@ -113,8 +115,8 @@ extension Membership {
         effects.append(reason == .nameTaken ? .sendAside(refusal, to: member) : .send(refusal, to: member))
     }
 
-    /// The table is bounded. A dead member whose name has a new bearer may go, and for whoever speaks for himself one
-    /// that is only talked about.
+    /// Makes room in a full table by evicting a dead member whose name has a new holder. A node that announces itself
+    /// may also evict an unadmitted one that is known only from gossip.
     private mutating func makeRoom(forOwnWord isOwnWord: Bool) -> Bool {
         guard table.count + 1 >= settings.membersMax else { return true }
         let replaced = table.peers.firstIndex { peer in
@@ -127,7 +129,7 @@ extension Membership {
         return true
     }
 
-    /// Tells an operator once a minute that this node is not wanted somewhere.
+    /// Logs that this node was refused, at most once a minute per sender and reason.
     mutating func noteRefusal(
         _ reason: RefusalReason, by sender: NodeID, _ detail: String, now: Moment,
         into effects: inout [MembershipEffect]

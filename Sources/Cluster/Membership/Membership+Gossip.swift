@@ -1,13 +1,14 @@
 import Delivery
 import Wire
 
+/// Builds outgoing gossip and applies incoming gossip.
 extension Membership {
-    /// Without a charter a node passes on only what it knows of others without one: what it hears of a cluster before
-    /// it belongs to it must not leak into another cluster.
+    /// A node without a charter gossips only about other nodes without one, so that it cannot leak the members of one
+    /// cluster into another.
     func mayTell(of peer: Peer) -> Bool { cluster != .none || peer.cluster == .none }
 
-    /// What goes with a message to `receiver`: its own bad news first (Lifeguard's buddy system), then what was told
-    /// least often.
+    /// The gossip to attach to a message: first any verdict against `receiver` itself (Lifeguard's buddy system), then
+    /// the updates that were sent least often.
     mutating func gossip(for receiver: NodeID, now: Moment, ownFirst: Bool = false) -> Gossip {
         var updates: [MemberUpdate] = []
         if let index = table.index(of: receiver) {
@@ -30,7 +31,7 @@ extension Membership {
                 continue
             }
             let peer = table[index]
-            // Whoever is to take a newcomer must know that the former bearer of the name is gone.
+            // The receiver accepts a new node only if it knows that the name's previous holder is gone.
             if peer.state == .alive, let former = table.named(peer.member.name, except: id), !former.isPresent,
                 !updates.contains(where: { $0.node == former.id })
             {
@@ -43,7 +44,7 @@ extension Membership {
         recount()
     }
 
-    /// Whom there is something to tell about: what was told least often first, then by ID.
+    /// The nodes with pending updates, ordered by how often the update was sent, then by ID.
     private func news(except receiver: NodeID) -> [NodeID] {
         var news: [(told: Int, id: NodeID)] = []
         if let ownTold { news.append((ownTold, me.id)) }
@@ -65,7 +66,7 @@ extension Membership {
         isLeaving ? .verdict(.left, node: me.id, incarnation: me.incarnation, by: me.id) : .alive(me)
     }
 
-    /// The whole table, as far as it may be told.
+    /// All rows that `mayTell` allows this node to share.
     var exchangeRows: [MemberRow] {
         rows.filter { row in
             guard row.member.id != me.id, let index = table.index(of: row.member.id) else { return true }
@@ -79,7 +80,7 @@ extension Membership {
         effects.append(.send(.exchange(rows: exchangeRows, isReply: isReply, gossip), to: member))
     }
 
-    /// Takes the news of a message. True when this node had to contradict some of it.
+    /// Applies a message's gossip. Returns true when this node had to refute a verdict about itself.
     mutating func absorb(
         _ gossip: Gossip, _ header: MeshHeader, now: Moment, into effects: inout [MembershipEffect]
     ) -> Bool {
@@ -99,7 +100,7 @@ extension Membership {
         return hasRefuted
     }
 
-    /// Takes a full table. True when this node had to contradict some of it.
+    /// Applies another node's full table. Returns true when this node had to refute a verdict about itself.
     mutating func absorb(
         rows: [MemberRow], _ header: MeshHeader, now: Moment, into effects: inout [MembershipEffect]
     ) -> Bool {
@@ -112,8 +113,8 @@ extension Membership {
         return hasRefuted
     }
 
-    /// What a node says of another one may not leap: with a run that has yet to begin, or more contradictions than
-    /// there can be, one frame would shut the true node out. A node's word about itself counts in any case.
+    /// Whether an incarnation reported for another node is plausible. One frame with a future generation or a huge
+    /// counter would otherwise shut the real node out. A node's report about itself is always accepted.
     private mutating func canBe(
         _ incarnation: Incarnation, of node: NodeID, from header: MeshHeader, now: Moment
     ) -> Bool {
@@ -133,13 +134,13 @@ extension Membership {
         return generation <= latest + Self.clockLeadMax
     }
 
-    /// More than a clock in the wrong time zone is ahead, in milliseconds.
+    /// How far ahead a clock may be, in milliseconds. It covers a clock set to the wrong time zone.
     private static var clockLeadMax: UInt64 { 24 * 3_600_000 }
-    /// Contradictions of one run that others may tell of: half of what the counter holds, so that the node can always
-    /// say more.
+    /// The limit for incarnation counters reported by third parties: half the range, so that the node can always refute
+    /// with a higher one.
     private static var counterToldMax: UInt32 { 1 << 31 }
 
-    /// From a node without a charter a member of a cluster takes only what that node says of itself.
+    /// A cluster member accepts news from a node without a charter only if it is about the sender or the receiver.
     private func mayTake(newsOf node: NodeID, from header: MeshHeader) -> Bool {
         header.cluster != .none || knownCluster == .none || node == header.sender || node == me.id
     }

@@ -1,8 +1,9 @@
 import Delivery
 import Wire
 
+/// Detects failures by direct and indirect probes, and measures round trips and clock offsets with them.
 extension Membership {
-    /// What an ailing node waits instead of `milliseconds` (Lifeguard's LHA-Probe).
+    /// Lengthens a wait when this node's own health is poor (Lifeguard's LHA-Probe).
     func stretched(_ milliseconds: Int64) -> Int64 { milliseconds * Int64(health + 1) }
 
     mutating func runProbe(now: Moment, into effects: inout [MembershipEffect]) {
@@ -33,15 +34,14 @@ extension Membership {
         counters.probes += 1
     }
 
-    /// Everybody present once, then again, in the order of the IDs. The clock says whose turn it is, so that members
-    /// with the same table probe different members in each interval, and each is probed by another one in every
-    /// interval: with random orders some are left alone for 2 s now and then. A clock that is wrong only changes the
-    /// turn.
+    /// Picks the next member to probe, round-robin by ID. The position comes from the wall clock, so that nodes with
+    /// the same table pick different targets and every member is probed in every interval. Random orders would
+    /// sometimes leave a member unprobed for 2 s. A wrong clock only shifts the position.
     private mutating func nextToProbe(now: Moment) -> Int? {
         let present = table.indices.filter { table[$0].isPresent }
         guard !present.isEmpty else { return nil }
         let turn = min(max(0, now.wallMilliseconds), Self.wallMost) / settings.probeMilliseconds
-        // A turn that lies far behind: the clock was ahead and has been put right.
+        // A large step back means that the clock was ahead and has been corrected.
         let wasAhead = probeTurn - turn > 60
         probeTurn = turn > probeTurn || wasAhead ? turn : probeTurn + 1
         let place = present.count { table[$0].id < me.id }
@@ -64,7 +64,7 @@ extension Membership {
         current.askDeadline = nil
         let target = current.node
         if let index = table.index(of: target) {
-            // Once more, and with a description: a run that has just begun may not know where to answer.
+            // Ping again with this node's description: a target that has just restarted may not know where to answer.
             table[index].knowsUs = false
             let gossip = gossip(for: target, now: now)
             effects.append(.send(.ping(sequence: current.sequence, gossip), to: table[index].member))
@@ -77,17 +77,17 @@ extension Membership {
                 .send(.pingRequest(sequence: current.sequence, node: target, gossip), to: member))
         }
         if !current.relays.isEmpty { counters.indirect += 1 }
-        // Called late: those asked get their time all the same.
+        // Give the relays their full time even if this call is late.
         let wait = stretched(settings.probeMilliseconds - settings.timeoutMilliseconds)
         current.end = max(current.end, now.bootMilliseconds + wait)
         probeDue = current.end
         probe = current
     }
 
-    /// Nobody got an answer.
+    /// Suspects the target after both direct and indirect probes have failed.
     private mutating func conclude(_ probe: Probe, now: Moment, into effects: inout [MembershipEffect]) {
         counters.failures += 1
-        // Relays that say nothing at all hint at this node, not at the one that was probed.
+        // Relays that did not even send a nack suggest a fault at this node rather than at the target.
         changeHealth(by: probe.relays.count - probe.nacks.count)
         let verdict = Verdict(state: .suspect, node: probe.node, incarnation: probe.incarnation, accuser: me.id)
         _ = take(verdict, now: now, into: &effects)
@@ -122,7 +122,7 @@ extension Membership {
         probe = current
         counters.acks += 1
         changeHealth(by: -1)
-        // Only others reach it: it may not know this run of ours, so the next ping says who we are.
+        // Only a relay got an answer. The target may not know this run, so the next ping carries our description.
         if sender != current.node, let index = table.index(of: current.node) { table[index].knowsUs = false }
     }
 
@@ -163,7 +163,7 @@ extension Membership {
         }
     }
 
-    /// Compares clocks; answers that took long say too little.
+    /// Estimates the sender's clock offset. Slow answers are too imprecise and are ignored.
     private mutating func noteClock(
         of sender: NodeID, _ gossip: Gossip, roundTrip: Int64, _ now: Moment, into effects: inout [MembershipEffect]
     ) {

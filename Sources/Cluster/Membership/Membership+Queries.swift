@@ -1,5 +1,6 @@
 public import Wire
 
+/// Read-only views of the membership table and its timers.
 extension Membership {
     /// Everybody that is known and not removed, this node among them, by ID.
     public var rows: [MemberRow] {
@@ -15,7 +16,7 @@ extension Membership {
         return table.index(of: id).map { table[$0].row }
     }
 
-    /// The member of a name: who is alive or suspect rather than not, then the latest run.
+    /// The member with this name. Prefers one that is alive or suspect, then the latest run.
     public func member(named name: String) -> Member? {
         if name == me.name { return me }
         return table.named(name)?.member
@@ -30,8 +31,8 @@ extension Membership {
     /// How long a ping to a peer takes there and back, in milliseconds; nil until it was measured.
     public func roundTrip(to id: NodeID) -> Int64? { table.index(of: id).flatMap { table[$0].roundTrip } }
 
-    /// The median of the living members' clocks (this node's among them) minus this node's, in milliseconds; nil while
-    /// no peer was measured. Of an even number the middle between the two in the middle counts.
+    /// The median of the living members' clocks (including this node's) minus this node's, in milliseconds; nil until a
+    /// peer was measured. For an even count it is the mean of the middle two.
     public var medianOffset: Int64? {
         var offsets = table.peers.compactMap { $0.state == .alive || $0.state == .suspect ? $0.clock?.offset : nil }
         guard !offsets.isEmpty else { return nil }

@@ -1,6 +1,7 @@
 public import Delivery
 public import Wire
 
+/// Validates and answers incoming membership messages.
 extension Membership {
     /// Takes one message whose sender has been authenticated as `header.sender`. Never traps, whatever it says.
     public mutating func handle(
@@ -32,8 +33,8 @@ extension Membership {
         }
     }
 
-    /// A frame named an earlier generation of this node: the sender is told who lives here now. Not when it was an
-    /// answer itself: two nodes would answer each other for ever.
+    /// Answers a frame addressed to an earlier generation of this node with the current description. Refusals and such
+    /// corrections get no answer, or two nodes could answer each other for ever.
     public mutating func wronglyAddressed(
         _ message: ControlMessage, _ header: MeshHeader, into effects: inout [MembershipEffect]
     ) {
@@ -46,7 +47,7 @@ extension Membership {
         effects.append(.send(.wrongGeneration(me), to: table[index].member))
     }
 
-    /// Whether a message that is no join may be read at all.
+    /// Whether to process a message other than a join or a refusal.
     private mutating func admits(_ header: MeshHeader, into effects: inout [MembershipEffect]) -> Bool {
         guard header.target == me.id else {
             counters.misaddressed += 1
@@ -59,7 +60,7 @@ extension Membership {
         guard !removed.contains(header.sender) else {
             counters.fromRemoved += 1
             if var member = gone.first(where: { $0.id == header.sender }) {
-                // To the run that speaks: it may be a later one than the one that was removed.
+                // Address the sender's current run, which may be later than the one that was removed.
                 member.incarnation.generation = header.generation
                 refuse(.removed, "this node was removed from the cluster", member, into: &effects)
             }
@@ -74,7 +75,7 @@ extension Membership {
         return true
     }
 
-    /// A node without a charter stays with the first cluster that speaks to it.
+    /// Binds a node without a charter to the first cluster that contacts it.
     private mutating func bind(to identity: NodeID) {
         guard cluster == .none, bound == .none, identity != .none else { return }
         bound = identity
@@ -96,7 +97,7 @@ extension Membership {
         case .wrongGeneration(let member):
             counters.wrongGenerations += 1
             guard member.id == header.sender else { return counters.malformed += 1 }
-            // It was reached where the earlier run was, so that one is over.
+            // The new run answered at the earlier run's address, so the earlier run has ended.
             takeAlive(member, cluster: header.cluster, from: .none, now: now, into: &effects)
         case .leave(let incarnation) where incarnation.generation == header.generation:
             let verdict = Verdict(
@@ -131,7 +132,7 @@ extension Membership {
             takeNack(sequence, from: sender.id)
         case .exchange, .gossip, .leave, .wrongGeneration, .join, .refused: break
         }
-        // Whoever carried a wrong verdict is told at once.
+        // Send the refutation straight back to the node that passed on the wrong verdict.
         guard hasRefuted else { return }
         let gossip = gossip(for: sender.id, now: now, ownFirst: true)
         effects.append(.send(.gossip(gossip), to: sender))
@@ -142,7 +143,7 @@ extension Membership {
     ) {
         guard member.id == header.sender, member.incarnation.generation == header.generation, isWellFormed(member)
         else { return counters.malformed += 1 }
-        // Members may be given another name one after the other.
+        // Members of this cluster may use another cluster name, so that it can be renamed one node at a time.
         guard name == clusterName || cluster != .none && header.cluster == cluster else {
             return refuse(.otherName, "the cluster here is called \(clusterName)", member, into: &effects)
         }
@@ -163,7 +164,7 @@ extension Membership {
         takeAlive(member, cluster: header.cluster, from: header.sender, now: now, into: &effects)
         // Not in the table: its name was taken, or there is no room.
         guard let index = table.index(of: member.id) else { return }
-        // A run that is new here knows nothing that this node does not; one that is known may.
+        // Ask for the joiner's table only if its run was already known: a new run has nothing to add.
         let isNewRun = known != member.incarnation.generation
         sendExchange(to: index, isReply: isNewRun, now: now, into: &effects)
     }

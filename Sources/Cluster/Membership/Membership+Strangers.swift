@@ -1,11 +1,12 @@
 public import Delivery
 public import Wire
 
-/// Nodes that the coordinator's log does not name: they count by their own word alone, over a connection with their own
-/// certificate. What a member says of others would fill the table with names that nobody has.
+/// Handles strangers: nodes that the coordinator's log has not admitted. A stranger enters the table only by announcing
+/// itself, over a connection with its own certificate. Otherwise gossip could fill the table with nodes that do not
+/// exist.
 extension Membership {
-    /// The members that the log names. Not to be told before this run has heard the log: a log that is behind does not
-    /// know who belongs to the cluster by now, and until then everybody is believed.
+    /// Sets the members that the log has admitted. Call it only once this run has caught up, since a stale log may lack
+    /// current members. Until then gossip about any node is accepted.
     public mutating func setAdmitted(_ nodes: Set<NodeID>) {
         guard nodes != admitted else { return }
         let wasCredulous = admitted == nil
@@ -14,10 +15,10 @@ extension Membership {
         recount()
     }
 
-    /// Whether `setAdmitted` was told anything.
+    /// Whether `setAdmitted` has been called.
     public var knowsAdmitted: Bool { admitted != nil }
 
-    /// A node describes itself to the coordinator, or the log has just admitted it.
+    /// Records a node as alive that has described itself to the coordinator, or that the log has just admitted.
     public mutating func meet(
         _ member: Member, cluster: NodeID, now: Moment, into effects: inout [MembershipEffect]
     ) {
@@ -26,10 +27,10 @@ extension Membership {
         recount()
     }
 
-    /// Whether a node may come into the table by the word of `teller`.
+    /// Whether a report from `teller` is enough to add `node` to the table.
     func mayCome(_ node: NodeID, by teller: NodeID) -> Bool { teller == node || admitted?.contains(node) ?? true }
 
-    /// Forgets who is dead: if it lives it says so. Members that the log names are knocked at for ever.
+    /// Drops dead strangers, which announce themselves again if they are alive. Admitted members are probed for ever.
     mutating func forgetDeadStrangers() { forgetStrangers(except: \.isPresent) }
 
     private mutating func forgetStrangers(except isKept: (Peer) -> Bool) {

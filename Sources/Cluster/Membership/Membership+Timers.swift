@@ -1,6 +1,7 @@
 public import Delivery
 import Wire
 
+/// Runs the periodic work: probes, gossip, table exchanges and joins through seeds.
 extension Membership {
     /// Does what is due. Calls that come too early do nothing.
     public mutating func tick(now: Moment, into effects: inout [MembershipEffect]) {
@@ -19,10 +20,10 @@ extension Membership {
         announceDeadline(time)
     }
 
-    /// At the end of each call.
+    /// Records when the next call is expected, so that a stall can be detected. Runs at the end of `tick` and `handle`.
     mutating func announceDeadline(_ time: Int64) { announcedDeadline = max(time, nextDeadline) }
 
-    /// Nodes that start together must not probe in step.
+    /// Starts the timers at random offsets, so that nodes that start together do not probe in step.
     private mutating func start(_ time: Int64) {
         hasStarted = true
         startedAt = time
@@ -33,7 +34,7 @@ extension Membership {
         exchangeDue = time + random.below(settings.exchangeMilliseconds)
     }
 
-    /// A node that was not running cannot blame others for their silence meanwhile: their answers may lie unread.
+    /// Detects that this node was stalled and extends its deadlines, since answers from peers may be waiting unread.
     mutating func noticeStandstill(_ time: Int64) {
         guard hasStarted else { return }
         let lateness = time - announcedDeadline
@@ -83,14 +84,15 @@ extension Membership {
         sendExchange(to: index, isReply: false, now: now, into: &effects)
     }
 
-    /// The two sides of a parted cluster hold each other for dead; each member must hear of it to contradict.
+    /// Schedules an early table exchange after a partition. Each side considers the other dead, and every member must
+    /// learn of that verdict to refute it.
     mutating func reunite(with id: NodeID, now: Moment) {
         reunited = id
         let soonest = max(now.bootMilliseconds, exchangedAt + settings.aloneMilliseconds)
         exchangeDue = min(exchangeDue, soonest + random.below(settings.aloneMilliseconds))
     }
 
-    /// Twice as many members above 32 make the interval longer by one.
+    /// Grows by one base interval each time the number of members doubles beyond 32.
     private var exchangeInterval: Int64 {
         var scale: Int64 = 1
         var members = 32
@@ -101,7 +103,7 @@ extension Membership {
         return settings.exchangeMilliseconds * scale
     }
 
-    /// No member is forgotten: a partition of any length ends because both sides go on knocking.
+    /// Pings one dead or departed member. Both sides keep doing so, which heals a partition of any duration.
     private mutating func runDeadProbe(now: Moment, into effects: inout [MembershipEffect]) {
         guard now.bootMilliseconds >= deadProbeDue else { return }
         deadProbeDue = now.bootMilliseconds + settings.deadProbeMilliseconds
@@ -110,7 +112,7 @@ extension Membership {
         sendPing(to: index, now: now, into: &effects)
     }
 
-    /// Asks seeds that are not known to live: often while alone, then ever more seldom.
+    /// Sends joins to seeds that are not known to be alive: often while this node is alone, otherwise with a back-off.
     private mutating func runSeeds(now: Moment, into effects: inout [MembershipEffect]) {
         guard now.bootMilliseconds >= seedDue else { return }
         let isAlone = presentCount == 0

@@ -1,27 +1,27 @@
 import Delivery
 import Wire
 
-// Of two processes with one data directory, or copies of it, the one goes on that is a member already: what it has done
-// since the copy was made is in its directory alone. So a later run of a member that was alive a moment ago is taken
-// when the earlier one does not answer any more, and never while it does.
+// Detects twins: two processes that run from one data directory or from copies of it. The process that is already a
+// member wins, because only its directory has the changes made since the copy. A later run of a recently living member
+// is therefore accepted only when the earlier run no longer answers.
 extension Membership {
-    /// How long the member may take for an answer before its later run is believed, in milliseconds.
+    /// How long the member has to answer before its later run is accepted, in milliseconds.
     private static var answerMilliseconds: Int64 { 500 }
-    /// Between two questions, and two words to a twin.
+    /// The intervals between pings to the member, and between refusals sent to a twin.
     private static var askMilliseconds: Int64 { 150 }
     private static var tellMilliseconds: Int64 { 500 }
-    /// A twin that says nothing for so long is gone.
+    /// A twin that is silent for this long is forgotten.
     private static var forgetMilliseconds: Int64 { 5_000 }
     /// How long a member is gone before its twin may take its place.
     private static var successionMilliseconds: Int64 { 30_000 }
-    /// For how long an earlier run goes on speaking before it counts as one that lives.
+    /// How long messages from an earlier run must keep arriving before that run counts as alive.
     private static var earlierMilliseconds: Int64 { 1_500 }
     private static var twinsMax: Int { 16 }
 
-    /// Processes that run under the name of a member that lives, too.
+    /// Processes proven to be running under the name of a living member.
     public var provenTwins: [Twin] { twins.filter(\.isProven) }
 
-    /// Whether a later run that asks to be let in has to wait. One that is a member elsewhere was looked at there.
+    /// Whether a later run that asks to join has to wait. A run learnt of through gossip was checked where it joined.
     mutating func mustWait(
         _ member: Member, _ index: Int, now: Moment, into effects: inout [MembershipEffect]
     ) -> Bool {
@@ -37,7 +37,7 @@ extension Membership {
         return known.state == .alive && time < twins[place].since + Self.answerMilliseconds
     }
 
-    /// Whether it is a twin whose member has not been gone for long.
+    /// Whether `member` is a proven twin of a member that is present or has only recently gone.
     mutating func isKeptOut(_ member: Member, _ index: Int, now: Moment) -> Bool {
         guard let place = twins.firstIndex(where: { $0.isProven && $0.member.isSameRun(as: member) }) else {
             return false
@@ -47,20 +47,19 @@ extension Membership {
         return time < twins[place].freeAt
     }
 
-    /// Whether answering this `join` could make a twin the member. A node that has just started knows nobody, and would
-    /// take whichever of two processes it hears first: so a twin does not answer it, and it lets a twin wait until it
-    /// has heard of the member or that has had its time.
+    /// Whether answering this `join` could let a twin displace the real member. A freshly started node would accept
+    /// whichever process it hears from first. So a twin ignores joins from other nodes, and a fresh node ignores a
+    /// twin's join until it knows the real member or `successionMilliseconds` have passed.
     func mayPassOverMember(_ joining: Member, now: Moment) -> Bool {
         guard joining.isTwin else { return isTwin }
         guard joining.name != me.name, table.named(joining.name) == nil else { return false }
         return !hasStarted || now.bootMilliseconds - startedAt < Self.successionMilliseconds
     }
 
-    /// It is the member now.
+    /// Stops tracking a run as a twin once it is accepted as the member.
     mutating func forgetTwin(_ member: Member) { twins.removeAll { $0.member.isSameRun(as: member) } }
 
-    /// Somebody has come under the name of a member that is alive: it is asked whether it still is. False when there is
-    /// no room to remember him.
+    /// Records a possible twin and pings the member to see whether it is still alive. False when the list is full.
     @discardableResult
     mutating func note(
         twin member: Member, of index: Int, now: Moment, into effects: inout [MembershipEffect]
@@ -78,7 +77,7 @@ extension Membership {
         return true
     }
 
-    /// A member has answered: who came under its name before it was asked is a twin.
+    /// Handles a member's ack: any process that claimed its name before the ping was sent is a proven twin.
     mutating func proveTwins(
         _ sequence: UInt32, _ header: MeshHeader, now: Moment, into effects: inout [MembershipEffect]
     ) {
@@ -90,14 +89,14 @@ extension Membership {
         for place in twins.indices where !twins[place].isProven && twins[place].member.name == known.name {
             let twin = twins[place]
             guard !twin.member.isSameRun(as: known), ping.bootMilliseconds >= twin.since else { continue }
-            // What an earlier run had sent may arrive when it is over, and then all at once.
+            // Messages from an earlier run may arrive in a burst after that run has ended.
             let isEarlier = twin.member.id == known.id && twin.member.incarnation < known.incarnation
             guard !isEarlier || twin.heardAt - twin.since >= Self.earlierMilliseconds else { continue }
             prove(place, beside: known.control, now: now, into: &effects)
         }
     }
 
-    /// Two processes live under one name: both are named, and the later one is told.
+    /// Marks a twin as proven, logs both addresses and schedules the refusal to the twin.
     private mutating func prove(
         _ place: Int, beside control: String, now: Moment, into effects: inout [MembershipEffect]
     ) {
@@ -109,7 +108,7 @@ extension Membership {
         effects.append(.notice(.twin(name: twin.member.name, goesOn: control, waits: twin.member.control)))
     }
 
-    /// This node itself is the member whose name somebody bears.
+    /// Records a process that claims this node's own name. No ping is needed to prove it a twin.
     mutating func note(twinOfMyself member: Member, now: Moment, into effects: inout [MembershipEffect]) {
         if let place = twins.firstIndex(where: { $0.member.isSameRun(as: member) }) {
             twins[place].heardAt = now.bootMilliseconds
@@ -121,7 +120,8 @@ extension Membership {
 
     mutating func runTwins(now: Moment, into effects: inout [MembershipEffect]) {
         let time = now.bootMilliseconds
-        // Older programs drop the frames of a twin, so it would never hear that the name is free.
+        // The twin flag must expire: older versions drop a twin's frames, so it would never learn that the name is
+        // free.
         if let called = calledTwinAt, time - called >= Self.successionMilliseconds { calledTwinAt = nil }
         twins.removeAll { time - $0.heardAt >= Self.forgetMilliseconds }
         for twin in twins where time >= twin.due {
@@ -129,7 +129,7 @@ extension Membership {
             let index = table.index(of: twin.member.id)
             guard !twin.isProven else {
                 twins[place].due = time + Self.tellMilliseconds
-                // One of another identity is told that the name is taken.
+                // A twin with a different node ID gets `nameTaken` from `refuseName` instead.
                 if index != nil { tell(twin, into: &effects) }
                 continue
             }
@@ -153,8 +153,8 @@ extension Membership {
         effects.append(.sendAside(.refused(code: .running, detail: detail), to: twin.member))
     }
 
-    /// An earlier run of a known member asks to be let in. If the later one is gone a frame for it tells the earlier
-    /// one, which then begins anew above it.
+    /// Handles a join from an earlier generation of a known member. If the later run is gone, the joiner is sent a
+    /// frame addressed to that run, which makes it restart with a higher generation.
     mutating func takeEarlierRun(
         _ member: Member, _ index: Int, now: Moment, into effects: inout [MembershipEffect]
     ) {
@@ -172,12 +172,12 @@ extension Membership {
         twins.reduce(.max) { min($0, $1.due, $1.heardAt + Self.forgetMilliseconds) }
     }
 
-    /// Whether it is a process that waits beside a member, of which nothing else is heard.
+    /// Whether this run is a possible or proven twin, whose other traffic is ignored.
     func isWaiting(_ node: NodeID, generation: UInt64) -> Bool {
         twins.contains { $0.member.id == node && $0.member.incarnation.generation == generation }
     }
 
-    /// A node that stood still cannot say that somebody has not answered.
+    /// Gives members more time to answer after this node was stalled.
     mutating func prolongTwins(by milliseconds: Int64) {
         for place in twins.indices where !twins[place].isProven {
             let twin = twins[place]
@@ -191,8 +191,8 @@ extension Member {
         id == other.id && incarnation.generation == other.incarnation.generation
     }
 
-    /// Whether a later run listens at the very address of this one: where that is no name, which may mean several
-    /// machines, the earlier run cannot be there any more.
+    /// Whether a later run listens at the same numeric address, which proves that this run has ended. A host name
+    /// proves nothing, since it may resolve to several machines.
     fileprivate func isReplacedInPlace(by later: Member) -> Bool {
         control == later.control
             && control.dropFirst("tcp://".count).utf8.allSatisfy {

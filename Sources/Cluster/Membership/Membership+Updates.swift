@@ -9,10 +9,10 @@ struct Verdict: Hashable, Sendable {
     var accuser: NodeID
 }
 
-// Statements about a node are ordered by (incarnation, rank of the state), and the highest one holds: whatever the
-// order in which they arrive, all members end with the same. Descriptions are taken by their own incarnation.
+// Applies statements about nodes to the table. They are ordered by (incarnation, rank of the state) and the highest
+// wins, so all members converge whatever the order of arrival. Descriptions are ordered by their own incarnation.
 extension Membership {
-    /// The node, in this incarnation, is alive and describes itself so. `teller` passed it on.
+    /// Applies a statement, received from `teller`, that a node is alive with this description.
     mutating func takeAlive(
         _ member: Member, cluster: NodeID, from teller: NodeID, now: Moment, into effects: inout [MembershipEffect]
     ) {
@@ -43,7 +43,7 @@ extension Membership {
         setState(.alive, at: index, by: member.id, now: now, into: &effects)
     }
 
-    /// Somebody doubts the node, calls it dead, or saw it leave. True when it was about this node and wrong.
+    /// Applies a verdict. Returns true when it was about this node and has to be refuted.
     mutating func take(_ verdict: Verdict, now: Moment, into effects: inout [MembershipEffect]) -> Bool {
         guard verdict.state != .alive, verdict.incarnation.counter != .max else {
             counters.malformed += 1
@@ -66,8 +66,8 @@ extension Membership {
         return false
     }
 
-    /// A row of another node's table. What it holds for dead is only doubted here: the member may contradict, which is
-    /// how two halves of a parted cluster come together again.
+    /// Applies a row of another node's table. For a known run, dead is downgraded to suspect so that the member can
+    /// refute it. That is how the halves of a partitioned cluster reunite.
     mutating func take(
         _ row: MemberRow, _ header: MeshHeader, now: Moment, into effects: inout [MembershipEffect]
     ) -> Bool {
@@ -93,12 +93,12 @@ extension Membership {
             }
             if state == .dead { state = .suspect }
         }
-        // A table does not say who doubted first: it may start a suspicion, but confirms none.
+        // A row does not name the accuser, so it can start a suspicion but not confirm one.
         let verdict = Verdict(state: state, node: member.id, incarnation: member.incarnation, accuser: .none)
         return take(verdict, now: now, into: &effects)
     }
 
-    /// Changes a state and says so.
+    /// Changes a peer's state, emits the change and queues it for gossip.
     mutating func setState(
         _ state: MemberState, at index: Int, by accuser: NodeID, now: Moment, into effects: inout [MembershipEffect]
     ) {
@@ -122,7 +122,7 @@ extension Membership {
 
     private func isMember(_ id: NodeID) -> Bool { id == me.id || table.index(of: id) != nil }
 
-    /// Contradicts a verdict about this run of this node; verdicts about other runs say nothing about it.
+    /// Refutes a verdict about this run of this node. Verdicts about other runs are ignored.
     private mutating func refute(_ verdict: Verdict) -> Bool {
         guard verdict.incarnation.generation == me.incarnation.generation else {
             counters.wrongGenerations += 1
@@ -130,7 +130,7 @@ extension Membership {
         }
         guard !isLeaving else { return false }
         guard verdict.incarnation.counter >= me.incarnation.counter else {
-            // Already contradicted; whoever says it has not heard that.
+            // This verdict was already refuted, but the sender does not know that yet.
             return true
         }
         counters.refutations += 1

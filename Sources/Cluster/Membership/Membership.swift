@@ -1,35 +1,35 @@
 public import Delivery
 public import Wire
 
-/// Who is alive, as far as this node can tell: SWIM (Das, Gupta, Motivala 2002) with suspicion, and Lifeguard
-/// (arXiv 1707.00788). A value without clock, randomness or sockets. Its verdicts are hints and never decide who owns
-/// anything. Docs/Cluster.md has the words.
+/// Tracks which nodes are alive, using SWIM (Das, Gupta, Motivala 2002) with suspicion, and Lifeguard (arXiv
+/// 1707.00788). A pure value without clock, randomness or sockets. Its verdicts are hints and never decide shard
+/// ownership. Docs/Cluster.md defines the terms.
 ///
-/// The owner calls `tick` when `nextDeadline` has come, and `handle` for each message; both may send. A call that comes
-/// later than `timeoutMilliseconds` after the deadline is taken for a standstill of this node, and all waiting is
-/// prolonged by it: who stood still has no verdict about others.
+/// Call `tick` at `nextDeadline` and `handle` for each message; both may send. A call more than `timeoutMilliseconds`
+/// after the deadline means that this node was stalled. All waits are then extended, so that peers are not blamed for
+/// the silence.
 public struct Membership: Sendable {
     let settings: MembershipSettings
     let clusterName: String
     let seeds: [Seed]
     /// This node, as it describes itself.
     public internal(set) var me: Member
-    /// Local health, 0 (well) to `healthMax`: probes of an ailing node wait longer.
+    /// Local health, from 0 (healthy) to `healthMax`. A higher value makes probes wait longer.
     public internal(set) var health = 0
-    /// What was counted since the start.
+    /// Event counts since the node started.
     public internal(set) var counters = MembershipCounters()
-    /// This node has said that it goes.
+    /// Whether this node has announced that it is leaving.
     public internal(set) var isLeaving = false
 
     var random: SplitMix64
     /// The charter's identity.
     var cluster = NodeID.none
-    /// The first cluster that spoke to this node while it has no charter: it listens to no other one.
+    /// The first cluster that contacted this node while it had no charter. Other clusters are ignored.
     var bound = NodeID.none
     var removed: Set<NodeID> = []
-    /// Whom the log names; nil while nobody knows that here.
+    /// The members that the coordinator's log has admitted; nil until they are known.
     var admitted: Set<NodeID>?
-    /// Removed members, the latest last, so that they can be told.
+    /// Removed members, the latest last. Their addresses are kept to tell them of their removal.
     var gone: [Member] = []
     var stateIndex: UInt64 = 0
 
@@ -40,11 +40,11 @@ public struct Membership: Sendable {
     var sequence: UInt32 = 0
     var sent: [SentPing] = []
     var probe: Probe?
-    /// Grows with every probe; says whose turn it is.
+    /// The round-robin position that selects the next member to probe.
     var probeTurn: Int64 = 0
     var relays: [Relay] = []
     var toldRefusals: [ToldRefusal] = []
-    /// Who came under the name of a member that lived.
+    /// Processes that have claimed the name of a living member.
     var twins: [Twin] = []
 
     /// When this process was last told that another one has its name; nil once it is let in, or that is long ago.
@@ -61,7 +61,7 @@ public struct Membership: Sendable {
     var exchangeDue: Int64 = 0
     /// When the last full exchange began.
     var exchangedAt: Int64 = 0
-    /// A member that came back without a restart: what parted it from this node may have parted others.
+    /// A member that came back without a restart. The partition that hid it may have hidden others too.
     var reunited: NodeID?
 
     /// What `nextDeadline` was after the last call, or the time of that call when it had passed already.
@@ -84,17 +84,17 @@ public struct Membership: Sendable {
 }
 
 extension Membership {
-    /// The cluster that the node has its charter of; `.none` until then. Rows of other clusters are dropped.
+    /// Sets the cluster identity from the charter (`.none` without one), and drops the rows of other clusters.
     public mutating func setCluster(_ identity: NodeID) {
         guard identity != cluster else { return }
         cluster = identity
         bound = .none
         dropStrangers(to: identity)
-        // What could not be passed on without a charter can now.
+        // Updates that were held back without a charter can now be gossiped.
         recount()
     }
 
-    /// Final verdicts of the cluster state. Their rows are dropped and do not come back.
+    /// Sets the members that the cluster state has removed. Their rows are dropped permanently.
     public mutating func setRemoved(_ nodes: Set<NodeID>) {
         guard nodes != removed else { return }
         removed = nodes
@@ -108,7 +108,7 @@ extension Membership {
     /// The last log entry that is applied here, for others to compare.
     public mutating func setStateIndex(_ index: UInt64) { stateIndex = index }
 
-    /// Changes what the node says of itself, and tells everybody. ID and incarnation stay the node's own.
+    /// Changes this node's description and gossips it. Changes to the ID or the incarnation are ignored.
     public mutating func describe(_ change: (inout Member) -> Void, now: Moment) {
         var member = me
         change(&member)
@@ -120,7 +120,7 @@ extension Membership {
         gossipDue = min(gossipDue, now.bootMilliseconds)
     }
 
-    /// Says goodbye: others will see `left` and not wait. The node goes on answering until it stops.
+    /// Announces that this node is leaving, so that peers mark it `left` at once. It keeps answering until it stops.
     public mutating func leave(now: Moment, into effects: inout [MembershipEffect]) {
         guard !isLeaving else { return }
         isLeaving = true
@@ -136,7 +136,7 @@ extension Membership {
     static var leaveReceiversMax: Int { 16 }
     static var sentMax: Int { 64 }
 
-    /// The cluster whose messages count: the charter's, or the one that spoke first.
+    /// The cluster whose messages are accepted: the charter's, or else the first to contact this node.
     var knownCluster: NodeID { cluster != .none ? cluster : bound }
 
     mutating func dropStrangers(to identity: NodeID) {

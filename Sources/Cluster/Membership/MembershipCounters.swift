@@ -12,11 +12,11 @@ public struct MembershipCounters: Hashable, Sendable {
     public var staleAcks: UInt64 = 0
     /// Members that became suspect here.
     public var suspicions: UInt64 = 0
-    /// Members that were suspect here and contradicted.
+    /// Suspected members that refuted the suspicion.
     public var refuted: UInt64 = 0
-    /// Verdicts about this node that it contradicted.
+    /// Verdicts about this node that it refuted.
     public var refutations: UInt64 = 0
-    /// Members that became dead here, whoever said it first.
+    /// Members marked dead here, by this node's verdict or another's.
     public var deaths: UInt64 = 0
     /// Dead members and seeds that were probed.
     public var deadProbes: UInt64 = 0
@@ -38,11 +38,11 @@ public struct MembershipCounters: Hashable, Sendable {
     public var unknownSenders: UInt64 = 0
     /// Updates that no honest member can have made.
     public var malformed: UInt64 = 0
-    /// Nodes that the log does not name and that others spoke of.
+    /// Third-party reports that were ignored because the log has not admitted the node.
     public var hearsay: UInt64 = 0
     /// Rows and relays for which there was no room.
     public var overflow: UInt64 = 0
-    /// Times that this node itself had stood still; its waiting was prolonged by as long.
+    /// Times that this node was stalled and extended its deadlines.
     public var stalls: UInt64 = 0
 
     /// Makes counters at zero.

@@ -4,9 +4,9 @@ public import Wire
 public enum MembershipEffect: Hashable, Sendable {
     /// Send to a node that has described itself; the frame names the member's ID and generation.
     case send(MembershipMessage, to: Member)
-    /// Send to an address of the configuration; the frame names nobody.
+    /// Send to a configured seed address; the frame has no target ID.
     case sendToSeed(name: String, control: String, MembershipMessage)
-    /// The same to a process that has the name of another one, which must not be lost over it.
+    /// Send to a process that uses another member's name, without disturbing the connection to that member.
     case sendAside(MembershipMessage, to: Member)
     /// A row is new (`before` is nil), changed its state, or describes itself anew.
     case changed(MemberRow, before: MemberState?)

@@ -1,4 +1,4 @@
-/// How membership probes, doubts and gossips. Values that make no sense are moved to the nearest that do.
+/// Settings for probes, suspicion and gossip. The initializer clamps values that are out of range.
 public struct MembershipSettings: Hashable, Sendable {
     /// One member is probed in each such interval, in milliseconds; stretched by (health + 1).
     public var probeMilliseconds: Int64

@@ -2,26 +2,26 @@ import Wire
 
 /// What this node knows of another one.
 struct Peer: Hashable, Sendable {
-    /// As it described itself last.
+    /// The peer's latest description of itself.
     var member: Member
     /// Counter of the incarnation that `state` is about; not below the description's.
     var counter: UInt32
     var state: MemberState
     /// The cluster that it was seen in; `.none` while it has no charter.
     var cluster: NodeID
-    /// Who said the last verdict.
+    /// The node that issued the last verdict.
     var accuser: NodeID
     /// Only while suspect.
     var suspicion: Suspicion?
     /// How often the last change was passed on; nil when that was often enough.
     var told: Int? = 0
-    /// It has spoken to this run of this node, so it knows the way back.
+    /// The peer has sent a message to this run of this node, so it knows our address.
     var knowsUs = false
-    /// Others have spoken of it before it spoke for itself.
+    /// This node first learnt of the peer from a third party.
     var isHearsay = false
     var clock: ClockSample?
     var isClockOff = false
-    /// Of its last answers to pings, in milliseconds.
+    /// The round-trip times of the latest pings, in milliseconds.
     private var roundTrips: [Int64] = []
 
     init(_ member: Member, state: MemberState, cluster: NodeID, accuser: NodeID) {
@@ -35,12 +35,12 @@ struct Peer: Hashable, Sendable {
     var id: NodeID { member.id }
     var incarnation: Incarnation { Incarnation(generation: member.incarnation.generation, counter: counter) }
     var row: MemberRow { MemberRow(member: member, state: state) }
-    /// Nobody but others says that it exists.
+    /// Whether the peer is known only from third parties.
     var isOnlyTalkedAbout: Bool { isHearsay && !knowsUs }
     var isPresent: Bool { state == .alive || state == .suspect }
 
-    /// How long a ping takes there and back, in milliseconds. The fastest of the last five counts, so that a moment's
-    /// stall is not taken for a long way; nil until there are so many.
+    /// The round-trip time in milliseconds: the fastest of the last five, so that a brief stall is not mistaken for
+    /// network latency. Nil until there are five samples.
     var roundTrip: Int64? { roundTrips.count == Self.roundTripsKept ? roundTrips.min() : nil }
     private static let roundTripsKept = 5
 
@@ -59,11 +59,11 @@ struct Peer: Hashable, Sendable {
 struct ClockSample: Hashable, Sendable {
     /// The peer's clock minus ours, in milliseconds.
     var offset: Int64
-    /// Half of it is how wrong `offset` may be.
+    /// The error of `offset` is at most half of this.
     var roundTrip: Int64
 }
 
 extension MemberState {
-    /// Of two statements about one incarnation the higher one holds.
+    /// Of two statements about one incarnation, the one with the higher rank wins.
     var rank: UInt8 { rawValue }
 }

@@ -29,7 +29,7 @@ struct PeerTable: Hashable, Sendable {
 
     mutating func removeAll(where unwanted: (Peer) -> Bool) { peers.removeAll(where: unwanted) }
 
-    /// The one that counts among those of a name: who is present rather than not, the latest run, the lowest ID.
+    /// The peer with this name. Prefers one that is present, then the latest run, then the lowest ID.
     func named(_ name: String, except id: NodeID = .none) -> Peer? {
         var best: Peer?
         for peer in peers where peer.member.name == name && peer.id != id {

@@ -4,41 +4,41 @@ import Wire
 struct Probe: Hashable, Sendable {
     var sequence: UInt32
     var node: NodeID
-    /// What is doubted when nobody answers.
+    /// The incarnation to suspect if the probe fails.
     var incarnation: Incarnation
-    /// When others are asked, in milliseconds since boot; nil when they were, or need not be.
+    /// When indirect probes start, in milliseconds since boot; nil once they have.
     var askDeadline: Int64?
     /// When the interval is over.
     var end: Int64
-    /// Who was asked.
+    /// The members that were asked to probe indirectly.
     var relays: [NodeID] = []
-    /// Who of these said that it is well.
+    /// The relays that sent a nack: they are reachable but got no answer from the target.
     var nacks: [NodeID] = []
     var isAnswered = false
 }
 
-/// A ping for somebody else.
+/// A ping sent on behalf of another member.
 struct Relay: Hashable, Sendable {
     var sequence: UInt32
-    /// Who is asked.
+    /// The target of the ping.
     var node: NodeID
-    /// Who wants to know, and under which sequence.
+    /// The member that asked for the ping.
     var origin: NodeID
     var originSequence: UInt32
     /// When `nack` is due; nil when it was sent.
     var nackDeadline: Int64?
-    /// When nobody waits any more.
+    /// When the relay expires.
     var end: Int64
 }
 
-/// A ping that left, for the round-trip time.
+/// A sent ping, kept to measure the round-trip time.
 struct SentPing: Hashable, Sendable {
     var sequence: UInt32
     var node: NodeID
     var bootMilliseconds: Int64
 }
 
-/// A dated note that a refusal was told.
+/// Records when a refusal was logged, to limit repeats.
 struct ToldRefusal: Hashable, Sendable {
     var sender: NodeID
     var reason: RefusalReason

@@ -1,12 +1,12 @@
 import Wire
 
-/// The time that a suspect has to contradict: long while one member doubts, shorter when several do (Lifeguard,
-/// arXiv 1707.00788: `max(Min, Max - (Max - Min) * log(C + 1) / log(K + 1))`).
+/// The time that a suspect has to refute: long with one accuser, shorter as others confirm (Lifeguard, arXiv
+/// 1707.00788: `max(Min, Max - (Max - Min) * log(C + 1) / log(K + 1))`).
 ///
-/// Min is a little longer where members can confirm than in a cluster that is too small for it: a member that stands
-/// still for 4 s now and then is declared dead a fortieth as often, for 0.9 s of detection (Docs/Benchmarks.md).
+/// Min is a little longer in clusters large enough for confirmations. A member that sometimes stalls for 4 s is then
+/// declared dead a fortieth as often, at the cost of 0.9 s slower detection (Docs/Benchmarks.md).
 struct Suspicion: Hashable, Sendable {
-    /// Where members can confirm, the shortest is so many hundredths of `factor × log10 members × probe`.
+    /// With confirmations, the shortest suspicion is this percentage of `factor × log10 members × probe`.
     private static let confirmedPercent: Int64 = 130
 
     private var start: Int64
@@ -30,7 +30,7 @@ struct Suspicion: Hashable, Sendable {
         deadline = start + length
     }
 
-    /// Another member doubts too; false when it is known already or enough do.
+    /// Counts another accuser; false when it was already counted or there are enough confirmations.
     mutating func confirm(by accuser: NodeID) -> Bool {
         guard accusers.count <= wanted, !accusers.contains(accuser) else { return false }
         accusers.append(accuser)
@@ -38,7 +38,7 @@ struct Suspicion: Hashable, Sendable {
         return true
     }
 
-    /// The node itself stood still for so long: the suspect gets the time back.
+    /// Extends the deadline by the time for which this node was stalled.
     mutating func prolong(by milliseconds: Int64) {
         start += milliseconds
         deadline += milliseconds

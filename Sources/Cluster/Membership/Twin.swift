@@ -1,21 +1,21 @@
 public import Wire
 
-/// A process that bears the name of a member that lives. Mostly it is that member, started anew. When the member still
-/// answers, two processes run under one name: a disk was cloned, or a supervisor has started a second container.
+/// A process that claims the name of a living member. Usually it is that member after a restart. If the member still
+/// answers, two processes run under one name: a disk was cloned, or a supervisor started a second container.
 public struct Twin: Hashable, Sendable {
     /// The process that came later, as it describes itself.
     public let member: Member
-    /// Where the one is that goes on.
+    /// The control address of the process that remains the member.
     public internal(set) var control: String
-    /// Both live: the member has answered a question that was asked after the other one came.
+    /// Whether both processes are alive: the member answered a ping sent after the twin appeared.
     public internal(set) var isProven = false
 
     /// When it was heard first and last, in milliseconds since boot.
     let since: Int64
     var heardAt: Int64
-    /// When the member is asked again, or the twin is told again that it is one.
+    /// When to ping the member again, or to repeat the refusal to a proven twin.
     var due: Int64
-    /// Until then nobody takes the place of the member, though it is gone: it may only be starting again.
+    /// The twin may not replace a missing member before this time, since the member may only be restarting.
     var freeAt = Int64.max
 
     init(_ member: Member, beside control: String, now: Int64) {

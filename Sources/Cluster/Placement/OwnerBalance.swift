@@ -1,4 +1,4 @@
-/// Balances who of each shard's replicas owns it. Moves no data: an owner is only exchanged for another replica.
+/// Balances shard ownership across members. No data moves, because ownership only passes between a shard's replicas.
 struct OwnerBalance {
     private let sets: [[Int]]
     /// Wanted shards, in units of 1/65536; 0: may own nothing.
@@ -9,7 +9,7 @@ struct OwnerBalance {
     private var counts: [Int]
     private var owned: [[Int]]
 
-    /// The owners of the beginning are the first members of the sets, as far as they may own.
+    /// Starts with the first member of each set as its owner, if that member may own shards.
     init(sets: [[Int]], weights: [Int]) {
         self.sets = sets
         let sum = max(1, weights.reduce(0, +))
@@ -34,7 +34,7 @@ struct OwnerBalance {
         }
     }
 
-    /// Exchanges owners until nobody can give to anyone with less through any chain of replicas.
+    /// Transfers ownership until no chain of transfers between replicas would improve the balance.
     mutating func balance() {
         var isMoving = true
         while isMoving {
@@ -46,8 +46,8 @@ struct OwnerBalance {
         }
     }
 
-    /// Searches, breadth first, the members that `source` could give a shard to through others; gives along the way to
-    /// the emptiest. False when that would make nothing more even.
+    /// Searches breadth first for the least loaded member that `source` can reach by a chain of ownership transfers,
+    /// and makes those transfers. Returns false when that would not improve the balance.
     private mutating func relieve(_ source: Int) -> Bool {
         guard counts[source] > 0 else { return false }
         var from = Array(repeating: -1, count: shares.count)
@@ -55,7 +55,7 @@ struct OwnerBalance {
         var queue = [source]
         var next = 0
         var target = source
-        // Few shards lead to every member, so most need no look.
+        // Stop once every member has been reached, which usually takes only a few shards.
         var unseen = willingCount - (shares[source] > 0 ? 1 : 0)
         while next < queue.count, unseen > 0 {
             let member = queue[next]

@@ -4,7 +4,7 @@ import Wire
 public struct PlacedShard: Hashable, Sendable {
     /// 0…4096; 4096 is the registry.
     public var shard: UInt16
-    /// Who has it.
+    /// The shard's epoch, replicas and learners.
     public var entry: ShardEntry
 
     /// Makes a pair.
@@ -16,7 +16,7 @@ public struct PlacedShard: Hashable, Sendable {
     /// Most members that one list may name.
     static let membersMax = 4096
 
-    /// The members that the list names, sorted, then its entries with members by their place in that order.
+    /// Writes a sorted table of member IDs, then the entries, which refer to members by their index in that table.
     static func write(_ list: [PlacedShard], into row: inout RowWriter) {
         var named: Set<NodeID> = []
         for item in list {
@@ -62,7 +62,7 @@ public struct PlacedShard: Hashable, Sendable {
 }
 
 extension ShardEntry {
-    /// Reads an entry whose members are numbers of places in `members`.
+    /// Reads an entry whose members are stored as indexes into `members`.
     fileprivate init?(from row: inout RowReader, members: [NodeID]) {
         func list(limit: Int) -> [NodeID]? {
             guard let count = row.short().map(Int.init), count <= limit else { return nil }

@@ -1,17 +1,17 @@
 public import Wire
 
-/// Who has which shard: one entry for each of the 4096 shards and one for the registry.
+/// The assignment of shards to members: one entry for each of the 4096 shards and one for the registry.
 ///
 /// A value that every node builds from the coordinator's log; nothing else changes it.
 public struct Placement: Hashable, Sendable {
     /// The shards and the registry: numbers 0…4096.
     public static let entryCount = Int(Shard.count) + 1
-    /// Most replicas of an entry that are read from outside; `former` has as many.
+    /// Most replicas, and most former replicas, accepted when decoding an entry.
     public static let replicasMax = 8
 
     /// Most epochs that a shard may skip at once.
     static let epochLeapMax: UInt64 = 1 << 20
-    /// Highest epoch and version that are read from outside: nobody gets there by counting.
+    /// The highest epoch and version accepted when decoding. Normal operation never reaches it.
     static let epochMax: UInt64 = 1 << 62
 
     /// The entries by shard number.
@@ -19,24 +19,24 @@ public struct Placement: Hashable, Sendable {
     /// Grows with every change of an entry.
     public private(set) var version: UInt64
 
-    /// Nobody has anything.
+    /// Makes a placement with no shard assigned.
     public init() {
         entries = Array(repeating: ShardEntry(), count: Self.entryCount)
         version = 0
     }
 
-    /// The entry of a shard; the entry that nobody has for numbers above 4096.
+    /// The entry of a shard; an empty entry for numbers above 4096.
     public subscript(shard: UInt16) -> ShardEntry {
         Int(shard) < entries.count ? entries[Int(shard)] : ShardEntry()
     }
 
-    /// The owner of a shard; nil when nobody has it. Without a copy of the entry: asked for every request.
+    /// The owner of a shard, or nil. Avoids copying the entry, because it is called for every request.
     public func owner(of shard: UInt16) -> NodeID? {
         Int(shard) < entries.count ? entries[Int(shard)].replicas.first : nil
     }
 
-    /// Replaces an entry; false, and nothing happens, when the shard does not exist, or the epoch does not grow or
-    /// leaps: a coordinator raises it by one.
+    /// Replaces an entry. Returns false and does nothing when the shard does not exist, or the epoch does not grow or
+    /// grows by more than `epochLeapMax`. A coordinator raises it by one.
     mutating func place(_ shard: UInt16, _ entry: ShardEntry) -> Bool {
         guard Int(shard) < entries.count, entry.epoch > entries[Int(shard)].epoch,
             entry.epoch - entries[Int(shard)].epoch <= Self.epochLeapMax
@@ -46,7 +46,7 @@ public struct Placement: Hashable, Sendable {
         return true
     }
 
-    /// The owner serves this epoch: the replicas before it need not be read any more.
+    /// Clears `former` once the owner serves this epoch, since the former replicas need not be read any more.
     mutating func confirm(_ shard: UInt16, epoch: UInt64) -> Bool {
         guard Int(shard) < entries.count, entries[Int(shard)].epoch == epoch, !entries[Int(shard)].former.isEmpty else {
             return false
@@ -56,7 +56,7 @@ public struct Placement: Hashable, Sendable {
         return true
     }
 
-    /// The owner runs in a new generation: it must take its shards over from its former self. Returns which.
+    /// Raises the epochs of a restarted owner's shards, so that its new run takes them over. Returns those shards.
     mutating func restart(owner: NodeID) -> [UInt16] {
         let shards = owned(by: owner)
         for shard in shards { entries[Int(shard)].epoch += 1 }
@@ -64,7 +64,7 @@ public struct Placement: Hashable, Sendable {
         return shards
     }
 
-    // MARK: Questions
+    // MARK: Queries
 
     /// The shards that a node owns, the registry among them, in ascending order.
     public func owned(by node: NodeID) -> [UInt16] {

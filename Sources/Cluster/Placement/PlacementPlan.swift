@@ -8,7 +8,7 @@ public import Wire
 public struct PlacementPlan: Hashable, Sendable {
     /// A member that may hold copies.
     public struct Candidate: Hashable, Sendable {
-        /// Who it is.
+        /// The member's ID.
         public var id: NodeID
         /// Its share relative to others; 0 takes none.
         public var weight: UInt16
@@ -25,7 +25,7 @@ public struct PlacementPlan: Hashable, Sendable {
             self.mayOwn = mayOwn
         }
 
-        /// As if it were in no zone.
+        /// This candidate without its zone.
         var anywhere: Candidate { Candidate(id: id, weight: weight, mayOwn: mayOwn) }
     }
 

@@ -1,4 +1,4 @@
-/// How many copies each member should hold: by weight, but no zone more than one copy of every shard that it may hold.
+/// Computes how many copies each member should hold: in proportion to its weight, with a cap per zone and per member.
 ///
 /// In units of 1/65536 copies, so that shares are whole numbers and the same everywhere.
 enum PlacementShares {
@@ -10,7 +10,7 @@ enum PlacementShares {
         let weights = groups.map { $0.reduce(0, +) }
         let shares = fill(total * unit, weights: weights, limits: groups.map { _ in groupMax * unit })
         return groups.indices.map { group in
-            // Inside a zone nobody can hold more than one copy of a shard either.
+            // A member cannot hold more than one copy of a shard either.
             fill(shares[group], weights: groups[group], limits: groups[group].map { _ in memberMax * unit })
         }
     }
@@ -18,7 +18,7 @@ enum PlacementShares {
     /// Most copies that one member can hold: one of each shard.
     private static let memberMax = 4096
 
-    /// Fills vessels in proportion to their weights; what does not fit into one goes to the others.
+    /// Splits `amount` in proportion to the weights. What exceeds one share's limit goes to the others.
     private static func fill(_ amount: Int, weights: [Int], limits: [Int]) -> [Int] {
         var levels = Array(repeating: 0, count: weights.count)
         var open = weights.indices.filter { weights[$0] > 0 }

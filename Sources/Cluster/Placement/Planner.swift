@@ -1,6 +1,6 @@
 import Wire
 
-/// The work of `PlacementPlan`: members and shards by small numbers, loads kept along.
+/// Computes a `PlacementPlan`. Members are represented by array indexes, and their loads are updated incrementally.
 struct Planner {
     private static let shardCount = Int(Shard.count)
 
@@ -18,7 +18,7 @@ struct Planner {
     /// The members that have a copy already.
     private var holders: [[Int]] = []
     private var loads: [Int]
-    /// Members that are already on their way to a shard.
+    /// The members that each shard is already being copied to.
     private var learners: [[Int]] = []
     private let memberHashes: [UInt64]
     private let shardHashes: [UInt64]
@@ -49,7 +49,7 @@ struct Planner {
         holders = sets
     }
 
-    /// Zones are a rule that holds when there are enough of them, and a wish otherwise.
+    /// Distinct zones are required when there are enough zones for all replicas, and only preferred otherwise.
     private var zonesAreHard: Bool { zoneCount >= replicas && zoneCount > 1 }
     private var zonesAreAWish: Bool { zoneCount < replicas && zoneCount > 1 }
 
@@ -99,8 +99,8 @@ struct Planner {
         }
     }
 
-    /// The member that should get the next copy of a shard: one that is on its way already, then one of a new zone,
-    /// then the one that is furthest below its share, then the highest score.
+    /// The member that should get the next copy of a shard. Prefers a current learner, then a member in a new zone,
+    /// then the one furthest below its share, then the highest score.
     private func lightest(for shard: Int) -> Int? {
         var best: Int?
         var bestRank = Int.max
@@ -118,7 +118,7 @@ struct Planner {
     /// More than any excess.
     private static let step = 1 << 40
 
-    /// Whether the set has somebody in the member's zone although zones are a wish.
+    /// Whether distinct zones are only preferred and the set already has a member in this member's zone.
     private func isNear(_ member: Int, _ set: [Int]) -> Bool {
         zonesAreAWish && set.contains { zones[$0] == zones[member] }
     }
@@ -126,7 +126,7 @@ struct Planner {
     /// How far a member is above its share.
     private func excess(_ member: Int) -> Int { loads[member] * PlacementShares.unit - shares[member] }
 
-    /// Moves copies from the fullest to the emptiest until that no longer makes the two more alike.
+    /// Moves copies from the most to the least loaded members until no move improves the balance.
     mutating func balanceCopies() {
         var holdings = ids.map { _ in [Int]() }
         for shard in 0..<Self.shardCount {
@@ -154,9 +154,9 @@ struct Planner {
         return false
     }
 
-    /// The shards that may move, the best last: one that the source was to get and has no copy of, then one whose new
-    /// member is on its way already, then one that the source does not own, then the one with the target's highest
-    /// score. When zones are a wish, those that would leave a zone come before all others.
+    /// The shards that may move, the best last. In order of importance: the move keeps the shard's number of zones, the
+    /// source has no copy yet, the target is already a learner, the source is not the owner, and the target's score is
+    /// highest.
     private func movable(from source: Int, to target: Int, _ shards: [Int]) -> [Int] {
         let ranked = shards.filter { canMove($0, from: source, to: target) }.map { shard in
             var rank = 0
@@ -192,7 +192,7 @@ struct Planner {
         guard let place = sets[shard].firstIndex(of: source) else { return }
         sets[shard][place] = target
         if place == 0, sets[shard].count > 1 {
-            // The newcomer has nothing yet: who is there already owns.
+            // The new replica has no data yet, so another replica becomes the owner.
             sets[shard].swapAt(0, 1)
         }
         loads[source] -= 1
@@ -217,7 +217,7 @@ struct Planner {
 
     // MARK: Registry
 
-    /// The registry stays where it is as far as it can; others come by hash.
+    /// The registry's replicas: keeps the current ones where possible, and fills up by rendezvous score.
     func registry(_ entry: ShardEntry) -> [NodeID] {
         var set = kept(entry.replicas.compactMap { numbers[$0] })
         let ranked = ids.indices.map { member in
