@@ -1,9 +1,9 @@
 /// Admit: decides when each key may send. Runs on the core thread.
 ///
-/// A key asks with `request` and is released at most once per key interval, when the budget of its channel and that
-/// of its app allow it. Within an app those who pay take turns, and the keys of each go in the order in which they
-/// became due, so none starves; urgent ones may use the reserve out of turn. Nothing is ever dropped: a key that asked
-/// is released, however late. Each operation is O(log n).
+/// A key asks with `request` and is released at most once per key interval, when the budgets of its channel and its app
+/// allow it. Within an app the payers take turns, and each payer's keys go in the order in which they became due, so
+/// none starves; urgent keys may use the reserve out of turn. Nothing is ever dropped: a key that asked is released,
+/// however late. Each operation is O(log n).
 public struct Admission: Sendable {
     /// The knobs.
     public let settings: AdmissionSettings
@@ -16,10 +16,10 @@ public struct Admission: Sendable {
     private var free: [Int32] = []
     private var index: [UInt64: Int32] = [:]
     private var positions: [Int32] = []
-    /// Keys whose time has not come, and keys that are only remembered until their pace allows to forget them.
+    /// Keys that are not due yet, and idle keys that are kept until their rate limit has reset.
     private var due = SlotHeap()
     private var apps: [App] = []
-    /// The app that is looked at first: one that the last release left no room for.
+    /// The app that the next `release` starts with: the first that the previous call skipped because of `atMost`.
     private var firstApp = 0
     private var serial: UInt64 = 0
     private var clock = Int64.min
@@ -42,9 +42,9 @@ public struct Admission: Sendable {
         var waiting = false
         var place = Place.nowhere
         var order: UInt64 = 0
-        /// When it may go by its own budgets.
+        /// When the key's own limits allow its release, in milliseconds since boot.
         var readyAt: Int64 = 0
-        /// Its place in the queue of the app, once it was there.
+        /// The key's position in the app's fair queue; nil until it is first queued.
         var turn: Int64?
         var notBefore: Int64?
         var releasedAt: Int64?
@@ -98,11 +98,10 @@ public struct Admission: Sendable {
 
     // MARK: Inputs
 
-    /// Says that a key has something to send, or that what it has to send has changed. Idempotent; keeps the key's
-    /// turn.
+    /// Notes that a key has something new or changed to send. Idempotent; the key keeps its turn.
     /// - Parameters:
-    ///   - payer: who shares the app's budget with others by this key.
-    ///   - cost: requests that its release means: tokens of its audience, or one for a channel.
+    ///   - payer: identifies the party that the key is charged to. Payers get equal shares of the app's budget.
+    ///   - cost: how many requests its release causes: one per token of its audience, or one for a channel.
     ///   - urgent: whether it may use the reserve (an `end` or an important event waits).
     ///   - notBeforeMilliseconds: the producer's `not_before`, in milliseconds since 1970.
     /// - Returns: false when too many keys are held; ask again later.
@@ -133,7 +132,7 @@ public struct Admission: Sendable {
         return true
     }
 
-    /// Says that a key has nothing to send any more. Its pace is remembered.
+    /// Notes that a key has nothing to send any more. The state of its rate limit is kept.
     public mutating func withdraw(ticket: UInt64) {
         guard let found = index[ticket] else { return }
         let slot = Int(found)
@@ -145,8 +144,7 @@ public struct Admission: Sendable {
     }
 
     /// Appends the tickets that may send now, and debits their budgets.
-    /// - Parameter atMost: how many to release; what is left over stays due at once, and the app behind the last one
-    ///   goes first then.
+    /// - Parameter atMost: the most keys to release. The rest stay due, and the next call starts with the next app.
     public mutating func release(now: Moment, atMost: Int = .max, into released: inout [UInt64]) {
         advance(now)
         takeDue(now)
@@ -185,7 +183,7 @@ public struct Admission: Sendable {
         waitingCount += 1
     }
 
-    /// Puts a waiting, detached key where it belongs. `kept` is its turn in the queue of the app, if it had one.
+    /// Puts a waiting, detached key into `due` or its app's queue. `kept` is when it became ready, if it already was.
     private mutating func schedule(_ slot: Int, keeping kept: Int64?, _ now: Moment) {
         let (time, cause) = ownTime(slot, now)
         guard time <= clock else {
@@ -199,7 +197,7 @@ public struct Admission: Sendable {
         enqueue(slot)
     }
 
-    /// When a key may go as far as it alone is concerned, and what holds it up.
+    /// The earliest release that the key's interval, channel budget and `not_before` allow, and which of them decides.
     private mutating func ownTime(_ slot: Int, _ now: Moment) -> (Int64, Deferral) {
         var time = clock
         var cause = Deferral.key
@@ -344,7 +342,7 @@ public struct Admission: Sendable {
         entries[slot].place = .nowhere
     }
 
-    /// Keeps a key that does not wait until forgetting it cannot speed it up.
+    /// Keeps an idle key until its interval has passed and its bucket is full, so that it cannot bypass either limit.
     private mutating func remember(_ slot: Int) {
         var until = entries[slot].releasedAt.map { $0 + settings.keyIntervalMilliseconds } ?? clock
         if let bucket = entries[slot].bucket { until = max(until, bucket.fullAt) }

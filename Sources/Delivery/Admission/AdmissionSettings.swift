@@ -66,9 +66,9 @@ public struct AdmissionSettings: Hashable, Sendable {
 
 /// What is left of a budget.
 public struct Allowance: Hashable, Sendable {
-    /// Requests that may go at once.
+    /// Requests that may be sent immediately.
     public let left: Int64
-    /// The whole of it, and how fast it comes back.
+    /// The full capacity and the refill rate.
     public let budget: Budget
 }
 

@@ -1,4 +1,4 @@
-/// How much may be sent at once and how fast that comes back. Apple publishes no numbers: every value is our choice.
+/// A rate limit: burst size and refill rate. Apple publishes no numbers, so every value is our choice.
 public struct Budget: Hashable, Sendable {
     /// Most tokens that can be saved up: the largest burst. 1 to 1,000,000,000.
     public let capacity: Int

@@ -75,8 +75,8 @@ public struct TokenBucket: Hashable, Sendable {
         return overflow ? .max : elapsed
     }
 
-    /// Adds and returns what did not fit, which is less than what the last millisecond brought when the bucket
-    /// fills up early: the rest of the time is not multiplied, so that nothing overflows.
+    /// Refills for a time span and returns the surplus. To avoid overflow, time after the bucket is full is ignored, so
+    /// the surplus is less than one millisecond's refill.
     mutating func add(milliseconds: Int64, ratePerMillisecond: Int64) -> Int64 {
         let useful = min(milliseconds, Self.ceiling(missing, ratePerMillisecond))
         return add(useful * ratePerMillisecond)

@@ -22,7 +22,7 @@ public struct Answer: Hashable, Sendable {
     /// Apple's reason, or `HTTP <status>` when none came.
     public var text: String { reason?.text ?? "HTTP \(status)" }
 
-    /// The same with how long a `retry-after` is heeded, so that nobody has to guess why nothing leaves.
+    /// `text` plus the time until which a `retry-after` is honoured, so that operators see why nothing is sent.
     func text(now: Moment) -> String {
         guard let asked = retryAfterMilliseconds, asked > 0 else { return text }
         let end = now.wallMilliseconds + min(asked, AnswerClassifier.retryAfterMillisecondsMax)
@@ -31,6 +31,6 @@ public struct Answer: Hashable, Sendable {
         return "\(text) with Retry-After, heeded until \(time.joined(separator: ":")) UTC"
     }
 
-    /// With the status before it.
+    /// `text(now:)`, always including the HTTP status.
     func named(now: Moment) -> String { (reason == nil ? "" : "\(status) ") + text(now: now) }
 }

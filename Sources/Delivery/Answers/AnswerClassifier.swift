@@ -1,11 +1,11 @@
 /// Turns an answer of APNs into what it calls for, by the table of Docs/APNs.md 3.4: first by reason, and by status
 /// where the reason is missing or unknown.
 public enum AnswerClassifier {
-    /// Longest `retry-after` that one answer is believed: a minute. No page of Apple's mentions the header, and one
-    /// strange answer must not make an app old for an hour. A server that means it says it again.
+    /// The longest `retry-after` that is honoured: a minute. Apple does not document the header, and one odd answer
+    /// must not stall an app for an hour. A server that needs longer will send it again.
     public static let retryAfterMillisecondsMax: Int64 = 60_000
 
-    /// What the sender itself says of a payload that has no place for the stamp where its layout says.
+    /// Our own reason, not Apple's: the payload does not match its layout, so the stamp cannot be inserted.
     public static let layoutMismatch = "LayoutMismatch"
 
     /// What `answer` to `operation` calls for. Total: every status and every reason has a verdict.
@@ -31,7 +31,7 @@ public enum AnswerClassifier {
             verdict(answer, .configuration(.topic), pace: .configuration)
         // Apple: never retry.
         case "Forbidden": verdict(answer, .configuration(.topic))
-        // Short waits: the pool of these credentials stops anyway, and when it resumes the lanes should be there.
+        // Lanes wait only briefly: the pool stops sending anyway, and they should be ready when it resumes.
         case "InvalidProviderToken", "MissingProviderToken":
             verdict(answer, .configuration(.credentials), pace: .throttled)
         case "BadCertificate", "BadCertificateEnvironment", "BadEnvironmentKeyIdInToken":
@@ -55,9 +55,9 @@ public enum AnswerClassifier {
         case 410: return operation.namesToken ? token(operation, answer, .none) : channel(operation, answer)
         case 421: return verdict(answer, .reconnect, closes: true, pace: .immediately)
         case 413: return verdict(answer, .fix)
-        // Nobody knows whose fault it is, so the state is not given up for it.
+        // The fault may be in the event or in a server on the way, so the event is retried.
         case 300..<500: return verdict(answer, .unclear, pace: .serverError)
-        // 5xx, and numbers that are no HTTP status: whatever said that is in trouble.
+        // 5xx and invalid status codes count as server errors.
         default: return later(answer, .serverError)
         }
     }
@@ -74,7 +74,7 @@ public enum AnswerClassifier {
         return verdict(answer, .later(milliseconds: wait), .error, pace: pace)
     }
 
-    /// A reason about the token is nonsense where the request named none: then it is our bug.
+    /// Drops the token. If the request had no token, the answer is treated as a bug of ours.
     private static func token(_ operation: Operation, _ answer: Answer, _ burden: Verdict.Burden) -> Verdict {
         guard operation.namesToken else { return verdict(answer, .fix) }
         return verdict(answer, .dropToken(sinceMilliseconds: answer.sinceMilliseconds), burden)

@@ -34,7 +34,7 @@ public enum Reaction: Hashable, Sendable {
 public struct Verdict: Hashable, Sendable {
     /// How much an answer counts against its connection: APNs allows fewer streams after errors and closes on many.
     public enum Burden: UInt8, Sendable {
-        /// Not at all: accepted, and 410 by Apple's word.
+        /// Not at all: for a success, and for 410, which Apple does not count as an error.
         case none
         /// As one error.
         case error
@@ -48,7 +48,7 @@ public struct Verdict: Hashable, Sendable {
         case never
         /// At once; not processed, so it may still ring.
         case immediately
-        /// Too many requests, or refused credentials, over which the pool watches: seconds.
+        /// After seconds: for too many requests, and for refused credentials, which the pool also paces.
         case throttled
         /// The server is in trouble: from seconds to the 15 minutes that Apple names.
         case serverError
@@ -71,15 +71,14 @@ public struct Verdict: Hashable, Sendable {
     public var retryable: Bool { pace != .never }
     /// Whether APNs took it.
     public var isAccepted: Bool { reaction == .accepted }
-    /// Whether APNs looked at the request itself and decided, be it against it: what a working connection does.
+    /// Whether APNs accepted or rejected the request on its merits, which shows that the connection works.
     public var isServed: Bool {
         switch reaction {
         case .accepted, .dropToken, .channelGone, .fix, .unclear, .channelLimit: true
         case .later, .signAgain, .reconnect, .configuration: false
         }
     }
-    /// Whether the answer shows that the provider token was believed: only then may a connection carry more than
-    /// one stream.
+    /// Whether APNs accepted the provider token. Only then may a connection carry more than one stream.
     public var provesCredentials: Bool {
         guard answer.status != 401, answer.status != 403, answer.status < 500, answer.status >= 200 else {
             return false

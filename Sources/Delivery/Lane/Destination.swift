@@ -8,8 +8,7 @@ public struct Destination: Hashable, Sendable {
         case token = 2
         /// `POST /3/device/<token>`, a push-to-start token.
         case startToken = 3
-        /// `POST /3/device/<token>`, a device's token for ordinary notifications: the alert where no activity can be
-        /// had.
+        /// `POST /3/device/<token>`, a token for ordinary notifications: the fallback when no activity is possible.
         case ordinaryToken = 4
     }
 

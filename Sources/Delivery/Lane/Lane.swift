@@ -1,10 +1,10 @@
 internal import LiveActivity
 
-/// What one lane holds: at most one request under way and two waiting places. Which item goes where is decided
-/// here; when it may go is the table's business.
+/// The queue of one destination: at most one request in flight and two waiting places. The lane decides which item is
+/// sent next; `LaneTable` decides when.
 struct Lane: Sendable {
-    /// What a lane is found by. Starts of different activities on one push-to-start token have nothing to do with
-    /// each other: conflating them would lose one, so each has a lane of its own.
+    /// Identifies a lane. Starts of different activities on one push-to-start token are independent: conflating them
+    /// would lose one, so each has its own lane.
     struct Key: Hashable, Sendable {
         var destination: Destination
         var startTicket: UInt64
@@ -19,12 +19,12 @@ struct Lane: Sendable {
     struct Current: Sendable {
         var item: PushItem
         var unprocessed = 0
-        /// APNs refused it and did not say why: what is newer goes in its place.
+        /// Set when APNs refused the item for an unknown reason: the outcome to report if a newer item replaces it.
         var refusal: LaneReport.Outcome?
         /// An attempt's answer was lost: the next attempts are quiet.
         var mayHaveArrived = false
         var sends = 0
-        /// The key is no longer this node's: nothing is said of the request, and nothing follows it.
+        /// This node no longer owns the key: the request is neither reported nor retried.
         var isWithdrawn = false
     }
 
@@ -42,42 +42,42 @@ struct Lane: Sendable {
 
     /// Why a lane waits before it sends again; decides what may end the rest early.
     enum Rest: Sendable {
-        /// The answer was lost: something newer goes at once.
+        /// The answer was lost. A newer item ends the rest.
         case replay
-        /// Answers were lost again and again: the same, and over for all lanes of the outlet when one gets through.
+        /// Answers were lost repeatedly. A newer item ends the rest, as does a success of another lane of the outlet.
         case losses
-        /// What it would send was refused without a known reason: the same, but tried less often.
+        /// The item was refused for an unknown reason. Ends like `losses`, but trials are less frequent.
         case unclear
-        /// Its connections fall silent although it is alone there: it stands, so that others get their turn.
+        /// Connections fall silent even when they carry only this lane. Never ends early, so other lanes get a turn.
         case silence
-        /// APNs asked for it, or the request was turned away unread: it stands.
+        /// APNs asked us to wait, or the request was repeatedly left unprocessed. Never ends early.
         case asked
-        /// The server is in trouble: over for all lanes of the outlet when one of them gets through.
+        /// APNs answered with a server error. A success of another lane of the outlet ends the rest.
         case serverTrouble
-        /// Credentials or topic are refused: the same, but tried less often.
+        /// APNs refused the credentials or topic. Ends like `serverTrouble`, but trials are less frequent.
         case refusal
 
         /// Whether another lane of the outlet that gets through ends it.
         var isShared: Bool { self != .replay && self != .asked && self != .silence }
         /// Whether something newer ends it.
         var yieldsToNews: Bool { self == .replay || self == .losses || self == .unclear }
-        /// Whoever hammers with what is refused looks like an attacker.
+        /// Whether trials must be infrequent, because repeating refused requests looks like an attack to APNs.
         var isRefusal: Bool { self == .refusal || self == .unclear }
     }
 
     let key: Key
     var phase = Phase.idle
-    /// The outlet from which it leaves, by its index: chosen each time that the lane gets ready.
+    /// The index of the lane's outlet, chosen each time the lane becomes ready.
     var outlet: Int
-    /// As in `PushItem`, of the newest item.
+    /// `PushItem.warrantor` of the item offered last.
     var warrantor: UInt32 = 0
-    /// APNs has taken something since the lane was made.
+    /// Whether APNs has accepted a request of this lane.
     var isProven = false
     var flight: UInt64 = 0
     /// Refusals and lost answers in a row that made the lane wait; reset by anything else.
     var failures = 0
-    /// Connections that fell silent while a request of the lane was open, since it was answered last; only those
-    /// between which others were served.
+    /// How many connections fell silent with a request of this lane open, since its last answer. After the first, a
+    /// silence counts only if APNs accepted another lane's request since the previous one.
     private(set) var silences = 0
     private var silencedAt = Int64.min
 
@@ -86,7 +86,7 @@ struct Lane: Sendable {
     var important: PushItem?
     var newest: PushItem?
 
-    /// The key whose versions the fences below compare.
+    /// The key that `offered`, `sent`, `arrived` and `ended` refer to.
     private(set) var ticket: UInt64
     private(set) var offered: UInt64?
     private(set) var sent: UInt64?
@@ -108,7 +108,7 @@ struct Lane: Sendable {
     var destination: Destination { key.destination }
     var hasWaiting: Bool { important != nil || newest != nil }
 
-    // Mutating although they change little: so they work on the lane in the table instead of on a copy of it.
+    // These methods are all `mutating` so that they access the lane in the table without copying it.
 
     /// Ends whatever phase the lane is in; returns whether it has work left.
     mutating func pause() -> Bool {
@@ -127,14 +127,14 @@ struct Lane: Sendable {
         return current?.mayHaveArrived
     }
 
-    /// The connection of the request fell silent. `servedAt`: when APNs took something last, of any lane. While nothing
-    /// is taken everybody's connections fall silent, and that says nothing of this lane.
+    /// Notes that the request's connection fell silent. `servedAt` is when APNs last accepted a request of any lane:
+    /// silences during a general outage are not blamed on this lane.
     mutating func noteSilence(_ now: Moment, servedAt: Int64) {
         if silences == 0 || servedAt >= silencedAt { silences += 1 }
         silencedAt = now.bootMilliseconds
     }
 
-    /// Connections fall silent over it even when it is alone there.
+    /// Whether connections fall silent even when they carry only this lane's request.
     var isSilencer: Bool { silences > 2 }
 
     /// APNs has answered.
@@ -154,8 +154,8 @@ struct Lane: Sendable {
     /// Why it rests; nil when it does not.
     var rest: Rest? { if case .resting(let rest) = phase { rest } else { nil } }
 
-    /// Forgets what waits of these tickets, and that their versions ever passed here: whoever has the key next may
-    /// count anew. A request that is out goes on holding the lane. Returns how many items that were.
+    /// Drops these tickets' items and version history, because the key's next owner may number versions anew. A request
+    /// in flight still blocks the lane until it ends. Returns the number of items withdrawn.
     mutating func withdraw(_ tickets: Set<UInt64>) -> Int {
         var count = 0
         if tickets.contains(ticket) {
@@ -179,17 +179,17 @@ struct Lane: Sendable {
         return count
     }
 
-    /// The request under way, if any, is of a key that has left.
+    /// Whether the request in flight belongs to a key that this node no longer owns.
     var isWithdrawn: Bool { current?.isWithdrawn == true }
 
-    /// Whether the current item is a start or rings by itself: what may have arrived is never sent again.
+    /// Whether the current item is a start or an ordinary notification. Neither is resent if it may have arrived.
     var isSentOnce: Bool {
         destination.kind == .startToken || destination.kind == .ordinaryToken || current?.item.event == .start
     }
 
     var hasWork: Bool { current != nil || hasWaiting }
 
-    /// Whether something waits that makes the current item old news. The late `end` of another key does not.
+    /// Whether a waiting item supersedes the current one. The late `end` of another key does not.
     var hasNewer: Bool {
         newest != nil || important != nil && important?.ticket == current?.item.ticket
     }
@@ -232,7 +232,7 @@ struct Lane: Sendable {
         return current?.isWithdrawn == false && same(current?.item) || same(important) || same(newest)
     }
 
-    /// A version below the newest one: only an important one that still comes before everything sent may wait.
+    /// Places a version older than the newest. It is kept only if it is important and newer than everything sent.
     private mutating func placeLate(
         _ item: PushItem, now: Moment, _ reports: inout [LaneReport]
     ) -> Placement {
@@ -244,7 +244,8 @@ struct Lane: Sendable {
         return .placed
     }
 
-    /// The late `end` of a key that used this destination before: it goes first and fences nothing of the present key.
+    /// Places the late `end` of a key that used this destination before. It is sent first and does not end the lane's
+    /// present key.
     private mutating func placeForeignEnd(_ item: PushItem, _ reports: inout [LaneReport]) -> Placement {
         if holds(item) { return .repeated }
         if let old = important { reports.append(report(old, .superseded)) }
@@ -321,7 +322,7 @@ struct Lane: Sendable {
 
     private mutating func dropExpired(now: Moment, _ reports: inout [LaneReport]) {
         if let held = current, held.item.isExpired(now) {
-            // Its outcome is not known, which says more than that its time is over.
+            // If the item may have arrived, `unknown` is more informative than `expired`.
             finish(held.mayHaveArrived ? .unknown : .expired, &reports)
         }
         expireImportant(now: now, &reports)
@@ -337,7 +338,7 @@ struct Lane: Sendable {
         if let refusal = held.refusal, !held.mayHaveArrived { return finish(refusal, &reports) }
         let passed = newest?.event == .end && newest?.ticket == held.item.ticket
         if held.mayHaveArrived {
-            // An end that may have arrived still has to arrive for certain, whatever another key wants.
+            // An `end` is retried until it is confirmed, even if another key's item waits.
             guard held.item.event != .end || passed else { return }
             finish(.unknown, &reports)
         } else if passed || !(held.item.important || held.item.event == .end) {
@@ -345,7 +346,7 @@ struct Lane: Sendable {
         }
     }
 
-    /// When the first of them is stale, all go back, so that the core can stamp them anew in their order.
+    /// If the next item's stamp is stale, returns all items, so that the core can restamp them in order.
     private mutating func giveBackStale(now: Moment, _ ageMax: Int64, _ reports: inout [LaneReport]) {
         // An ordinary notification has no stamp that its device would look at.
         guard destination.kind != .ordinaryToken else { return }
@@ -389,7 +390,7 @@ struct Lane: Sendable {
         reports.append(report(held.item, .deferred(reason: reason), mayHaveArrived: held.mayHaveArrived))
     }
 
-    /// What is to be offered again stays quiet when it was: an earlier version of it may have rung.
+    /// Makes a report. A quiet item that will be offered again must stay quiet: an earlier version may have rung.
     func report(_ item: PushItem, _ outcome: LaneReport.Outcome, mayHaveArrived: Bool = false) -> LaneReport {
         let comesAgain = outcome == .stale || outcome == .overloaded
         return LaneReport(

@@ -9,17 +9,17 @@ public struct SendID: RawRepresentable, Hashable, Sendable {
     }
 }
 
-/// One way out of a loop: the lanes of an app that share a connection pool.
+/// A group of an app's lanes that share one connection pool on a sending loop.
 public struct Outlet: Hashable, Sendable {
-    /// With whom a lane shares connections: how far APNs has shown that tokens are good, and that requests arrive.
+    /// Separates lanes by risk, so that bad tokens or stuck requests do not break the connections of other lanes.
     public enum Trust: UInt8, Sendable, CaseIterable {
-        /// It has taken something for them.
+        /// APNs has accepted a request for the token before.
         case proven
-        /// Nobody knows yet.
+        /// APNs has not accepted a request for the token yet.
         case new
-        /// Nobody knows, and whoever brings them has brought many bad ones.
+        /// Like `new`, and the token's producer has supplied many bad tokens.
         case doubtful
-        /// Connections fell silent again and again while its request was open, which may be to blame.
+        /// Connections repeatedly fell silent while the lane's request was open, so the request may be the cause.
         case stuck
     }
 
@@ -27,7 +27,7 @@ public struct Outlet: Hashable, Sendable {
     public var app: UInt16
     /// Whether it is the broadcast host (channels) or the device host (tokens); by default both are one host.
     public var broadcast: Bool
-    /// Which lanes leave here; the channels of APNs need no proof.
+    /// Which class of lanes uses the outlet. Channels count as proven from the start.
     public var trust: Trust
 
     /// Makes an outlet.
@@ -62,6 +62,6 @@ public enum SendFailure: UInt8, Hashable, Sendable {
     case unprocessed
     /// It may or may not have been processed: connection lost, time-out, reset with another code.
     case unknown
-    /// The same, and its connection was given up because it did not answer any more.
+    /// Like `unknown`, and the connection was closed because it stopped responding.
     case silenced
 }

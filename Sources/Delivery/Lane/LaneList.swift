@@ -32,9 +32,9 @@ struct OutletLanes: Sendable {
     var first = FIFO<Int32>()
     /// Lanes that rest because the server is in trouble or refuses, longest first.
     var troubled = LaneList()
-    /// When the first of them is tried although its rest is not over, in milliseconds since boot.
+    /// When the first lane in `troubled` is tried ahead of its back-off, in milliseconds since boot.
     var tryAt = Int64.max
-    /// Since when none got through, in milliseconds since boot; nil when one did since the last failure.
+    /// When the current run of failures began, in milliseconds since boot; nil after a success.
     var troubledSince: Int64?
     var refusals = RefusalRecord()
 }

@@ -33,12 +33,12 @@ public struct LaneReport: Sendable, Hashable {
     public var sequence: UInt64
     /// What became of it.
     public var outcome: Outcome
-    /// Whether a request of it left whose answer was lost: the device may have it and may have rung. A new version made
-    /// from it (after `stale`) must be quiet. True as well when the item was quiet itself and is to be offered again:
-    /// then an earlier version may have arrived.
+    /// Whether the device may have received the item and rung, because an answer was lost. A new version made from it
+    /// (after `stale`) must be quiet. Also true for a quiet item that is to be offered again, because an earlier
+    /// version may have arrived.
     public var mayHaveArrived: Bool
 
-    /// Whether nothing more will be heard of this item.
+    /// Whether this is the last report for the item.
     public var isFinal: Bool {
         if case .deferred = outcome { return false }
         return true

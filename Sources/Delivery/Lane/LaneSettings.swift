@@ -7,7 +7,7 @@ public struct LaneSettings: Hashable, Sendable {
     /// How long an idle lane is remembered, in milliseconds. Not shorter than the stamp age, so that the memory of
     /// what was sent lasts as long as anything older could still be sent.
     public var lingerMilliseconds: Int64
-    /// How often in a row lost answers are followed by a replay soon; after that replays come as after 5xx.
+    /// How many lost answers in a row get a quick replay; further replays back off as after 5xx.
     public var replaysMax: Int
     /// How often an unprocessed item goes out again at once, before its lane backs off.
     public var immediateRetriesMax: Int
@@ -21,15 +21,15 @@ public struct LaneSettings: Hashable, Sendable {
     public var serverError: BackOff
     /// After an answer that only an operator can change.
     public var configuration: BackOff
-    /// While lanes of an outlet rest after 5xx, one of them is tried so often; its success ends the rest of all.
+    /// The interval at which one of an outlet's lanes resting after 5xx is tried. Its success wakes them all.
     public var trialMilliseconds: Int64
-    /// The same after refused credentials and topics: whoever hammers with these looks like an attacker.
+    /// The trial interval after refused credentials or topics. It is longer, so as not to look like an attack.
     public var refusedTrialMilliseconds: Int64
-    /// Time without a success after which one counts as the end of the trouble, and not as luck.
+    /// How long an outlet must have had only failures for a success to count as the end of an outage.
     public var troubleMillisecondsMin: Int64
     /// Longest rest after 5xx for a lane that has got something newer to send.
     public var newsWaitMilliseconds: Int64
-    /// Whether tokens that APNs has not taken yet have outlets of their own (`Outlet.Trust`).
+    /// Whether tokens that APNs has not accepted yet use separate outlets (`Outlet.Trust`).
     public var provesTokens = false
 
     /// The defaults. All back-off numbers are our choice; Apple publishes none but the 15 minutes.
@@ -71,7 +71,7 @@ public struct LaneCounters: Hashable, Sendable {
     public var repeated = 0
     /// Offers turned away because the table was full.
     public var overloaded = 0
-    /// Items whose key left this node: nothing was said of them.
+    /// Items dropped without a report because this node no longer owns their key.
     public var withdrawn = 0
     /// Idle lanes forgotten early to make room.
     public var evicted = 0

@@ -24,12 +24,12 @@ public struct LaneTable: Sendable {
     /// What happened so far.
     public private(set) var counters = LaneCounters()
 
-    /// Free slots keep the lane they had last: idle, without work, and found by no key.
+    /// A free slot keeps its last lane, which is idle and no longer in `index`.
     private var slots: [Lane] = []
     private var free: [Int32] = []
     private var index: [Lane.Key: Int32] = [:]
     private var outlets: [OutletLanes] = []
-    /// Lanes that share the rest of their outlet.
+    /// The number of lanes in the outlets' `troubled` lists.
     private var troubledCount = 0
     private var resting = SlotHeap()
     private var positions: [Int32] = []
@@ -100,7 +100,7 @@ public struct LaneTable: Sendable {
         trust.advance(now)
         var left = room
         while left > 0, let slot = nextReady(outlet.index) {
-            // What was learnt of its token, or of whoever brings it, since the lane got ready.
+            // The trust in the token or its producer may have changed since the lane became ready.
             guard trust.outlet(of: slots[slot]) == outlet.index else {
                 enqueue(slot, again: false)
                 continue
@@ -123,7 +123,7 @@ public struct LaneTable: Sendable {
         _ id: SendID, _ verdict: Verdict, now: Moment, into effects: inout [LaneEffect]
     ) {
         guard let slot = flying(id) else { return counters.ignored += 1 }
-        // The lane may leave by another one from now on.
+        // Remember the outlet now, because handling the answer may move the lane to another.
         let outlet = slots[slot].outlet
         slots[slot].noteAnswer()
         trust.learn(verdict, from: &slots[slot], now)
@@ -161,9 +161,8 @@ public struct LaneTable: Sendable {
         flush(&effects)
     }
 
-    /// The keys of these tickets are no longer this node's: what waits of them is forgotten without a report, and so is
-    /// the outcome of what is under way, whose lane goes on waiting for it. Looks at every lane once, whatever the
-    /// number of tickets: put many into one call.
+    /// Drops, without reports, the items of keys that this node no longer owns. A request in flight still blocks its
+    /// lane until it ends. Each call scans all lanes, so pass many tickets at once.
     public mutating func withdraw(tickets: some Sequence<UInt64>, now: Moment) {
         let tickets = Set(tickets)
         guard !tickets.isEmpty else { return }
@@ -200,7 +199,7 @@ public struct LaneTable: Sendable {
         goOn(slot, again: false)
     }
 
-    /// A request whose key has left: its outcome matters only to what else waits for the destination.
+    /// Handles the answer for a withdrawn key. It matters only to other items that wait for the destination.
     private mutating func endWithdrawn(_ slot: Int, _ verdict: Verdict, _ now: Moment) {
         switch verdict.reaction {
         case .dropToken, .channelGone: bury(slot, verdict.answer)
@@ -222,7 +221,7 @@ public struct LaneTable: Sendable {
         let outcome = LaneReport.Outcome.gone(
             status: answer.status, reason: answer.text, sinceMilliseconds: answer.sinceMilliseconds)
         slots[slot].finish(outcome, &reports)
-        // What waits would meet the same answer; the core knows whether the destination was registered anew since.
+        // Waiting items would get the same answer. The core knows whether the destination was registered again since.
         slots[slot].clearWaiting(outcome, &reports)
         conclude(slot, outcome)
     }
@@ -232,8 +231,8 @@ public struct LaneTable: Sendable {
         conclude(slot, .failed(status: answer.status, reason: answer.text))
     }
 
-    /// APNs refused the item and did not say why. It may be the item's fault, so nothing newer waits for it; it may be
-    /// that of a host in between, so the newest state is not given up either.
+    /// Handles a refusal with an unknown reason. The item may be at fault, so a newer item replaces it. A proxy may be
+    /// at fault instead, so the item is retried if it is the newest.
     private mutating func doubt(_ slot: Int, _ verdict: Verdict, _ now: Moment) {
         guard !slots[slot].isSentOnce, !slots[slot].hasNewer else { return refuse(slot, verdict.answer, now) }
         noteRefused(slot, verdict.answer, now)
@@ -245,7 +244,7 @@ public struct LaneTable: Sendable {
     private mutating func postpone(_ slot: Int, _ verdict: Verdict, _ now: Moment) {
         guard verdict.retryable else { return refuse(slot, verdict.answer, now) }
         guard let pace = backOff(verdict.pace) else { return sendAgain(slot, now) }
-        // The pool sees nothing wrong in a 429, and events that expire meanwhile are never late.
+        // Record a 429 here so that status shows it: the pool ignores it, and expired events never count as late.
         if verdict.answer.status == 429 { noteRefused(slot, verdict.answer, now) }
         deferCurrent(slot, verdict.answer.text(now: now))
         sleep(slot, after: verdict, pace, now)
@@ -281,9 +280,9 @@ public struct LaneTable: Sendable {
         let further = slots[slot].failures - settings.replaysMax
         if slots[slot].hasNewer {
             let isEnd = slots[slot].current?.item.event == .end
-            // What is old news is pointless by now; `choose` reports it.
+            // A superseded item needs no replay; `choose` reports it.
             if !isEnd, !slots[slot].isSilencer { return goOn(slot, again: false) }
-            // The end of another key goes first, for some seconds.
+            // Another key's `end` may delay newer items only for `replaysMax` replays.
             if isEnd, further > 0 { return conclude(slot, .unknown) }
         }
         deferCurrent(slot, "answer lost")
@@ -378,7 +377,7 @@ public struct LaneTable: Sendable {
 
     // MARK: Rests
 
-    /// Takes a resting lane out of everything that knows of its rest; the caller says what it does next.
+    /// Removes a resting lane from the heap and the `troubled` list. The caller sets its next phase.
     private mutating func endRest(_ slot: Int) {
         resting.remove(slot, positions: &positions)
         guard slots[slot].rest?.isShared == true else { return }
@@ -405,7 +404,7 @@ public struct LaneTable: Sendable {
         troubledCount += 1
     }
 
-    /// Lets one lane of each outlet in trouble find out whether that is over.
+    /// Wakes one resting lane of each troubled outlet to test whether APNs has recovered.
     private mutating func tryTroubled(_ now: Moment) {
         for outlet in outlets.indices where outlets[outlet].tryAt <= now.bootMilliseconds {
             guard !outlets[outlet].troubled.isEmpty else { continue }
@@ -417,8 +416,8 @@ public struct LaneTable: Sendable {
         }
     }
 
-    /// A request was accepted while other lanes rest. After a time without any success that is the end of the trouble;
-    /// among other successes it says nothing of those lanes, whose trouble is their own.
+    /// Wakes the outlet's resting lanes if this success ends a period of nothing but failures. A success among other
+    /// successes does not wake them, because their failures are then specific to their destinations.
     private mutating func noteSuccess(_ outlet: Int, _ now: Moment) {
         guard let since = outlets[outlet].troubledSince else { return }
         outlets[outlet].troubledSince = nil
@@ -428,7 +427,7 @@ public struct LaneTable: Sendable {
 
     // MARK: What an operator looks at
 
-    /// What APNs took and refused lately of what an outlet sends; nil before its first request.
+    /// The recent successes and refusals of an outlet; nil before its first request.
     public func record(of outlet: Outlet) -> RefusalRecord? {
         outlet.index < outlets.count ? outlets[outlet.index].refusals : nil
     }
@@ -436,7 +435,7 @@ public struct LaneTable: Sendable {
     private mutating func noteRefused(_ slot: Int, _ answer: Answer, _ now: Moment) {
         guard let item = slots[slot].current?.item else { return }
         let destination = slots[slot].destination
-        // Whoever was sent has an outlet.
+        // The outlet exists, because the lane has sent a request.
         outlets[Outlet(destination).index].refusals.refuse(item, destination, answer, now)
     }
 
@@ -505,7 +504,7 @@ public struct LaneTable: Sendable {
     }
 
     private mutating func linkIdle(_ slot: Int, _ now: Moment) {
-        // The list is in the order of time, also when a reading goes backwards.
+        // Keep the list sorted by time even if a clock reading goes backwards.
         latest = max(latest, now.bootMilliseconds)
         appendIdle(slot)
     }

@@ -1,8 +1,7 @@
-/// What the core has released and the sending threads have not taken yet.
+/// Events that the core has released and the sending threads have not taken yet.
 ///
-/// An event may have more followers than a mailbox holds: it leaves in pieces, in its order. While anything waits here
-/// the core releases nothing more, so there are few entries, each one event with the list of its followers, however
-/// long that is.
+/// An event may have more followers than a mailbox holds, so its offers are taken in batches, in order. The core
+/// releases nothing more until the queue is empty, so there are few entries, each one event with all its followers.
 public struct OfferQueue: Sendable {
     private struct Entry: Sendable {
         var item: PushItem
@@ -39,7 +38,7 @@ public struct OfferQueue: Sendable {
         }
     }
 
-    /// Forgets what waits of names that are no longer this node's.
+    /// Drops the queued events of names that this node no longer owns.
     public mutating func withdraw(_ tickets: Set<UInt64>) {
         guard let first = entries.first else { return }
         if tickets.contains(first.item.ticket) { position = 0 }

@@ -2,11 +2,11 @@ public import LiveActivity
 
 /// One version of a record on its way to one or many destinations: everything a request needs except the destination.
 public struct PushItem: Sendable, Hashable {
-    /// Names the key towards the core that offered it; opaque here.
+    /// The core's identifier for the key; opaque here.
     public var ticket: UInt64
-    /// A number for whoever brought the destinations' tokens; 0: APNs has taken something for them before.
+    /// Identifies the producer that supplied the destinations' tokens; 0 if APNs has accepted them before.
     public var warrantor: UInt32 = 0
-    /// The hash of the event's ID, by which its trace notes that the lanes have got it; 0 when nothing is noted.
+    /// The hash of the event's ID, used to trace its arrival at the lanes; 0 if it is not traced.
     public var traceMark: UInt64 = 0
     /// Sequence number of the version within the key: a higher one is newer.
     public var sequence: UInt64
@@ -26,7 +26,7 @@ public struct PushItem: Sendable, Hashable {
     public var expiresAtMilliseconds: Int64?
     /// The payload as the producer wrote it.
     public var payload: [UInt8]
-    /// Where the stamp and the alert lie in it.
+    /// The positions of the stamp and the alert in the payload.
     public var layout: PayloadLayout
 
     /// Makes an item from its parts.

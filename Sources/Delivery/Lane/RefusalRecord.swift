@@ -1,13 +1,13 @@
-/// What APNs took and refused lately of what one outlet sends. A refusal may be the fault of one event; when nothing
-/// else is taken either, the app has a trouble that its devices notice.
+/// The recent successes and refusals of one outlet. A single refusal may be the fault of one event, but refusals
+/// without any success mean that the app's devices get no updates.
 public struct RefusalRecord: Hashable, Sendable {
-    /// Refusals of which none was followed by a success, so far.
+    /// The refusals since the last success.
     public struct Streak: Hashable, Sendable {
         /// When the first of them came, in milliseconds since boot.
         public var since: Int64
         /// When the last one came.
         public var last: Int64
-        /// What APNs said last.
+        /// The reason of the last refusal.
         public var reason: String
         /// Whether they concern more than one device or one event of a channel.
         public var isWide = false
@@ -17,12 +17,12 @@ public struct RefusalRecord: Hashable, Sendable {
         fileprivate var sequence: UInt64
     }
 
-    /// When APNs took something last, in milliseconds since boot.
+    /// When APNs last accepted a request, in milliseconds since boot.
     public private(set) var acceptedAt = Int64.min
-    /// What it has refused since then.
+    /// The refusals since `acceptedAt`, if any.
     public private(set) var streak: Streak?
 
-    /// Nothing was sent yet.
+    /// Makes an empty record.
     public init() {}
 
     mutating func accept(_ now: Moment) {
@@ -45,7 +45,7 @@ public struct RefusalRecord: Hashable, Sendable {
         streak = known
     }
 
-    /// Both together: what sending loops saw of the same outlet.
+    /// Combines the records that two sending loops keep for the same outlet.
     public func merged(with other: RefusalRecord) -> RefusalRecord {
         var result = self
         result.acceptedAt = max(acceptedAt, other.acceptedAt)
@@ -57,8 +57,8 @@ public struct RefusalRecord: Hashable, Sendable {
         return result
     }
 
-    /// How long everything that was tried has been refused, in milliseconds; nil when something was taken since, or
-    /// nothing was tried for so long that nobody can tell.
+    /// For how many milliseconds every request has been refused; nil after a success, or if the last refusal is more
+    /// than `lately` milliseconds old.
     public func refusedMilliseconds(now: Int64, within lately: Int64) -> Int64? {
         guard let streak, now - streak.last <= lately else { return nil }
         return max(0, now - max(streak.since, acceptedAt))

@@ -1,39 +1,39 @@
-/// Which tokens APNs has taken before, and who brings tokens that it does not know.
+/// Tracks which tokens APNs has accepted and which producers (warrantors) supply bad ones, to choose a lane's outlet.
 ///
-/// APNs closes a connection after some tens of bad tokens, and takes whoever opens one after the other for an attacker.
-/// So a token has to prove itself on connections of its own before it goes where others are served; and whoever has
-/// brought many bad ones tries his next ones apart from everybody else's.
+/// APNs closes a connection after some tens of bad tokens, and treats frequent reconnecting as an attack. So a token
+/// uses separate connections until APNs has accepted it, and new tokens from producers with many bad ones use a third
+/// set of connections.
 struct TokenTrust: Sendable {
     private struct Warrantor {
-        /// What it has left of bad tokens that nobody minds.
+        /// How many more bad tokens are tolerated from this producer.
         var patience: TokenBucket
         var doubtedUntil = Int64.min
     }
 
-    /// Bad tokens that everybody may bring at once, and over a long time: some always get lost between an app's builds.
+    /// The burst and rate of bad tokens tolerated per producer. Some always go bad between an app's builds.
     static let patience = Budget(capacity: 20, refillMillitokensPerSecond: 100)
-    /// How long somebody is doubted after his last bad token too many, in milliseconds.
+    /// How long a producer stays doubtful after it last exceeded `patience`, in milliseconds.
     static let doubtMilliseconds: Int64 = 600_000
-    /// Tokens of each of two generations that are remembered.
+    /// The most tokens remembered in each of the two generations.
     static let provenMax = 1 << 19
     static let warrantorsMax = 4096
 
-    /// By their hashes: one that is taken for another only goes where that one may.
+    /// Hashes of accepted tokens. A collision merely lets an unproven token use the proven outlet.
     private var proven: Set<Int> = []
     private var formerlyProven: Set<Int> = []
     private var warrantors: [UInt32: Warrantor] = [:]
-    /// The newest time that was told, in milliseconds since boot.
+    /// The latest time passed in, in milliseconds since boot.
     private var now = Int64.min
-    /// Else all go the same way.
+    /// When false, all tokens are treated as proven.
     private let isUsed: Bool
 
     init(isUsed: Bool) { self.isUsed = isUsed }
 
     mutating func advance(_ now: Moment) { self.now = max(self.now, now.bootMilliseconds) }
 
-    /// Where a lane leaves, by the index of the outlet.
+    /// The index of the outlet that a lane should use.
     func outlet(of lane: Lane) -> Int {
-        // One silence concerns everybody who was there; who is there each time may be its cause.
+        // One silence hits every lane on the connection, but a lane that is hit repeatedly may be the cause.
         if lane.silences > 1 {
             let isChannel = lane.destination.kind == .channel
             return Outlet(app: lane.destination.app, broadcast: isChannel, trust: .stuck).index

@@ -1,21 +1,21 @@
-/// What became of the addresses of one host lately, and so in which order the next connection tries them. Shared by all
-/// that connect to the host.
+/// Remembers which addresses of a host recently worked or failed, and orders them for the next connection. All
+/// connections to the host share one book.
 public struct AddressBook<Address: Hashable & Sendable>: Sendable {
     /// How long an address that failed comes after the others.
     private static var memoryMilliseconds: Int64 { 600_000 }
-    /// Far more than a host has; those of a name server that invents them are forgotten.
+    /// Bounds memory if DNS keeps returning new addresses. Far more than a real host has.
     private static var addressesMax: Int { 256 }
 
-    /// The one that served last: it goes first even when its connection was lost, since that says nothing against it.
+    /// The address that connected last. It stays first after a lost connection, which need not be its fault.
     private var best: Address?
     private var failedAt: [Address: Int64] = [:]
 
-    /// Knows nothing yet.
+    /// Makes an empty book.
     public init() {}
 
-    /// The addresses that the name server has just given, best first: the one that served last, then those of which
-    /// nothing is known in the name server's order, then those that failed, the latest last. Among equals the families
-    /// take turns, because all addresses of one may be out of reach (RFC 8305 4).
+    /// Sorts resolved addresses: the one that connected last, then those without a recent failure in DNS order, then
+    /// failed ones, oldest failure first. In the middle group the address families alternate, because a whole family
+    /// may be unreachable (RFC 8305 4).
     public func order(_ found: [Address], now: Moment, family: (Address) -> Int32) -> [Address] {
         var taken: Set<Address> = []
         let found = found.filter { taken.insert($0).inserted }
@@ -39,20 +39,20 @@ public struct AddressBook<Address: Hashable & Sendable>: Sendable {
         return addresses.indices.sorted { (turns[$0], $0) < (turns[$1], $1) }.map { addresses[$0] }
     }
 
-    /// A connection to it is ready.
+    /// Notes that a connection to the address is ready.
     public mutating func served(_ address: Address) {
         best = address
         failedAt[address] = nil
     }
 
-    /// No connection to it came about while it had time for one. When all fail, the one that served last still goes
-    /// first: it will be there again when the way is free.
+    /// Notes that connecting failed or took too long. The address that connected last stays first: if all addresses
+    /// fail, it is likely to work again once the network recovers.
     public mutating func failed(_ address: Address, now: Moment) {
         if failedAt.count >= Self.addressesMax { failedAt = [:] }
         failedAt[address] = now.bootMilliseconds
     }
 
-    /// Connections to it are of no use: others go first.
+    /// Notes that connections to the address open but do not serve requests, so that other addresses go first.
     public mutating func disappointed(_ address: Address, now: Moment) {
         if best == address { best = nil }
         failed(address, now: now)

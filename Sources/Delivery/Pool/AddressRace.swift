@@ -1,15 +1,14 @@
-/// One wanted connection to a host with several addresses, as a machine without sockets: some may swallow every packet,
-/// and nobody shall wait for that (RFC 8305, "Happy Eyeballs").
+/// A pure state machine that races a host's addresses for one connection, so that an address that drops all packets
+/// causes little delay (RFC 8305, "Happy Eyeballs").
 ///
-/// The best address begins. When it has said nothing for a moment, the next one is tried beside it, and the first that
-/// is ready wins. Never are more than two under way: connections that are opened and not used look like an attack
-/// (Docs/APNs.md 1.6).
+/// The best address is tried first. If it does not respond soon, the next is tried in parallel, and the first to be
+/// ready wins. At most two attempts run at once, because unused connections look like an attack (Docs/APNs.md 1.6).
 public struct AddressRace<Address: Hashable & Sendable>: Sendable {
     /// What is to be done now.
     public enum Step: Hashable, Sendable {
-        /// Begin to connect to it.
+        /// Start connecting to the address.
         case open(Address)
-        /// Give it up for another one, which follows at once.
+        /// Abandon the attempt to make room for the next address.
         case drop(Address)
     }
 
@@ -19,9 +18,9 @@ public struct AddressRace<Address: Hashable & Sendable>: Sendable {
         var isHeard = false
     }
 
-    /// How long an address is tried alone while nobody answers there.
+    /// How long an address that has not responded is tried before a second attempt starts.
     public static var aloneMilliseconds: Int64 { 250 }
-    /// How long it is tried alone when somebody does, and at least while others wait for its place.
+    /// That delay for an address that has responded; also the least time before an attempt may be dropped.
     public static var patienceMilliseconds: Int64 { 1_000 }
 
     private var waiting: ArraySlice<Address>
@@ -35,7 +34,7 @@ public struct AddressRace<Address: Hashable & Sendable>: Sendable {
     /// Whether nothing is under way and nothing is left to be tried.
     public var isLost: Bool { waiting.isEmpty && running.isEmpty }
 
-    /// When `step` has something to say by time alone, in milliseconds since boot; nil: never.
+    /// When `step` is next due, in milliseconds since boot; nil if no address is waiting.
     public var nextDeadline: Int64? {
         guard !waiting.isEmpty else { return nil }
         guard let last = running.last else { return 0 }
@@ -45,8 +44,8 @@ public struct AddressRace<Address: Hashable & Sendable>: Sendable {
         return due
     }
 
-    /// The next thing to be done; call it until it says nil. `mayOpenBeside`: one connection more than needed could be
-    /// afforded now.
+    /// Returns the next action; call it until it returns nil. `mayOpenBeside` is whether the connection rate limit
+    /// allows a parallel attempt now.
     public mutating func step(now: Moment, mayOpenBeside: Bool) -> Step? {
         guard let due = nextDeadline, due <= now.bootMilliseconds, let next = waiting.first else { return nil }
         guard running.isEmpty || mayOpenBeside else {
@@ -59,19 +58,19 @@ public struct AddressRace<Address: Hashable & Sendable>: Sendable {
         return .open(next)
     }
 
-    /// Somebody answers at the address; the handshake goes on.
+    /// Notes that the address has responded and the handshake is in progress.
     public mutating func heard(_ address: Address) {
         for at in running.indices where running[at].address == address { running[at].isHeard = true }
     }
 
-    /// One has failed. `isHeard`: somebody answered there and it came to nothing. That is a connection for the peer, so
-    /// the next address is left to the next attempt, which comes after a pause.
+    /// Notes a failed attempt. If the peer had responded (`isHeard`), it counts the attempt as a connection, so the
+    /// remaining addresses are left for the next race, which starts after a back-off.
     public mutating func failed(_ address: Address, isHeard: Bool) {
         running.removeAll { $0.address == address }
         if isHeard { waiting = [] }
     }
 
-    /// One is ready. Returns those that had begun before it and are slower.
+    /// The addresses whose attempts started before the winner's and are still running.
     public func overtaken(by winner: Address) -> [Address] {
         running.prefix { $0.address != winner }.map(\.address)
     }

@@ -1,12 +1,12 @@
-/// Whether APNs believes the credentials of an origin. A refusal concerns every request alike, so after a few the
-/// pool stops and only tries now and then: hammering with wrong credentials looks like an attack.
+/// A circuit breaker for an origin's credentials. A refusal affects all requests, so after a few the pool stops and
+/// sends only occasional trials: repeated requests with wrong credentials look like an attack.
 struct Circuit: Sendable {
     enum State: Sendable, Equatable {
-        /// Requests flow; so many refusals came in a row.
+        /// Requests are sent; `refusals` counts consecutive refusals.
         case closed(refusals: Int)
         /// Nothing is sent until then.
         case open(untilMilliseconds: Int64)
-        /// One request at a time finds out.
+        /// One request at a time tests the credentials.
         case trying
     }
 
@@ -35,7 +35,7 @@ struct Circuit: Sendable {
         }
     }
 
-    /// Notes that credentials were believed; true when that ends a trial.
+    /// Notes that APNs accepted the credentials; returns true if that ends a trial.
     mutating func believed() -> Bool {
         // An answer that was still under way when the circuit opened proves nothing about now.
         guard !isOpen else { return false }
@@ -45,12 +45,12 @@ struct Circuit: Sendable {
         return ended
     }
 
-    /// Lets one request find out, once the time has come.
+    /// Starts a trial once the wait is over.
     mutating func tick(_ now: Moment) {
         if let deadline, deadline <= now.bootMilliseconds { state = .trying }
     }
 
-    /// New credentials: find out at once.
+    /// Starts a trial immediately, because the credentials have changed.
     mutating func renew() {
         if isOpen { state = .trying }
     }

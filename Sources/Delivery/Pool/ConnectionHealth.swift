@@ -1,4 +1,4 @@
-/// Why a connection that lives is replaced all the same.
+/// Why a connection is replaced although it is still open.
 public enum Sickness: UInt8, Hashable, Sendable, CaseIterable {
     /// It answers with errors of the server (5xx).
     case serverErrors
@@ -19,7 +19,7 @@ public enum Sickness: UInt8, Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// What goes wrong while every connection has it.
+    /// The text for when the whole pool has this sickness.
     var trouble: String {
         switch self {
         case .serverErrors: "APNs answers with errors of the server"
@@ -29,7 +29,7 @@ public enum Sickness: UInt8, Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// The same as one word, for figures.
+    /// A one-word label for metrics.
     public var word: String {
         switch self {
         case .serverErrors: "server-errors"
@@ -40,8 +40,7 @@ public enum Sickness: UInt8, Hashable, Sendable, CaseIterable {
     }
 }
 
-/// What the requests of one connection met lately. Only they show whether it is of any use: a sick connection may
-/// answer every PING.
+/// Judges a connection by the recent outcomes of its requests, because a sick connection may still answer every PING.
 struct ConnectionHealth: Sendable {
     /// Requests that were not served since the last one that was.
     private(set) var failures = 0
@@ -49,11 +48,11 @@ struct ConnectionHealth: Sendable {
     /// Requests that were served since the last one that was not.
     private(set) var servedInARow = 0
     private var cause = Sickness.serverErrors
-    /// Resets still to come because the peer lowered its limit: they say nothing (Docs/APNs.md 1.3).
+    /// Expected resets after the peer lowered its stream limit. They do not count as failures (Docs/APNs.md 1.3).
     private var pardons = 0
 
-    // Lateness is told by counting alone: of the requests that had been started one to two laps ago, at least so many
-    // are unanswered as have not ended since the connection was opened.
+    // Late requests are detected without a timestamp per request. Time is divided into laps. If more requests had
+    // started before the previous lap than have ended by now, at least that many have waited longer than a lap.
     private var lapEndsAt: Int64
     private var started = Marked()
     private var served = Marked()
@@ -104,7 +103,7 @@ struct ConnectionHealth: Sendable {
         ended += 1
     }
 
-    /// A request was served; returns whether others are not being left behind.
+    /// Notes a served request; returns true if no other request is late.
     mutating func serve(_ now: Moment, _ settings: PoolSettings) -> Bool {
         end(now, settings)
         served.now += 1
@@ -131,7 +130,7 @@ struct ConnectionHealth: Sendable {
         turn(now, settings)
         if failures >= settings.failuresMax { return cause }
         if failures > 1, failedSince + settings.failingMilliseconds <= now.bootMilliseconds { return cause }
-        // Some trouble among many successes is no illness; a third of all is.
+        // Occasional failures are tolerated, but not a third of all recent requests.
         if failed.recent >= 2 * settings.failuresMax, failed.recent * 2 >= served.recent { return cause }
         return late > 0 && late * 4 >= served.recent ? .late : nil
     }

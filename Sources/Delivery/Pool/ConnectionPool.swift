@@ -1,19 +1,17 @@
-/// The connections of one origin (one app's credentials towards one host), as a machine without sockets. Runs on an
-/// apns loop.
+/// A pure state machine for the connections of one origin (one app's credentials and one host). Runs on an apns loop.
 ///
-/// ### What it holds to
-/// One stream on a connection until the first answer to a valid token, then the least of the configured limit and
-/// the peer's as it changes. A connection that got GOAWAY leaves at once and is replaced at once; its requests
-/// finish. New connections are bounded in number, wait longer after each failure, and are limited in rate. Refused
-/// credentials stop the pool until a trial succeeds.
+/// ### Rules
+/// A connection carries one stream until APNs has accepted the provider token, then the lower of our limit and the
+/// peer's. After GOAWAY it is replaced at once and its open requests finish. New connections are limited in number and
+/// rate, and back off after failures. Refused credentials stop the pool until a trial succeeds.
 ///
-/// A connection whose requests are not served is sick, however well it answers PING: it is replaced. When the new one
-/// serves nothing either, the fault is not the connection's, and further ones are opened with growing pauses only.
+/// A connection that does not serve its requests is sick and is replaced, even if it answers PING. If the replacement
+/// serves nothing either, the fault is elsewhere, and further replacements back off.
 ///
 /// ### Use
-/// Tell it how many requests wait (`need`), ask `choose` before each request and say `requestStarted`; every
-/// request ends with one `requestFinished`, or together with its connection by `closed`. Say `heard` whenever bytes
-/// came in, and call `tick` when `nextDeadline` passes. Inputs about unknown connections are counted and ignored.
+/// Call `need` with the number of waiting requests, then `choose` and `requestStarted` for each request. A request ends
+/// with one `requestFinished`, or with its connection's `closed`. Call `heard` whenever bytes arrive, and `tick` when
+/// `nextDeadline` passes. Inputs about unknown connections are counted and ignored.
 public struct ConnectionPool: Sendable {
     /// The knobs, each within its range.
     public let settings: PoolSettings
@@ -27,12 +25,12 @@ public struct ConnectionPool: Sendable {
     private var lastID: UInt64 = 0
     /// Connections in a row that ended before their first answer.
     private var failures = 0
-    /// Attempts in a row from which no connection came.
+    /// Consecutive attempts that failed to connect at all.
     private var misses = 0
     private var connectNotBefore = Int64.min
     /// Since when there is no connection that is open, in milliseconds since boot; nil while there is one.
     private var lostAt: Int64?
-    /// Since when attempts fail although it matters; nil while they do not.
+    /// Since when connecting has failed in a way that `noteMissed` counts; nil otherwise.
     private var missedAt: Int64?
     private var hasBeenOpen = false
     private var churn: TokenBucket
@@ -44,7 +42,7 @@ public struct ConnectionPool: Sendable {
     private var replaceNotBefore = Int64.min
     /// When a request was served last, in milliseconds since boot.
     private var servedAt = Int64.min
-    /// Since when nothing was served although it was tried, and why; nil while all is well.
+    /// Since when and why all attempts have failed; nil while the pool is healthy.
     public private(set) var trouble: PoolTrouble?
     private static let unreachable = "no connection can be made"
     private var random: SplitMix64
@@ -72,7 +70,7 @@ public struct ConnectionPool: Sendable {
         return false
     }
 
-    /// Requests on connections that are not being left.
+    /// Requests in flight on open connections, excluding draining ones.
     private var openInUse: Int { connections.reduce(0) { $0 + ($1.isOpen ? $1.inUse : 0) } }
 
     /// Requests under way on all connections.
@@ -144,8 +142,8 @@ public struct ConnectionPool: Sendable {
         grow(now, &effects)
     }
 
-    /// Requests are about to be handed out: those connections that may have died without a word get none before they
-    /// have given a sign of life, and are asked for it if no other has room.
+    /// Call before dispatching requests. A connection that was idle for a while may have died unnoticed, so it gets no
+    /// request until the peer sends something. It is pinged if no other connection has room.
     public mutating func wake(now: Moment, into effects: inout [PoolEffect]) {
         for at in connections.indices where connections[at].isOpen && connections[at].inUse == 0 {
             let silence = now.bootMilliseconds - connections[at].heardAt
@@ -239,7 +237,7 @@ public struct ConnectionPool: Sendable {
         forgiveConnections()
     }
 
-    /// Nothing may be sent for hours, and then only a connection that lives says that trouble with another one is over.
+    /// Clears trouble that affected no request. An idle pool may not see a success to clear it for hours.
     private mutating func forgiveConnections() {
         if trouble?.metRequests == false { trouble = nil }
     }
@@ -270,11 +268,11 @@ public struct ConnectionPool: Sendable {
         if connections[at].isOpen { reward(at, now) }
         let connection = connections.remove(at: at)
         noteLoss(now.bootMilliseconds)
-        // One that never answered tells of trouble at the peer; one that served and ended does not.
+        // Only a connection that ends before its first answer indicates trouble at the peer.
         if connection.isLive, !connection.isProven {
             noteFailure(now, isReached: connection.isOpen)
             let reason = connection.isConnecting ? Self.unreachable : "connections end before they serve"
-            // Its requests may have been told to end before it.
+            // Use `started`, not `inUse`: the requests may already have been reported as finished.
             suffer(reason, now, metRequests: connection.started > 0)
         }
         if cause == .credentialsRefused { refuse("certificate refused", now, atOnce: true, &effects) }
@@ -315,10 +313,9 @@ public struct ConnectionPool: Sendable {
         if circuit.isTrying { return live == 0 && (waiting > 0 || settings.connectionsMin > 0) }
         if live < settings.connectionsMin { return true }
         guard live < settings.connectionsMax, waiting > room else { return false }
-        // More of them are no cure: a sick one is replaced when it is time.
+        // More connections do not cure sickness; `examine` replaces the sick one when its back-off allows.
         if connections.contains(where: { $0.isOpen && $0.sickness != nil }) { return false }
-        // One that is being opened or woken, or that shows its real limit after its first answer, may be all that is
-        // needed.
+        // Wait for a connection that is opening, being woken or still unproven: it may soon have enough room.
         return !connections.contains {
             $0.isConnecting || $0.isOpen && ($0.wokenAt != nil || !$0.isProven && $0.allowed(settings) > 0)
         }
@@ -350,8 +347,8 @@ public struct ConnectionPool: Sendable {
         effects.append(.connect(id))
     }
 
-    /// Whether another address may be tried beside one that says nothing: a connection that is not needed in the end
-    /// counts like others.
+    /// Whether the connection rate limit allows trying a second address in parallel. The connection that loses the race
+    /// counts against the limit too.
     public mutating func mayTryBeside(now: Moment) -> Bool {
         churn.refill(bootMilliseconds: now.bootMilliseconds)
         return churn.holds(1)
@@ -368,8 +365,8 @@ public struct ConnectionPool: Sendable {
         lostAt = time
     }
 
-    /// A host that never answered and that nothing is sent to is missed by nobody. One that did is missed by every node
-    /// alike when it fails, whoever has the requests: so they do not hand them to and fro.
+    /// Starts counting the host as missed if requests wait or it was reachable before. The second condition makes idle
+    /// nodes report an outage of APNs too, so that nodes do not pass shards back and forth.
     private mutating func noteMissed(_ now: Moment) {
         guard missedAt == nil, lostAt != nil, misses > 0, waiting > 0 || hasBeenOpen else { return }
         missedAt = now.bootMilliseconds
@@ -377,7 +374,7 @@ public struct ConnectionPool: Sendable {
 
     private mutating func noteFailure(_ now: Moment, isReached: Bool) {
         counters.failedConnects += 1
-        // Counted apart: a long outage must not make the first mishap after it a long one too.
+        // Count the two separately, so that the first failure after a long outage does not get a long back-off.
         if isReached { failures = min(failures + 1, 64) } else { misses = min(misses + 1, 64) }
         var wait = settings.connect.delay(failures: isReached ? failures : misses, random: &random)
         if !isReached { wait = min(wait, settings.unreachableWaitMilliseconds) }
@@ -412,7 +409,7 @@ public struct ConnectionPool: Sendable {
         }
     }
 
-    /// Certificate trouble may be said in a GOAWAY only (Docs/APNs.md 1.4); it is classified like an answer's reason.
+    /// APNs may report a bad certificate only in a GOAWAY (Docs/APNs.md 1.4), so its reason is classified too.
     private mutating func considerGoAway(_ reason: Reason, _ now: Moment, _ effects: inout [PoolEffect]) {
         let verdict = AnswerClassifier.classify(.device, Answer(status: 400, reason: reason))
         guard case .configuration(.credentials) = verdict.reaction else { return }
@@ -426,7 +423,7 @@ public struct ConnectionPool: Sendable {
         counters.refusals += 1
         effects.append(.report(.credentialsRefused(reason: reason, retryInMilliseconds: wait)))
         suffer("APNs refuses the credentials: \(reason)", now)
-        // A trial on a new connection is worth more, but not one every few seconds for days.
+        // Prefer a new connection for the trial, but back off so as not to reconnect every few seconds for days.
         guard now.bootMilliseconds >= replaceNotBefore else { return }
         pauseReplacement(now)
         drainAll(now, &effects)
@@ -447,7 +444,7 @@ public struct ConnectionPool: Sendable {
         if trouble != nil { trouble = nil }
     }
 
-    /// What makes reconnecting look like an attack are connections without use; one that served may be followed sooner.
+    /// Refunds a rate limit token for a connection that served well: only unused connections look like an attack.
     private mutating func reward(_ at: Int, _ now: Moment) {
         guard !connections[at].isRewarded, connections[at].health.servedCount >= settings.proofOfHealth else { return }
         connections[at].isRewarded = true
@@ -461,7 +458,7 @@ public struct ConnectionPool: Sendable {
     private mutating func blame(
         _ at: Int, _ sickness: Sickness, _ answer: Answer?, _ now: Moment, _ effects: inout [PoolEffect]
     ) {
-        // Those that are being left have been judged, or were told to go.
+        // A draining or closing connection needs no diagnosis.
         guard connections[at].isOpen else { return connections[at].health.end(now, settings) }
         connections[at].health.fail(sickness, now, settings)
         suffer(answer.map { "APNs answers \($0.named(now: now))" } ?? sickness.trouble, now)
@@ -498,8 +495,8 @@ public struct ConnectionPool: Sendable {
             now.bootMilliseconds + settings.replacement.delay(failures: fruitless, random: &random)
     }
 
-    /// When a sick connection may be left: a poor one is better than none, so another must be allowed, and one more
-    /// for whatever comes next.
+    /// When a sick connection may be replaced. A poor connection is better than none, so the rate limit must allow its
+    /// replacement and one spare.
     private var mayReplaceAt: Int64 { max(replaceNotBefore, connectNotBefore, churn.nextAt(2)) }
 
     private func healthDeadline(_ connection: PooledConnection) -> Int64? {

@@ -17,7 +17,7 @@ public enum PoolEffect: Hashable, Sendable {
     case close(ConnectionID, CloseReason)
     /// Send a PING; `pong` may follow.
     case ping(ConnectionID)
-    /// We, not the peer, end it: start no more requests, let those under way finish. `close` follows.
+    /// Retire the connection on our initiative: start no more requests and let open ones finish. `close` follows.
     case drain(ConnectionID)
     /// Something that an operator should know.
     case report(PoolReport)
@@ -33,7 +33,7 @@ public enum CloseReason: UInt8, Hashable, Sendable {
     case connectTimeout
     /// A PING was not answered.
     case silent
-    /// It lives but serves nothing, and its last requests are wanted back.
+    /// It is sick, and its remaining requests are to be retried on another connection.
     case sick
     /// It was still being opened when the pool no longer wanted it.
     case unwanted
@@ -57,7 +57,7 @@ public enum RequestEnd: Hashable, Sendable {
     case reset
     /// Given up by us after its time-out.
     case timedOut
-    /// Together with its connection, of which `closed` tells.
+    /// Ended with its connection, which is reported separately through `closed`.
     case cutOff
 }
 
@@ -73,11 +73,11 @@ public enum PoolReport: Hashable, Sendable {
     case trusted(ConnectionID)
     /// A connection is needed, but too many were opened lately.
     case churnLimited
-    /// A connection takes no more requests because of what they met; `answer` is the last thing that it said, if any.
+    /// A sick connection is being replaced; `answer` is its last answer, if any.
     case replaced(ConnectionID, Sickness, answer: String?)
 }
 
-/// Nothing was served since then, although it was tried.
+/// A period in which all of a pool's attempts to connect or send have failed.
 public struct PoolTrouble: Hashable, Sendable {
     /// When it began, in milliseconds since boot.
     public var sinceBootMilliseconds: Int64
@@ -85,26 +85,25 @@ public struct PoolTrouble: Hashable, Sendable {
     public var reason: String
     /// When that was, in milliseconds since boot.
     public var lastBootMilliseconds: Int64
-    /// Whether requests met it, and not only connections that had none: those are well again as soon as one is open.
+    /// Whether requests were affected. If not, the trouble ends as soon as a connection works.
     var metRequests: Bool
 
-    /// For how long attempts have failed. What is not tried again is not missed, so the time after the last attempt
-    /// does not count.
+    /// The time from the first failure to the last. Later time does not count, because nothing was tried in it.
     public var milliseconds: Int64 { max(0, lastBootMilliseconds - sinceBootMilliseconds) }
 
-    /// Whether it still says something. Where anything waits it is tried again before that; what was not tried again
-    /// has expired or gone elsewhere, and nobody misses it.
+    /// Whether the last failure is recent enough to report. Waiting requests are retried within `recentMilliseconds`,
+    /// so after that the affected events have expired or moved elsewhere.
     public func isRecent(bootMilliseconds: Int64) -> Bool {
         bootMilliseconds - lastBootMilliseconds <= Self.recentMilliseconds
     }
 
-    /// Longer than any pause between two attempts, with the time that one of them may take.
+    /// Longer than the longest pause between two attempts plus the duration of an attempt.
     static let recentMilliseconds: Int64 = 60_000
 }
 
 /// What a pool counted since it was made.
 public struct PoolCounters: Hashable, Sendable {
-    /// Connections asked for, and those made to other addresses beside them.
+    /// Connections requested, plus those that were made but lost an address race.
     public var connects = 0
     /// Connections that ended before their first answer.
     public var failedConnects = 0

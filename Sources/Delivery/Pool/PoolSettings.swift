@@ -11,19 +11,19 @@ public struct PoolSettings: Hashable, Sendable {
     public var requestsPerConnectionMax: Int
     /// Most time for TCP, TLS and the first SETTINGS.
     public var connectTimeoutMilliseconds: Int64
-    /// The same for the first attempt; it doubles with each failure, so that an answer that was lost does not cost the
-    /// whole.
+    /// The time-out of the first attempt. It doubles with each failure up to `connectTimeoutMilliseconds`, so that one
+    /// lost packet does not cost the full time-out.
     public var connectPatienceMilliseconds: Int64
     /// Silence of an idle connection after which it is asked for a sign of life. Keeps the flow known to NAT
     /// devices; Apple finds an hour fine and libraries ping every 15 to 60 s (Docs/APNs.md 1.6).
     public var pingAfterIdleMilliseconds: Int64
-    /// Silence of an idle connection after which the next request waits for a sign of life. It costs a round trip; sent
-    /// into a dead connection the request would be seconds late, and silent, since it may have arrived.
+    /// Idle time after which the next request waits for a PING to be answered. That costs a round trip, but a request
+    /// sent into a dead connection would be seconds late and, since it may have arrived, replayed without its alert.
     public var quietAfterMilliseconds: Int64
     /// How long that request waits at most; then another connection is opened for it.
     public var wakeTimeoutMilliseconds: Int64
-    /// Silence with requests under way after which the peer is asked. With the time for the answer below the
-    /// request time-out, so that a dead connection is found before its requests time out one by one.
+    /// Silence with requests in flight after which a PING is sent. Together with `pongTimeoutMilliseconds` it is below
+    /// the request time-out, so that a dead connection is found before its requests time out one by one.
     public var pingAfterSilenceMilliseconds: Int64
     /// Time for the answer to a PING; then the connection is closed.
     public var pongTimeoutMilliseconds: Int64
@@ -44,19 +44,19 @@ public struct PoolSettings: Hashable, Sendable {
     /// Waiting between replacements of sick connections while the new ones serve nothing either: then the fault is not
     /// the connection's, and opening more of them would look like an attack.
     public var replacement: BackOff
-    /// Waiting between attempts to connect, while connections fail or end before their first answer. As long as refused
-    /// keys wait at most, so that APNs is found soon when it is well again; a connection each 15 s is no storm.
+    /// The back-off while connections fail or end before their first answer. Its maximum equals that of `circuit`: 15 s
+    /// detects recovery soon and does not flood APNs.
     public var connect: BackOff
-    /// Longest of these waits while no connection comes about at all: then there is nobody whom it could annoy, and the
-    /// way may be free again any moment.
+    /// The cap on `connect` while the host is unreachable: such attempts cannot burden APNs, and the network may
+    /// recover at any moment.
     public var unreachableWaitMilliseconds: Int64
-    /// Connections per time: APNs takes opening and closing repeatedly for an attack (Docs/APNs.md 1.6).
+    /// The rate limit for new connections. APNs treats frequent reconnecting as an attack (Docs/APNs.md 1.6).
     public var churn: Budget
-    /// A connection that served well before it had to be left earns its successor, one in this time.
+    /// Replacing a connection that served well is not charged to `churn`, at most once in this interval.
     public var earnedAfterMilliseconds: Int64
     /// Refused credentials in a row after which the pool stops.
     public var refusalsMax: Int
-    /// Waiting between trials while credentials are refused. The first comes soon: it may have been the connection.
+    /// The back-off between trials of refused credentials. It starts low, since the connection may be at fault.
     public var circuit: BackOff
     /// Errors, less successes, after which a connection gets a quarter of its streams. A bad device token counts four.
     public var penaltyMax: Int
@@ -91,7 +91,7 @@ public struct PoolSettings: Hashable, Sendable {
         penaltyMax = 40
     }
 
-    /// The same with every number moved into its range, so that the machine need not doubt them.
+    /// A copy with the numbers clamped to their valid ranges.
     func bounded() -> PoolSettings {
         var result = self
         result.connectionsMax = max(1, connectionsMax)

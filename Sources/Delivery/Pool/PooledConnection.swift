@@ -5,7 +5,7 @@ struct PooledConnection: Sendable {
         case open
         /// Takes no more requests; closed when the last has ended.
         case draining(deadline: Int64)
-        /// `close` was said; only `closed` is awaited.
+        /// The pool has emitted `close` and waits for `closed`.
         case closing
     }
 
@@ -19,9 +19,9 @@ struct PooledConnection: Sendable {
     var started = 0
     var heardAt: Int64
     var pingedAt: Int64?
-    /// It has said nothing for so long that it takes no request before it gives a sign of life.
+    /// The connection has been idle for so long that it takes no request until the peer sends something.
     var isQuiet = false
-    /// Since when a request waits for that sign.
+    /// Since when a request has waited for this quiet connection to answer a PING.
     var wokenAt: Int64?
     var starvedSince: Int64?
     /// Errors less successes, never negative.
@@ -30,7 +30,7 @@ struct PooledConnection: Sendable {
     var health: ConnectionHealth
     /// What is wrong with it; it is used only while there is no other, until it serves again or is replaced.
     var sickness: Sickness?
-    /// It has earned its successor, or had its chance to.
+    /// Whether the connection was already considered for a refund of its rate limit token.
     var isRewarded = false
     /// Since when it drains because it is sick.
     var givenUpAt: Int64?
@@ -66,7 +66,7 @@ struct PooledConnection: Sendable {
         wokenAt = nil
     }
 
-    /// When it is to be asked for a sign of life, or given up because it gave none.
+    /// When to send a PING or, if one is outstanding, to close the connection.
     func lifeDeadline(_ settings: PoolSettings) -> Int64? {
         guard isOpen || isDraining else { return nil }
         if let wokenAt { return wokenAt + settings.wakeTimeoutMilliseconds }
@@ -83,7 +83,7 @@ struct PooledConnection: Sendable {
         case .error: penalty += 1
         case .none: penalty -= verdict.isAccepted ? 1 : 0
         }
-        // Bounded above too, so that a long storm does not take as long to be forgiven.
+        // Cap the penalty so that the connection recovers quickly even after a long run of errors.
         penalty = min(max(penalty, 0), 2 * penaltyMax)
         if !isDistrusted, penalty >= penaltyMax {
             isDistrusted = true

@@ -1,16 +1,15 @@
 /// Whether APNs can be reached from here, as one pool sees it, or several together.
 public enum Reach: Hashable, Sendable {
-    /// Nobody wants to know: no connection is wanted, or APNs refuses the credentials, which other nodes would see too.
+    /// Not relevant: no connection is wanted, or APNs refuses the credentials, which would affect other nodes too.
     case idle
     /// There is a connection that answers, as far as is known.
     case reached
-    /// There is none although one is wanted, since then, in milliseconds since boot. `missedSince`: since when attempts
-    /// fail although requests wait, or although there was a connection before; nil while they do not.
+    /// A connection is wanted, but none has been open from `since` on. `missedSince` is when attempts began to fail
+    /// while requests waited or after an earlier connection; nil otherwise. Both are in milliseconds since boot.
     case lost(since: Int64, missedSince: Int64? = nil)
 
-    /// What two pools see together. One that reaches APNs is enough, and the later loss counts, but nothing makes up
-    /// for one that is missed: its requests may have a host of their own, or the other connection is left from better
-    /// times.
+    /// Combines two pools' views. `reached` wins, and of two losses the later counts. But a loss with `missedSince`
+    /// always wins: that pool may use another host, or the other pool's connection may predate the outage.
     public func merged(with other: Reach) -> Reach {
         switch (self, other) {
         case (.lost(let one, let oneMissed), .lost(let another, let otherMissed)):

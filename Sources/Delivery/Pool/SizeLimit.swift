@@ -1,10 +1,10 @@
-/// Whether only small requests reach the peer: on some ways large packets vanish without a word.
+/// Detects that only small requests reach the peer, because some network paths silently drop large packets.
 public struct SizeLimit: Hashable, Sendable {
     /// The smallest payload that got lost and the largest that arrived, in bytes.
     public struct Finding: Hashable, Sendable {
-        /// All that got lost were at least so large.
+        /// The size of the smallest payload that was lost.
         public var lost: Int
-        /// All that arrived since the first loss were at most so large.
+        /// The size of the largest payload that arrived since the first loss.
         public var arrived: Int
     }
 
@@ -12,7 +12,7 @@ public struct SizeLimit: Hashable, Sendable {
     private var lostMin = Int.max
     private var arrivedMax = 0
 
-    /// Nothing is known yet. Make it at the first loss: what arrived before that says nothing of now.
+    /// Makes an empty record. Create it at the first loss, because the path may have changed since earlier successes.
     public init() {}
 
     /// A request got no answer although it was alone on its connection.
@@ -21,7 +21,7 @@ public struct SizeLimit: Hashable, Sendable {
         lostMin = min(lostMin, bytes)
     }
 
-    /// A request was answered. Nil: one that is as large as those that got lost, so size is not the reason.
+    /// The record after an answered request; nil if it was as large as a lost one, so that size is not the cause.
     public func arrived(_ bytes: Int) -> SizeLimit? {
         guard bytes < lostMin else { return nil }
         var result = self
@@ -29,7 +29,7 @@ public struct SizeLimit: Hashable, Sendable {
         return result
     }
 
-    /// What can be said honestly; nil: nothing.
+    /// The finding, once two requests were lost and a smaller one arrived; nil before.
     public var finding: Finding? {
         lostCount > 1 && arrivedMax > 0 ? Finding(lost: lostMin, arrived: arrivedMax) : nil
     }

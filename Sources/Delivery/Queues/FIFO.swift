@@ -1,5 +1,4 @@
-/// First in, first out, without moving elements on every removal. Inlinable: it lies on the way of every event in more
-/// than one module.
+/// A queue that does not move its elements on every removal. Inlinable, because several modules use it for every event.
 public struct FIFO<Element> {
     @usableFromInline var items: [Element] = []
     @usableFromInline var head = 0

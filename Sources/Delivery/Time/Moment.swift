@@ -20,13 +20,13 @@ public struct Moment: Hashable, Sendable {
     }
 }
 
-/// Times that somebody else wrote: a producer, a disk, another node. They may be any number.
+/// Bounds for untrusted times from a producer, a disk or another node, which may be any number.
 extension Moment {
     /// The last millisecond of the year 9999. Far enough from the largest number that any span may be added, and
     /// early enough that it still is a date everywhere.
     public static let lastMilliseconds: Int64 = 253_402_300_799_999
 
-    /// Milliseconds since 1970, moved to the nearest time that one may calculate with.
+    /// Clamps milliseconds since 1970 to a range in which arithmetic cannot overflow.
     @inlinable
     public static func bounded(milliseconds: Int64) -> Int64 { min(max(milliseconds, 0), lastMilliseconds) }
 

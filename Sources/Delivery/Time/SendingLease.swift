@@ -1,15 +1,15 @@
-/// Until when a node may send, and by which clock: what its sending loops are told.
+/// Tells a node's sending loops until when they may send, and what time the cluster has agreed on.
 ///
-/// A lease is counted by the clock of the boot. That one may stand still while a virtual machine is paused, so the wall
-/// clock is looked at too: the lease ends by whichever clock says so first, and it does not hold at all once the wall
-/// clock was set, until the coordinator has found it right again.
+/// The lease is measured on the boot clock. That clock may stop while a virtual machine is paused, so the wall clock is
+/// checked too: the lease ends as soon as it has expired on either clock. A step of the wall clock invalidates the
+/// lease until the coordinator has verified the clock again.
 public struct SendingLease: Hashable, Sendable {
-    /// A wall clock that jumps by more than this against the clock of the boot was set, or the machine was paused.
+    /// A larger jump of the wall clock against the boot clock means that it was set or the machine was paused.
     public static let stepMilliseconds: Int64 = 500
 
     /// When it ends, in milliseconds since boot; `Int64.max`: never.
     public var untilBootMilliseconds: Int64
-    /// How far the right time is ahead of the clock of the boot, in milliseconds; nil where nobody judges clocks.
+    /// The agreed time minus the boot clock, in milliseconds; nil if clocks are not checked.
     public var clockMilliseconds: Int64?
 
     /// Makes a lease; without `clockMilliseconds` the wall clock counts as right, whatever it shows.
@@ -18,7 +18,7 @@ public struct SendingLease: Hashable, Sendable {
         self.clockMilliseconds = clockMilliseconds
     }
 
-    /// Whether it holds at the moment that the machine's clocks show.
+    /// Whether the lease is valid at `now`, an uncorrected reading of the machine's clocks.
     public func isHeld(at now: Moment) -> Bool {
         guard untilBootMilliseconds < .max else { return true }
         guard let clockMilliseconds else { return now.bootMilliseconds < untilBootMilliseconds }
@@ -27,7 +27,7 @@ public struct SendingLease: Hashable, Sendable {
             && now.bootMilliseconds + max(0, step) < untilBootMilliseconds
     }
 
-    /// The moment with the right time in the place of what the wall clock shows.
+    /// `now` with its wall time replaced by the agreed time.
     public func corrected(_ now: Moment) -> Moment {
         guard let clockMilliseconds else { return now }
         return Moment(
@@ -36,8 +36,7 @@ public struct SendingLease: Hashable, Sendable {
 }
 
 extension Moment {
-    /// How far the wall clock is ahead of the clock of the boot: changes only when somebody sets the wall clock, or the
-    /// clock of the boot stands still.
+    /// The wall clock minus the boot clock. It changes only when the wall clock is set or the boot clock stops.
     @inlinable
     public var clockMilliseconds: Int64 { wallMilliseconds &- bootMilliseconds }
 }

@@ -4,15 +4,15 @@ internal import Loops
 internal import Messaging
 internal import Telemetry
 
-/// Who came, from where, what he wanted and what became of it: lines of the component `audit`, which Docs/Security.md
-/// describes. Threads: any.
+/// Logs connections, sessions and commands with their caller, address and result, as the component `audit`
+/// (Docs/Security.md). Threads: any.
 final class AuditLog: Sendable {
     private let log: Logger
     private let pace = Lock(AuditPace())
 
     init(_ log: Logger) { self.log = log.with("audit") }
 
-    /// Somebody was not let in.
+    /// Logs a refused connection.
     func refused(_ connection: RefusedConnection) {
         let fault = connection.fault
         let key = connection.key?.short ?? ""
@@ -30,7 +30,7 @@ final class AuditLog: Sendable {
                 ], leftOut))
     }
 
-    /// Somebody had no good token for the HTTP interface.
+    /// Logs an HTTP request without a valid token.
     func refused(_ fault: Fault, from address: String) {
         let leftOut = pace.withLock {
             $0.takeRefusal(of: fault.code.slug, from: address, now: Clock.bootMilliseconds())
@@ -45,7 +45,7 @@ final class AuditLog: Sendable {
                 ], leftOut))
     }
 
-    /// Somebody said `hello`; `refusal` is nil when he has a session now.
+    /// Logs a `hello`; `refusal` is nil if a session was opened.
     func session(_ who: Who, client: String, refusal: Code?) {
         let leftOut = pace.withLock {
             $0.take("session \(who.user)", perMinute: AuditPace.sessionsPerMinute, now: Clock.bootMilliseconds())
@@ -56,7 +56,7 @@ final class AuditLog: Sendable {
             fields(who.fields + ["client": .string(client), "result": .result(refusal?.slug)], leftOut))
     }
 
-    /// A command that changes something was carried out or refused, or one was refused for its sender's role.
+    /// Logs the result of a command that changes something, or of any command refused because of the caller's role.
     func command(_ command: AuditedCommand, refusal: String?) {
         let leftOut = pace.withLock {
             let through = command.who.through
@@ -68,7 +68,7 @@ final class AuditLog: Sendable {
         log.log(refusal == nil ? .notice : .warning, "command", fields(command.fields(result: refusal), leftOut))
     }
 
-    /// Tells of lines that were left out when no other line comes to do it.
+    /// Logs how many lines were suppressed for sources that have since gone quiet.
     func tellLeftOut(now bootMilliseconds: Int64) {
         for (source, count) in pace.withLock({ $0.forgetQuiet(now: bootMilliseconds) }) {
             log.warning("lines left out", ["source": .string(source), "left_out": .count(count)])

@@ -1,17 +1,17 @@
 internal import Gateway
 
-/// How many lines the audit log has room for: so many of each source in a minute. What is left out is counted, and told
-/// with the next line of the source, or when it has been quiet. Knows neither log nor clock.
+/// Limits audit lines per source and minute. Suppressed lines are counted, and the count is logged with the source's
+/// next line or once it has gone quiet. Uses neither the log nor a clock.
 ///
-/// Strangers have a table of their own: however many addresses somebody comes from, whoever has a name keeps his lines.
+/// Each kind of source has its own table, so a flood from many addresses cannot suppress lines about known callers.
 struct AuditPace {
     /// Whom a line is about.
     enum Kind: CaseIterable {
-        /// Somebody with a name that his certificate or token proves.
+        /// A caller authenticated by certificate or token.
         case named
-        /// An address.
+        /// An unauthenticated caller, known by address.
         case stranger
-        /// A node that says what others have asked it. It can make up names, and they take no lines from real ones.
+        /// A node that forwards commands. It could invent callers' names, so it must not use up their allowance.
         case node
     }
 
@@ -21,7 +21,7 @@ struct AuditPace {
         var usedAt: Int64
     }
 
-    /// Most sources of a kind that are told apart; all others of it share what one has.
+    /// The most sources tracked per kind; further sources share one allowance.
     static let accountsMax = 4096
     /// Lines about refused connections from one address, in a minute.
     static let refusalsPerMinute = 10
@@ -34,7 +34,7 @@ struct AuditPace {
 
     private var accounts: [Kind: [String: Account]] = [:]
 
-    /// Whether a line may be written now: how many were left out before it; nil: this one is, too.
+    /// Returns nil if the line must be suppressed, otherwise the number of lines suppressed before it.
     mutating func take(_ source: String, _ kind: Kind = .named, perMinute: Int, now: Int64) -> Int? {
         let isTold = accounts[kind]?[source] != nil || accounts[kind]?.count ?? 0 < Self.accountsMax
         let source = isTold ? source : ""
@@ -51,11 +51,11 @@ struct AuditPace {
         return account.leftOut
     }
 
-    /// The same for a refused connection. The same mistake of one address has a line a minute: clients try again many
-    /// times a second, and somebody else's mistake behind that address must still be seen.
+    /// Like `take`, for a refused connection. Each mistake gets one line per address and minute: clients retry many
+    /// times a second, and must not hide a different mistake of another client at the same address.
     mutating func takeRefusal(of mistake: String, from address: String, now: Int64) -> Int? {
         let source = address.isEmpty ? "unknown" : address
-        // Whoever makes up a new key for each connection fills no table.
+        // Check the address's limit first, so that a new key for each connection cannot fill the table.
         if let account = accounts[.stranger]?[source] {
             var limit = account.limit
             guard limit.take(now: now) else {
@@ -66,7 +66,7 @@ struct AuditPace {
         return take(source, .stranger, perMinute: Self.refusalsPerMinute, now: now).map { $0 + same }
     }
 
-    /// Forgets sources that are quiet; those of which lines were left out since their last one, with their number.
+    /// Forgets quiet sources, and returns those with suppressed lines that have not been reported yet.
     mutating func forgetQuiet(now: Int64) -> [(source: String, leftOut: Int)] {
         var told: [(source: String, leftOut: Int)] = []
         for kind in Kind.allCases {

@@ -2,7 +2,7 @@ internal import Gateway
 internal import Telemetry
 internal import Wire
 
-/// What the audit log says of people and their commands.
+/// The audit log's fields for callers and their commands.
 extension AuditedCommand {
     func fields(result: String?) -> LogFields {
         let (what, about) = request.whatAndAbout
@@ -11,7 +11,7 @@ extension AuditedCommand {
 }
 
 extension Who {
-    /// Who speaks, and from where; of his key the beginning.
+    /// The caller's identity and address. Only the first characters of the key are logged.
     var fields: LogFields {
         let key = String(credential.dropFirst(user.utf8.count + 1).prefix(8))
         return [
@@ -22,8 +22,7 @@ extension Who {
 }
 
 extension ProducerMessage {
-    /// The command in the words of the command line, and the name or thing that it is about. Neither payloads nor whole
-    /// tokens, and nobody's user ID.
+    /// The command's name on the command line, and its target. Never includes payloads, whole tokens or user IDs.
     fileprivate var whatAndAbout: (what: String, about: String) {
         switch self {
         case .hello, .ping, .bye, .batch: ("session", "")

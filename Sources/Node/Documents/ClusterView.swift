@@ -41,7 +41,7 @@ struct ClusterView {
         switch ShardsDocument.State(core, shard) {
         case .elsewhere, .copy: break
         case .behind: behind += 1
-        // Without a lease it is refused here, and may be served elsewhere by now.
+        // Without a lease this node refuses requests for the shard, and another node may own it by now.
         case .active where !core.hasLease(now: now): closed += 1
         case .active: active += 1
         case .opening, .waiting: opening += 1
@@ -59,7 +59,7 @@ struct ClusterView {
             })
     }
 
-    /// Who has to meet before there is a cluster: a lone voter asks everybody whether there is one.
+    /// The nodes that must meet to found the cluster. A lone voter first asks all nodes whether a cluster exists.
     private var founders: [String] {
         guard settings.voters.count == 1 else { return settings.voters }
         return settings.nodes.map(\.name) + settings.cluster.seedEndpoints.map(\.name)
@@ -71,7 +71,7 @@ struct ClusterView {
 
     // MARK: Troubles
 
-    /// What says whether all is well, as far as the core knows.
+    /// The inputs to the health check that come from the core.
     func facts(_ core: borrowing NodeCore) -> NodeFacts {
         var facts = NodeFacts(name: nodeName)
         facts.isRemoved = core.isRemoved
