@@ -92,15 +92,15 @@ public final class APNsService: Sendable {
         for loop in loops { loop.thread.wakeup.signal() }
     }
 
-    /// Sending is allowed while the lease holds; one that is over stops it at once. What waits goes on waiting, and a
-    /// connection with requests that have not left is closed rather than let them leave too late.
+    /// Sets the lease. Sending stops as soon as it ends: queued items stay queued, and connections with unsent requests
+    /// are closed so that those cannot arrive late.
     public func lease(_ lease: SendingLease) {
         fence.set(lease)
         for loop in loops { loop.thread.wakeup.signal() }
     }
 
-    /// Forgets everything of these tickets that was offered before: nothing of it is sent or reported any more, except
-    /// that what is under way may still arrive. False when a loop could not be told: say it again.
+    /// Drops all earlier offers with these tickets without reports; requests in flight may still arrive. Returns false
+    /// if a loop's mailbox refused the command, in which case call it again.
     public func withdraw(tickets: [UInt64]) -> Bool {
         guard !tickets.isEmpty else { return true }
         var isTaken = true
@@ -110,7 +110,7 @@ public final class APNsService: Sendable {
         return isTaken
     }
 
-    /// FNV-1a over the address: the same in every run, so that a restart finds its way in old logs.
+    /// Chooses a loop by FNV-1a of the address. The hash is stable across restarts, so that logs stay comparable.
     private func loop(of destination: Destination) -> Int {
         var hash: UInt64 = 0xCBF2_9CE4_8422_2325 ^ UInt64(destination.app)
         for byte in destination.address { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01B3 }
@@ -137,10 +137,10 @@ public final class APNsService: Sendable {
     /// Requests under way on all loops, at most a tenth of a second ago.
     public var inFlight: Int { loops.reduce(0) { $0 + $1.figures.withLock(\.inFlight) } }
 
-    /// Whether APNs can be reached: each host that requests wait for, or else any, on any loop.
+    /// Whether APNs is reachable, combined over all loops by `Reach.merged(with:)`.
     public var reach: Reach { loops.reduce(.idle) { $0.merged(with: $1.reach.withLock { $0 }) } }
 
-    /// Whether the threads that send and manage still turn, whatever APNs does. The time is that since boot.
+    /// Whether the sending and management threads are responsive, regardless of APNs. `now` is the time since boot.
     public func loopsTurn(nowMilliseconds now: Int64) -> Bool {
         management.heartbeat.isHeard(nowMilliseconds: now)
             && loops.allSatisfy { $0.heartbeat.isHeard(nowMilliseconds: now) }
@@ -201,10 +201,10 @@ public final class APNsService: Sendable {
         return app
     }
 
-    /// Refusals that nothing has followed for so long say nothing of now; a lane pauses for 15 minutes at most.
+    /// Older refusals are no longer reported. This exceeds a lane's longest back-off of 15 minutes.
     private static let refusalMilliseconds: Int64 = 1_000_000
 
-    /// Whether everything that an app sends on one of its ways is refused, seen over all loops.
+    /// Non-nil if APNs refuses all of an app's broadcasts or all of its pushes, over all loops.
     private static func refusals(_ parts: [LoopFigures.App], _ boot: Int64) -> APNsStatistics.Refusals? {
         let found = [\LoopFigures.App.broadcasts, \.pushes].compactMap { way -> APNsStatistics.Refusals? in
             let record = parts.reduce(RefusalRecord()) { $0.merged(with: $1[keyPath: way]) }

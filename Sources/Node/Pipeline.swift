@@ -5,7 +5,7 @@ internal import Gateway
 internal import Loops
 internal import Wire
 
-/// The way of an event on one screen. Each step is a file of Stages/ with the stage's name.
+/// The core thread's loop, which takes events through the pipeline. The stages are implemented in Stages/.
 extension CoreLoop {
     /// One turn of the core thread.
     func turn() {

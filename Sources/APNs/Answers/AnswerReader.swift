@@ -1,7 +1,7 @@
 internal import Delivery
 internal import HTTP2
 
-/// Reads what Delivery judges out of a response.
+/// Converts an HTTP/2 response into the `Answer` that Delivery classifies.
 enum AnswerReader {
     /// The answer in `response`. A success has no body worth reading.
     static func answer(_ response: ClientResponse) -> Answer {

@@ -1,4 +1,4 @@
-/// Compares the clock with the `Date` header of APNs' answers and says so once per change of state. Pure.
+/// Compares our clock with the `Date` header of APNs' answers, and reports each change of state once. Pure.
 struct ClockSkew: Sendable, Equatable {
     enum Change: Sendable, Equatable {
         /// The clock is off; positive: ours is behind.
@@ -7,9 +7,9 @@ struct ClockSkew: Sendable, Equatable {
         case agrees
     }
 
-    /// Off by this much: reported. HTTP dates have whole seconds, and an answer may be some seconds under way.
+    /// The least skew that is reported. HTTP dates have whole seconds, and an answer may take seconds to arrive.
     static let skewSecondsMin: Int64 = 30
-    /// Within this: agrees again.
+    /// A reported skew is cleared once it is at most this.
     static let agreementSecondsMax: Int64 = 10
 
     private static let skewSecondsMax: Int64 = 100 * 366 * 86_400
@@ -17,14 +17,14 @@ struct ClockSkew: Sendable, Equatable {
     /// The skew last reported, in seconds; 0 when the clock agrees.
     private(set) var reportedSeconds: Int64 = 0
 
-    /// Notes a server date; returns a change that should be said.
+    /// Notes a server date; returns the change to report, if any.
     mutating func observe(serverSeconds: Int64, wallSeconds: Int64) -> Change? {
         let (difference, overflow) = serverSeconds.subtractingReportingOverflow(wallSeconds)
-        // The server chooses one side of this: held to a century so that nothing below can overflow.
+        // The server's date is untrusted, so clamp the skew to a century to prevent overflow below.
         guard !overflow else { return nil }
         let skew = min(max(difference, -Self.skewSecondsMax), Self.skewSecondsMax)
         if abs(skew) >= Self.skewSecondsMin {
-            // A skew that merely creeps is the same state; one that jumps is worth saying again.
+            // Report a known skew again only if it has changed substantially.
             let moved = abs(skew - reportedSeconds) >= max(Self.skewSecondsMin, abs(reportedSeconds) / 2)
             guard reportedSeconds == 0 || moved else { return nil }
             reportedSeconds = skew

@@ -33,8 +33,8 @@ public final class ProviderKey: @unchecked Sendable {  // the EVP_PKEY is never 
 
     deinit { EVP_PKEY_free(pointer) }
 
-    /// Reads the key file at `path`.
-    /// Fails with `providerKeyMissing`, `providerKeyNotPEM` or `providerKeyNotP256`; too open rights are only noted.
+    /// Reads the key file at `path`. Fails with `providerKeyMissing`, `providerKeyNotPEM` or `providerKeyNotP256`.
+    /// Loose file permissions only set `exposure`.
     public static func load(path: String) throws(Fault) -> ProviderKey {
         let (pem, mode) = try readKeyFile(path)
         let exposed = mode & 0o077 != 0

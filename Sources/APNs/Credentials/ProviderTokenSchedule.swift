@@ -1,20 +1,20 @@
-/// Decides when a provider token is signed anew. Pure: times come in, a decision goes out.
+/// Decides when to sign a new provider token. Pure: times come in, a decision goes out.
 ///
 /// APNs wants a token renewed at least every 60 minutes and at most every 20 (Docs/APNs.md 2.1). Age is measured with
-/// the boot-time clock, which never steps; the wall clock only gives `iat`. A token is renewed early, but never
-/// before 20 minutes, when APNs says that it expired or when the wall clock was stepped after it was signed, because
-/// its `iat` is then wrong. Only one that no answer ever proved, because it was signed by a wrong clock, is replaced as
-/// soon as the clock is put right: APNs counts renewals by the tokens that it accepted, on each connection, and closes
-/// the connection of a refused one.
+/// the boot clock, which never steps; the wall clock only gives `iat`. A token is renewed early, but not before 20
+/// minutes, when APNs says that it expired or when a step of the wall clock has made its `iat` wrong.
+///
+/// The exception is a token that was refused and never accepted: it is replaced as soon as the clock is corrected. That
+/// is safe because APNs counts only accepted tokens as renewals, per connection, and closes the connection on which it
+/// refused one.
 struct ProviderTokenSchedule: Sendable, Equatable {
     /// What to do with the token at hand.
     enum Decision: Sendable, Equatable {
         /// Sign a new one and call `signed`.
         case sign
-        /// Use the one there is.
+        /// Use the current token.
         case keep
-        /// The one there is was refused and may not be renewed yet: send nothing before this boot time, in
-        /// milliseconds.
+        /// The token was refused and may not be renewed yet: send nothing before this boot time.
         case hold(untilMilliseconds: Int64)
     }
 
@@ -24,7 +24,7 @@ struct ProviderTokenSchedule: Sendable, Equatable {
     static let stepMillisecondsMax: Int64 = 5 * 60_000
     /// The same for a token that was refused and never accepted.
     static let unprovenStepMillisecondsMax: Int64 = 10_000
-    /// The wait after the first refusal of a token that was accepted before: it may have been that connection's whim.
+    /// The wait after the first refusal of a previously accepted token: short, since the connection may be at fault.
     static let firstHoldMilliseconds: Int64 = 1_000
     /// The wait after each other refusal.
     static let holdMilliseconds: Int64 = 15_000
@@ -35,14 +35,14 @@ struct ProviderTokenSchedule: Sendable, Equatable {
     private var signedAtMilliseconds: Int64 = 0
     private var wallOffsetMilliseconds: Int64 = 0
     private var refusals = 0
-    /// APNs took it at least once.
+    /// Whether APNs has accepted the current token.
     private var isProven = false
     private var wasRefused = false
     private var renewalWanted = false
     private var heldUntilMilliseconds: Int64 = .min
 
-    /// Renews after `renewAfterMilliseconds`, held within 20 to 60 minutes (55 at most, so that none arrives expired).
-    /// `former` is the last generation of a key that this one follows: an answer to its tokens says nothing of the new.
+    /// Renews after `renewAfterMilliseconds`, clamped to 20 to 55 minutes so that no token arrives expired. Generations
+    /// continue from `former`, the previous key's last, so that late answers about that key's tokens are ignored.
     init(renewAfterMilliseconds: Int64 = 45 * 60_000, after former: UInt32 = 0) {
         generation = former
         let latest = Self.renewalMillisecondsMax - 5 * 60_000
@@ -78,13 +78,13 @@ struct ProviderTokenSchedule: Sendable, Equatable {
         heldUntilMilliseconds = .min
     }
 
-    /// APNs refuses token `generation` for another reason, as it does when its `iat` lies in the future.
+    /// Notes that APNs refused the token for a reason other than expiry, such as an `iat` in the future.
     mutating func refused(generation: UInt32) {
         if generation == self.generation { wasRefused = true }
     }
 
-    /// APNs says that token `generation` has expired. Said of an older token, or again within a hold, it changes
-    /// nothing: thousands of streams may say the same.
+    /// Notes that APNs called the token expired. Ignored for an older token and during a hold, because thousands of
+    /// streams may get the same answer.
     mutating func expired(generation: UInt32, bootMilliseconds: Int64) {
         guard generation == self.generation, bootMilliseconds >= heldUntilMilliseconds else { return }
         renewalWanted = true
@@ -96,7 +96,7 @@ struct ProviderTokenSchedule: Sendable, Equatable {
         if renewalAt > bootMilliseconds { heldUntilMilliseconds = min(heldUntilMilliseconds, renewalAt) }
     }
 
-    /// APNs answered a request with token `generation` as good: the refusals are over.
+    /// Notes that APNs accepted the token, which ends any hold.
     mutating func accepted(generation: UInt32) {
         guard generation == self.generation else { return }
         isProven = true

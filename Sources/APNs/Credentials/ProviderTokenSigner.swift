@@ -7,7 +7,7 @@ struct ProviderTokenSigner: Sendable {
     let keyID: String
     let teamID: String
 
-    /// Whether tokens of both are the same to APNs.
+    /// Whether both signers have the same key, key ID and team.
     func isSame(as other: ProviderTokenSigner) -> Bool {
         keyID == other.keyID && teamID == other.teamID && key.publicPEM() == other.key.publicPEM()
     }

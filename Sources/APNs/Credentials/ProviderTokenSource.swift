@@ -2,12 +2,12 @@ internal import Codes
 internal import Delivery
 internal import Loops
 
-/// The one signer of a key on this node: it outlives connections and is shared by all loops, so that APNs never sees
-/// more than one new token in 20 minutes from here.
+/// The only source of provider tokens for a key on this node. It outlives connections and is shared by all loops, so
+/// that APNs sees at most one new token in 20 minutes from here.
 ///
-/// Threads: any. Signing takes about 20 µs, once in 45 minutes, with the lock held: that is what makes it exactly one.
+/// Threads: any. Signing (about 20 µs every 45 minutes) holds the lock, so that two threads cannot both sign.
 final class ProviderTokenSource: Sendable {
-    /// What may be sent with now.
+    /// The token to use, or how long to wait for one.
     enum Answer: Sendable {
         case token(ProviderToken)
         /// Nothing before this boot time, in milliseconds: APNs refused the token and it may not be renewed yet.
@@ -21,7 +21,7 @@ final class ProviderTokenSource: Sendable {
         var failedUntilMilliseconds: Int64 = .min
     }
 
-    /// After a failure to sign; it is a fault of our own that a retry will hardly cure.
+    /// The wait after signing failed. It is long because a retry is unlikely to help.
     private static let signingRetryMilliseconds: Int64 = 60_000
 
     let signer: ProviderTokenSigner
@@ -30,7 +30,7 @@ final class ProviderTokenSource: Sendable {
     private let state: Lock<State>
     private let notice: @Sendable (Fault) -> Void
 
-    /// `former` is the last generation of the tokens that this source's follow.
+    /// `former` is the last token generation of the source that this one replaces.
     init(
         signer: ProviderTokenSigner, keyFile: String = "", renewAfterMilliseconds: Int64, after former: UInt32 = 0,
         notice: @escaping @Sendable (Fault) -> Void

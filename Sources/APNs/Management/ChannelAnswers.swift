@@ -3,7 +3,7 @@ internal import Delivery
 internal import HTTP2
 
 extension ChannelJob {
-    /// What a good answer means; a fault when it lacks what it must bring.
+    /// Reads a successful response; fails if a required header or member is missing.
     func read(_ response: ClientResponse, place: String) -> Result<ChannelAnswer, Fault> {
         func unreadable(_ detail: String) -> Result<ChannelAnswer, Fault> {
             .failure(Fault(.apnsAnswerUnreadable, detail, at: place))
@@ -35,7 +35,7 @@ extension ChannelJob {
         return switch verdict.reaction {
         case .later: Fault(.apnsBusy, detail, at: place)
         case .signAgain, .configuration(.credentials): Fault(.providerTokenRefused, detail, at: place)
-        // Nobody knows whose fault that is, so it is tried again: what waits for the channel would be lost with it.
+        // The cause is unclear, so report it as temporary: a final refusal would lose events waiting for the channel.
         case .reconnect, .unclear: Fault(.apnsBusy, detail, at: place)
         case .configuration(.topic) where verdict.answer.reason == nil: Fault(.apnsBusy, detail, at: place)
         case .accepted, .fix, .dropToken, .configuration(.topic), .channelGone, .channelLimit:

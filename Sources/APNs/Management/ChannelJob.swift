@@ -17,7 +17,7 @@ struct ChannelJob: Sendable {
     var dueMilliseconds: Int64 { min(answerByMilliseconds, deadlineMilliseconds) }
     /// How often it was handed to a connection.
     var attempts = 0
-    /// Kept over all attempts, so that APNs' side can be asked about it.
+    /// The `apns-request-id`. All attempts share it, so that the operation can be traced at APNs.
     var identifier: [UInt8] = []
     /// Token of the last attempt.
     var tokenGeneration: UInt32 = 0

@@ -3,7 +3,8 @@ internal import Delivery
 internal import HTTP2
 internal import Loops
 
-/// The thread for channel operations, apart from sending: other hosts, other ports, and lists of 270 kB to read.
+/// The thread for channel operations. It is separate from sending because it uses other hosts and ports, and parses
+/// channel lists of up to 270 kB.
 ///
 /// Threads: `perform` from any task; the sessions live on the thread `apns-manage`.
 final class ManagementLoop: Sendable {

@@ -3,8 +3,8 @@ internal import Delivery
 internal import HTTP2
 internal import Loops
 
-/// The one connection to a management host for the apps of one team and key: opened when there is something to ask,
-/// closed after a minute without.
+/// The single connection to a management host for the apps of one team and key. It is opened on demand and closed after
+/// an idle minute.
 ///
 /// Threads: one, the management loop.
 final class ManagementSession {
@@ -19,7 +19,7 @@ final class ManagementSession {
     private static let attemptsMax = 3
     private static let idleMilliseconds: Int64 = 60_000
     private static let reconnectMilliseconds: Int64 = 1000
-    /// The rest after a 429 that names no time.
+    /// The pause after a 429 without `retry-after`.
     private static let restMilliseconds: Int64 = 2_000
 
     /// Number of the session on its loop, the tag of its descriptor.
@@ -32,7 +32,7 @@ final class ManagementSession {
 
     private var phase = Phase.closed
     private var connection: ClientConnection?
-    /// Where it leads.
+    /// The address of `connection`.
     private var address: SocketAddress?
     /// The connection that is not ready yet.
     private var opening: Opening?
@@ -43,12 +43,12 @@ final class ManagementSession {
     private var retryAt: Int64 = 0
     /// A request with our token was answered: more than one stream may be used.
     private var proven = false
-    /// Who signed what this connection carries: APNs binds it to the key that it saw first.
+    /// The token source used on this connection. APNs binds a connection to the first key that it sees.
     private var signer: ProviderTokenSource?
     private var trust = ManagementTrust()
-    /// The connection takes no more requests, and what is still open on it is given up then.
+    /// Set once the connection takes no more requests: the time at which those still open are abandoned.
     private var endsAt: Int64?
-    /// APNs asked for a rest until then.
+    /// When the pause that APNs asked for ends, in milliseconds since boot.
     private var restsUntil = Int64.min
     private var waiting: [ChannelJob] = []
     private var underWay: [UInt64: ChannelJob] = [:]
@@ -118,7 +118,7 @@ final class ManagementSession {
 
     // MARK: Giving up
 
-    /// A connection may be dead without a word, or end too slowly while others wait.
+    /// Pings a silent connection, and cuts one that is dead or takes too long to drain.
     private func watch(_ now: Moment) {
         let boot = now.bootMilliseconds
         if let endsAt, boot >= endsAt { return cut(now) }
@@ -133,8 +133,8 @@ final class ManagementSession {
         }
     }
 
-    /// A request was not served. New connections may work at once: the next request gets one, unless others were given
-    /// up just before.
+    /// Replaces the connection after a request was not served, since a new one may work. Does nothing while
+    /// replacements are backing off.
     private func distrust(_ reason: String, _ now: Moment) {
         let boot = now.bootMilliseconds
         guard phase == .open, endsAt == nil, trust.mayReplaceAt(boot) <= boot else { return }
@@ -234,7 +234,7 @@ final class ManagementSession {
         lastUse = now.bootMilliseconds
     }
 
-    /// No connection, or no more: what waits would wait in vain, so it hears why at once.
+    /// Handles a failure to connect: fails all waiting jobs at once instead of letting them time out.
     private func lose(_ fault: Fault, _ now: Moment) {
         drop()
         retryAt = now.bootMilliseconds + Self.reconnectMilliseconds
@@ -267,12 +267,12 @@ final class ManagementSession {
             for job in waiting { job.fail(Fault(.apnsBusy, "APNs asked for a rest", at: endpoint.authority)) }
             waiting = []
         }
-        // A create that was sent to a dead connection may cost a channel: who was silent is asked for a sign of life.
+        // A silent connection must answer a PING first, because a create whose answer is lost may leak a channel.
         while trust.isAwake(now.bootMilliseconds), let job = waiting.first, connection.canSubmit,
             proven || underWay.isEmpty
         {
             let tokens = context(of: job).tokens
-            // The app's key was replaced: the job waits for a connection of its own.
+            // The app's key was replaced, so the job needs a new connection.
             if let signer, signer !== tokens { return retire(now) }
             guard case .token(let token) = tokens.current(now) else {
                 waiting.removeFirst()
@@ -369,7 +369,7 @@ final class ManagementSession {
         }
     }
 
-    /// APNs refused. Where its server is in trouble another one may not be.
+    /// Handles a refusal. After a server error the job is retried on a new connection, which may reach another server.
     private func later(_ job: ChannelJob, _ verdict: Verdict, _ context: AppContext, _ now: Moment) {
         if case .later(let wait) = verdict.reaction {
             if verdict.pace == .throttled || wait != nil {

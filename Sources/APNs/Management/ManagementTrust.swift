@@ -1,11 +1,11 @@
-/// Whether the management connection is given up for another, and when the next one may be opened. Pure.
+/// Decides when the management connection is pinged, counts as dead, and may be replaced. Pure.
 ///
-/// Requests are rare there, so that one that was not served tells as much as there is to know. Apple takes many short
-/// connections for an attack: the more were given up lately, the longer the next one is kept.
+/// Management requests are rare, so one failure is reason enough to replace it. Apple treats many short connections as
+/// an attack, so the wait between replacements grows with each recent one.
 struct ManagementTrust: Sendable, Equatable {
-    /// How long a connection may be silent while something is asked of it, and how long a PING may stay unanswered.
+    /// How long a connection with jobs may be silent before a PING, and how long the PING may stay unanswered.
     static let silenceMilliseconds: Int64 = 2_000
-    /// After so long without trouble former connections count no more.
+    /// The back-off resets after this time without a replacement.
     private static let memoryMilliseconds: Int64 = 60_000
     private static let pauseMillisecondsMin: Int64 = 1_000
 
@@ -16,7 +16,7 @@ struct ManagementTrust: Sendable, Equatable {
     /// When the PING that is unanswered was sent; nil: none is.
     private(set) var askedAt: Int64?
 
-    /// Whether the peer has said something so lately that a request may be given to it.
+    /// Whether the peer has responded recently enough to send a request without a PING first.
     func isAwake(_ now: Int64) -> Bool { askedAt == nil && now < heardAt + Self.silenceMilliseconds }
 
     /// Whether a PING is due.
@@ -41,7 +41,7 @@ struct ManagementTrust: Sendable, Equatable {
         return max(now, lastGivenUpAt + Self.pauseMillisecondsMin << Int64(min(givenUp - 1, 5)))
     }
 
-    /// One was given up.
+    /// Notes that a connection was replaced.
     mutating func gaveUp(_ now: Int64) {
         givenUp = givenUp > 0 && now < lastGivenUpAt + Self.memoryMilliseconds ? givenUp + 1 : 1
         lastGivenUpAt = now

@@ -1,7 +1,7 @@
 internal import Codes
 internal import Loops
 
-/// Whether the channels of an app can be made and deleted: what came of the last operations.
+/// Tracks whether an app's recent channel operations failed, for the statistics.
 ///
 /// Threads: any.
 final class ManagementWatch: Sendable {
@@ -11,7 +11,7 @@ final class ManagementWatch: Sendable {
         var reason: String
     }
 
-    /// What is wanted is tried again at least every minute: what was not tried for so long is not wanted any more.
+    /// Older failures are ignored: an operation that is still needed is retried at least every minute.
     private static let recentMilliseconds: Int64 = 300_000
 
     private let state = Lock<Failure?>(nil)
@@ -19,7 +19,7 @@ final class ManagementWatch: Sendable {
     /// An operation was answered.
     func succeeded() { state.withLock { $0 = nil } }
 
-    /// An operation failed. What is wrong with a single channel, or with the question, says nothing of the host.
+    /// Notes a failure, unless its cause is local or specific to one channel or request.
     func failed(_ operation: ChannelOperation, _ fault: Fault, bootMilliseconds now: Int64) {
         switch fault.code {
         case .badChannelID, .unknownApp, .apnsStopped, .apnsManagementFull: return
@@ -37,7 +37,7 @@ final class ManagementWatch: Sendable {
         }
     }
 
-    /// What is wrong; nil while operations succeed, and when nobody has wanted one lately.
+    /// The current trouble; nil after a success, or if no operation has failed recently.
     func trouble(bootMilliseconds now: Int64) -> APNsStatistics.Trouble? {
         state.withLock { $0 }.flatMap { failure in
             guard now - failure.last <= Self.recentMilliseconds else { return nil }

@@ -2,7 +2,7 @@ internal import Delivery
 internal import HTTP2
 internal import Loops
 
-/// What all loops have learned together of the addresses of each host.
+/// The `AddressBook` of each host, shared by all loops.
 ///
 /// Threads: any.
 final class AddressMemory: Sendable {

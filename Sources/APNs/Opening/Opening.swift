@@ -3,19 +3,18 @@ internal import Delivery
 internal import HTTP2
 internal import Loops
 
-/// A connection that is wanted and not ready yet: `AddressRace` decides which addresses are tried, and this has the
-/// sockets.
+/// A connection being opened. `AddressRace` decides which addresses to try, and this class holds the sockets.
 ///
 /// Threads: one, the loop that owns it.
 final class Opening {
     typealias Connect = (SocketAddress) throws(Fault) -> ClientConnection
 
-    /// The connection that is ready, no longer watched, and what it has said already.
+    /// The connection that won the race, removed from the poller, with the events it has produced so far.
     struct Winner {
         let address: SocketAddress
         let connection: ClientConnection
         let events: [ClientEvent]
-        /// Other connections that were made and are closed again.
+        /// How many other attempts reached the peer and were closed unused.
         let spared: Int
     }
 
@@ -26,10 +25,10 @@ final class Opening {
         var waitsForWrite = true
     }
 
-    /// Every IPv6 way carries packets of 1280 bytes; tunnels often carry little more, and firewalls swallow the word
-    /// that would say so. Then small requests get through and large ones never do.
+    /// The TCP segment size that fits IPv6's minimum MTU of 1280 bytes. Tunnels often carry little more, and firewalls
+    /// drop the ICMP messages that report it, so with larger segments large requests might never arrive.
     static let segmentBytes = 1220
-    /// For requests that got stuck all the same: every IPv4 host takes packets of 576 bytes.
+    /// The segment size for requests that still get stuck: every IPv4 host accepts packets of 576 bytes.
     static let leastSegmentBytes = 536
 
     /// The lower bits of each descriptor's tag are the tag of its opening.
@@ -43,7 +42,7 @@ final class Opening {
     private var race: AddressRace<SocketAddress>?
     private var runners: [Runner] = []
     private var started: UInt64 = 0
-    /// What is said if nothing comes of it.
+    /// The fault to report if all attempts fail.
     private var trouble: Fault
 
     /// `tag` is below 2^48 and different from those of all other descriptors of the poller.
@@ -72,8 +71,8 @@ final class Opening {
         race = AddressRace(memory.order(addresses, of: endpoint, now))
     }
 
-    /// Opens what is due; returns what went wrong when there is no hope left. `mayOpenBeside`: one connection more than
-    /// needed could be afforded now.
+    /// Starts the attempts that are due; returns a fault once all have failed. `mayOpenBeside` is whether the
+    /// connection rate limit allows a parallel attempt now.
     func advance(_ now: Moment, mayOpenBeside: Bool) -> Fault? {
         while let step = race?.step(now: now, mayOpenBeside: mayOpenBeside) {
             switch step {
@@ -102,7 +101,7 @@ final class Opening {
     }
 
     private func fail(_ address: SocketAddress, _ fault: Fault, isHeard: Bool, _ now: Moment) {
-        // Who answered has more to say than who did not.
+        // Prefer the fault of a peer that responded, which is more informative.
         if isHeard || trouble.code == .apnsUnreachable { trouble = fault }
         memory.note(endpoint) { book in
             if isHeard { book.disappointed(address, now: now) } else { book.failed(address, now: now) }
@@ -152,7 +151,7 @@ final class Opening {
         return Winner(address: winner.address, connection: winner.connection, events: events, spared: spared)
     }
 
-    /// The time for it is over: no address that is being tried was of use.
+    /// Ends the opening after its time-out, and marks the addresses being tried as failed.
     func timeOut(_ now: Moment) {
         for runner in runners { memory.note(endpoint) { $0.failed(runner.address, now: now) } }
         end()

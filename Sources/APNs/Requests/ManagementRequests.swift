@@ -13,7 +13,7 @@ struct ManagementRequests {
         bearer = String(decoding: token.headerValue, as: UTF8.self)
     }
 
-    /// The request of `operation`. They are rare: a template of its own for each costs nothing.
+    /// Builds the request for `operation`. These requests are rare, so their templates are not cached.
     func request(_ operation: ChannelOperation, identifier: [UInt8]) -> ClientRequest {
         switch operation {
         case .create(let policy):

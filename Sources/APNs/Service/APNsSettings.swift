@@ -1,6 +1,6 @@
 public import Codes
 
-/// Which of Apple's worlds an app lives in; tokens, channels and keys never cross (Docs/APNs.md 1.1).
+/// The APNs environment of an app. Tokens, channels and keys are valid in only one (Docs/APNs.md 1.1).
 public enum APNsEnvironment: String, Sendable, Hashable, CaseIterable {
     /// App Store and TestFlight builds.
     case production
@@ -126,8 +126,8 @@ public struct APNsSettings: Sendable, Hashable {
     public var offersMax: Int = 100_000
     /// Most destinations that each loop keeps lanes for. 1 to 10,000,000.
     public var lanesMax: Int = 1_000_000
-    /// Whether tokens have connections of their own until APNs has taken something for them: it closes those on which
-    /// it is told many bad ones.
+    /// Whether tokens use separate connections until APNs has accepted them, because APNs closes connections that carry
+    /// many bad tokens.
     public var provesTokens = true
     /// Silence of an idle connection after which it is asked for a sign of life (PING), in milliseconds. It keeps the
     /// flow known to NAT devices; Apple finds an hour fine (Docs/APNs.md 1.6). 100 to 3,600,000.
@@ -135,9 +135,9 @@ public struct APNsSettings: Sendable, Hashable {
     /// Silence of an idle connection after which the next request waits for a sign of life, in milliseconds. 1 to
     /// 3,600,000.
     public var quietAfterMilliseconds: Int64 = 3_000
-    /// Silence while answers are awaited after which it is asked, in milliseconds. Together with
-    /// `pongTimeoutMilliseconds` below the time-out of requests, so that a dead connection is found before its
-    /// requests time out one by one. 100 to 600,000.
+    /// Silence with requests in flight after which a PING is sent, in milliseconds. Keep its sum with
+    /// `pongTimeoutMilliseconds` below the request time-out, so that a dead connection is found before its requests
+    /// time out one by one. 100 to 600,000.
     public var pingAfterSilenceMilliseconds: Int64 = 3_000
     /// How long the answer to a PING may take, in milliseconds; then the connection is replaced. 100 to 600,000.
     public var pongTimeoutMilliseconds: Int64 = 5_000
@@ -145,8 +145,8 @@ public struct APNsSettings: Sendable, Hashable {
     /// under load: the first after a pause leaves at once. 0 to 5000.
     public var coalescingMicroseconds: Int64 = 500
 
-    /// Sending is allowed until then, in milliseconds since boot, before `APNsService.lease` says anything: `Int64.max`
-    /// where nobody gives leases, 0 on a node that needs one.
+    /// The end of the initial lease, in milliseconds since boot, until `APNsService.lease` is called: `Int64.max` if
+    /// leases are not used, 0 on a node that needs one.
     public var leasedUntilBootMilliseconds: Int64 = .max
 
     /// Settings with the defaults above.
@@ -185,7 +185,7 @@ public struct APNsSettings: Sendable, Hashable {
         return problems
     }
 
-    /// The bundle ID goes into a path and a header: nothing that could end either.
+    /// The bundle ID goes into a path and a header, so it must not contain their delimiters.
     private static func isBundleID(_ text: String) -> Bool {
         !text.isEmpty && text.utf8.count <= 155
             && text.utf8.allSatisfy { isAlphanumeric($0) || $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: ".") }

@@ -30,7 +30,7 @@ public struct APNsStatistics: Sendable {
         public var atMilliseconds: Int64
     }
 
-    /// Sending fails: nothing was served since some time, although it was tried.
+    /// A period in which every attempt has failed.
     public struct Trouble: Sendable, Hashable {
         /// For how long.
         public var milliseconds: Int64
@@ -38,11 +38,11 @@ public struct APNsStatistics: Sendable {
         public var reason: String
     }
 
-    /// APNs refuses everything that an app sends, by the requests or by what is in them.
+    /// A period in which APNs has refused all of an app's pushes or all of its broadcasts.
     public struct Refusals: Sendable, Hashable {
-        /// For how long nothing else was taken.
+        /// For how long none was accepted.
         public var milliseconds: Int64
-        /// What APNs said last.
+        /// The reason of the last refusal.
         public var reason: String
         /// Whether more than one device, or one event of a channel, is concerned.
         public var isWide: Bool
@@ -64,9 +64,9 @@ public struct APNsStatistics: Sendable {
         public var lastReplaced: Replacement?
         /// Whether sending fails, why and for how long; nil while requests are served.
         public var trouble: Trouble?
-        /// Whether everything is refused; nil while something is taken, or nothing is sent.
+        /// Set while APNs refuses everything; nil after a success or when nothing is sent.
         public var refusals: Refusals?
-        /// Whether channels can neither be made nor deleted, since when and why; nil while they can, or nobody asks.
+        /// Set while channel operations fail; nil after a success or when none was tried recently.
         public var management: Trouble?
         /// Requests handed to connections.
         public var requests: UInt64 = 0
@@ -82,11 +82,11 @@ public struct APNsStatistics: Sendable {
         public var timeouts: UInt64 = 0
         /// Connections closed because the node's lease had ended before their bytes left.
         public var heldBack: UInt64 = 0
-        /// Time from request to answer, in nanoseconds: half of all were faster.
+        /// The median time from request to answer, in nanoseconds.
         public var latencyNanosecondsP50: Int64 = 0
-        /// 99 of 100 were faster.
+        /// The 99th percentile of that time.
         public var latencyNanosecondsP99: Int64 = 0
-        /// The same in steps: how many took at most so long, and longer than the step before.
+        /// The histogram of that time: each bucket's upper bound and count, not cumulative.
         public var latencyNanosecondCounts: [(upTo: Int64, times: UInt64)] = []
         /// Age of the provider token; nil before the first.
         public var tokenAgeMilliseconds: Int64?

@@ -20,7 +20,7 @@ final class AppContext: Sendable {
         self.reporter = reporter
     }
 
-    /// Who signs for the app; another one once its key was replaced.
+    /// The app's provider token source, which changes when its key is replaced.
     var tokens: ProviderTokenSource { source.withLock { $0 } }
 
     /// Signs with another key from now on.
@@ -29,7 +29,7 @@ final class AppContext: Sendable {
     /// The name that the certificate at `endpoint` must carry.
     func serverName(_ endpoint: APNsEndpoint) -> String { app.serverName ?? endpoint.host }
 
-    /// What a refusal says to an operator, with the app and its environment.
+    /// The fault for a refusal, naming the app and its environment.
     func refusal(_ code: Code, _ reason: String) -> Fault {
         Fault(code, "\(reason) for \(app.bundleID) in \(app.environment.rawValue)", at: tokens.keyFile)
     }
@@ -79,8 +79,7 @@ final class AppContext: Sendable {
         var teamID: String
     }
 
-    /// Reads the key of every app. Whoever among `former` signs with the same key goes on: APNs wants no new token
-    /// of it.
+    /// Reads every app's key. A source in `former` with the same key is reused, because APNs limits token renewals.
     static func sources(
         _ settings: APNsSettings, _ reporter: Reporter, former: [ProviderTokenSource] = []
     ) throws(Fault) -> [ProviderTokenSource] {

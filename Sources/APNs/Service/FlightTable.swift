@@ -15,7 +15,7 @@ struct FlightTable {
         var startedNanoseconds: Int64
         /// Size of the payload.
         var bytes = 0
-        /// The time-out passed and the stream was cancelled; the connection still has to say so.
+        /// The request timed out and was cancelled, but the connection has not reported the stream's end yet.
         var cancelled = false
     }
 
@@ -59,7 +59,7 @@ struct FlightTable {
         return flight
     }
 
-    /// The next flight that departed at or before `nanoseconds`, marked as cancelled: it is found once.
+    /// Marks the oldest flight as cancelled and returns it, if it departed by `nanoseconds`. Each is returned once.
     mutating func expire(departedBefore nanoseconds: Int64) -> (tag: UInt64, flight: Flight)? {
         guard oldest >= 0 else { return nil }
         let index = Int(oldest)
@@ -69,7 +69,7 @@ struct FlightTable {
         return (UInt64(slots[index].serial) << 32 | UInt64(index), flight)
     }
 
-    /// When the oldest flight that still has time departed.
+    /// When the oldest flight that is not cancelled departed.
     var oldestDeparture: Int64? {
         oldest >= 0 ? slots[Int(oldest)].flight?.startedNanoseconds : nil
     }

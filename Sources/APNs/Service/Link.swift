@@ -2,8 +2,7 @@ internal import Codes
 internal import Delivery
 internal import HTTP2
 
-/// One connection of a loop, as the loop sees it: the HTTP/2 connection, what the pool calls it, and what it has to
-/// say.
+/// A sending loop's record of one connection: the HTTP/2 connection, its ID in the pool, and its unhandled events.
 ///
 /// Threads: one, the loop that owns it.
 final class Link {
@@ -20,7 +19,7 @@ final class Link {
     var isOpen = false
     /// We closed it.
     var isAsked = false
-    /// We did because it did not answer any more.
+    /// We closed it because it stopped answering.
     var isSilenced = false
     var waitsForWrite = true
     /// Something may have to be flushed.

@@ -8,7 +8,7 @@ struct AppFigures: Sendable {
         var reason: String
     }
 
-    /// Different answers that are counted apart; the words come from outside.
+    /// The most distinct refusals counted separately. A bound is needed because the peer chooses the reasons.
     private static let refusalsMax = 64
 
     var requests: UInt64 = 0

@@ -1,6 +1,6 @@
 internal import Delivery
 
-/// What the loop tells the pool; what the pool wants done about it is collected in `effects`.
+/// Forwards inputs to the pool and collects its effects in `effects`.
 extension Origin {
     mutating func start(_ now: Moment) { pool.start(now: now, into: &effects) }
     mutating func tick(_ now: Moment) { pool.tick(now: now, into: &effects) }

@@ -3,9 +3,9 @@ internal import HTTP2
 internal import Loops
 internal import Telemetry
 
-/// One app's connections to one host, on one loop: Delivery's pool with sockets in its hands.
+/// One app's connections to one host on one loop: Delivery's pool together with the actual sockets.
 ///
-/// Threads: one, the loop that owns it. A value, so that the hot path pays no access checks of class properties.
+/// Threads: one, the loop that owns it. It is a struct to avoid the access checks of class properties on the hot path.
 struct Origin {
     let context: AppContext
     let endpoint: APNsEndpoint
@@ -13,19 +13,19 @@ struct Origin {
     let outlets: [Outlet]
     var pool: ConnectionPool
     var effects: [PoolEffect] = []
-    /// A handful: searched faster than hashed.
+    /// There are only a few, so a linear search is faster than a dictionary.
     var links: [Link] = []
     /// Requests with the present token.
     private(set) var requests = SendRequests()
-    /// Who signed it.
+    /// The source of the current provider token.
     private var signer: ProviderTokenSource?
     /// Nothing is sent before this time, in milliseconds since boot: APNs refused the token.
     private(set) var heldUntilMilliseconds: Int64 = 0
-    /// A token that was believed in this turn.
+    /// The generation of a provider token that APNs accepted in this turn; 0 if none.
     var believedGeneration: UInt32 = 0
-    /// Whether APNs took something in this turn.
+    /// Whether APNs accepted a request in this turn.
     var hasAccepted = false
-    /// When it did last, in milliseconds since boot.
+    /// When APNs last accepted a request, in milliseconds since boot.
     private(set) var acceptedAt = Int64.min
     /// Which outlet goes first; changes from turn to turn.
     var turn = 0
@@ -33,9 +33,9 @@ struct Origin {
     /// The last connection that was replaced because it was sick.
     var lastReplaced: APNsStatistics.Replacement?
 
-    /// Whether it sends for those who may be to blame themselves when its connections end: that says nothing of APNs.
+    /// Whether this origin's own requests may be what breaks its connections, so that failures are not blamed on APNs.
     var isDoubtful: Bool { trust == .doubtful || trust == .stuck }
-    /// Whom it sends for.
+    /// The trust class of this origin's lanes.
     var trust: Outlet.Trust { outlets.first?.trust ?? .proven }
 
     init(context: AppContext, endpoint: APNsEndpoint, outlets: [Outlet], pool: ConnectionPool) {
@@ -59,8 +59,8 @@ struct Origin {
             let wasFirst = requests.generation == 0
             signer = tokens
             requests = SendRequests(app: context.app, token: token)
-            // A pool that stopped because of the old token need not wait for its trial; and APNs binds a connection to
-            // the key that it saw first there.
+            // A new key needs new connections, because APNs binds each to the first key that it sees. A pool that
+            // stopped because of the old token can try the new one at once.
             if isOtherKey || !wasFirst && pool.isRefused { pool.credentialsChanged(now: now, into: &effects) }
             return true
         }
@@ -72,7 +72,7 @@ struct Origin {
         return nil
     }
 
-    // Mutating although the first changes nothing: only then is it called in place instead of on a copy.
+    // `choose` changes nothing, but is `mutating` so that calling it does not copy the origin.
 
     /// The connection for the next request; nil when none has room.
     mutating func choose() -> Link? {

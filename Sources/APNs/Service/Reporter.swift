@@ -1,7 +1,7 @@
 internal import Codes
 internal import Loops
 
-/// Turns what happens again and again into notices that are said once per change of state.
+/// Deduplicates recurring faults into one notice per change of state.
 ///
 /// Threads: any.
 final class Reporter: Sendable {
@@ -17,8 +17,8 @@ final class Reporter: Sendable {
         /// Large requests that get lost.
         case size
 
-        /// What is said of single requests, while others are taken, is not said again within this time, in
-        /// milliseconds: each success ends it.
+        /// The least time between equal notices. Topics that every success clears need it, or a mix of successes and
+        /// refusals would flood the log.
         var pauseMilliseconds: Int64 { self == .token || self == .environment ? 300_000 : 0 }
     }
 
@@ -29,7 +29,7 @@ final class Reporter: Sendable {
 
     private struct State {
         var raised: [Subject: Code] = [:]
-        /// What was said last of a subject, and when, in milliseconds since boot.
+        /// The code and time of each subject's last notice, in milliseconds since boot.
         var said: [Subject: (code: Code, at: Int64)] = [:]
         var skew = ClockSkew()
     }
@@ -48,13 +48,13 @@ final class Reporter: Sendable {
         self.sink = sink
     }
 
-    /// Says `fault` unless the same kind of trouble was the last thing said about this topic and app.
+    /// Reports `fault`, unless its code is already raised for this topic and app.
     func raise(_ topic: Topic, _ level: APNsNotice.Level, _ fault: Fault, app: UInt16?) {
         let subject = Subject(topic: topic, app: app)
         let now = clock()
         let isNews = state.withLock { state in
             guard state.raised[subject] != fault.code else { return false }
-            // Said again when it is still there after the pause.
+            // Leave the fault unraised during the pause, so that it is reported if it recurs afterwards.
             if let said = state.said[subject], said.code == fault.code, now - said.at < topic.pauseMilliseconds {
                 return false
             }
@@ -65,18 +65,18 @@ final class Reporter: Sendable {
         if isNews { sink(APNsNotice(level, fault, app: app)) }
     }
 
-    /// APNs took something of an app: what it refuses next is another trouble, and is said again.
+    /// Clears an app's refusals after APNs accepted a request, so that a later refusal is reported again.
     func served(app: UInt16) {
         clear(.token, saying: Fault(.apnsReachable, "APNs takes requests of the app again"), app: app)
         clear(.environment, saying: nil, app: app)
     }
 
-    /// Says something that counts each time; for what is rare by itself.
+    /// Reports a fault without deduplication; for rare events.
     func tell(_ level: APNsNotice.Level, _ fault: Fault, app: UInt16?) {
         sink(APNsNotice(level, fault, app: app))
     }
 
-    /// The trouble of this topic is over; `fault` says so if there was any.
+    /// Clears a topic and, if it was raised, reports `fault` as the notice of recovery.
     func clear(_ topic: Topic, saying fault: Fault?, app: UInt16?) {
         let subject = Subject(topic: topic, app: app)
         let changed = state.withLock { $0.raised.removeValue(forKey: subject) != nil }

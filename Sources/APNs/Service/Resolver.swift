@@ -2,9 +2,8 @@ internal import Codes
 internal import HTTP2
 internal import Loops
 
-/// Turns host names into addresses, anew for every connection (Docs/APNs.md 1.6), on threads of its own because the
-/// resolver of the system blocks: one for each host, so that a name server that says nothing about one host holds up no
-/// other. There are as many as the configuration names, two for each environment as a rule.
+/// Resolves host names, anew for every connection (Docs/APNs.md 1.6). The system's resolver blocks, so each configured
+/// host (usually two per environment) has its own thread, and a slow lookup delays no other host.
 ///
 /// Threads: `resolve` and `stop` from any; answers come on the host's thread.
 final class Resolver: Sendable {
@@ -21,7 +20,7 @@ final class Resolver: Sendable {
     private let lookUp: LookUp
     private let state = Lock(State())
 
-    /// `lookUp` blocks until it has the addresses; the system's resolver, unless a test has names of its own.
+    /// `lookUp` is the blocking lookup; tests replace it.
     init(_ lookUp: @escaping LookUp = Resolver.ask) { self.lookUp = lookUp }
 
     /// Asks for the addresses of `endpoint`; false when too many questions wait or after `stop`.
@@ -40,7 +39,7 @@ final class Resolver: Sendable {
         }
     }
 
-    /// Ends the threads after the questions at hand. Not waited for: the system's resolver may block for half a minute.
+    /// Ends the threads after their current lookups. Does not wait, because a lookup may block for half a minute.
     func stop() {
         let lanes = state.withLock { state in
             state.isStopped = true

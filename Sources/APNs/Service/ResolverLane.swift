@@ -1,9 +1,9 @@
 internal import Loops
 
-/// The questions about one host, and the thread that answers them.
+/// The pending lookups for one host, and the thread that performs them.
 ///
-/// A look-up may take longer than a connection is waited for. So an answer goes to everybody who waits by then, also to
-/// those who have asked meanwhile: otherwise it would only come for those who have given up.
+/// A lookup may outlast the connect time-out. Its result therefore also goes to callers that asked while it ran;
+/// otherwise a slow result would only ever reach callers that have given up.
 final class ResolverLane: Sendable {
     /// Questions that may wait; each connection being opened asks one.
     private static let questionsMax = 4096

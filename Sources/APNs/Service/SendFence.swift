@@ -1,8 +1,7 @@
 internal import Delivery
 internal import Loops
 
-/// Whether this node may send at this moment: its lease, set by whoever keeps it and looked at right before bytes
-/// leave.
+/// The node's lease, set by the core and checked by the sending loops right before they write to a socket.
 ///
 /// Threads: any.
 final class SendFence: Sendable {
@@ -16,9 +15,9 @@ final class SendFence: Sendable {
         self.lease.withLock { $0 = lease }
     }
 
-    /// Reads the clocks.
+    /// Whether the lease is valid, by a fresh reading of the clocks.
     var isOpen: Bool { lease.withLock { $0 }.isHeld(at: .now()) }
 
-    /// The time that the cluster has agreed on. What a wrong clock shows would let events expire.
+    /// The time that the cluster has agreed on, so that a wrong local clock does not expire events.
     var now: Moment { lease.withLock { $0 }.corrected(.now()) }
 }

@@ -26,7 +26,7 @@ final class SendLoop: Sendable {
     let reach = Lock(Reach.idle)
     /// Shared by all loops of the service.
     let fence: SendFence
-    /// Set to end the loop: when it gives up what is under way, in milliseconds since boot.
+    /// Set to stop the loop: the time at which it abandons requests in flight, in milliseconds since boot.
     let stopDeadlineMilliseconds = Lock<Int64?>(nil)
 
     init(number: Int, settings: APNsSettings, fence: SendFence) {

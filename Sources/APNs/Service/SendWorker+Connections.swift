@@ -3,10 +3,10 @@ internal import Delivery
 internal import HTTP2
 internal import Loops
 
-/// Connections: what the pools want done with them, and what they say.
+/// Carries out the pools' effects on connections, and handles the connections' events.
 extension SendWorker {
-    /// Makes the origins of an app: one for channels and proven tokens, or two where broadcasts have a host of their
-    /// own; and those on which tokens prove themselves, whose connections are opened when they are needed.
+    /// Makes an app's origins: one for channels and proven tokens (two if broadcasts have their own host), and others
+    /// that connect on demand for new tokens, doubtful tokens and stuck lanes.
     mutating func addOrigins(_ context: AppContext) {
         let device = Outlet(app: context.index, broadcast: false)
         let broadcast = Outlet(app: context.index, broadcast: true)
@@ -33,19 +33,19 @@ extension SendWorker {
         pool.quietAfterMilliseconds = settings.quietAfterMilliseconds
         pool.pingAfterSilenceMilliseconds = settings.pingAfterSilenceMilliseconds
         pool.pongTimeoutMilliseconds = settings.pongTimeoutMilliseconds
-        // Whoever expects slower answers waits longer before he asks about them.
+        // A longer wait before a PING means that slower answers are expected, so scale lateness with it.
         pool.lateAfterMilliseconds = settings.pingAfterSilenceMilliseconds * 2 / 3
         pool.drainTimeoutMilliseconds = settings.requestTimeoutMilliseconds + 5000
         pool.churn = Budget(
             capacity: app.connectionBurst, refillMillitokensPerSecond: max(1, app.connectionsPerMinute * 1000 / 60))
         let trust = outlets.first?.trust ?? .proven
         if trust != .proven { pool.connectionsMin = 0 }
-        // APNs closes each of them after some tens of bad tokens, and must not take the node for an attacker.
+        // APNs closes a connection after some tens of bad tokens. Reconnect slowly, so as not to look like an attack.
         if trust == .doubtful {
             pool.connectionsMax = 1
             pool.churn = Budget(capacity: 3, refillMillitokensPerSecond: 100)
         }
-        // Each is alone on its connection, so that it can only hurt itself; and as above.
+        // A stuck request gets a connection to itself, so that it cannot block others. Reconnect slowly here too.
         if trust == .stuck {
             pool.connectionsMax = 2
             pool.streamsMax = 1
@@ -82,9 +82,9 @@ extension SendWorker {
         end(link)
     }
 
-    /// The next connection goes to another address, where there is one.
+    /// Reports the replacement of a sick connection, and makes the next one prefer another address.
     private mutating func noteReplaced(_ index: Int, _ id: ConnectionID, _ sickness: Sickness, _ answer: String?) {
-        // Alone on its connection, the request is the sick one.
+        // On a connection for stuck lanes, the request is to blame rather than the address.
         guard origins[index].trust != .stuck else { return }
         if let address = origins[index].link(id)?.address {
             resolver.memory.note(origins[index].endpoint) { $0.disappointed(address, now: now) }
@@ -123,8 +123,8 @@ extension SendWorker {
         soil(link)
     }
 
-    /// The last look before bytes leave: without a lease no request may, and what was encrypted already cannot be
-    /// taken out of the connection again. Nor may the kernel deliver later what it could not deliver yet.
+    /// The last lease check before writing. Without a lease, a connection with unsent or undelivered requests is reset:
+    /// they cannot be removed from the TLS stream, and the kernel must not deliver them later.
     mutating func holdBack(_ link: Link?) {
         guard let link, !loop.fence.isOpen,
             link.connection.hasUnsentRequests || link.connection.hasUndeliveredRequests
@@ -141,7 +141,7 @@ extension SendWorker {
         settle()
     }
 
-    /// Ends a connection, with a goodbye if that carries no request that may not leave.
+    /// Closes a connection gracefully, unless that would send requests without a lease.
     mutating func end(_ link: Link) {
         holdBack(link)
         guard !link.connection.isClosed else { return }
@@ -150,14 +150,14 @@ extension SendWorker {
         note(link)
     }
 
-    /// It may have events.
+    /// Queues a link for `settle` if it has events.
     mutating func note(_ link: Link) {
         guard !link.events.isEmpty, !link.isPending else { return }
         link.isPending = true
         pending.append(link)
     }
 
-    /// It may have something to flush.
+    /// Marks a link for the next flush.
     mutating func soil(_ link: Link) {
         guard !link.isDirty else { return }
         link.isDirty = true

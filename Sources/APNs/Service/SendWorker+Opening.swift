@@ -10,7 +10,7 @@ struct PendingLink {
     let opening: Opening
 }
 
-/// Connections on their way from a pool's wish to a link, or to nothing.
+/// Opens the connections that pools request, and turns each into a `Link` or reports its failure.
 extension SendWorker {
     mutating func connect(_ index: Int, _ id: ConnectionID) {
         lastTag += 1
@@ -76,7 +76,7 @@ extension SendWorker {
         soil(link)
     }
 
-    /// Gives up a connection that the pool does not want any more; false if it is none that is being opened.
+    /// Cancels a connection that is being opened; returns false if `id` is not being opened.
     mutating func endOpening(_ index: Int, _ id: ConnectionID, _ reason: CloseReason) -> Bool {
         guard let (tag, pending) = openings.first(where: { $0.value.origin == index && $0.value.id == id }) else {
             return false

@@ -6,7 +6,7 @@ internal import Loops
 
 /// Requests: from a lane to a connection, and the outcome back.
 extension SendWorker {
-    /// By far most answers: judged once.
+    /// The verdict for 200, computed once because nearly all answers are 200.
     private static let accepted = AnswerClassifier.classify(.device, Answer(status: 200))
 
     func readyCount(_ origin: Origin) -> Int {
@@ -47,7 +47,7 @@ extension SendWorker {
             }
         }
         effects.removeAll(keepingCapacity: true)
-        // What was decided meanwhile comes after what was decided before.
+        // Reuse the buffer, unless sending produced new effects, which `settle` runs next.
         if laneEffects.isEmpty { swap(&effects, &laneEffects) }
     }
 

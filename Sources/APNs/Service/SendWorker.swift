@@ -4,11 +4,11 @@ internal import Delivery
 internal import HTTP2
 internal import Loops
 
-/// The work of a sending loop: Delivery's lanes and pools decide, and this carries it out over HTTP/2.
+/// The work of a sending loop: Delivery's lanes and pools decide, and this type carries it out over HTTP/2.
 ///
-/// One turn reads all that came, lets the machines decide, submits what they want sent, and flushes every connection
-/// once. Threads: one, the loop's; it is made and dropped there. A value, so that the hot path pays no access checks
-/// of class properties.
+/// A turn reads all input, runs those state machines, submits their requests, and flushes each connection once.
+/// Threads: only the loop's, where it is also created and destroyed. It is a struct to avoid the access checks of class
+/// properties on the hot path.
 struct SendWorker {
     private static let wakeupTag = UInt64.max
     /// Lanes whose rest is over need not be woken to the millisecond.
@@ -27,11 +27,11 @@ struct SendWorker {
     var lanes: LaneTable
     var flights = FlightTable()
     var origins: [Origin] = []
-    /// The one whose lanes are being dispatched.
+    /// The index of the origin whose lanes are being dispatched.
     var departure = 0
     private let appCount: Int
     var links: [UInt64: Link] = [:]
-    /// Of apps of which large requests may get lost.
+    /// By app index, for apps whose large requests may be getting lost.
     var sizeLimits: [UInt16: SizeLimit] = [:]
     /// Connections that are not ready yet, by their tags.
     var openings: [UInt64: PendingLink] = [:]
@@ -153,7 +153,7 @@ struct SendWorker {
             consider(now.bootMilliseconds + (departure + timeoutNanoseconds - nanoseconds) / 1_000_000 + 1)
         }
         if isUnpublished { consider(publishedAt + Self.publishMilliseconds) }
-        // A lease that runs out wakes nobody, and what is under way may then have to be stopped.
+        // The end of a lease triggers no wake-up, so poll while there are requests that might have to be cut.
         if flights.count > 0 { consider(now.bootMilliseconds + Self.leaseLookMilliseconds) }
         consider(stopDeadline)
         guard next < .max else { return 60_000 }
@@ -212,7 +212,7 @@ struct SendWorker {
         settle()
     }
 
-    /// Carries out what the machines decided, until they want nothing more.
+    /// Handles connection events and the effects of lanes and pools until none is left.
     mutating func settle() {
         while true {
             if let link = pending.popLast() {
@@ -239,7 +239,7 @@ struct SendWorker {
         }
     }
 
-    /// What went well in this turn is said once, not with every answer.
+    /// Tells token sources and the reporter of successes once per turn instead of once per answer.
     private mutating func confirmTokens() {
         for at in origins.indices where origins[at].believedGeneration > 0 {
             origins[at].context.tokens.accepted(generation: origins[at].believedGeneration)
@@ -251,7 +251,7 @@ struct SendWorker {
         }
     }
 
-    /// New tokens have a host in common with those that are proven, whose connections stand: they say how it is.
+    /// Publishes reachability. Only proven origins count: the others use the same hosts but connect only on demand.
     private mutating func watchReach() {
         let now = origins.reduce(Reach.idle) { $1.trust == .proven ? $0.merged(with: $1.pool.reach) : $0 }
         guard now != reach else { return }
@@ -290,7 +290,8 @@ struct SendWorker {
         return origin.outlets.contains(outlet) ? lanes.record(of: outlet) ?? RefusalRecord() : RefusalRecord()
     }
 
-    /// A token or two that were tried in vain are no trouble of an app of which others are served.
+    /// An origin's trouble, if it concerns the app. Doubtful and stuck origins never count, and the origin for new
+    /// tokens does not if the host has accepted a request of the app since.
     private func trouble(of origin: Origin) -> PoolTrouble? {
         guard let trouble = origin.pool.trouble, origin.trust != .proven else { return origin.pool.trouble }
         let isServed = origins.contains { other in

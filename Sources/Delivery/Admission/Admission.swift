@@ -100,7 +100,7 @@ public struct Admission: Sendable {
 
     /// Notes that a key has something new or changed to send. Idempotent; the key keeps its turn.
     /// - Parameters:
-    ///   - payer: identifies the party that the key is charged to. Payers get equal shares of the app's budget.
+    ///   - payer: identifies the producer that the key is charged to. Payers get equal shares of the app's budget.
     ///   - cost: how many requests its release causes: one per token of its audience, or one for a channel.
     ///   - urgent: whether it may use the reserve (an `end` or an important event waits).
     ///   - notBeforeMilliseconds: the producer's `not_before`, in milliseconds since 1970.

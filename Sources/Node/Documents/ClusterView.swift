@@ -122,7 +122,7 @@ struct ClusterView {
         }
     }
 
-    /// Numbers of shards by the name of a node.
+    /// Writes an array with a shard count for each node.
     private func write(
         _ core: borrowing NodeCore, _ shards: [NodeID: Int], _ name: String, _ json: inout JSONWriter
     ) {
@@ -156,7 +156,7 @@ struct ClusterView {
         json.beginArray()
         for voter in core.voters { json.string(core.knownName(of: voter) ?? "\(voter)") }
         json.endArray()
-        // Who is stopped is a member all the same, though membership may know nothing of it.
+        // A stopped node is still admitted, even if the membership protocol does not list it.
         json.name("admitted")
         json.beginArray()
         for admitted in core.state.present.prefix(Self.admittedShown) { json.string(admitted.member.name) }

@@ -6,8 +6,7 @@ internal import Wire
 
 /// The documents that admins may ask for.
 extension CoreLoop {
-    /// The document that a query is about; `asker` is the connection that it came over. Nil when questions have taken
-    /// too much of this node's time.
+    /// The document for a query from connection `asker`; nil if queries have used up their share of the core's time.
     func document(
         _ subject: DocumentQuery.Subject, asker: UInt64, showsPayloads: Bool = false, now: Moment
     ) -> [UInt8]? {
@@ -19,7 +18,7 @@ extension CoreLoop {
         return document
     }
 
-    /// What a caller hears whose question would take too much time.
+    /// The fault for a query that is refused because the time budget for documents is used up.
     static let noTimeForQuestions = Fault(.overloaded, "too many questions about this node")
 
     private func write(
@@ -52,12 +51,12 @@ extension CoreLoop {
         return document.bytes(keyShard: target.flatMap { core.shard(of: $0.name) })
     }
 
-    /// The same for somebody whose copy may be missed: a node that was removed may have left its name to another one.
+    /// A node's name, marked if the node was removed, because a new node may have taken the same name.
     func describe(_ id: NodeID) -> String {
         core.state.members[id]?.isRemoved ?? true ? name(of: id) + " (removed)" : name(of: id)
     }
 
-    /// What people call a node; its ID when nobody knows.
+    /// A node's name, or its ID if the name is unknown.
     func name(of id: NodeID) -> String {
         core.state.members[id]?.member.name ?? core.member(id)?.member.name ?? "\(id)"
     }

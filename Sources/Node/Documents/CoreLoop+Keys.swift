@@ -2,10 +2,10 @@ internal import LiveActivity
 internal import Loops
 internal import Messaging
 
-/// Who is let in under a name, and with which of his keys he is here: what `carillon keys rotate` asks before a key is
-/// withdrawn.
+/// The document that lists a name's allowed keys and the connections using each. `carillon keys rotate` reads it before
+/// it withdraws a key.
 extension CoreLoop {
-    /// Writes the document; connections of `asker` are left out, because they end with the question.
+    /// Writes the document. The connection `asker` is not counted, because it closes after this query.
     func keysDocument(of name: String, asker: UInt64) -> [UInt8] {
         var connections: [String: Int] = [:]
         for load in port.loads() {
@@ -23,7 +23,7 @@ extension CoreLoop {
             json.beginObject()
             json.member("role", certificate.role.rawValue)
             json.member("public_key", certificate.publicKey.description)
-            // Who has nothing to say is here all the same, and would be cut off with his key.
+            // Count connections that have sent no message too: withdrawing the key would also cut them.
             let silent = book.withLock { $0.silentCount(of: name, as: certificate.userID) }
             json.count("connections", (connections[certificate.userID] ?? 0) + silent)
             json.endObject()

@@ -42,7 +42,7 @@ extension CoreLoop {
         }
     }
 
-    /// `counts` holds pairs: so many round trips took at most so many microseconds, and more than the pair before says.
+    /// Writes ping times. `counts` is a histogram of pairs: a bucket's upper bound in microseconds, and its count.
     private func write(_ times: PingTimes, _ json: inout JSONWriter) {
         json.count("answered", times.roundTrips.count)
         json.count("unanswered", times.unanswered)

@@ -7,7 +7,7 @@ internal import LiveActivity
 internal import Telemetry
 internal import Wire
 
-/// What may be seen of names and phones. Payloads only for those who may see them, tokens never whole.
+/// The documents about names and phones. Payloads are shown only to callers with that right, and tokens never in full.
 extension CoreLoop {
     /// Most names in a list.
     private static let namesShown = 50
@@ -28,7 +28,7 @@ extension CoreLoop {
         }
     }
 
-    /// Names that hold a text; `next` is where to go on.
+    /// One page of the names that contain `text`; the member `next` is the cursor for the following page.
     func namesDocument(holding text: String, after: Int64, now: Moment) -> [UInt8] {
         let found = core.owner.names(
             holding: Array(text.utf8), from: Int(clamping: after), atMost: Self.namesShown, now: now)
@@ -39,7 +39,7 @@ extension CoreLoop {
         }
     }
 
-    /// One name.
+    /// The details of one name, optionally with the state that it had at `time`.
     func nameDocument(of name: Key, at time: Int64?, showsPayloads: Bool, now: Moment) -> [UInt8] {
         document { json in
             guard let view = core.owner.view(of: name, now: now) else { return }

@@ -4,9 +4,9 @@ internal import LiveActivity
 internal import Telemetry
 internal import Wire
 
-/// What an admin said about what is lost: copies of stuck shards, or a member that does not come back.
+/// Logs and answers admin commands that accept a loss: recovering stuck shards, or removing a member.
 extension CoreLoop {
-    /// Who decided that data may be lost belongs into the log whatever comes of it.
+    /// Logs which admin accepted a possible loss of data, whether or not the command succeeds.
     func note(_ word: ProducerMessage, by user: [UInt8]) {
         let admin = LogValue.string(String(decoding: user, as: UTF8.self))
         switch word {
@@ -19,7 +19,7 @@ extension CoreLoop {
         }
     }
 
-    /// The shards for which the word counts, as a JSON object.
+    /// The shards whose loss was accepted, as a JSON object.
     func document(of accepted: [StuckShard]) -> [UInt8] {
         var json = JSONWriter()
         json.beginObject()
@@ -45,14 +45,13 @@ extension CoreLoop {
     }
 }
 
-/// Stuck shards in a document, those together that miss the same copies: by name, whose copies live and whose do not
-/// answer.
+/// Stuck shards that have the same living and the same missing replicas, which are listed by node name.
 struct StuckGroup: Equatable {
     let living: [String]
     let missing: [String]
     var shards: [UInt16]
 
-    /// Puts shards together, in the order of the first of each group. `name` says what people call a node.
+    /// Groups shards, in the order of each group's first shard. `name` gives a node's display name.
     static func groups(_ stuck: [StuckShard], _ name: (NodeID) -> String) -> [StuckGroup] {
         var groups: [StuckGroup] = []
         var places: [[[NodeID]]: Int] = [:]

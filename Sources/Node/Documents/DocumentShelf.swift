@@ -1,10 +1,10 @@
 internal import Wire
 
-/// Keeps questions about the node from taking its time: whoever may ask may ask often, and of every node through any.
+/// Limits the core thread's time spent on documents, since a caller can query any node as often as it likes.
 ///
-/// What was written is good for as long as it took, four times over; the other documents share a fifth of the time.
+/// A document is cached for four times as long as it took to write, and writing shares a budget of a fifth of the time.
 struct DocumentShelf {
-    /// Nanoseconds of writing for each nanosecond that passes, as a divisor.
+    /// Writing may take one part in this many of the elapsed time.
     private static let share: Int64 = 5
     /// What may be spent at once, in nanoseconds.
     private static let reserveMax: Int64 = 200_000_000
@@ -14,12 +14,12 @@ struct DocumentShelf {
     private var reserve = reserveMax
     private var refilledAt = Int64.min
 
-    /// The same document, written a moment ago. What depends on who asks is never kept.
+    /// The cached document, if it is still fresh. Documents that depend on the caller are never cached.
     func recent(_ subject: DocumentQuery.Subject, now nanoseconds: Int64) -> [UInt8]? {
         entries[subject].flatMap { nanoseconds < $0.until ? $0.document : nil }
     }
 
-    /// Whether there is time to write another one. How the node is can always be asked.
+    /// Whether the budget allows writing a document. The status document is always allowed.
     mutating func mayWrite(_ subject: DocumentQuery.Subject, now nanoseconds: Int64) -> Bool {
         if refilledAt < nanoseconds {
             let passed = refilledAt == .min ? 0 : min(nanoseconds - refilledAt, Self.reserveMax * Self.share)
@@ -29,7 +29,7 @@ struct DocumentShelf {
         return subject == .status || reserve > 0
     }
 
-    /// Notes what a document took.
+    /// Charges the writing time to the budget, and caches the document if its subject allows.
     mutating func wrote(_ subject: DocumentQuery.Subject, _ document: [UInt8], from start: Int64, to end: Int64) {
         let took = max(0, end - start)
         reserve = max(reserve - took, -Self.reserveMax)

@@ -5,20 +5,20 @@ internal import LiveActivity
 internal import Telemetry
 internal import Wire
 
-/// What this node remembers of the way of the newest events: a ring, so that old notes make room for new ones.
+/// A ring buffer of the stages that recent events passed on this node.
 ///
-/// Holds hashes of event IDs and times, never payloads or tokens. Threads: the owner's.
+/// Holds hashes of event IDs and times, never payloads or tokens. Threads: the core's.
 struct EventTrace {
     /// One step of one event.
     struct Note {
-        /// A hash of the event's ID: a reference to the ID would be let go again, cold, when its place is used next.
+        /// A hash of the event's ID. Holding the ID itself would cost a cache miss to release it on overwriting.
         let mark: UInt64
         let stage: Stage
         let atMilliseconds: Int64
         let text: Text
     }
 
-    /// What happened there; made into words only when somebody asks.
+    /// What happened at a stage. It is formatted only when the trace is queried.
     enum Text: ExpressibleByStringLiteral {
         case words(StaticString)
         case from(String)
@@ -45,7 +45,7 @@ struct EventTrace {
         add(Note(mark: Self.mark(eventID), stage: stage, atMilliseconds: milliseconds, text: text))
     }
 
-    /// Notes that an event goes to its lanes, which is only when it is on enough disks.
+    /// Notes that an event was handed to its lanes, which happens only once it is durable.
     mutating func noteDispatch(mark: UInt64, at milliseconds: Int64) {
         guard mark != 0 else { return }
         add(Note(mark: mark, stage: .dispatch, atMilliseconds: milliseconds, text: "handed to its lanes"))
@@ -67,8 +67,8 @@ struct EventTrace {
         return (notes[next...] + notes[..<next]).filter { $0.mark == mark }
     }
 
-    /// When some events came, and when it was settled what became of them, by their marks; those that are forgotten
-    /// are missing. An event that its producer sends again came the first time.
+    /// The arrival and settlement times of events by mark, omitting events no longer in the ring. For an event that its
+    /// producer sent again, the first arrival counts.
     func times(of marks: Set<UInt64>) -> [UInt64: (first: Int64, settled: Int64?)] {
         var times: [UInt64: (first: Int64, settled: Int64?)] = [:]
         for note in notes where marks.contains(note.mark) {
@@ -80,8 +80,8 @@ struct EventTrace {
         return times
     }
 
-    /// How long after their arrival the newest events were through each stage, in nanoseconds. What was replaced on the
-    /// way counts where it went, and what its producer sent again counts once.
+    /// Histograms of the nanoseconds from arrival to the end of each stage, over the last `count` notes. A superseded
+    /// event counts for the stages that it reached, and a repeated event counts once.
     func stageTimes(ofLast count: Int) -> [(stage: Stage, times: LatencyHistogram)] {
         var arrivals: [UInt64: (at: Int64, seen: Set<Stage>)] = [:]
         var times: [Stage: LatencyHistogram] = [:]
@@ -91,7 +91,7 @@ struct EventTrace {
             if note.stage == .ingest, arrivals[note.mark] == nil { arrivals[note.mark] = (note.atMilliseconds, []) }
             guard let arrival = arrivals[note.mark]?.at else { continue }
             let milliseconds = max(0, note.atMilliseconds - arrival)
-            // An event has several notes of a stage, and only the last says that it is through.
+            // Replicate has two notes, and only the second marks the end of the stage.
             if case .versioned = note.text { continue }
             if case .settled(let outcome) = note.text, outcome != .apnsAccepted { continue }
             guard arrivals[note.mark]?.seen.insert(note.stage).inserted == true else { continue }
@@ -100,10 +100,10 @@ struct EventTrace {
         return Stage.allCases.compactMap { stage in times[stage].map { (stage, $0) } }
     }
 
-    /// Events of one hash would be shown as one, which harms nobody.
+    /// Hashes an event ID. A collision only merges two traces, which is harmless.
     private static func mark(_ eventID: [UInt8]) -> UInt64 { SipHash.hash(eventID[...], seed: (0, 0)) }
 
-    /// The same as a JSON object.
+    /// The notes of an event as a JSON object.
     func document(of eventID: [UInt8], node: String) -> [UInt8] {
         var json = JSONWriter()
         json.beginObject()

@@ -1,14 +1,14 @@
 internal import LiveActivity
 internal import Telemetry
 
-/// A page of metrics that is made at once from values that are there, instead of being counted along the way.
+/// Builds a page of metrics in one pass from values that were counted elsewhere.
 struct MetricPage {
     private static let nameLabels: Set<String> = ["app", "producer", "member", "about", "type"]
 
     private let hasNames: Bool
     private let registry = MetricRegistry()
     private let recorder: MetricRecorder
-    /// Levels by their series: what several have of one is put together before it is set.
+    /// Gauge values, combined here before they are set, because several sources may map to one series.
     private var levels: [Gauge: Int64] = [:]
 
     init(hasNames: Bool) {
@@ -25,18 +25,18 @@ struct MetricPage {
         recorder.add(registry.counter(name, help: help, labels: shown(labels)), UInt64(clamping: value))
     }
 
-    /// Adds to a level.
+    /// Adds to a gauge.
     mutating func add(_ name: String, _ help: String, _ value: Int64, _ labels: [MetricLabel] = []) {
         levels[registry.gauge(name, help: help, labels: shown(labels)), default: 0] += value
     }
 
-    /// Raises a level: of several ages the highest counts.
+    /// Sets a gauge to the maximum of the values given for it.
     mutating func worst(_ name: String, _ help: String, _ value: Int64, _ labels: [MetricLabel] = []) {
         let gauge = registry.gauge(name, help: help, labels: shown(labels))
         levels[gauge] = max(levels[gauge] ?? 0, value)
     }
 
-    /// Adds to a histogram what pairs of microseconds and counts say.
+    /// Adds buckets to a histogram. Each is a pair of an upper bound in microseconds and a count.
     mutating func record(_ name: String, _ help: String, _ counts: JSONValue?, _ labels: [MetricLabel] = []) {
         let histogram = registry.histogram(name, help: help, labels: shown(labels))
         for pair in counts?.array ?? [] {

@@ -2,10 +2,11 @@ internal import Codes
 public import LiveActivity
 internal import Telemetry
 
-/// The status document as metrics. Names end in their unit, counters in `_total`; a stage is one of the six words.
+/// Renders the status document as metrics. Names end in their unit and counters in `_total`; the label `stage` names
+/// one of the six pipeline stages.
 ///
-/// Those who have no key may not learn the names of apps, producers and nodes: without them, the series that only a
-/// name told apart become one.
+/// Unauthenticated callers must not learn the names of apps, producers and nodes. For them those labels are dropped,
+/// and series that differ only in them are merged.
 public enum NodeMetrics {
     private struct Source {
         let name: String

@@ -1,11 +1,11 @@
 internal import Delivery
 
-/// What APNs took of the names, so that it can be seen beside what waits, and what phones showed some minutes ago.
+/// A history of the states that APNs accepted for each name, to show what phones display now or displayed earlier.
 ///
-/// States are kept in the order in which they left, as many as there is room for. Only the oldest make room, so that
-/// what is told of a name has no gaps in which an older state would pass for the one on the phones.
+/// States are kept in sending order within a size limit. Only the oldest are evicted, so a name's history has no gap in
+/// which an older state would be mistaken for the one on the phones.
 ///
-/// Threads: the owner's.
+/// Threads: the core's.
 struct SentStates {
     /// A state that has left for APNs.
     struct State {
@@ -21,16 +21,16 @@ struct SentStates {
         let sequence: UInt64
     }
 
-    /// Most states of one name that are told.
+    /// The most states returned for one name.
     private static let toldMax = 500
-    /// What a state needs besides its payload.
+    /// The bytes counted per state in addition to its payload.
     private static let overhead = 96
 
     /// Where each state is in the ring.
     private var places: [Identity: Int] = [:]
-    /// The reports on a state come together, and only the first one has to find it.
+    /// The state marked last. Reports for one state arrive together, so this saves all but the first lookup.
     private var lastTaken: Identity?
-    /// A ring, the oldest at `oldest`; places that have made room are nil.
+    /// A ring buffer starting at `oldest`; evicted entries are nil.
     private var former: [State?] = []
     private var oldest = 0
     private var next = 0
@@ -38,10 +38,10 @@ struct SentStates {
     private let bytesMax: Int
     private let formerMax: Int
 
-    /// Keeps former states in so many bytes.
+    /// Keeps at most `formerMax` states in about `bytesMax` bytes.
     init(bytesMax: Int = 4 << 20, formerMax: Int = 16_384) { (self.bytesMax, self.formerMax) = (bytesMax, formerMax) }
 
-    /// A state leaves.
+    /// Records a state that is handed to its lanes.
     mutating func offered(_ item: PushItem, atMilliseconds now: Int64) {
         offered(State(ticket: item.ticket, sequence: item.sequence, payload: item.payload, atMilliseconds: now))
     }
@@ -54,7 +54,7 @@ struct SentStates {
         keep(state)
     }
 
-    /// APNs has taken it for one of its destinations at least.
+    /// Marks a state as accepted by APNs for at least one destination.
     mutating func taken(ticket: UInt64, sequence: UInt64) {
         let identity = Identity(ticket: ticket, sequence: sequence)
         guard identity != lastTaken, let place = places[identity] else { return }
@@ -75,12 +75,12 @@ struct SentStates {
         next += 1
     }
 
-    /// What APNs took last of a name; nil when it is not remembered.
+    /// A name's last accepted state; nil if none is in the history.
     func last(of ticket: UInt64) -> State? {
         states(of: ticket).last
     }
 
-    /// What APNs took of a name, oldest first, as far back as there was room.
+    /// A name's accepted states that are still in the history, oldest first.
     func states(of ticket: UInt64) -> [State] {
         var found: [State] = []
         for number in (oldest..<next).reversed() {

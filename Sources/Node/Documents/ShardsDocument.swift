@@ -2,7 +2,7 @@ internal import LiveActivity
 
 /// Who owns and keeps which shard, as one node knows it: the JSON object behind `carillon shards`.
 struct ShardsDocument {
-    /// How a shard is at the node that says so.
+    /// A shard's state on the reporting node.
     enum State: String {
         /// Owned and served here.
         case active
@@ -30,15 +30,15 @@ struct ShardsDocument {
         let state: State
     }
 
-    /// The name of the node that says so.
+    /// The name of the reporting node.
     let node: String
-    /// Whether the cluster is made; before, nobody knows where a key lies.
+    /// Whether the cluster has been founded. Until then there is no seed to map keys to shards.
     let seedIsKnown: Bool
     let rows: [Row]
     /// The shards that nobody can serve; nil when the node does not coordinate and so does not know.
     let stuck: [StuckGroup]?
 
-    /// Writes the object; `keyShard` is where the key lies that was asked for.
+    /// Writes the object; `keyShard` is the shard of the key that was asked for, if any.
     func bytes(keyShard: UInt16?) -> [UInt8] {
         var json = JSONWriter()
         json.beginObject()

@@ -8,24 +8,22 @@ internal import Messaging
 internal import Telemetry
 internal import Wire
 
-/// What arrives from other nodes: read, compared with the certificate of the connection, and given to the core.
+/// Decodes messages from other nodes, checks their sender against the connection's certificate, and passes them on.
 extension CoreLoop {
     /// Control messages between two looks at the time.
     static let controlStep = 64
-    /// How long control messages are taken at one go; there are never so many unless a peer runs wild. The callers of
-    /// this node wait meanwhile.
+    /// The time limit for one run of control messages, during which callers wait. Only a misbehaving peer reaches it.
     static let controlNanoseconds: Int64 = 5_000_000
     /// Data frames between two looks at the control plane; a frame has about 128 KiB.
     static let dataFrames = 2
     /// Most bytes of data frames in one turn.
     static let dataBytesPerTurn = 2 << 20
-    /// How long data frames are taken in one turn: what a request costs is not seen by its size.
+    /// The time limit for data frames in one turn, because a request's size does not show its cost.
     static let dataNanoseconds: Int64 = 20_000_000
-    /// Requests of other nodes after which no more frames are taken in one turn, so that commits and answers are never
-    /// far away.
+    /// After this many forwarded requests a turn takes no more frames, so that commits and answers are not delayed.
     static let forwardsPerTurn = 1024
 
-    /// Takes what waits on the control plane; whether there was anything.
+    /// Handles waiting control messages; returns whether there were any.
     func takeControl(now: Moment) -> Bool {
         guard let mesh else { return false }
         let end = Clock.monotonicNanoseconds() + Self.controlNanoseconds
@@ -56,8 +54,7 @@ extension CoreLoop {
         }
     }
 
-    /// Looks at the control plane between large pieces of work, and sends what it wants at once: a ping never waits
-    /// behind bulk.
+    /// Handles and answers control messages between large pieces of work, so that pings do not wait behind bulk data.
     func lookAtControl() {
         let now = moment()
         if takeControl(now: now) { carryOut(now: now) }
@@ -97,10 +94,10 @@ extension CoreLoop {
         }
     }
 
-    // MARK: Who speaks
+    // MARK: Checking the sender
 
-    /// Whether the certificate of the connection is the one of the node that the message says it is from. One node's
-    /// key that fell into wrong hands so cannot speak for another node.
+    /// Whether the connection's certificate belongs to the node that the message claims to be from. This keeps a stolen
+    /// key of one node from impersonating another.
     private func isSender(_ name: String, _ header: MeshHeader, _ message: ControlMessage?) -> Bool {
         if settings.cluster.insecure { return true }
         let known = core.knownName(of: header.sender)
@@ -109,7 +106,7 @@ extension CoreLoop {
         case .membership(let message): return message.introduction(of: header.sender).map { $0.name == name } ?? true
         case .coordination(.leaseRequest(_, let member, _, _)): return member.id == header.sender && member.name == name
         case _ where known != nil: return true
-        // Whoever made the cluster may be met only by its answer.
+        // A founder may still be unknown here when its charter arrives, so check against the charter's voters.
         case .coordination(.charter(let charter)):
             return charter.voters.first { $0.id == header.sender }.map { $0.name == name } ?? true
         case .coordination, .consensus, nil: return false

@@ -7,9 +7,9 @@ internal import Messaging
 internal import Telemetry
 internal import Wire
 
-/// What leaves for other nodes.
+/// Sends messages to other nodes and maintains the connections to them.
 extension CoreLoop {
-    /// How often connections of members that are gone are let go, in milliseconds.
+    /// How often connections to former members are closed, in milliseconds.
     private static let sweepMilliseconds: Int64 = 5000
 
     /// Sends a control message, now or not at all.
@@ -36,7 +36,7 @@ extension CoreLoop {
         if mesh.sendControl(MeshFrame.encode(message, header), to: name) != .sent { counters.controlUnsent += 1 }
     }
 
-    /// Measures pings to those who should answer. The dead are pinged for ever.
+    /// Times pings to alive or suspect members only: dead ones are pinged indefinitely and would skew the figures.
     private func notePing(_ message: ControlMessage, to node: NodeID) {
         guard case .membership(.ping(let sequence, _)) = message, let state = core.member(node)?.state,
             state == .alive || state == .suspect
@@ -55,7 +55,7 @@ extension CoreLoop {
         }
     }
 
-    /// Sends the turn's frames. Requests that could not leave are refused at once: their callers may come again.
+    /// Sends the turn's frames. Requests that could not be sent are refused at once, so that their callers can retry.
     func flushMesh() {
         guard let mesh else { return }
         outbox.flush { member, bytes in mesh.sendData(bytes, to: member.name) == .sent }
@@ -63,10 +63,10 @@ extension CoreLoop {
         gateway.unsent(outbox.takeUnsent())
     }
 
-    /// Sees that the mesh knows a member's address; false when another node of that name is meant by now.
+    /// Ensures that the mesh knows a member's address; returns false if its name now belongs to another node.
     private func connect(_ member: Member, now: Moment) -> Bool {
         guard peers.isNew(member) else { return true }
-        // One that was removed is nobody's namesake, and has to be told.
+        // If no member has the name, connect anyway: a removed node must be told that it was removed.
         guard core.member(named: member.name)?.id ?? member.id == member.id else {
             counters.namesakes += 1
             return false
@@ -74,7 +74,7 @@ extension CoreLoop {
         let state = core.member(member.id)?.state
         let isGone = state == .dead || state == .left
         if isGone, let seed = peers.seeds[member.name], seed != member.control {
-            // Somebody who is dead may come back where the configuration says.
+            // A dead or departed member may restart at its configured address rather than its last known one.
             connect(member.name, control: seed, data: nil, now: now)
             return true
         }
@@ -83,7 +83,7 @@ extension CoreLoop {
         return true
     }
 
-    /// A node of the configuration is looked for there, unless it lives where it says itself.
+    /// Connects to a seed's configured address, unless it is an alive or suspect member with an address of its own.
     private func connect(seed name: String, control: String, now: Moment) {
         let known = core.member(named: name)
         let state = known.flatMap { core.member($0.id)?.state }
@@ -92,7 +92,8 @@ extension CoreLoop {
         connect(name, control: control, data: known?.control == control ? known?.data : nil, now: now)
     }
 
-    /// A way of its own to a process that has the name of another one; what it is called here is no node's name.
+    /// Connects separately to a twin, a second process using a member's name. Returns the connection's name, which
+    /// cannot clash with a node's.
     private func connect(twin: Member, now: Moment) -> String {
         let name = "\(twin.name) at \(twin.control)"
         if peers.twins.count < MeshPeers.twinsMax || peers.twins[name] != nil {
@@ -124,7 +125,7 @@ extension CoreLoop {
         gateway.gaps.look(names, now: now.bootMilliseconds)
     }
 
-    /// Keeps connections going, and lets those go whose members are gone for good.
+    /// Maintains connections, and closes those to former members and idle twins.
     func maintainMesh(now: Moment) {
         guard let mesh else { return }
         mesh.maintain(now: now.bootMilliseconds)

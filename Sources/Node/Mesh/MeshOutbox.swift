@@ -1,11 +1,10 @@
 internal import Wire
 
-/// What a turn has for other nodes on the data plane: a frame for each, which leaves when it is full or the turn is
-/// over.
+/// Collects a turn's data messages into one frame per peer, which is sent when it is full or the turn ends.
 struct MeshOutbox {
     private struct Outgoing {
         var member: Member
-        /// What the frame begins with; another one begins another frame.
+        /// The frame's header. A message with a different header starts a new frame.
         var header: MeshHeader
         var writer: DataFrameWriter
         /// Numbers of the requests in the frame.

@@ -1,17 +1,17 @@
 internal import Wire
 
-/// Which nodes the mesh is connected to, by name, and what was known of them then.
+/// The nodes that the mesh is connected to, by name, each as it was known when the connection was made.
 struct MeshPeers {
     private var members: [String: Member] = [:]
-    /// Names of the configuration with their control endpoints: found there when the member's own address is no help.
+    /// The configured control endpoints by node name, used when a member is unknown, dead or has left.
     let seeds: [String: String]
     private var complainedAt: [String: Int64] = [:]
     static let twinsMax = 16
-    /// How long nothing is sent to a twin before its connection goes, in milliseconds.
+    /// How long a connection to a twin may be unused before it is closed, in milliseconds.
     private static let twinMilliseconds: Int64 = 10_000
-    /// When something was sent last to each process that has the name of another one.
+    /// The time of the last message to each twin, a second process using a member's name.
     var twins: [String: Int64] = [:]
-    /// The newest run of each that was connected to.
+    /// The highest generation connected to, by node name.
     private var generations: [String: UInt64] = [:]
 
     init(seeds: [String: String]) { self.seeds = seeds }
@@ -25,7 +25,7 @@ struct MeshPeers {
             || known.incarnation.generation < member.incarnation.generation
     }
 
-    /// Takes note of a connection; whether the member has started again since the one before.
+    /// Records a connection; returns whether the member has restarted since the previous one.
     mutating func connected(_ member: Member) -> Bool {
         let generation = member.incarnation.generation
         members[member.name] = member
@@ -39,7 +39,7 @@ struct MeshPeers {
         generations[name] = nil
     }
 
-    /// Twins to which nothing is said any more.
+    /// Removes and returns the twins to which nothing was sent for `twinMilliseconds`.
     mutating func takeSilentTwins(now: Int64) -> [String] {
         let silent = twins.filter { now - $0.value >= Self.twinMilliseconds }.keys.sorted()
         for name in silent { twins[name] = nil }

@@ -8,7 +8,7 @@ internal import Wire
 struct PingTimes {
     /// Most pings under way; the oldest makes room for one more and counts as unanswered.
     static let capacity = 1024
-    /// After this time nobody waits for an answer any more, in microseconds.
+    /// A ping counts as unanswered after this time.
     static let patienceMicroseconds: Int64 = 10_000_000
 
     private struct Ping {
@@ -32,7 +32,7 @@ struct PingTimes {
         underWay.append(Ping(node: node, sequence: sequence, sentAt: now))
     }
 
-    /// An answer was taken; others than awaited ones change nothing.
+    /// Records the round trip of an answered ping. Unexpected answers are ignored.
     mutating func answered(_ sequence: UInt32, by node: NodeID, now: Int64) {
         expire(now: now)
         guard let place = place(of: sequence, node) else { return }

@@ -4,16 +4,16 @@ internal import Loops
 internal import Messaging
 internal import Telemetry
 
-/// The connections of producers and admins: their sessions end with them, and what libzmq does not bound is cut here.
-/// What is too much, `ProducerBook` says.
+/// Watches the connections of producers and admins: ends their sessions when they close, and cuts those for which
+/// libzmq buffers too much. `ProducerBook` decides what is too much.
 extension CoreLoop {
-    /// Between two looks at what waits in libzmq; shorter while a connection has said nothing, since nothing else tells
-    /// of it.
+    /// The interval between checks of libzmq's buffers. The shorter one applies while a connection has sent no message,
+    /// because only this check can notice what such a connection does.
     static let connectionLookMilliseconds: Int64 = 100
     static let strangerLookMilliseconds: Int64 = 10
 
-    /// How long the next look can wait, in milliseconds: a look at many connections takes as long as some requests, but
-    /// what fills memory does not wait for it.
+    /// The current check interval, in milliseconds. It grows with the number of connections, which makes a check more
+    /// expensive, but is capped because a flood fills memory quickly.
     var connectionLook: Int64 {
         let counts = port.connectionCounts
         guard counts.unheard > 0 else { return Self.connectionLookMilliseconds }

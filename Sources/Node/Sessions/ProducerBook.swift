@@ -3,11 +3,11 @@ internal import Configuration
 internal import Gateway
 internal import Messaging
 
-/// What each producer and admin takes of this node, over all its connections and keys, and what it may take. Says yes
-/// or no; knows neither sockets nor clocks. Who is meant is the name in the certificate. A second one is kept of the
-/// other nodes: `MeshBounds` says what they may hold.
+/// Accounts for what each producer and admin uses of this node, over all its connections and keys, and applies its
+/// limits. Callers are identified by certificate name. Uses neither sockets nor clocks. A second book covers the other
+/// nodes, with limits from `MeshBounds`.
 struct ProducerBook {
-    /// What somebody can have too much of; the names are those of the settings and metrics.
+    /// The limits that a caller can exceed, named as in the settings and metrics.
     enum Limit: String, CaseIterable {
         case connections
         case connectionsPerMinute = "connections_per_minute"
@@ -18,27 +18,27 @@ struct ProducerBook {
         case deviceTokens = "device_tokens"
         case updateTokens = "update_tokens"
         case channels
-        /// What nobody does by chance: bytes on a connection of which no message can be read, or an identity that is
-        /// not the client's to take. There is no setting for it.
+        /// Deliberate abuse: flooding a connection with bytes that form no message, or claiming a ZeroMQ identity that
+        /// the client may not use. There is no setting for it.
         case hostile
     }
 
     /// A connection as the port sees it.
     struct Connection {
         let descriptor: Int32
-        /// Whose it is; nil while no message has come over it.
+        /// The certificate name; nil until the first message arrives.
         let name: String?
         let acceptedAt: Int64
         let waitingBytes: Int
     }
 
-    /// A connection that was let in and of which no message has come. libzmq does not tell which descriptor it has, so
-    /// it is kept as long as a silent one is open that can be it, be that somebody else's.
+    /// An admitted connection that has sent no message. libzmq does not reveal its descriptor, so the entry is kept
+    /// while any silent connection accepted at about the same time is open, even another caller's.
     private struct Silent {
         let connection: UInt64
         let userID: String
         let at: Int64
-        /// It may have been one that filled memory.
+        /// Whether this may have been a connection that was cut for flooding.
         var isSuspect = false
 
         /// Whether a connection that was accepted at a time can be this one.
@@ -50,15 +50,15 @@ struct ProducerBook {
         var arrivals: RateLimit
         var connections = 0
         var silent: [Silent] = []
-        /// How many of the silent ones that the last look could see are open: at least, and at most.
+        /// Lower and upper bounds on how many of the `silent` connections were open at the last check.
         var open = (certain: 0, possible: 0)
         var suspendedUntil: Int64 = 0
         var suspendedMilliseconds: Int64 = 0
-        /// How many of its connections may have filled memory and have never spoken since, ended ones among them.
+        /// How many of the name's connections, open or closed, are suspected of a flood and have sent no message.
         var suspects = 0
         var refused = [UInt64](repeating: 0, count: Limit.allCases.count)
 
-        /// Takes other limits; what was taken so far is forgotten.
+        /// Applies changed limits, which resets the connection rate limit.
         mutating func use(_ limits: ProducerLimits) {
             guard limits != self.limits else { return }
             let fresh = Account(limits)
@@ -76,15 +76,15 @@ struct ProducerBook {
         }
     }
 
-    /// Longest time between accepting a connection and the ZAP handler's being asked.
+    /// The longest time from accepting a connection to its ZAP request.
     static let handshakeMilliseconds: Int64 = 6_000
-    /// A connection that was let in is among those that the port sees at the latest then.
+    /// The longest time until an admitted connection appears in the port's list.
     private static let noticeMilliseconds: Int64 = 2_000
-    /// Most bytes of a connection that belong to no message: the longest has 192 KiB.
+    /// The most bytes buffered for a connection before its first message. The longest message has 192 KiB.
     static let unheardBytesMax = 1 << 20
-    /// Bytes that pings may take of a connection, a second.
+    /// A connection's allowance for ping traffic.
     static let pingBytesPerSecond: Int64 = 20
-    /// For so long a name is not let in after its first connection that filled memory; four times as long each time.
+    /// How long a name is suspended after its first offence; each further suspension is four times as long.
     static let suspensionMilliseconds: Int64 = 60_000
     static let suspensionMillisecondsMax: Int64 = 86_400_000
 
@@ -92,7 +92,7 @@ struct ProducerBook {
     private var accounts: [String: Account] = [:]
     /// When silent connections were last compared with the open ones.
     private var lookedAt = Int64.min / 2
-    /// How many connections were cut of which nothing could be read, when the last one, and whose it may have been.
+    /// How many connections were cut for flooding, when the last one was, and the names it may have belonged to.
     private var floods: (count: Int, at: Int64, names: [String]) = (0, 0, [])
 
     init(_ producers: [ProducerSettings]) { use(producers) }
@@ -115,22 +115,22 @@ struct ProducerBook {
 
     // MARK: Connections
 
-    /// Whether a connection is let in; asked during its handshake. `userID` says with which key it comes.
+    /// Decides during the handshake whether to admit a connection. `userID` identifies its key.
     ///
-    /// One that says nothing may stay: libzmq connects again by itself when a node was started again, and a producer
-    /// without events has nothing to say. But it may have taken an identity that libzmq gives later, and only its first
-    /// message would tell (Docs/Security.md); so each name has a few of them.
+    /// A silent connection may stay open: libzmq reconnects by itself after a node restarts, and an idle producer sends
+    /// nothing. But it may have claimed an identity that libzmq will assign later, which only its first message would
+    /// reveal (Docs/Security.md). So the silent connections of each name are limited.
     mutating func admits(_ connection: UInt64, of name: String, as userID: String = "", now: Int64) -> Bool {
         let seenBefore = seenBefore
         return with(name) { account in
             guard now >= account.suspendedUntil else { return account.refuse(.hostile) }
-            // What may as well be another one's keeps nobody out.
+            // Do not count silent connections that could belong to another name.
             let unseen = account.silent.count { $0.at >= seenBefore }
             guard min(account.silent.count, unseen + account.open.certain) < account.limits.connections else {
                 return account.refuse(.connections)
             }
-            // Twice as many as may have sessions: those of a lost network are noticed late, and whoever has too many
-            // shall be told.
+            // Allow twice the session limit: connections lost to a network failure are noticed late, and a caller with
+            // too many sessions needs a connection to receive the error.
             guard account.connections < 2 * account.limits.connections else { return account.refuse(.connections) }
             guard account.arrivals.take(now: now) else { return account.refuse(.connectionsPerMinute) }
             account.silent.append(Silent(connection: connection, userID: userID, at: now))
@@ -147,17 +147,17 @@ struct ProducerBook {
         }
     }
 
-    /// How many connections with a key may be open of which nothing was heard; no fewer than there are.
+    /// An upper bound on the open connections with this key that have sent no message.
     func silentCount(of name: String, as userID: String) -> Int {
         guard let account = accounts[name] else { return 0 }
         let own = account.silent.filter { $0.userID == userID }
         return min(own.count, own.count { $0.at >= seenBefore } + account.open.possible)
     }
 
-    /// A connection that was heard has ended.
+    /// Notes the end of a connection that had sent a message.
     mutating func ended(_ name: String) { with(name) { $0.connections = max(0, $0.connections - 1) } }
 
-    /// Which limit somebody would exceed over HTTP with so many connections and bytes of requests under way; nil: none.
+    /// The limit that an HTTP caller exceeds with these connections and request bytes in progress, if any.
     mutating func limitReached(by name: String, connections: Int, bytes: Int) -> String? {
         let limits = limits(of: name)
         let limit: Limit? =
@@ -166,13 +166,13 @@ struct ProducerBook {
         return limit?.rawValue
     }
 
-    /// Notes a refusal that was decided elsewhere, as that of requests.
+    /// Counts a refusal that was decided elsewhere, such as by the request rate limit.
     mutating func refused(_ name: String, _ limit: Limit) { _ = with(name) { $0.refuse(limit) } }
 
     // MARK: What libzmq does not bound
 
-    /// Which connections are to be cut: libzmq collects the parts of a message until the last one comes, and what comes
-    /// over a connection whose identity another one has, without bound.
+    /// The descriptors of connections to cut for buffering too much. libzmq puts no bound on the parts of an unfinished
+    /// message, nor on data from a connection whose identity is already in use.
     mutating func excess(_ connections: [Connection], now: Int64) -> [Int32] {
         forgetEnded(silentSince: connections.filter { $0.name == nil }.map(\.acceptedAt), now: now)
         var cut: [Int32] = []
@@ -180,7 +180,7 @@ struct ProducerBook {
         for connection in connections {
             let pings = Int((now - connection.acceptedAt) / 1000 * Self.pingBytesPerSecond)
             guard let name = connection.name else {
-                // Whoever has nothing to say for a day still answers pings.
+                // An idle connection still answers pings, and those bytes add up over a day.
                 if connection.waitingBytes - pings > Self.unheardBytesMax {
                     cut.append(connection.descriptor)
                     suspend(acceptedAt: connection.acceptedAt, now: now)
@@ -203,8 +203,8 @@ struct ProducerBook {
         return cut
     }
 
-    /// Takes note of connections between nodes, which a `MeshPort` bounds itself. `silentSince`: when those were
-    /// accepted of which nothing was heard.
+    /// Tracks connections between nodes, whose buffers `MeshPort` bounds itself. `silentSince` holds the accept times
+    /// of the open connections that have sent no message.
     mutating func follow(_ changes: [ProducerPort.Change], silentSince: [Int64], now: Int64) {
         for change in changes {
             switch change {
@@ -216,11 +216,11 @@ struct ProducerBook {
         forgetEnded(silentSince: silentSince, now: now)
     }
 
-    /// Connections that were let in before this time were among the open ones at the last look, or had ended.
+    /// Connections admitted before this time were either listed by the port at the last check or had closed.
     private var seenBefore: Int64 { lookedAt - Self.noticeMilliseconds }
 
-    /// Forgets silent connections that none of the open ones can be, and counts how many of each name are still there:
-    /// after a node was started again all come at once, and those that end later cannot be told from those that stay.
+    /// Drops silent entries that match no open connection, and estimates how many remain open per name. Only bounds are
+    /// known: after a restart all clients connect at once, so accept times do not tell them apart.
     private mutating func forgetEnded(silentSince: [Int64], now: Int64) {
         guard now >= lookedAt + Self.noticeMilliseconds / 2 else { return }
         lookedAt = now
@@ -239,10 +239,10 @@ struct ProducerBook {
         }
     }
 
-    /// Lets the name wait whose connection it was that nothing could be read of: libzmq may never give back what it has
-    /// sent. No message says whose it was, and whoever delays his handshake chooses who else may have been it. A name
-    /// waits when it alone can have been, or when too many of its connections can and have never spoken: every flood
-    /// adds one for whoever made it, and he cannot make connections for another name.
+    /// Suspends the name behind a flooding connection, because libzmq may never free the memory. Only the accept time
+    /// hints at the name, and an attacker can delay the handshake to cast suspicion on others. So a name is suspended
+    /// only if it is the sole candidate or has too many suspect connections: every flood adds one to the attacker's
+    /// count, and the attacker cannot open connections under another name.
     private mutating func suspend(acceptedAt: Int64, now: Int64) {
         let names = accounts.filter { $0.value.silent.contains { $0.canBe(acceptedAt: acceptedAt) } }.keys.sorted()
         // Connections of honest producers that happened to be silent must not add up over months.
@@ -262,7 +262,7 @@ struct ProducerBook {
         }
     }
 
-    /// Lets nobody of a name in for a while: longer each time, until a day has gone by without one.
+    /// Refuses a name's new connections for a while. Suspensions grow until a day passes without one.
     mutating func suspend(_ name: String, now: Int64) {
         with(name) { account in
             _ = account.refuse(.hostile)
@@ -275,15 +275,15 @@ struct ProducerBook {
         }
     }
 
-    // MARK: What it tells
+    // MARK: Reports
 
-    /// How many connections have filled memory, and whose the last may have been; nil when that is a day ago.
+    /// The number of floods and the names suspected of the last; nil if there was none in the past day.
     func recentFloods(now: Int64) -> (count: Int, names: [String])? {
         guard floods.count > 0, now - floods.at < Self.suspensionMillisecondsMax else { return nil }
         return (floods.count, floods.names)
     }
 
-    /// What somebody was refused, by name.
+    /// One name's connections and its refusals by limit.
     struct Report {
         let name: String
         let connections: Int
@@ -310,8 +310,8 @@ extension ProducerBook.Limit {
 }
 
 extension [Int64] {
-    /// Whether one of these times, in their order, is so near to another one that a connection can have been accepted
-    /// at the one and let in at the other.
+    /// Whether this sorted array has a time within `handshakeMilliseconds` of `time`, so that the two could be the
+    /// accept time and the admission time of one connection.
     fileprivate func hasNeighbour(of time: Int64) -> Bool {
         var (low, high) = (0, count)
         while low < high {

@@ -14,11 +14,11 @@ extension CoreLoop {
         core.endTurn(now: now, into: &effects)
     }
 
-    /// How long nothing can become due, in milliseconds.
+    /// How long the loop may sleep, in milliseconds.
     func sleepMilliseconds(now: Moment) -> Int {
-        // The sending threads make room within a millisecond or so, and do not say it.
+        // Poll: the sending threads free mailbox space within about a millisecond, but do not signal it.
         if core.lanesAreFull { return 1 }
-        // It ends after a turn that found nothing.
+        // A finishing loop ends after a turn without work, so start that turn soon.
         if phase == .finishing { return 1 }
         let longest = min(Self.sleepMilliseconds, connectionLook)
         guard let deadline = core.nextDeadline else { return Int(longest) }

@@ -5,7 +5,7 @@ internal import Loops
 internal import Telemetry
 internal import Wire
 
-/// What the core says of the cluster, for the log.
+/// Logs the core's notices about the cluster.
 extension CoreLoop {
     /// Writes what an operator should know of the cluster.
     func note(_ notice: ClusterNotice) {
@@ -73,7 +73,7 @@ extension CoreLoop {
         log.error("not let in", ["reason": .string("\(reason)"), "text": .string(text)])
     }
 
-    /// What the core says of this machine's links, disk and clock.
+    /// Logs notices about this machine's links, disk and clock.
     private func noteMachine(_ notice: ClusterNotice) {
         switch notice {
         case .stranded(true):

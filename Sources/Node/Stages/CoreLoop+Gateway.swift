@@ -7,20 +7,20 @@ internal import Messaging
 internal import Telemetry
 internal import Wire
 
-/// The ZeroMQ door of the gateway, and what the gateway wants done.
+/// Passes ZeroMQ messages to the gateway, and carries out the gateway's effects.
 extension CoreLoop {
-    /// Most messages taken in one turn, so that commits and answers are never far away.
+    /// The most messages taken in one turn, so that commits and answers are not delayed.
     static let ingestBudget = 512
-    /// Longest time for them: some take long to inspect.
+    /// The time limit for taking messages in one turn, because some are slow to lint.
     static let ingestNanoseconds: Int64 = 5_000_000
     /// Messages between two looks at the clock.
     static let ingestStep = 16
     /// Messages after which the control plane is looked at again.
     static let ingestMuch = 64
-    /// After this time a node that cannot serve answers all the same, in milliseconds.
+    /// How long after starting a node accepts requests even if it cannot serve yet.
     static let openWithinMilliseconds: Int64 = 3_000
 
-    /// Takes what waits on the producers' socket; whether it was much, so that others wait by now.
+    /// Takes messages from the producers' socket; returns true if there were enough to check the control plane again.
     func ingest(now: Moment) -> Bool {
         guard opens(now: now), producersWait else {
             followConnections(now: now)
@@ -43,20 +43,20 @@ extension CoreLoop {
             taken += count
             waitsMore = count == Self.ingestStep
         }
-        // What came before the end of a connection is still taken, unless others send all the time.
+        // Read a closed connection's last messages before ending its session, unless the socket never runs empty.
         if !waitsMore || now.bootMilliseconds >= connectionsLookedAt + connectionLook { followConnections(now: now) }
         return taken >= Self.ingestMuch
     }
 
-    /// A node that has just started takes nothing before it can serve: callers wait the moment that this takes instead
-    /// of being told to come again. Not for ever, so that one that cannot join can be asked why.
+    /// Whether the node accepts requests. After a start it leaves them queued until it can serve, which spares callers
+    /// a retry. The wait is limited, so that a node that cannot join can be asked why.
     func opens(now: Moment) -> Bool {
         if isOpen { return true }
         isOpen = core.isServing(now: now) || now.bootMilliseconds - startedAtMilliseconds > Self.openWithinMilliseconds
         return isOpen
     }
 
-    /// Tells the gateway when the list of those who are let in has changed.
+    /// Makes the gateway recheck its sessions' roles when the allow list has changed.
     private func judgeAgain(_ allowed: AllowList.Snapshot?) {
         guard let allowed, allowed.generation != judgedGeneration else { return }
         judgedGeneration = allowed.generation

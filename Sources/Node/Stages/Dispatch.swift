@@ -9,12 +9,12 @@ internal import Telemetry
 /// Dispatch: what Admit released goes to the lanes of the APNs loops; what channels need is asked of APNs' management
 /// host.
 extension CoreLoop {
-    /// Most offers that are handed over at once, and most such pieces of a turn: some milliseconds' work.
+    /// The most offers per batch and the most batches per turn: together a few milliseconds of work.
     private static let pieceMax = 4_096
     private static let piecesPerTurn = 16
 
-    /// Hands over what was released, in pieces that fit into the mailbox of a sending thread. What finds no room stays
-    /// first for the next turn, and until it has gone Admit releases nothing more: names conflate there meanwhile.
+    /// Hands released offers to the sending threads in batches that fit their mailboxes. Offers that do not fit go
+    /// first in the next turn. Until then Admit releases nothing, so new events are conflated in the core.
     func dispatch() {
         let size = min(Self.pieceMax, settings.limits.dispatchQueue)
         for _ in 0..<Self.piecesPerTurn {
@@ -33,7 +33,7 @@ extension CoreLoop {
         core.lanesAreFull = !(offers.isEmpty && released.isEmpty)
     }
 
-    /// Lets the lanes forget shards that are served elsewhere. A loop that could not be told is told again next turn.
+    /// Drops the offers of keys that this node no longer owns. Retried next turn if a loop's mailbox is full.
     func withdraw(_ tickets: [UInt64]) {
         if !tickets.isEmpty {
             let gone = Set(tickets)

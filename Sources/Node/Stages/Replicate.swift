@@ -6,15 +6,15 @@ internal import Storage
 internal import Telemetry
 internal import Wire
 
-/// Replicate: the core has given a version and a stamp; here its rows go to the disk, and word comes back when they are
-/// there. One turn is one batch, and the store makes one transaction of all batches that wait: group commit.
+/// Replicate: passes the core's rows to the store and reports back when they are durable. Each turn is one batch, and
+/// the store writes all waiting batches in one transaction (group commit).
 extension CoreLoop {
     /// Hands a turn's rows to the store. A full store is a failed batch: its events are refused, never half accepted.
     func write(_ batch: UInt64, _ writes: [Cluster.StoreWrite], isRetry: Bool) {
         let rows = writes.map { Storage.StoreWrite(kind: $0.kind.rawValue, key: $0.key, value: $0.value) }
         lastBatch = batch
         if isRetry { storeIsBehind = false }
-        // What comes behind a batch that was turned away must not be kept without it.
+        // After a refused batch, refuse later ones until the retry, so that the stored data has no gap.
         if storeIsBehind || !store.submit(StoreBatch(number: batch, writes: rows, isRetry: isRetry)) {
             storeIsBehind = true
             counters.storeFull += 1
@@ -69,7 +69,7 @@ extension DiskState {
     }
 }
 
-/// What the store says.
+/// The store's result for submitted batches.
 enum Commit: Sendable {
     /// All batches up to this one that were not reported before are durable, or none of them is.
     case transaction(upTo: UInt64, failure: Fault?)

@@ -8,8 +8,7 @@ internal import Messaging
 internal import Telemetry
 internal import Wire
 
-/// Settle: outcomes are recorded by the core, answers and receipts go to their producers, what an operator should know
-/// to the log.
+/// Settle: passes lane reports to the core, answers to their callers, and the core's notices to the log.
 extension CoreLoop {
     /// Gives the core what the lanes report.
     func takeReports(now: Moment) {
@@ -20,7 +19,7 @@ extension CoreLoop {
         for batch in reportBatch { core.handle(.report(batch), now: now, into: &effects) }
     }
 
-    /// Answers a request. What only this node's documents can say is written here.
+    /// Answers a request. Replies that are JSON documents are rendered here.
     func reply(_ origin: UInt64, _ reply: Reply) {
         switch reply {
         case .lossAccepted(let stuck): gateway.finish(origin, document: document(of: stuck))
@@ -119,8 +118,7 @@ extension CoreLoop {
 }
 
 extension PushEnvironment {
-    /// Which builds of an app bring tokens of this environment, and of which other one the token may be
-    /// (Docs/APNs.md 1.1).
+    /// A hint for the log: which builds yield tokens of this environment and which do not (Docs/APNs.md 1.1).
     fileprivate var tokenOrigin: String {
         switch self {
         case .production:

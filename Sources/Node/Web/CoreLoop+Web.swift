@@ -8,8 +8,7 @@ internal import Messaging
 internal import Web
 internal import Wire
 
-/// Callers over HTTP take the same way as those over ZeroMQ, with the same rights and limits, from the moment on at
-/// which it is known who they are.
+/// Passes authenticated HTTP requests to the gateway, where they have the same rights and limits as those over ZeroMQ.
 extension CoreLoop {
     /// Takes what callers and probes ask.
     func takeWeb(now: Moment) {
@@ -18,13 +17,13 @@ extension CoreLoop {
             switch request {
             case .message(let message, let caller): web.waiting.append((message, caller))
             case .pulse(let number):
-                // The loops of a node that stops end on purpose.
+                // While the node shuts down, stopped sending loops are not a liveness failure.
                 let isLive = phase != .running || apns.loopsTurn(nowMilliseconds: now.bootMilliseconds)
                 let isReady = opens(now: now) && phase == .running
                 web.answers.post(.pulse(number: number, isReady: isReady, isLive: isLive))
             case .endingTokens(let tokens): web.endingTokens = tokens
             case .status(let number):
-                // Anybody may ask, so the shelf bounds what it costs. It never refuses the status.
+                // This needs no authentication, so `DocumentShelf` bounds its cost. It never refuses the status.
                 let bytes = document(.status, asker: 0, now: now) ?? []
                 web.answers.post(.status(number: number, document: bytes))
             }
@@ -32,7 +31,7 @@ extension CoreLoop {
         if opens(now: now), !web.waiting.isEmpty { takeWaiting(web, now: now) }
     }
 
-    /// Takes as much as from the producers' socket in a turn; the rest waits for the next, which comes at once.
+    /// Takes HTTP requests within the same budget as `ingest`. If some remain, the next turn starts at once.
     private func takeWaiting(_ web: WebEnd, now: Moment) {
         let end = Clock.monotonicNanoseconds() + Self.ingestNanoseconds
         var taken = 0
@@ -61,7 +60,7 @@ extension CoreLoop {
         carryOutGateway(now: now)
     }
 
-    /// Sends a message to whoever has the identity, whatever door he came through.
+    /// Sends a message to the caller with this identity, over HTTP or ZeroMQ.
     @discardableResult
     func send(_ frames: [[UInt8]], to identity: [UInt8]) -> Socket.SendResult {
         guard let web, let name = web.name(identity) else { return port.send(frames, to: identity) }

@@ -11,15 +11,15 @@ internal import Wire
 final class WebEnd {
     let asked: Mailbox<DoorRequest>
     let answers: Mailbox<DoorAnswer>
-    /// What the identities of its sessions begin with. ZeroMQ's clients choose theirs, and cannot guess this.
+    /// A random prefix for the identities of HTTP sessions. ZeroMQ clients choose their own and cannot guess it.
     private let mark: [UInt8]
     private var batch: [DoorRequest] = []
     /// Requests that wait for their turn. Bounded by what callers may have under way.
     var waiting: [(message: ProducerMessage, caller: DoorCaller)] = []
     var next = 0
-    /// Tokens that end soon, as the web loop found them last.
+    /// Access tokens that expire soon, as last reported by the web loop.
     var endingTokens: [TokenTable.End] = []
-    /// One for each token, whatever connections its owner makes: by his credential.
+    /// One gateway connection per access token, however many HTTP connections use it; keyed by credential.
     private var callers: [String: (connection: Connection, role: Role?)] = [:]
     private var lastConnection: UInt64 = 0
 
@@ -35,7 +35,7 @@ final class WebEnd {
         batch.removeAll(keepingCapacity: true)
     }
 
-    /// What the gateway knows a caller by. `hasSession`: whether a connection is still of use.
+    /// The gateway connection for a caller. A known one is reused while `hasSession` is true for it.
     func connection(of caller: DoorCaller, _ hasSession: (UInt64) -> Bool) -> Connection {
         let role = Role(rawValue: caller.owner.role)
         if let known = callers[caller.credential], hasSession(known.connection.number) {
@@ -44,16 +44,16 @@ final class WebEnd {
         }
         callers = callers.filter { hasSession($0.value.connection.number) }
         lastConnection += 1
-        // No connection of the producers' port has such a number.
+        // The top bit keeps the number distinct from those of ZeroMQ connections.
         let new = Connection(number: 1 << 63 | lastConnection, route: mark + Array(caller.owner.name.utf8))
         callers[caller.credential] = (new, role)
         return new
     }
 
-    /// What a caller over HTTP is. His token is looked up with each request, so it counts as long as it is known here.
+    /// An HTTP caller's last known role. It needs no recheck here, because the token is verified with each request.
     func role(of credential: String) -> Role? { callers[credential]?.role }
 
-    /// Whose identity it is; nil when it belongs to a connection of ZeroMQ.
+    /// The name of the HTTP caller with this identity; nil for a ZeroMQ identity.
     func name(_ identity: [UInt8]) -> String? {
         guard identity.count >= mark.count, identity.starts(with: mark) else { return nil }
         return String(decoding: identity[mark.count...], as: UTF8.self)

@@ -8,7 +8,7 @@ internal import Telemetry
 internal import Web
 
 extension WebSettings {
-    /// What the configuration says of a node; nil when it is not reached over HTTP at all.
+    /// A node's HTTP settings from the configuration; nil if it has no HTTP listener.
     init?(_ settings: Settings, _ node: NodeSettings) {
         self.init()
         (api, probes) = (Place(endpoint: node.http), Place(endpoint: node.probes))
@@ -23,7 +23,8 @@ extension WebSettings {
 }
 
 extension WebSettings.Place {
-    /// Nil for an empty text. A port `*` is any free one, which a file cannot say: callers would not find it.
+    /// Parses an endpoint; nil if it is empty or invalid. Port `*` means any free port. Configuration files may not use
+    /// it, because callers could not find the port.
     init?(endpoint text: String) {
         if let endpoint = Endpoint(text) {
             self.init(host: endpoint.host, port: UInt16(clamping: endpoint.port))
@@ -48,7 +49,7 @@ extension Door {
 }
 
 extension DoorNode {
-    /// What HTTP needs of a node whose core runs on `thread`. `rules` are those that its gateway goes by.
+    /// Connects the HTTP service to a node whose core runs on `thread`. `rules` are the gateway's current settings.
     init(
         _ settings: Settings, _ rules: Lock<GatewaySettings>, thread: LoopThread, book: Lock<ProducerBook>,
         audit: AuditLog, log: Logger
