@@ -36,6 +36,6 @@ public struct Answer: Hashable, Sendable {
         return "\(text) with Retry-After, heeded until \(time.joined(separator: ":")) UTC"
     }
 
-    /// With the status before it.
+    /// `text(now:)`, always including the HTTP status.
     func named(now: Moment) -> String { (reason == nil ? "" : "\(status) ") + text(now: now) }
 }
