@@ -73,7 +73,7 @@ printf '\n| fault | promises kept | seconds | what status said |\n|---|---|---|-
 if [ "$mode" = sickness ]; then
     cat <<'END'
 Shown by tests: disks of most voters lost: ClusterRecoverTests; stuck shards: StuckShardTests; old directories of one
-node and of all: DirectoryTests; machines that are paused: ClockTests; activities with more tokens than a queue holds:
+node and of all: DirectoryTests; machines that are paused: freezeOwner; activities with more tokens than a queue holds:
 OfferQueueTests; channels of other systems, and lost answers to creates: ChannelTests; extremes of every field:
 ExtremeTests; tokens that cross with their 410: TokenLifeTests. All together, on seeds: Deploy/soak.sh.
 END

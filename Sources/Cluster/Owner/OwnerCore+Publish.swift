@@ -243,6 +243,7 @@ extension OwnerCore {
     /// Clears a slot without making it available for reuse. Later lane reports for it are ignored.
     mutating func vacate(_ slot: Int) {
         misses[slot] = nil
+        stragglers[slot] = nil
         tokenless.remove(slot)
         withheld[slot] = nil
         index[slots[slot].key] = nil

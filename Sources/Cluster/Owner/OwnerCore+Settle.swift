@@ -13,8 +13,7 @@ extension OwnerCore {
             counters.reportsUnmatched += 1
             return
         }
-        if case .deferred(let reason) = report.outcome { slots[slot].lastDeferral = reason }
-        if report.outcome == .accepted { slots[slot].lastDeferral = "" }
+        watchStraggler(report, slot, now: now)
         var report = report
         // The destination still lacks the record. Reporting it as stale resends it as a new version.
         if isOutlived(report, slot) { report.outcome = .stale }
@@ -168,17 +167,13 @@ extension OwnerCore {
         else { return }
         // An event whose answer was lost may not have arrived. The outcome of the pending newest event decides.
         if outcome == .unknown, newest != event.sequence, slots[slot].recent.isPending(newest) { return }
-        // Some devices skipped this event because their lanes still wait to retry an older one. They stay late,
-        // however many events the other devices get meanwhile.
-        if event.tally.superseded > 0, newest != event.sequence, slots[slot].recent.isPending(newest),
-            slots[slot].active.contains(where: { $0.isDeferred && $0.sequence < event.sequence })
-        {
-            return
-        }
         slots[slot].unsentSinceMilliseconds = nil
         // An older event was settled while the newest is pending, so measure the delay from the newest.
         if newest != event.sequence, slots[slot].recent.isPending(newest) {
             noteUnsent(slot, since: slots[slot].acceptedHereAt ?? since)
+            keepLateForStraggler(slot, after: event)
+        } else if !stragglers.isEmpty {
+            stragglers[slot] = nil
         }
     }
 

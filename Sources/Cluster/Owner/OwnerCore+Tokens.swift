@@ -37,11 +37,13 @@ extension OwnerCore {
             let detail = "the token follows a name of another producer"
             return refuse(input.origin, .notAllowed, detail, at: "token", into: &effects)
         }
-        leaveQuarantine(destination)
         if let slot = index[key] { forgetFollowed(slot, for: instance, into: &effects) }
-        guard hasRoom(index[key], instance), let slot = index[key] ?? makeSlot(key, app: destination.app) else {
+        guard hasRoom(for: destination, index[key], instance),
+            let slot = index[key] ?? makeSlot(key, app: destination.app)
+        else {
             return refuse(input.origin, .overloaded, "as many tokens as may be", into: &effects)
         }
+        leaveQuarantine(destination)
         noteBeginner(slot, input.producer)
         removeToken(destination, into: &effects)
         let owner = TokenOwner(slot: slot, instance: instance, user: input.user, device: input.device)
@@ -143,8 +145,9 @@ extension OwnerCore {
         leave(rest, into: &effects)
     }
 
-    private func hasRoom(_ slot: Int?, _ instance: UInt32) -> Bool {
-        guard tokens.count + quarantined.count < settings.tokensMax else { return false }
+    private func hasRoom(for destination: Destination, _ slot: Int?, _ instance: UInt32) -> Bool {
+        let others = tokens.count + quarantined.count - (quarantined[destination] == nil ? 0 : 1)
+        guard others < settings.tokensMax else { return false }
         guard let slot, let group = slots[slot].groups.first(where: { $0.instance == instance }) else {
             return (slot.flatMap { slots[$0].groups.count } ?? 0) < Self.groupsMax
         }

@@ -72,9 +72,6 @@ struct KeySlot: Sendable {
     var isAging = false
     /// Since when the devices lack the newest state, in milliseconds since boot.
     var unsentSinceMilliseconds: Int64?
-    /// Why a lane last put off a push of this name; empty once APNs has accepted one. It is kept here because the
-    /// push may belong to no active event: it was a catch-up, or its event has been superseded since.
-    var lastDeferral = ""
     var recordIsDirty = false
     var settlementIsDirty = false
 

@@ -31,19 +31,19 @@ import Wire
     @Test func aServedDeviceDoesNotHideOneThatHasToWait() {
         var driver = CoreDriver()
         for token in ["served", "waiting"] { driver.register(token) }
-        var items: [PushItem] = []
-        for id in ["a", "b", "c"] {
-            driver.wait(milliseconds: 10_000)
-            let item = driver.publishDurably(CoreDriver.event(id)).offers[0].item
-            driver.report(item, CoreDriver.token("served"), .accepted)
-            items.append(item)
+        var last = driver.publishDurably(CoreDriver.event("first")).offers[0].item
+        for id in ["a", "b", "c", "d"] {
+            driver.report(last, CoreDriver.token("served"), .accepted)
+            driver.report(last, CoreDriver.token("waiting"), .deferred(reason: "InternalServerError"))
+            driver.wait(milliseconds: 5_000)
+            let next = driver.publishDurably(CoreDriver.event(id)).offers[0].item
+            driver.report(last, CoreDriver.token("waiting"), .superseded)
+            last = next
         }
-        driver.report(items[0], CoreDriver.token("waiting"), .deferred(reason: "Retry-After"))
-        driver.report(items[1], CoreDriver.token("waiting"), .superseded)
         let late = driver.core.owner.lateStates(longerThan: 15_000, now: driver.now)
-        #expect(late.map(\.reason) == ["Retry-After"])
-        driver.report(items[0], CoreDriver.token("waiting"), .superseded)
-        driver.report(items[2], CoreDriver.token("waiting"), .accepted)
+        #expect(late.map(\.reason) == ["InternalServerError"])
+        #expect(late.map(\.destinations) == [1])
+        for token in ["served", "waiting"] { driver.report(last, CoreDriver.token(token), .accepted) }
         driver.wait(milliseconds: 1_000)
         let age = driver.core.ageOfNewestUnsent(now: driver.now)
         #expect(age == 0)
