@@ -15,7 +15,7 @@ struct Decoder: Sendable {
     /// First those that take bytes from strangers, producers and peers.
     static let all: [Decoder] = [
         .producer, .control, .data, .payload, .http2Server, .http2Client, .answers, .json, .key, .rows, .log, .snapshot,
-        .schema, .source, .certificate, .configuration, .simulator,
+        .schema, .source, .certificate, .configuration, .simulator, .httpRequest, .httpHeader, .batch,
     ]
 
     static func named(_ name: String) -> Decoder? { all.first { $0.name == name } }

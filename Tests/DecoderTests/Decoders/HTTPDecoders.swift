@@ -1,0 +1,67 @@
+import API
+import LiveActivity
+import Wire
+
+/// What the HTTP door makes of a request. The decoder `producer` covers what a node does with the result.
+extension Decoder {
+    private static let requestTime: Int64 = 1_800_000_000_000
+
+    /// An input has four parts: method, path with query, `Idempotency-Key`, and body.
+    static let httpRequest = Decoder("http-request") { bytes in
+        let parts: [[UInt8]] = Parts.split(bytes, at: Parts.betweenFrames, most: 4) + [[], [], []]
+        let texts = parts.prefix(3).map { String(decoding: $0, as: UTF8.self) }
+        let request = HTTPRequest(
+            method: texts[0], target: texts[1], header: ["idempotency-key": texts[2]], body: parts[3])
+        _ = Probe(target: request.target)
+        let order = Call.find(method: request.method, target: request.target).flatMap {
+            $0.order(request, first: 1, nowMilliseconds: requestTime)
+        }
+        switch order {
+        case .failure(let refused): return flaw(of: refused.answer)
+        case .success(.answer(let answer)): return flaw(of: answer)
+        case .success(.ask(let items)): return flaw(among: items)
+        case .success(.schema): return flaw(of: HTTPAnswer.schema(of: request.body))
+        case .success(.lint(let target)):
+            return flaw(
+                of: HTTPAnswer(linting: request.body, for: target, PayloadLinter(), nowMilliseconds: requestTime))
+        case .success(.receipts), .success(.changes): return nil
+        }
+    }
+
+    /// An input is read as the value of each header that the door parses, and as the file of a token.
+    static let httpHeader = Decoder("http-header") { bytes in
+        let text = String(decoding: bytes, as: UTF8.self)
+        let request = HTTPRequest(method: "GET", target: "/", header: ["authorization": text])
+        _ = TokenTable.token(in: request)
+        _ = TokenTable.password(in: request)
+        _ = ReceiptMemory(run: "run").beginning(after: text)
+        if case .bytes(let count)? = BodyLength(contentLength: text, transferEncoding: nil), count < 0 {
+            return "a negative length"
+        }
+        guard let file = TokenFile(bytes) else { return nil }
+        return TokenFile(Array(file.text(of: "scores").utf8)) == file ? nil : "another token when read again"
+    }
+
+    /// Refusals quote what the caller sent, which must not break their JSON.
+    private static func flaw(of answer: HTTPAnswer) -> String? {
+        guard answer.status >= 400 else { return nil }
+        let value = try? JSONValue(parsing: answer.body.span, limits: JSONLimits(bytesMax: 1 << 20))
+        return value == nil ? "a refusal that is no JSON" : nil
+    }
+
+    /// Answers find their requests by number, so nothing that a caller sends may change that number.
+    private static func flaw(among items: [Call.Item]) -> String? {
+        for (index, item) in items.enumerated() {
+            switch item {
+            case .failure(let refused):
+                if let found = flaw(of: refused.answer) { return found }
+            case .success(let message):
+                guard message.sequence == Int64(index + 1) else { return "a request with another number" }
+                guard ProducerMessage.decode(message.frames()) == .success(message) else {
+                    return "another request when read again"
+                }
+            }
+        }
+        return nil
+    }
+}
