@@ -16,7 +16,9 @@ public final class APNsService: Sendable {
     }
 
     private let settings: APNsSettings
-    private let contexts: [AppContext]
+    /// The list only grows.
+    private let known: Lock<[AppContext]>
+    private var contexts: [AppContext] { known.withLock { $0 } }
     private let reporter: Reporter
     private let loops: [SendLoop]
     private let fence: SendFence
@@ -40,7 +42,8 @@ public final class APNsService: Sendable {
         self.settings = settings
         self.resolver = resolver
         reporter = Reporter(onNotice)
-        contexts = try AppContext.make(settings, reporter)
+        let contexts = try AppContext.make(settings, reporter)
+        known = Lock(contexts)
         let fence = SendFence(SendingLease(untilBootMilliseconds: settings.leasedUntilBootMilliseconds))
         self.fence = fence
         loops = (0..<settings.loops).map { SendLoop(number: $0, settings: settings, fence: fence) }
@@ -72,23 +75,29 @@ public final class APNsService: Sendable {
         return rest
     }
 
-    /// Provider keys that were read anew and can be used.
+    /// Apps and their provider keys that were read anew and can be used.
     public struct Keys: Sendable {
-        fileprivate let sources: [ProviderTokenSource]
+        fileprivate let contexts: [AppContext]
     }
 
-    /// Reads the provider keys again, for the apps with which the service was made, in their order; nothing changes
-    /// yet. Fails with the first one that cannot work.
+    /// Reads the provider keys again, for the apps that the service has, in their order, and for new apps behind them;
+    /// nothing changes yet. Fails with the first one that cannot work.
     public func readKeys(_ apps: [APNsApp]) throws(Fault) -> Keys {
         var settings = settings
         settings.apps = apps
-        if let problem = settings.problems().first { throw problem }
-        return Keys(sources: try AppContext.sources(settings, reporter, former: contexts.map(\.tokens)))
+        return Keys(contexts: try AppContext.make(settings, reporter, former: contexts))
     }
 
-    /// Signs with these keys from now on. Connections on which an app has sent with another key are replaced.
+    /// Serves these apps with these keys from now on. Connections on which an app has sent with another key or bundle
+    /// ID are replaced. Call it after `start`.
     public func use(_ keys: Keys) {
-        for (context, source) in zip(contexts, keys.sources) { context.use(source) }
+        known.withLock { (all: inout [AppContext]) in
+            for (context, read) in zip(all, keys.contexts) { context.use(read.tokens, bundleID: read.bundleID) }
+            let added = Array(keys.contexts.dropFirst(all.count))
+            all += added
+            management.add(added)
+            for loop in loops { loop.newApps.withLock { $0 += added } }
+        }
         for loop in loops { loop.thread.wakeup.signal() }
     }
 

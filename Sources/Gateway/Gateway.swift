@@ -14,7 +14,7 @@ import Wire
 public struct Gateway {
     /// What holds at the moment; `use` changes it.
     var settings: GatewaySettings
-    private let apps: [[UInt8]: UInt16]
+    private var apps: [[UInt8]: UInt16]
     var sessions: SessionTable
     var allowances: [String: Allowance] = [:]
     var requests = RequestTable()
@@ -39,10 +39,13 @@ public struct Gateway {
     /// Begins without sessions.
     public init(_ settings: GatewaySettings) {
         self.settings = settings
-        apps = Dictionary(
-            settings.apps.enumerated().map { (Array($1.utf8), UInt16($0)) }, uniquingKeysWith: { first, _ in first })
+        apps = Self.indices(of: settings.apps)
         sessions = SessionTable(capacity: settings.sessionsMax)
         backpressure = Backpressure(waitingMax: settings.waitingMax, fullCredit: settings.credit)
+    }
+
+    private static func indices(of apps: [String]) -> [[UInt8]: UInt16] {
+        Dictionary(apps.enumerated().map { (Array($1.utf8), UInt16($0)) }, uniquingKeysWith: { first, _ in first })
     }
 
     /// Gives what is to be done since the last time, and keeps the memory of `list` for the next.
@@ -53,9 +56,10 @@ public struct Gateway {
 
     // MARK: What holds
 
-    /// Takes rights, limits and schemas of a configuration that was read again. Open sessions keep their places.
+    /// Takes apps, rights, limits and schemas of a configuration that was read again. Open sessions keep their places.
     public mutating func use(_ settings: GatewaySettings) {
         self.settings = settings
+        apps = Self.indices(of: settings.apps)
         for (user, allowance) in allowances { allowance.use(settings.limits(of: user)) }
     }
 

@@ -201,6 +201,9 @@ actor CoreLoop {
         core.use(new.access, now: moment())
         book.withLock { $0.use(settings.producers) }
         apns.use(keys)
+        core.useApps(of: CoreSettings(settings), now: moment(), into: &effects)
+        // The next turn carries out what the core wants.
+        thread.wakeup.signal()
     }
 
     /// Runs until the loop is stopped; on the thread.

@@ -15,7 +15,7 @@ final class ManagementLoop: Sendable {
     private static let commandsMax = 10_000
     private static let wakeupTag = UInt64.max
 
-    private let contexts: [AppContext]
+    private let contexts: Lock<[AppContext]>
     private let settings: APNsSettings
     private let resolver: Resolver
     private let thread: LoopThread
@@ -24,7 +24,7 @@ final class ManagementLoop: Sendable {
     let heartbeat: Heartbeat
 
     init(contexts: [AppContext], settings: APNsSettings, resolver: Resolver) {
-        self.contexts = contexts
+        self.contexts = Lock(contexts)
         self.settings = settings
         self.resolver = resolver
         thread = LoopThread(name: "apns-manage")
@@ -33,6 +33,9 @@ final class ManagementLoop: Sendable {
     }
 
     func start() { thread.start { [self] in run() } }
+
+    /// Manages the channels of these apps as well. They get connections of their own.
+    func add(_ apps: [AppContext]) { contexts.withLock { $0 += apps } }
 
     /// Fails what is under way and ends the thread.
     func stop() {
@@ -47,7 +50,7 @@ final class ManagementLoop: Sendable {
 
     /// Carries out one operation. Fails with a code of area A or H.
     func perform(_ operation: ChannelOperation, app: UInt16) async throws(Fault) -> ChannelAnswer {
-        guard Int(app) < contexts.count else { throw Fault(.unknownApp) }
+        guard Int(app) < contexts.withLock({ $0.count }) else { throw Fault(.unknownApp) }
         switch operation {
         case .read(let channelID), .delete(let channelID):
             guard ChannelID.isValid(channelID) else { throw Fault(.badChannelID) }
@@ -66,9 +69,8 @@ final class ManagementLoop: Sendable {
     private func run() {
         let poller = Poller()
         poller.add(thread.wakeup.descriptor, tag: Self.wakeupTag)
-        let sessions = makeSessions(poller)
-        let byApp = Dictionary(
-            sessions.flatMap { pair in pair.apps.map { ($0, pair.session) } }, uniquingKeysWith: { first, _ in first })
+        var sessions: [(session: ManagementSession, apps: [UInt16])] = []
+        var byApp: [UInt16: ManagementSession] = [:]
         var batch: [Command] = []
         while !stopping.withLock({ $0 }) {
             let next = sessions.compactMap { $0.session.nextDeadline }.min()
@@ -82,6 +84,12 @@ final class ManagementLoop: Sendable {
             thread.wakeup.clear()
             heartbeat.beat()
             commands.take(into: &batch)
+            // A job is only posted for a known app, so this order finds a session for every job.
+            let known = contexts.withLock { $0 }
+            for pair in makeSessions(known.dropFirst(byApp.count), first: sessions.count, poller) {
+                sessions.append(pair)
+                for app in pair.apps { byApp[app] = pair.session }
+            }
             for command in batch {
                 switch command {
                 case .perform(let job): byApp[job.app]?.add(job)
@@ -104,7 +112,9 @@ final class ManagementLoop: Sendable {
         var teamID: String
     }
 
-    private func makeSessions(_ poller: Poller) -> [(session: ManagementSession, apps: [UInt16])] {
+    private func makeSessions(
+        _ contexts: ArraySlice<AppContext>, first: Int, _ poller: Poller
+    ) -> [(session: ManagementSession, apps: [UInt16])] {
         var order: [SessionKey] = []
         var groups: [SessionKey: [AppContext]] = [:]
         for context in contexts {
@@ -118,8 +128,8 @@ final class ManagementLoop: Sendable {
         return order.enumerated().map { index, key in
             let members = groups[key] ?? []
             let session = ManagementSession(
-                number: UInt64(index), endpoint: key.endpoint, contexts: members, settings: settings, poller: poller,
-                memory: resolver.memory
+                number: UInt64(first + index), endpoint: key.endpoint, contexts: members, settings: settings,
+                poller: poller, memory: resolver.memory
             ) { [resolver, commands] session in
                 let number = session.number
                 return resolver.resolve(session.endpoint) { commands.post(.resolved(session: number, $0)) }

@@ -6,7 +6,7 @@ internal import Loops
 /// What all loops share of one app.
 final class AppContext: Sendable {
     let index: UInt16
-    let app: APNsApp
+    private let current: Lock<APNsApp>
     private let source: Lock<ProviderTokenSource>
     let tls: TLSClientContext
     let reporter: Reporter
@@ -14,17 +14,24 @@ final class AppContext: Sendable {
 
     init(index: UInt16, app: APNsApp, tokens: ProviderTokenSource, tls: TLSClientContext, reporter: Reporter) {
         self.index = index
-        self.app = app
+        current = Lock(app)
         source = Lock(tokens)
         self.tls = tls
         self.reporter = reporter
     }
 
+    /// The app's settings. Its hosts and limits never change.
+    var app: APNsApp { current.withLock { $0 } }
+    var bundleID: String { current.withLock { $0.bundleID } }
+
     /// Who signs for the app; another one once its key was replaced.
     var tokens: ProviderTokenSource { source.withLock { $0 } }
 
-    /// Signs with another key from now on.
-    func use(_ tokens: ProviderTokenSource) { source.withLock { $0 = tokens } }
+    /// Signs with this key, and sends for this bundle ID, from now on.
+    func use(_ tokens: ProviderTokenSource, bundleID: String) {
+        source.withLock { $0 = tokens }
+        current.withLock { $0.bundleID = bundleID }
+    }
 
     /// The name that the certificate at `endpoint` must carry.
     func serverName(_ endpoint: APNsEndpoint) -> String { app.serverName ?? endpoint.host }
@@ -56,11 +63,14 @@ final class AppContext: Sendable {
     }
 
     /// Loads keys and trust for every app. Apps with the same key share its one signer; fails with the first thing that
-    /// cannot work.
-    static func make(_ settings: APNsSettings, _ reporter: Reporter) throws(Fault) -> [AppContext] {
+    /// cannot work. Signers and trust of the `former` apps are used again where they fit.
+    static func make(
+        _ settings: APNsSettings, _ reporter: Reporter, former: [AppContext] = []
+    ) throws(Fault) -> [AppContext] {
         if let problem = settings.problems().first { throw problem }
-        let sources = try sources(settings, reporter)
+        let sources = try sources(settings, reporter, former: former.map(\.tokens))
         var trusts: [String?: TLSClientContext] = [:]
+        for context in former { trusts[context.app.caFile] = context.tls }
         var contexts: [AppContext] = []
         for (index, app) in settings.apps.enumerated() {
             let number = UInt16(index)

@@ -19,6 +19,8 @@ struct Origin {
     private(set) var requests = SendRequests()
     /// Who signed it.
     private var signer: ProviderTokenSource?
+    /// The bundle ID that the requests name.
+    private var bundleID = ""
     /// Nothing is sent before this time, in milliseconds since boot: APNs refused the token.
     private(set) var heldUntilMilliseconds: Int64 = 0
     /// A token that was believed in this turn.
@@ -54,14 +56,17 @@ struct Origin {
             return false
         case .token(let token):
             heldUntilMilliseconds = 0
-            guard requests.generation != token.generation || signer !== tokens else { return true }
-            let isOtherKey = signer != nil && signer !== tokens
+            let hasChanged = signer !== tokens || bundleID != context.bundleID
+            guard requests.generation != token.generation || hasChanged else { return true }
+            let isOtherSender = signer != nil && hasChanged
             let wasFirst = requests.generation == 0
             signer = tokens
-            requests = SendRequests(app: context.app, token: token)
+            let app = context.app
+            bundleID = app.bundleID
+            requests = SendRequests(app: app, token: token)
             // A pool that stopped because of the old token need not wait for its trial; and APNs binds a connection to
-            // the key that it saw first there.
-            if isOtherKey || !wasFirst && pool.isRefused { pool.credentialsChanged(now: now, into: &effects) }
+            // the key that it saw first there, with the topics that this key had then.
+            if isOtherSender || !wasFirst && pool.isRefused { pool.credentialsChanged(now: now, into: &effects) }
             return true
         }
     }

@@ -21,6 +21,8 @@ final class SendLoop: Sendable {
     let heartbeat: Heartbeat
     let offers: Mailbox<LaneOffer>
     let commands: Mailbox<Command>
+    /// Apps that were added since the worker looked last, in the order of their numbers.
+    let newApps = Lock<[AppContext]>([])
     let figures = Lock(LoopFigures())
     /// Whether this loop's connections reach APNs.
     let reach = Lock(Reach.idle)

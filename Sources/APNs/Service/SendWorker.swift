@@ -29,7 +29,7 @@ struct SendWorker {
     var origins: [Origin] = []
     /// The one whose lanes are being dispatched.
     var departure = 0
-    private let appCount: Int
+    private var appCount: Int
     var links: [UInt64: Link] = [:]
     /// Of apps of which large requests may get lost.
     var sizeLimits: [UInt16: SizeLimit] = [:]
@@ -162,6 +162,8 @@ struct SendWorker {
 
     private mutating func takeOffers() {
         loop.offers.take(into: &offers)
+        // An app is added before anything is offered for it, so this order finds the app of every offer.
+        takeNewApps()
         turnCount += offers.count
         for offer in offers {
             runWithdrawals(upTo: offersTaken)
@@ -177,6 +179,19 @@ struct SendWorker {
         }
         offers.removeAll(keepingCapacity: true)
         runWithdrawals(upTo: offersTaken)
+    }
+
+    private mutating func takeNewApps() {
+        let added = loop.newApps.withLock { (apps: inout [AppContext]) -> [AppContext] in
+            defer { apps = [] }
+            return apps
+        }
+        guard !added.isEmpty else { return }
+        let first = origins.count
+        for context in added { addOrigins(context) }
+        for at in first..<origins.count { origins[at].start(now) }
+        appCount += added.count
+        isUnpublished = true
     }
 
     private mutating func runWithdrawals(upTo position: UInt64) {

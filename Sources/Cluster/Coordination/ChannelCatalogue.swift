@@ -67,7 +67,7 @@ struct ChannelCatalogue: Sendable {
         var channelID: [UInt8]
     }
 
-    let settings: CoreSettings
+    private(set) var settings: CoreSettings
     var entries: [Key: ChannelEntry] = [:]
     /// Channels that names had before.
     var formers: [Key: FormerChannels] = [:]
@@ -83,6 +83,16 @@ struct ChannelCatalogue: Sendable {
     init(settings: CoreSettings, lastIntent: UInt64 = 0) {
         self.settings = settings
         self.lastIntent = lastIntent
+    }
+
+    /// Apps were added or changed. Where a wrong bundle ID was put right, APNs may know a name's former channels again.
+    mutating func use(_ new: CoreSettings) {
+        let changed = settings.appsWithOtherGround(in: new)
+        settings = new
+        for key in formers.keys {
+            guard let app = entries[key]?.app, changed.contains(app) else { continue }
+            lines[app, default: Line()].searches[key] = Search(dueAt: .min)
+        }
     }
 
     /// The channels of an app, sorted by name.
@@ -116,7 +126,7 @@ struct ChannelCatalogue: Sendable {
         guard let app = entries[key]?.app else { return }
         formers[key] = former
         entries[key]?.alsoServed = former.served
-        // Settings may have been put right, which takes a restart.
+        // Settings may have been put right since the row was written.
         lines[app, default: Line()].searches[key] = Search(dueAt: .min)
     }
 

@@ -10,7 +10,7 @@ struct ChannelDesk: Sendable {
         var effect: NodeEffect
     }
 
-    private let settings: CoreSettings
+    private var settings: CoreSettings
     private var catalogue: ChannelCatalogue?
     private var wanted: [ChannelCatalogue.Effect] = []
     private var held = FIFO<Held>()
@@ -21,6 +21,12 @@ struct ChannelDesk: Sendable {
     private var resumesAt: UInt64?
 
     init(settings: CoreSettings) { self.settings = settings }
+
+    /// Apps were added or changed.
+    mutating func use(_ new: CoreSettings) {
+        settings = new
+        catalogue?.use(new)
+    }
 
     var nextDeadline: Int64? { catalogue?.nextDeadline }
     /// Creates that nobody heard of since this node coordinates.

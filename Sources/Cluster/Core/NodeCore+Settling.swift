@@ -327,10 +327,9 @@ extension NodeCore {
         of destination: Destination, into effects: inout [NodeEffect],
         _ message: (UInt8, String, [UInt8]) -> CoordinationMessage
     ) {
-        guard let keeper = state.placement[Shard.registry].owner, Int(destination.app) < settings.core.apps.count else {
-            return
-        }
-        let app = settings.core.apps[Int(destination.app)]
+        let apps = owner.settings.apps
+        guard let keeper = state.placement[Shard.registry].owner, Int(destination.app) < apps.count else { return }
+        let app = apps[Int(destination.app)]
         send(
             .coordination(message(destination.kind.rawValue, app, destination.address)), to: keeper, into: &effects)
     }

@@ -11,7 +11,7 @@ public import Wire
 ///
 /// It cannot be copied: a look at one of its parts would else copy hundreds of references.
 public struct NodeCore: ~Copyable, Sendable {
-    /// What it was told once.
+    /// What it was told at the start. `owner.settings` has the apps of now.
     public let settings: NodeCoreSettings
     /// How it describes itself.
     public let description: NodeDescription

@@ -170,8 +170,8 @@ extension OwnerCore {
     private static let deviceTrialPauses: [Int64] = [60_000, 300_000, 3_600_000]
 
     /// Whether a refused token of a device may be good. Nothing is sent to one without an occasion, so it is tried with
-    /// the next, as far as `StartTrials` allows: once after this node has read its row, because settings change only
-    /// with a restart, at once when most others were refused as well, and else after pauses that grow.
+    /// the next, as far as `StartTrials` allows: once after this node has read its row, because settings may have
+    /// changed since, at once when most others were refused as well, and else after pauses that grow.
     func isWorthATrial(_ token: DeviceToken, now: Moment) -> Bool {
         guard let refusal = token.refusal, !refusal.isDoubted else { return true }
         guard token.fault != .dead else { return false }

@@ -120,6 +120,17 @@ extension OwnerCore {
         }
     }
 
+    /// The settings of these apps have changed, so APNs may take the tokens now that it called foreign.
+    mutating func retryQuarantined(of apps: Set<UInt16>, now: Moment) {
+        guard !apps.isEmpty else { return }
+        for (_, destinations) in quarantinedBySlot.sorted(by: { $0.key < $1.key }) {
+            for destination in destinations where apps.contains(destination.app) {
+                guard let doubt = quarantined[destination]?.doubt, doubt.fault != .dead else { continue }
+                if doubt.ground != ground(destination) { wait(for: destination, doubt, now: now) }
+            }
+        }
+    }
+
     /// A row says that the token is in quarantine. A former program did not note under which settings it was refused:
     /// then it is tried as if they had changed.
     mutating func restoreQuarantined(

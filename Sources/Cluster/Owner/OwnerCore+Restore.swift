@@ -99,10 +99,11 @@ extension OwnerCore {
         return nil
     }
 
-    /// Joins what the staged rows say with the records, and decides what is sent again and how.
+    /// Joins what the staged rows say with the records, and decides what is sent again and how. Names of apps
+    /// before `firstApp` are left alone, because they are served already.
     mutating func resume(
-        _ rows: StagedRows, _ adoptions: [Adoption], _ summary: inout RecoverySummary, now: Moment,
-        into effects: inout [CoreEffect]
+        _ rows: StagedRows, _ adoptions: [Adoption], _ summary: inout RecoverySummary, firstApp: Int = 0,
+        now: Moment, into effects: inout [CoreEffect]
     ) {
         apply(rows)
         noteLeaps(adoptions, now: now)
@@ -113,7 +114,7 @@ extension OwnerCore {
         }
         if adoptions.contains(where: { $0.shard == Shard.registry }) { noteUnusedDeviceTokens(now: now) }
         for adoption in adoptions where owns(adoption.shard) {
-            for slot in shards[Int(adoption.shard)].slots {
+            for slot in shards[Int(adoption.shard)].slots where Int(slots[Int(slot)].account.app) >= firstApp {
                 let accepted = slots[Int(slot)].record?.acceptedAtMilliseconds ?? .max
                 if adoption.isPartial || accepted < retiresBefore {
                     retire(Int(slot), &summary, now: now)

@@ -15,8 +15,7 @@ extension OwnerCore {
         var summary = RecoverySummary()
         for adoption in adoptions where open(adoption) {
             summary.shards += 1
-            for row in adoption.rows {
-                guard let fault = restore(adoption.shard, row.kind, row.key, row.value, &staged) else { continue }
+            for fault in restoreRows(of: adoption, &staged) {
                 summary.rowsUnreadable += 1
                 effects.append(.notice(.rowLeftOut(shard: adoption.shard, fault)))
             }
@@ -31,7 +30,7 @@ extension OwnerCore {
         shards[Int(adoption.shard)] = ShardPlace(
             isOwned: true, epoch: adoption.epoch, copies: adoption.copies, adoption: earlier + 1)
         // The owner's table is the registry; what was heard of it before is replaced.
-        if adoption.shard == Shard.registry { deviceTable = DeviceTable() }
+        if adoption.shard == Shard.registry { (deviceTable, unreadDevices) = (DeviceTable(), [:]) }
         return true
     }
 
@@ -49,6 +48,7 @@ extension OwnerCore {
         for number in numbers where owns(number) {
             count += 1
             shards[Int(number)].isOwned = false
+            unreadRows[number] = nil
             for effect in gate.takeAll(number) { drop(effect, into: &effects) }
             let names = shards[Int(number)].slots
             shards[Int(number)].slots = []
@@ -127,7 +127,7 @@ extension OwnerCore {
         into effects: inout [CoreEffect]
     ) {
         guard !owns(Shard.registry), settings.mutant != .registryNotHeard else { return }
-        if isWhole { deviceTable = DeviceTable() }
+        if isWhole { (deviceTable, unreadDevices) = (DeviceTable(), [:]) }
         for row in rows {
             let isToken = row.kind == StoredKind.deviceToken.rawValue
             guard let fault = isToken ? observe(row.key, row.value) : Fault(.rowUnknown, "kind \(row.kind)") else {
@@ -140,6 +140,7 @@ extension OwnerCore {
     /// A row names device, kind and type; the token is its value.
     mutating func observe(_ key: [UInt8], _ value: [UInt8]?) -> Fault? {
         guard let (name, kind, type) = DeviceRows.decodeTokenKey(key, apps: appIndex) else {
+            unreadDevices[key] = value
             return unreadable(.deviceToken, value ?? [])
         }
         var token: DeviceToken?

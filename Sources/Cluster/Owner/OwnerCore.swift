@@ -10,8 +10,8 @@ public import Wire
 /// of rows. To take a shard over is to start it again here: `adopt` takes its rows, and the rules of a restart decide
 /// what is sent again.
 public struct OwnerCore: Sendable {
-    /// What it was told once.
-    public let settings: CoreSettings
+    /// What it was told at the start, with the apps of now.
+    public internal(set) var settings: CoreSettings
     /// Counts since the start.
     public internal(set) var counters = CoreCounters()
     /// Whether names may be released to lanes: false while the node has no lease. What was released before is the
@@ -31,7 +31,11 @@ public struct OwnerCore: Sendable {
     var channels: [Key: ChannelEntry] = [:]
     /// Those of them whose devices miss something.
     var channelWatch = ChannelWatch()
-    let appIndex: [String: UInt16]
+    var appIndex: [String: UInt16]
+    /// Rows of owned shards that were left out, kept for when their app is added.
+    var unreadRows: [UInt16: Adoption] = [:]
+    /// The same for the tokens of the registry, by the keys of their rows.
+    var unreadDevices: [[UInt8]: [UInt8]] = [:]
 
     var slots: [KeySlot] = []
     var freeSlots: [Int] = []

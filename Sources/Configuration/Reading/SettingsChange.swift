@@ -1,7 +1,7 @@
 /// What a running node takes of a configuration that was read anew. A plain value.
 ///
-/// Rights, schemas and provider keys count at once. Everything else decides how threads, sockets and disks were set up,
-/// so it waits for the next start.
+/// Rights, apps, schemas and provider keys count at once. Everything else decides how threads, sockets and disks were
+/// set up, so it waits for the next start. The removal of an app and a change of its environment wait as well.
 public struct SettingsChange: Sendable, Hashable {
     /// What holds from now on: the settings with which the node was started, and of the new ones what counts at once.
     public let settings: Settings
@@ -10,33 +10,26 @@ public struct SettingsChange: Sendable, Hashable {
     /// Those that changed and wait for the next start of the node.
     public let waiting: [String]
 
-    /// Keys of `[app.NAME]` that count at once.
-    private static let liveAppKeys: Set<String> = [
-        "schema_file", "attributes_types", "key_file", "key_id", "team_id",
-    ]
-
     /// Compares the settings that hold in the node `node` with those that were read.
     public init(from old: Settings, to new: Settings, node: String) {
         var settings = old
         (settings.producers, settings.admins, settings.readers) = (new.producers, new.admins, new.readers)
         settings.apps = old.apps.map { app in
-            guard let read = new.apps.first(where: { $0.name == app.name }) else { return app }
-            var app = app
-            (app.schemaFile, app.attributesTypes) = (read.schemaFile, read.attributesTypes)
-            (app.keyFile, app.keyID, app.teamID) = (read.keyFile, read.keyID, read.teamID)
-            return app
+            guard var read = new.apps.first(where: { $0.name == app.name }) else { return app }
+            // A bundle ID that is meant for another environment must not be used in the present one.
+            if read.environment != app.environment { read.bundleID = app.bundleID }
+            read.environment = app.environment
+            return read
         }
+        // An app's position is its number in every part of the node, so new apps go to the end.
+        settings.apps += new.apps.filter { app in !old.apps.contains { $0.name == app.name } }
         self.settings = settings
-        let apps = Self.differences("app", old.apps, new.apps)
-        let isLive = { (key: String) in
-            let parts = key.split(separator: ".")
-            return parts.count == 3 && Self.liveAppKeys.contains(String(parts[2]))
-        }
+        let apps = Self.differences("app", old.apps, settings.apps)
         changed =
-            apps.filter(isLive) + Self.differences("producer", old.producers, new.producers)
+            apps + Self.differences("producer", old.producers, new.producers)
             + Self.differences("admin", old.admins, new.admins)
             + Self.differences("reader", old.readers, new.readers)
-        waiting = apps.filter { !isLive($0) } + Self.fixed(old, new, node)
+        waiting = Self.differences("app", settings.apps, new.apps) + Self.fixed(old, new, node)
     }
 
     /// Differences that need a restart, apps aside. Other nodes are found by what they say of themselves, so their

@@ -75,7 +75,8 @@ public final class CarillonNode: Sendable {
         }
         SimulatorFiles.wait(settings, log: log)
         let schemas = try AppSchemas(settings)
-        let apns = try APNsService(settings: APNsSettings(settings)) { notice in log.note(notice, settings) }
+        let rules = Lock(GatewaySettings(settings, node: name, schemas))
+        let apns = try APNsService(settings: APNsSettings(settings)) { log.note($0, apps: rules.withLock(\.apps)) }
         let store = try Store.open(
             directory: node.dataDirectory, settings: StoreSettings(settings, acceptsLoss: isRestored), name: name)
         let door = try Door(settings, node, log: log)
@@ -89,7 +90,6 @@ public final class CarillonNode: Sendable {
         let mesh = try door.closingOnFault { () throws(Fault) in try door.openMesh(node) }
         let (endpoint, context, authenticator) = (door.endpoint, door.context, door.authenticator)
         let thread = LoopThread(name: "core")
-        let rules = Lock(GatewaySettings(settings, node: name, schemas))
         let web = try door.openWeb(settings, node, rules, thread: thread, log: log)
         let mailboxes = CoreLoop.Mailboxes(
             commits: Mailbox(capacity: 1 << 20, wakeup: thread.wakeup),

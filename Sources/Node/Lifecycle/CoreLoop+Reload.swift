@@ -5,11 +5,13 @@ internal import Gateway
 internal import Loops
 internal import Telemetry
 
-/// The configuration is read again while the node runs: rights, limits, schemas and provider keys count at once. All of
-/// it is taken, or nothing.
+/// The configuration is read again while the node runs: apps, rights, limits, schemas and provider keys count at once.
+/// All of it is taken, or nothing.
 extension CoreLoop {
     /// Everything that was read, and fits together.
     private struct Reading: Sendable {
+        /// How many apps the node had when the reading began.
+        let appsBefore: Int
         let change: SettingsChange
         let schemas: AppSchemas
         let keys: APNsService.Keys
@@ -22,8 +24,9 @@ extension CoreLoop {
         var report = ReloadReport(isTrial: isTrial)
         let reading = read(running, &report)
         // What is wrong is remembered also after a trial: the node would not start again with this file.
-        if !isTrial || reading == nil { await finishReading(number, reading, report) }
-        return report
+        guard !isTrial || reading == nil else { return report }
+        if await finishReading(number, reading, report) { return report }
+        return await reload(isTrial: isTrial)
     }
 
     private func beginReading() -> (number: UInt64, settings: Settings) {
@@ -45,7 +48,9 @@ extension CoreLoop {
             do throws(Fault) {
                 let keys = try apns.readKeys(APNsSettings(change.settings).apps)
                 guard report.isTaken else { return nil }
-                return Reading(change: change, schemas: try AppSchemas(change.settings), keys: keys)
+                return Reading(
+                    appsBefore: running.apps.count, change: change, schemas: try AppSchemas(change.settings), keys: keys
+                )
             } catch {
                 report.faults.append(error)
                 return nil
@@ -53,8 +58,10 @@ extension CoreLoop {
         }
     }
 
-    private func finishReading(_ number: UInt64, _ reading: Reading?, _ report: ReloadReport) {
-        guard number > configuration.readingTaken else { return }
+    /// False when the files must be read again: another reading has given numbers to new apps meanwhile.
+    private func finishReading(_ number: UInt64, _ reading: Reading?, _ report: ReloadReport) -> Bool {
+        guard number > configuration.readingTaken else { return true }
+        if let reading, reading.appsBefore != settings.apps.count { return false }
         configuration.readingTaken = number
         let now = Clock.wallMilliseconds()
         guard let reading else {
@@ -62,7 +69,7 @@ extension CoreLoop {
             for fault in report.faults {
                 log.error("configuration refused", ["code": .string(fault.code.id), "error": .text(fault)])
             }
-            return
+            return true
         }
         use(reading.change.settings, reading.schemas, reading.keys)
         (configuration.sinceMilliseconds, configuration.refusal) = (now, nil)
@@ -76,6 +83,7 @@ extension CoreLoop {
                 "changed": .string(report.changed.joined(separator: ", ")),
                 "needs_restart": .string(report.waiting.joined(separator: ", ")),
             ])
+        return true
     }
 
     /// An admin asks for it.

@@ -192,9 +192,9 @@ extension StoreSettings {
 }
 
 extension Logger {
-    /// Writes what the APNs client finds worth saying.
-    func note(_ notice: APNsNotice, _ settings: Settings) {
-        let app = notice.app.map { settings.apps[Int($0)].name } ?? ""
+    /// Writes what the APNs client finds worth saying. An app whose key is only being checked is not in `apps` yet.
+    func note(_ notice: APNsNotice, apps: [String]) {
+        let app: String = notice.app.flatMap { apps.dropFirst(Int($0)).first } ?? ""
         let level: LogLevel =
             switch notice.level {
             case .info: .notice

@@ -10,7 +10,7 @@ enum ReloadCommand {
     static let command = Command(
         "reload", "Let the nodes read their configuration again, without a restart.",
         details: """
-            Rights and limits of producers and admins, schemas and provider keys (.p8) count at once. All nodes are \
+            New apps, bundle IDs, rights, limits, schemas and provider keys (.p8) count at once. All nodes are \
             asked first whether they would take their file: if one of them finds a mistake, everything stays as it is. \
             What needs a restart is named and waits for it. SIGHUP does the same on one node. Ends with 78 when a node \
             refuses, and with 69 when one does not answer: it reads its file when it is started.

@@ -39,6 +39,25 @@ import Testing
         }
     }
 
+    @Test func theNextRequestNamesTheNewTopic() throws {
+        let topic = Lock("")
+        let bench = try ServiceBench { turn in
+            for request in turn.requests {
+                topic.withLock { $0 = request.headers.text("apns-topic") ?? "" }
+                turn.respond(request)
+            }
+        }
+        defer { bench.stop() }
+        bench.offer(0..<1)
+        expectSoon("it is accepted") { bench.acceptedCount == 1 }
+        var apps = bench.app.settings(port: bench.server.port).apps
+        apps[0].bundleID = "com.example.next"
+        bench.service.use(try bench.service.readKeys(apps))
+        bench.offer(1..<2)
+        expectSoon("it is accepted") { bench.acceptedCount == 2 }
+        #expect(topic.withLock { $0 } == "com.example.next.push-type.liveactivity")
+    }
+
     @Test func channelsAreManagedWithTheNewKeyToo() async throws {
         let tokens = Lock<[String]>([])
         let bench = try ServiceBench { turn in

@@ -1,8 +1,9 @@
-import Cluster
 import Delivery
 import LiveActivity
 import Testing
 import Wire
+
+@testable import Cluster
 
 /// Tokens that APNs refused through no fault of theirs are served again.
 @Suite struct TokenTrialTests {
@@ -61,6 +62,14 @@ import Wire
         #expect(driver.core.owner.tokenCount == 10 && driver.core.owner.quarantinedCount == 0)
         driver.restart()
         #expect(driver.core.owner.tokenCount == 10)
+    }
+
+    @Test func otherSettingsDoSoWithoutARestart() {
+        var driver = phones()
+        _ = send("a", &driver) { _ in Self.foreign }
+        driver.settings.grounds = [0: 2]
+        driver.core.owner.useApps(of: driver.settings, now: driver.now)
+        #expect(pass(seconds: 60, &driver) { _ in .accepted } == 10)
     }
 
     @Test func tokensThatAreReallyForeignAreTriedRarely() {

@@ -28,22 +28,36 @@ import Testing
         #expect(change.settings.admins.first?.apps == ["cricket"])
     }
 
-    @Test func keysAndSchemasOfAnAppCountAtOnceAndItsPlaceDoesNot() throws {
+    @Test func keyAndTopicOfAnAppCountAtOnce() throws {
         let new = base.replacing("key.p8", with: "new.p8").replacing("SIMKEY0001", with: "SIMKEY0002")
             .replacing("com.example.cricket", with: "com.example.tennis")
         let change = try change(base, new)
-        #expect(change.changed == ["app.cricket.key_id", "app.cricket.key_file"])
-        #expect(change.waiting == ["app.cricket.bundle_id"])
+        #expect(change.changed == ["app.cricket.bundle_id", "app.cricket.key_id", "app.cricket.key_file"])
+        #expect(change.waiting.isEmpty)
         let app = change.settings.apps[0]
-        #expect(app.keyFile == "new.p8" && app.keyID == "SIMKEY0002" && app.bundleID == "com.example.cricket")
+        #expect(app.keyFile == "new.p8" && app.keyID == "SIMKEY0002" && app.bundleID == "com.example.tennis")
+    }
+
+    @Test func aNewAppComesLastAndARemovedOneWaits() throws {
+        let change = try change(base, base.replacing("[app.cricket]", with: "[app.chess]"))
+        #expect(change.changed == ["app.chess"] && change.waiting == ["app.cricket"])
+        #expect(change.settings.apps.map(\.name) == ["cricket", "chess"], "an app's place is its number everywhere")
+    }
+
+    @Test func aTopicForAnotherEnvironmentWaitsWithIt() throws {
+        let old = try load(base).settings
+        var new = old
+        new.apps[0].environment = .production
+        new.apps[0].bundleID = "com.example.tennis"
+        let change = SettingsChange(from: old, to: new, node: "n1")
+        #expect(change.settings == old)
+        #expect(change.waiting == ["app.cricket.bundle_id", "app.cricket.environment"])
     }
 
     @Test func whatThreadsSocketsAndDisksWereMadeWithWaits() throws {
-        let second = "[app.tennis]\n" + base.split(separator: "[app.cricket]\n")[1]
-        let change = try change(base, base + second + "[delivery]\nloops = 2\n[budget.app]\nreserve_percent = 50\n")
+        let change = try change(base, base + "[delivery]\nloops = 2\n[budget.app]\nreserve_percent = 50\n")
         #expect(change.changed.isEmpty)
-        #expect(change.waiting == ["app.tennis", "delivery.loops", "budget.app.reserve_percent"])
-        #expect(change.settings.apps.map(\.name) == ["cricket"], "an app's place in the list is its number everywhere")
+        #expect(change.waiting == ["delivery.loops", "budget.app.reserve_percent"])
         #expect(change.settings.delivery.loops == 1)
     }
 

@@ -1,4 +1,5 @@
 import APNsSimulator
+import CarillonClient
 import Codes
 import LiveActivity
 import LocalCluster
@@ -72,6 +73,27 @@ extension EndToEnd {
             TextFile.remove(keys + "producer/scores.token")
             #expect(try eventually(pause: 100) { try curl(trial, "/v1/status", token: token).status == "200" })
             #expect(try curl(trial, channel + "/events", token: token, event).status == "403")
+        }
+
+        @Test(.timeLimit(.minutes(1))) func theDoorKnowsANewAppAfterAReload() async throws {
+            let trial = try Trial(startsNode: false)
+            defer { trial.end() }
+            let token = try token(trial, "admin", "ops")
+            try trial.cluster.startNode()
+            let admin = try trial.client(admin: true)
+            _ = try await admin.ping()
+            let name = "/v1/apps/chess/activities/game"
+            let event = ["-H", "Idempotency-Key: 1", "--json", String(decoding: Event.payload(1), as: UTF8.self)]
+            #expect(try curl(trial, name + "/lint", token: token, event).body.contains("unknown-app"))
+            let path = trial.cluster.configuration
+            try TextFile.write(TextFile.read(path) + NewAppTests.section, to: path)
+            #expect(try trial.run(["reload"]).status == .success)
+            #expect(try curl(trial, name + "/lint", token: token, event).status == "200")
+            let isTaken = try eventually(pause: 100) {
+                try curl(trial, name + "/events", token: token, event).status == "202"
+            }
+            #expect(isTaken)
+            await admin.close()
         }
 
         /// What README's first screen says.

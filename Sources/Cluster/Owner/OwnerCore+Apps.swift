@@ -1,0 +1,75 @@
+import Codes
+import Delivery
+import Wire
+
+/// Apps are added and changed while the node runs. Nodes learn of an app one after the other, so this one may already
+/// hold rows that others have written for it.
+extension OwnerCore {
+    /// Takes what `new` says of apps. The apps known so far must come first in it, in their order.
+    mutating func useApps(of new: CoreSettings, now: Moment) {
+        precondition(new.apps.starts(with: settings.apps), "apps keep their numbers")
+        let changed = settings.appsWithOtherGround(in: new)
+        for number in settings.apps.count..<new.apps.count {
+            appIndex[new.apps[number]] = UInt16(truncatingIfNeeded: number)
+        }
+        settings.apps = new.apps
+        settings.grounds = new.grounds
+        settings.exclusiveApps = new.exclusiveApps
+        settings.endedChannelMilliseconds = new.endedChannelMilliseconds
+        retryQuarantined(of: changed, now: now)
+    }
+
+    /// Completes earlier take-overs for the apps from `firstApp` on. Their rows are still as they were then, because
+    /// the owner has refused every request for these apps.
+    mutating func adoptUnread(firstApp: Int, now: Moment, into effects: inout [CoreEffect]) {
+        let devices = unreadDevices.sorted { $0.key.lexicographicallyPrecedes($1.key) }
+        unreadDevices = [:]
+        for (key, value) in devices { _ = observe(key, value) }
+        let adoptions = unreadRows.values.sorted { $0.shard < $1.shard }
+        guard !adoptions.isEmpty else { return }
+        unreadRows = [:]
+        var staged = StagedRows()
+        var summary = RecoverySummary()
+        for adoption in adoptions { summary.rowsUnreadable += restoreRows(of: adoption, &staged).count }
+        resume(staged, adoptions, &summary, firstApp: firstApp, now: now, into: &effects)
+    }
+
+    /// Takes the rows of a shard. Those that cannot be used are kept in `unreadRows`, and their faults returned.
+    mutating func restoreRows(of adoption: Adoption, _ staged: inout StagedRows) -> [Fault] {
+        var faults: [Fault] = []
+        var refused: Set<Int> = []
+        for (place, row) in adoption.rows.enumerated() {
+            guard let fault = restore(adoption.shard, row.kind, row.key, row.value, &staged) else { continue }
+            faults.append(fault)
+            if row.kind != StoredKind.deviceToken.rawValue { refused.insert(place) }
+        }
+        guard !refused.isEmpty else { return faults }
+        var unread = adoption
+        unread.rows = []
+        for (place, row) in adoption.rows.enumerated()
+        where refused.contains(place) || isStagedForUnknownApp(row.kind, row.key, row.value) {
+            unread.rows.append(row)
+        }
+        unreadRows[adoption.shard] = unread
+        return faults
+    }
+
+    /// Some rows only add to a record, and `restore` takes them without looking at their app.
+    private func isStagedForUnknownApp(_ kind: UInt8, _ key: [UInt8], _ value: [UInt8]) -> Bool {
+        let name: [UInt8]?
+        switch StoredKind(rawValue: kind) {
+        case .important?, .intent?, .settlement?: name = key
+        case .start?: name = DeviceRows.decodeStart(key: key, value: value)?.activity
+        default: name = nil
+        }
+        guard let name, let app = Key(bytes: name + Key.firstInstance)?.app else { return false }
+        return appIndex[app] == nil
+    }
+}
+
+extension CoreSettings {
+    /// The apps whose tokens and channels APNs may judge differently under `new`.
+    func appsWithOtherGround(in new: CoreSettings) -> Set<UInt16> {
+        Set(grounds.keys.filter { grounds[$0] != new.grounds[$0] })
+    }
+}
