@@ -119,7 +119,11 @@ services:
 
   # Figures and alerts at http://127.0.0.1:9090: docker compose -f Deploy/compose.yaml --profile monitoring up -d
   prometheus:
-    image: ${PROMETHEUS_IMAGE:-docker.io/prom/prometheus:v3.5.0}
+    image: ${PROMETHEUS_IMAGE:-docker.io/prom/prometheus:v3.5.0@sha256:63805ebb8d2b3920190daf1cb14a60871b16fd38bed42b857a3182bc621f4996}
+    cap_drop: [ALL]
+    security_opt: ["no-new-privileges"]
+    mem_limit: 1g
+    pids_limit: 200
     profiles: [monitoring]
     command: ["--config.file=/etc/carillon/prometheus.yaml"]
     networks: [carillon]

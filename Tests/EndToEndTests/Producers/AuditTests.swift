@@ -94,6 +94,8 @@ extension EndToEnd {
             let limits = TextFile.read("/proc/\(process)/limits").split(separator: "\n")
             let core = limits.first { $0.hasPrefix("Max core file size") }
             #expect(core?.split(separator: " ")[4...5].allSatisfy { $0 == "0" } == true, "no core dump holds keys")
+            let files = try #require(limits.first { $0.hasPrefix("Max open files") }).split(separator: " ")
+            #expect(files[3] == files[4], "the limit of descriptors is raised to the hard one")
             await admin.close()
         }
     }
