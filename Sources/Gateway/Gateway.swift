@@ -13,7 +13,7 @@ import Wire
 public struct Gateway {
     /// The current settings; `use` replaces them.
     var settings: GatewaySettings
-    private let apps: [[UInt8]: UInt16]
+    private var apps: [[UInt8]: UInt16]
     var sessions: SessionTable
     var allowances: [String: Allowance] = [:]
     var requests = RequestTable()
@@ -38,13 +38,16 @@ public struct Gateway {
     /// Begins without sessions.
     public init(_ settings: GatewaySettings) {
         self.settings = settings
-        apps = Dictionary(
-            settings.apps.enumerated().map { (Array($1.utf8), UInt16($0)) }, uniquingKeysWith: { first, _ in first })
+        apps = Self.indices(of: settings.apps)
         sessions = SessionTable(capacity: settings.sessionsMax)
         backpressure = Backpressure(waitingMax: settings.waitingMax, fullCredit: settings.credit)
     }
 
-    /// Replaces the contents of `list` with the accumulated effects, and reuses its storage for the next ones.
+    private static func indices(of apps: [String]) -> [[UInt8]: UInt16] {
+        Dictionary(apps.enumerated().map { (Array($1.utf8), UInt16($0)) }, uniquingKeysWith: { first, _ in first })
+    }
+
+    /// Gives what is to be done since the last time, and keeps the memory of `list` for the next.
     public mutating func takeEffects(into list: inout [GatewayEffect]) {
         list.removeAll(keepingCapacity: true)
         swap(&effects, &list)
@@ -52,9 +55,10 @@ public struct Gateway {
 
     // MARK: Settings
 
-    /// Applies the rights, limits and schemas of a reloaded configuration. Open sessions stay open.
+    /// Takes apps, rights, limits and schemas of a configuration that was read again. Open sessions keep their places.
     public mutating func use(_ settings: GatewaySettings) {
         self.settings = settings
+        apps = Self.indices(of: settings.apps)
         for (user, allowance) in allowances { allowance.use(settings.limits(of: user)) }
     }
 

@@ -170,9 +170,9 @@ extension OwnerCore {
     /// The pause before a refused device token is tried again, by number of refusals, in milliseconds.
     private static let deviceTrialPauses: [Int64] = [60_000, 300_000, 3_600_000]
 
-    /// Whether to try a refused device token with the next start, as far as `StartTrials` allows; there is no other way
-    /// to test it. It is tried once after this node loads its row (settings change only with a restart), without a
-    /// pause if most other tokens were refused too, and otherwise after growing pauses.
+    /// Whether a refused token of a device may be good. Nothing is sent to one without an occasion, so it is tried with
+    /// the next, as far as `StartTrials` allows: once after this node has read its row, because settings may have
+    /// changed since, at once when most others were refused as well, and else after pauses that grow.
     func isWorthATrial(_ token: DeviceToken, now: Moment) -> Bool {
         guard let refusal = token.refusal, !refusal.isDoubted else { return true }
         guard token.fault != .dead else { return false }

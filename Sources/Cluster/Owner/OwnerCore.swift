@@ -10,8 +10,8 @@ public import Wire
 /// of rows. A take-over works like a restart of one shard: `adopt` loads its rows, and the same rules decide what is
 /// sent again.
 public struct OwnerCore: Sendable {
-    /// The settings, fixed for the life of the core.
-    public let settings: CoreSettings
+    /// What it was told at the start, with the apps of now.
+    public internal(set) var settings: CoreSettings
     /// Counts since the start.
     public internal(set) var counters = CoreCounters()
     /// Whether names may be released to lanes: false while the node has no lease. The lanes themselves hold back
@@ -32,7 +32,11 @@ public struct OwnerCore: Sendable {
     var channels: [Key: ChannelEntry] = [:]
     /// Tracks lost and recently replaced channels.
     var channelWatch = ChannelWatch()
-    let appIndex: [String: UInt16]
+    var appIndex: [String: UInt16]
+    /// Rows of owned shards that were left out, kept for when their app is added.
+    var unreadRows: [UInt16: Adoption] = [:]
+    /// The same for the tokens of the registry, by the keys of their rows.
+    var unreadDevices: [[UInt8]: [UInt8]] = [:]
 
     var slots: [KeySlot] = []
     var freeSlots: [Int] = []
