@@ -1,21 +1,22 @@
-/// Tells other threads whether a loop turns. The loop is woken and has to answer, so it may sleep as long as it likes.
+/// Lets other threads check that a loop is responsive. Each check wakes the loop, so it may sleep indefinitely between
+/// checks.
 ///
 /// Threads: `beat` on the loop's, `isHeard` on any.
 public final class Heartbeat: Sendable {
     /// How long a loop may take to answer, in milliseconds: far longer than any turn on a busy machine.
     public static let patienceMilliseconds: Int64 = 30_000
 
-    /// When the oldest question was asked that has no answer.
+    /// The time of the oldest unanswered check.
     private let askedAt = Lock<Int64?>(nil)
     private let wakeup: Wakeup
 
-    /// Watches the loop whose wait `wakeup` ends.
+    /// Watches the loop that waits on `wakeup`.
     public init(_ wakeup: Wakeup) { self.wakeup = wakeup }
 
-    /// Answers. The loop calls it in each turn after it has cleared its wake-up, so that no question is missed.
+    /// Answers pending checks. Call it every turn after clearing the wake-up, so that no check is missed.
     public func beat() { askedAt.withLock { $0 = nil } }
 
-    /// Asks the loop and does not wait; false when an earlier question has had no answer for too long.
+    /// Starts a check without waiting. Returns false if an earlier check has been unanswered for too long.
     public func isHeard(nowMilliseconds now: Int64) -> Bool {
         let since = askedAt.withLock { (oldest: inout Int64?) -> Int64 in
             if oldest == nil { oldest = now }

@@ -66,7 +66,7 @@ public final class Mailbox<Element: Sendable>: Sendable {
     /// Whether `close` was called.
     public var isClosed: Bool { state.withLock { $0.closed } }
 
-    /// How many elements were taken in since it was made: a place in the order of all of them.
+    /// The total number of elements accepted so far, usable as a position in their sequence.
     public var posted: UInt64 { state.withLock { $0.posted } }
 
     /// How many elements wait at this moment.

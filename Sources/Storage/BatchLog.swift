@@ -2,20 +2,20 @@ import Codes
 
 /// Everything that is stored, as batches in the order in which they were written (Docs/Decisions/0004).
 ///
-/// The newest entry of a name counts. Loading and sweeping both walk from the newest batch to the oldest, so the first
-/// entry of a name that they meet is that one, and a commit needs no index.
+/// The newest entry of a name (kind and key) wins. Loading and sweeping both go from the newest batch to the oldest, so
+/// they meet the winning entry first, and a commit needs no index.
 final class BatchLog {
-    /// A walk that takes replaced entries out, a slice at a time. Batches that come meanwhile are not its concern.
+    /// A pass that removes replaced entries, one slice at a time. It ignores batches written after it began.
     private struct Sweep {
         /// The newest batch when it began.
         let newest: Int64
-        /// It goes on with this batch.
+        /// The batch at which the next slice starts.
         var next: Int64
         var seen = SeenNames()
         var keptBytes = 0
     }
 
-    /// Neighbouring batches, and what is to stay of them.
+    /// Adjacent batches, and the entries to keep from them.
     private struct Slice {
         var numbers: ClosedRange<Int64>?
         var bytes = 0
@@ -29,17 +29,17 @@ final class BatchLog {
     /// Number of the newest batch; it never falls.
     private(set) var newest: Int64
     private var sweep: Sweep?
-    /// Up to this batch no name has two entries: the last sweep that ended began there.
+    /// Where the last completed sweep began. Up to this batch, no name has two entries.
     private var sweptUpTo: Int64
     /// The batch that is being written; the memory is used again.
     private var open: [UInt8] = []
 
     /// Size of all batches.
     private(set) var bytes: Int
-    /// What the last sweep that ended has left.
+    /// The bytes that the last completed sweep kept.
     private(set) var sweptBytes: Int
     var isSweeping: Bool { sweep != nil }
-    /// Whether anything was written since that sweep began.
+    /// Whether anything was written since the last completed sweep began.
     var hasUnswept: Bool { newest > sweptUpTo }
 
     /// `sliceBytes`: the size at which a batch is closed, and how much one step of a sweep reads.
@@ -76,7 +76,7 @@ final class BatchLog {
         }
     }
 
-    /// Within a transaction, which ends with `closeBatch`.
+    /// Call this inside a transaction, and call `closeBatch` before committing.
     func append(_ write: StoreWrite) throws(Fault) {
         Entry.append(write, to: &open)
         if open.count >= sliceBytes { try closeBatch() }
@@ -115,7 +115,7 @@ final class BatchLog {
         }
     }
 
-    /// Of the batch at which `backwards` stands; they end with its next step.
+    /// The entries of the current row of `backwards`. They are valid only until its next step.
     private func entries() throws(Fault) -> [Entry] {
         guard let entries = Entry.all(in: backwards.view(1)), !entries.isEmpty else {
             throw Fault(.storageCorrupt, "the disk has spoilt batch \(backwards.integer(0))", at: database.path)
@@ -136,7 +136,7 @@ final class BatchLog {
             return
         }
         if slice.kept.count < slice.bytes {
-            // Deleting comes first: a full file has the room that this frees, and no other.
+            // Delete first, because on a full disk the insert can only use the space that this frees.
             try database.transaction { () throws(Fault) in
                 try database.execute(
                     "DELETE FROM batches WHERE number BETWEEN \(numbers.lowerBound) AND \(numbers.upperBound)")
@@ -162,7 +162,7 @@ final class BatchLog {
             slice.numbers = number...(slice.numbers?.upperBound ?? number)
             slice.bytes += size
             for entry in try entries().reversed() where walk.seen.insert(entry.name) {
-                // A removal outlives one whole sweep: until then an older value may lie behind it, and would return.
+                // Keep a removal for one complete sweep. Until then an older value may exist, and would reappear.
                 if entry.value != nil || number > sweptUpTo { slice.kept.append(contentsOf: entry.bytes) }
             }
         }

@@ -1,6 +1,7 @@
 internal import Codes
 
-/// Housekeeping that failed and has not gone well since. Nobody waits for it, so nobody would notice.
+/// Tracks housekeeping that has failed and not succeeded since. No caller waits for housekeeping, so these failures
+/// would otherwise go unnoticed.
 struct Chores: Sendable {
     enum Kind: Sendable, CaseIterable {
         /// Replaced entries are taken out of the batches.
@@ -17,7 +18,7 @@ struct Chores: Sendable {
 
     private var failures: [Kind: Failure] = [:]
 
-    /// Notes what came of one.
+    /// Records the result of a chore; a nil fault means success.
     mutating func note(_ kind: Kind, _ fault: Fault?, now: Int64) {
         failures[kind] = fault.map { Failure(fault: $0, since: failures[kind]?.since ?? now) }
     }

@@ -3,9 +3,9 @@ import Codes
 
 /// The number of the newest durable batch, in a file beside the database.
 ///
-/// SQLite cannot tell a spoilt or missing write-ahead log from one that a crash has cut short, and goes on without a
-/// word from what is left. The note is written after each commit and never synced: it may be behind the database, and
-/// is ahead only when the database has lost what was reported as durable.
+/// SQLite cannot tell a corrupt or missing write-ahead log from one truncated by a crash, and silently continues with
+/// what is left. The note is written after each commit and never synced. It may lag behind the database, and is ahead
+/// only if the database has lost commits that were reported as durable.
 final class CommitNote {
     private let file: Int32
 
@@ -25,7 +25,7 @@ final class CommitNote {
         }
     }
 
-    /// Fails when the note knows a later batch than `newest`. A note that is missing or spoilt knows nothing.
+    /// Throws if the note records a later batch than `newest`. A missing or corrupt note is ignored.
     static func check(_ directory: String, newest: Int64) throws(Fault) {
         let file = crl_open(path(directory), O_RDONLY | O_CLOEXEC, 0)
         guard file >= 0 else { return }
@@ -37,7 +37,7 @@ final class CommitNote {
         throw Fault(.storageShort, "it ends with batch \(newest), and \(noted) were written", at: directory)
     }
 
-    /// The directory is to begin empty.
+    /// Removes the note, so that the directory can start with an empty database.
     static func remove(_ directory: String) { unlink(path(directory)) }
 
     private static func path(_ directory: String) -> String { directory + "/node.count" }

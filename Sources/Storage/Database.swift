@@ -33,7 +33,7 @@ final class Database {
         commit = try handle("COMMIT")
     }
 
-    /// Every other statement holds its database, so none is left by now.
+    /// Every `Statement` retains its database, so only these two statements are left to finalize.
     deinit {
         sqlite3_finalize(begin)
         sqlite3_finalize(commit)
@@ -117,7 +117,7 @@ final class Database {
     }
 }
 
-/// SQLite tells only a full disk from other errors of reading and writing.
+/// Classifies an I/O error by `errno`, because SQLite has a separate code only for a full disk.
 private func ioCode(_ connection: OpaquePointer?) -> Code {
     switch connection.map({ sqlite3_system_errno($0) }) {
     case EROFS: .storageUnusable

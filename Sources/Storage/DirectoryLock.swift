@@ -51,7 +51,7 @@ final class DirectoryLock: Sendable {
         close(opened)
     }
 
-    /// Gives a file, if there is one, another name, in the place of whatever has it.
+    /// Renames a file if it exists. Any file at `other` is removed.
     static func move(_ path: String, to other: String) throws(Fault) {
         unlink(other)
         guard link(path, other) == 0 || crl_errno() == ENOENT else {

@@ -1,13 +1,13 @@
 internal import CLinux
 import Codes
 
-/// Whose a data directory is: a file with the name of its node. With the directory of another one a node would speak
-/// for that one, or be let in by nobody.
+/// Records in a file which node a data directory belongs to. A node that started with another node's directory would
+/// impersonate that node or be refused by its peers.
 enum DirectoryName {
     private static let bytesMax = 256
 
-    /// Fails when the directory is another node's. One that bears no name gets this one: it is new, or older than such
-    /// files. The caller has the lock.
+    /// Throws if the directory belongs to another node. A directory without a name (new, or from an older version) gets
+    /// `name`. The caller must hold the directory lock.
     static func claim(_ directory: String, for name: String) throws(Fault) {
         let path = directory + "/node.name"
         let file = crl_open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
@@ -15,7 +15,7 @@ enum DirectoryName {
         defer { close(file) }
         guard try !bears(name, file, directory) else { return }
         let text = Array("\(name)\n".utf8)
-        // A full disk says so when the database is opened; the next start writes the name.
+        // A full disk is reported when the database is opened, and the next start writes the name.
         if pwrite(file, text, text.count, 0) == text.count { fsync(file) } else { ftruncate(file, 0) }
     }
 

@@ -1,13 +1,13 @@
-/// One change as it lies in a batch on disk: a view of bytes that somebody else keeps.
+/// One change in its on-disk form. It is a view and does not own its bytes.
 ///
 /// Little-endian: checksum of the rest of the head and of the key (4), checksum of the value (4), length of the key
 /// (4), length of the value (4; all ones: the key is removed), kind (1), key, value. There are two checksums because a
-/// spoilt value costs one key, while nobody can tell which key a spoilt head has cost.
+/// corrupt value loses one known key, whereas with a corrupt head the lost key is unknown.
 struct Entry {
     private static let kindOffset = 16
     private static let removal = UInt32.max
 
-    /// All of it.
+    /// The whole encoded entry.
     let bytes: UnsafeRawBufferPointer
     /// Kind and key.
     let name: UnsafeRawBufferPointer
@@ -66,8 +66,8 @@ struct Entry {
         UInt32(littleEndian: bytes.loadUnaligned(fromByteOffset: offset, as: UInt32.self))
     }
 
-    /// Finds what a disk does to bytes, not what an attacker does. Each step can be undone, so no change of one word
-    /// is lost before the sum is cut to 32 bits. It is on disks: never change it.
+    /// Detects disk corruption, not tampering. Each step is invertible, so a change to one word always changes the sum
+    /// before it is truncated to 32 bits. This is part of the disk format: never change it.
     private static func checksum(_ bytes: UnsafeRawBufferPointer) -> UInt32 {
         var sum = ~UInt64(bytes.count)
         func mix(_ word: UInt64) {

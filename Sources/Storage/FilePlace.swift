@@ -1,8 +1,8 @@
 internal import CLinux
 import Codes
 
-/// The name under which a file that is open will be found again. The kernel goes on writing to one that was removed, or
-/// whose volume was unmounted, and all of that is lost when the process ends.
+/// Checks that an open file is still at its path. The kernel keeps accepting writes to a file that was deleted or whose
+/// volume was unmounted, and they are all lost when the process ends.
 struct FilePlace {
     private struct Identity: Equatable {
         let device: UInt64

@@ -1,6 +1,6 @@
 internal import CLinux
 
-/// How much room the volume of a directory has: cheap, but it waits as long as the disk does.
+/// Reads the free space of a directory's volume. The call is cheap, but blocks if the disk stalls.
 enum FreeSpace {
     /// Bytes that this process may still write, and the size of the volume; nil when the system does not say.
     static func look(_ directory: String) -> (free: Int64, size: Int64)? {

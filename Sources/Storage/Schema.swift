@@ -1,9 +1,9 @@
 import Codes
 
-/// The tables, and the way to them from those of earlier programs.
+/// The database tables, and their migration from earlier versions.
 ///
-/// `PRAGMA user_version` is the layout of the rows (`StoreSettings.layout`), which programs of before look at as well:
-/// a higher one than their own keeps them from the file.
+/// `PRAGMA user_version` holds the row layout (`StoreSettings.layout`). Older versions check it too, and refuse a file
+/// with a higher layout than their own.
 enum Schema {
     /// Marks the file as ours: "CRL1".
     static let applicationID: Int64 = 0x4352_4C31
@@ -44,7 +44,7 @@ enum Schema {
             }
             try database.execute("PRAGMA user_version = \(settings.layout)")
         }
-        // After a conversion the write-ahead log is as large as the store. Housekeeping says it when this fails.
+        // After a conversion the write-ahead log is as large as the store. Housekeeping reports a lasting failure.
         try? database.checkpoint(truncate: true)
     }
 

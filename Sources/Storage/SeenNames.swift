@@ -1,5 +1,5 @@
-/// The names (kind and key) that a walk through the log has met, each as 128 bits of a hash that is keyed by the
-/// process. Two names of one hash would need some 2^60 names.
+/// The names (kind and key) seen during a pass over the log, stored as 128-bit hashes with a per-process seed. A
+/// collision would take about 2^60 names.
 struct SeenNames {
     private struct Mark: Hashable {
         let high: Int
@@ -8,7 +8,7 @@ struct SeenNames {
         func hash(into hasher: inout Hasher) { hasher.combine(low) }
     }
 
-    /// One set of millions would hold up commits for a tenth of a second whenever it grows.
+    /// The set is split because rehashing millions of entries at once would delay commits by about 100 ms.
     private var parts = [Set<Mark>](repeating: [], count: 256)
 
     /// True when the name is new.

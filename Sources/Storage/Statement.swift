@@ -38,7 +38,7 @@ final class Statement {
     /// Binds bytes that the caller keeps alive until `run` returns; nil binds NULL.
     func bind(_ index: Int32, _ bytes: UnsafeRawBufferPointer?) throws(Fault) {
         guard let bytes else { return try database.check(sqlite3_bind_null(statement, index)) }
-        // A null pointer would bind NULL: no bytes are not the same as no value.
+        // A null pointer would bind NULL, but an empty value must differ from a missing one.
         guard bytes.count > 0 else { return try database.check(sqlite3_bind_zeroblob(statement, index, 0)) }
         try database.check(
             sqlite3_bind_blob64(statement, index, bytes.baseAddress, UInt64(bytes.count), crl_sqlite_static))
@@ -53,7 +53,7 @@ final class Statement {
         return Array(view(column))
     }
 
-    /// The bytes of a column where they lie, until the next `step` or `reset`.
+    /// A column's bytes without a copy, valid until the next `step` or `reset`.
     func view(_ column: Int32) -> UnsafeRawBufferPointer {
         let start = sqlite3_column_blob(statement, column)
         let count = start == nil ? 0 : Int(sqlite3_column_bytes(statement, column))

@@ -1,9 +1,10 @@
 internal import CLinux
 public import Codes
 
+/// Checks a data directory and its disk without starting the store.
 extension Store {
-    /// What would keep `open` from taking the directory: another process, no right to write, another node's name, or a
-    /// database that is foreign, newer or damaged. Nothing is made that is not there.
+    /// Returns why `open` would fail, if it would: another process holds the directory, it is not writable or belongs
+    /// to another node, or the database is foreign, newer or damaged. Creates neither directory nor database.
     public static func obstacle(
         directory: String, settings: StoreSettings = StoreSettings(), name: String? = nil
     ) -> Fault? {
@@ -41,8 +42,8 @@ extension Store {
         try batches.load(vitalKinds: settings.vitalKinds) { _ in }
     }
 
-    /// What keeps the disk of a directory from taking a small database: tried with a file that is removed again. Also
-    /// beside a process that has the directory.
+    /// Tests with a temporary file whether the disk can hold a small database, and returns the fault if not. This is
+    /// safe while another process holds the directory.
     public static func diskTrouble(directory: String) -> Fault? {
         let path = existing(directory) + "/node.check.\(getpid())"
         let file = crl_open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
@@ -52,7 +53,7 @@ extension Store {
             unlink(path)
         }
         let zeros = [UInt8](repeating: 0, count: roomNeeded)
-        // The disk may have room for a part of it: only the next write says that there is no more.
+        // A nearly full disk causes a short write; only the following write reports the error.
         var left = zeros.count
         while left > 0 {
             let count = write(file, zeros, left)
@@ -62,7 +63,7 @@ extension Store {
         return fsync(file) == 0 ? nil : diskFault(path)
     }
 
-    /// A database with a few names, and what a commit needs beside it.
+    /// Enough bytes for a small database and one commit.
     private static let roomNeeded = 1 << 20
 
     private static func diskFault(_ path: String) -> Fault {
@@ -70,7 +71,7 @@ extension Store {
         return Fault(isFull ? .storageFull : .storageIO, DirectoryLock.reason(), at: path)
     }
 
-    /// The directory, or the nearest above it that is there: those between would be made.
+    /// The directory if it exists, or else its nearest existing ancestor.
     private static func existing(_ directory: String) -> String {
         var path = directory
         while access(path, F_OK) != 0 {

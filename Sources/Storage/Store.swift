@@ -14,7 +14,7 @@ public final class Store: Sendable {
     private let directory: String
     private let phase = Lock(Phase.opened)
 
-    /// Between two looks at the room on the disk and for a file to which nothing is written, in milliseconds.
+    /// The interval between checks of the free space and of whether the database file is still in place.
     private static let lookMilliseconds: Int32 = 3_000
 
     private enum Phase {
@@ -35,7 +35,7 @@ public final class Store: Sendable {
     /// Opens the directory for this process alone: makes it (mode 0700) and its `node.sqlite` when missing, and brings
     /// an older file to the current version.
     ///
-    /// `name`: the node whose directory it is to be; a directory that bears no name gets this one. Nil: whoever's.
+    /// `name` is the node that the directory must belong to; a directory without a name gets it. Nil skips the check.
     ///
     /// Throws `storageOfAnother`, `storageLocked` with the process that has it, `storageNewer`, `storageForeign`,
     /// `storageCorrupt`, `storageShort`, `storageUnusable`, or what the disk said.
@@ -49,7 +49,7 @@ public final class Store: Sendable {
     /// aside before is replaced.
     public static func putAside(directory: String) throws(Fault) {
         CommitNote.remove(directory)
-        // The log before the file that it belongs to: by itself it would be taken for the next one's.
+        // Move the write-ahead log first. If it were left behind, SQLite would apply it to the next database.
         for suffix in ["-wal", "-shm", ""] {
             try DirectoryLock.move(directory + "/node.sqlite" + suffix, to: directory + "/node.old.sqlite" + suffix)
         }

@@ -3,7 +3,7 @@ import Codes
 /// The database of a directory, open and locked. Owned by one thread at a time: the opener, then the writer.
 final class StoreFile {
     private let database: Database
-    /// Of the database and of its write-ahead log.
+    /// The places of the database file and its write-ahead log.
     private let places: [FilePlace]
     private let note: CommitNote
     private let lock: DirectoryLock
@@ -21,7 +21,7 @@ final class StoreFile {
         try DirectoryLock.makePrivateFile(path)
         let database = try Database(path: path)
         self.database = database
-        // A new file has pages that take some ten rows: half the calls and copies of the default.
+        // A page of a new file holds about ten rows, which halves the system calls and copies of the default size.
         try database.execute("PRAGMA page_size = \(Self.pageBytes); PRAGMA cache_size = \(-settings.cacheKibibytes)")
         // WAL with FULL: a commit has been synced when it returns. Exclusive: no shared-memory file, no other reader.
         try database.execute("PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL")
@@ -36,7 +36,7 @@ final class StoreFile {
         note = try CommitNote(directory: directory)
     }
 
-    /// Whether the file is where it will be looked for. Every commit asks, too.
+    /// Whether the files are still at their paths. Every commit checks this too.
     var isInPlace: Bool { places.allSatisfy { (try? $0.check()) != nil } }
 
     /// Appends rows in one durable transaction; nothing is kept when it throws.

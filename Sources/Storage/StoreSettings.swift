@@ -2,8 +2,8 @@
 public struct StoreSettings: Sendable, Hashable {
     /// Most batches that wait for the writer; beyond it `submit` says no. Memory: that many batches.
     public var waitingBatchesMax: Int
-    /// Bytes of batches below which nothing is swept. Above them a sweep begins whenever the batches have twice the
-    /// size that the last one left.
+    /// The total batch size below which no sweep runs. Above it, a sweep begins when the size has doubled since the
+    /// last sweep.
     public var sweepBytesMin: Int
     /// Bytes that one step of a sweep reads: a commit may have to wait for it, some 5 ms for each MiB.
     public var sliceBytes: Int
@@ -18,13 +18,13 @@ public struct StoreSettings: Sendable, Hashable {
     public var cacheKibibytes: Int
     /// Most pages (8 KiB) of the database file; nil: as many as the disk takes.
     public var databasePagesMax: Int?
-    /// The form of the rows, a number that only grows. The store does not look into them: it refuses a file with a
-    /// higher one, untouched, and writes this one into a file with a lower one.
+    /// The version of the row format, which only grows. The store does not interpret rows: it refuses a file with a
+    /// higher version without touching it, and raises a lower version to this one.
     public var layout: Int
-    /// Kinds of which a spoilt value makes `load` fail. Other values are handed out as they lie on disk: they bear
-    /// checksums of their own, and the caller knows what their loss means.
+    /// The kinds for which a corrupt value makes `load` fail. Other values are returned unchecked: they have their own
+    /// checksums, and the caller handles their loss.
     public var vitalKinds: [UInt8] = []
-    /// An operator knows that the database may lack its last commits: it is opened all the same.
+    /// Opens the database even if it has lost its last commits. An operator must ask for this.
     public var acceptsLoss = false
 
     /// Makes settings; all of them must be positive.

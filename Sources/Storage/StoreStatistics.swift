@@ -4,7 +4,7 @@ public import Codes
 public struct StoreStatistics: Sendable, Hashable {
     /// Housekeeping that fails.
     public struct Trouble: Sendable, Hashable {
-        /// What the disk or the database said last.
+        /// The latest error.
         public var fault: Fault
         /// Since when, in milliseconds since boot.
         public var since: Int64
@@ -30,11 +30,11 @@ public struct StoreStatistics: Sendable, Hashable {
     public var sweeps: UInt64 = 0
     /// Slices of sweeps and checkpoints that failed; they are tried again after the next commit, or half a minute.
     public var failedHousekeepings: UInt64 = 0
-    /// Whether that has not gone well since: then the files grow.
+    /// Set while housekeeping keeps failing, which lets the files grow.
     public var housekeepingTrouble: Trouble?
     /// Times that the write-ahead log was written back.
     public var checkpoints: UInt64 = 0
-    /// Bytes that may still be written to the volume, and its size; 0 when the system does not say. Some seconds old.
+    /// Free bytes on the volume as of some seconds ago; 0 if unknown.
     public var freeBytes: Int64 = 0
     /// Size of the volume, in bytes.
     public var volumeBytes: Int64 = 0

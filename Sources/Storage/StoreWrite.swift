@@ -4,7 +4,7 @@ public struct StoreWrite: Sendable, Hashable {
     public var kind: UInt8
     /// The key's bytes; may be empty.
     public var key: [UInt8]
-    /// The value's bytes, which may be none; nil removes the key.
+    /// The value's bytes, which may be empty; nil removes the key.
     public var value: [UInt8]?
 
     /// Makes a change.
@@ -17,14 +17,14 @@ public struct StoreWrite: Sendable, Hashable {
 
 /// Changes that are kept together or not at all.
 ///
-/// Batches stand on top of each other: after one that could not be written the store refuses all others, also those
-/// that wait already, until one comes that holds the lost changes again.
+/// Each batch depends on the earlier ones. After a failed write the store refuses all batches, including queued ones,
+/// until a retry batch arrives with the lost changes.
 public struct StoreBatch: Sendable, Hashable {
     /// The submitter's number, by which it is reported; must grow from batch to batch.
     public var number: UInt64
     /// The changes in order: the last one of a key wins.
     public var writes: [StoreWrite]
-    /// It holds everything again that was refused: writing goes on from here.
+    /// The batch repeats all refused changes, so writing may resume with it.
     public var isRetry: Bool
 
     /// Makes a batch.

@@ -9,7 +9,7 @@ struct StoreWriter {
     private let onCommit: @Sendable (UInt64, Fault?) -> Void
     /// After a failure housekeeping waits for the next commit or some time, so that a full disk is not hammered.
     private var resting = false
-    /// When it failed last, in milliseconds since boot.
+    /// When housekeeping last failed, in milliseconds since boot.
     private var failedAt: Int64 = 0
     private static let restMilliseconds: Int64 = 30_000
     private var chores = Chores()
@@ -21,7 +21,7 @@ struct StoreWriter {
     private var earlierCommits: (Int64, Int64) = (0, 0)
     /// Bytes that a sweep has to read to keep ahead of the commits.
     private var owedBytes = 0
-    /// A sweep that has met a spoilt batch would read everything newer again, only to meet it again.
+    /// Sweeps pause after a failure, because a new sweep would reread all newer batches and hit the same corrupt one.
     private var sweepsRestUntil = Int64.min
     /// Most slices between a write that found no room and the next attempt.
     private static let slicesForRoom = 64
@@ -36,14 +36,14 @@ struct StoreWriter {
         self.onCommit = onCommit
     }
 
-    /// Looks whether the file was removed or replaced, which no commit finds out while nothing is written.
+    /// Checks whether the file was removed or replaced. Commits check this too, but an idle store makes none.
     func lookForFile() {
         let isInPlace = file.isInPlace
         figures.withLock { $0.isInPlace = isInPlace }
     }
 
-    /// One transaction of all batches, reported; then the housekeeping that cannot wait. After a failure everything is
-    /// refused up to a retry: what comes behind a lost batch must not be kept without it.
+    /// Commits the batches in one transaction, reports the result, and does urgent housekeeping. After a failure all
+    /// batches are refused until a retry arrives, because they must not be stored without the lost batch.
     mutating func commit(_ batches: [StoreBatch]) {
         guard let lost else { return commitWhole(batches) }
         let retry = batches.firstIndex { $0.isRetry } ?? batches.count
@@ -97,8 +97,8 @@ struct StoreWriter {
         }
     }
 
-    /// A full disk may have room in the write-ahead log once that is written back, and a full database may only be full
-    /// of entries that were replaced. The write-ahead log cannot grow then, so it is written back after every slice.
+    /// Tries to free space after a full-disk error: a checkpoint makes the write-ahead log reusable, and a sweep
+    /// removes replaced entries. The log cannot grow on a full disk, so every slice is followed by a checkpoint.
     private mutating func makeRoom() {
         checkpoint(truncate: false)
         resting = false
@@ -108,8 +108,8 @@ struct StoreWriter {
         }
     }
 
-    /// One slice of what can wait, if it is time: how long to sleep before the next, in milliseconds; -1: until there
-    /// is a commit.
+    /// Does one step of idle housekeeping if it is due. Returns the milliseconds until the next step, or -1 if there is
+    /// nothing to do before the next commit.
     mutating func keepHouse() -> Int32 {
         if resting {
             let left = failedAt + Self.restMilliseconds - Clock.bootMilliseconds()
@@ -141,7 +141,7 @@ struct StoreWriter {
     private mutating func sweep() {
         let batches = file.batches
         let failure = attempt { () throws(Fault) in try batches.sweepSlice() }
-        // A sweep that failed begins anew, and its first slices going well does not mean that it will end.
+        // Only a completed sweep clears a failure: a restarted sweep may pass its first slices and fail again.
         if !batches.isSweeping { note(.sweeping, failure) }
         if failure != nil { sweepsRestUntil = Clock.bootMilliseconds() + Self.restMilliseconds }
         let hasEnded = failure == nil && !batches.isSweeping

@@ -8,27 +8,27 @@ public import Wire
 public enum DoorRequest: Sendable {
     /// A request of a caller; every answer to it carries its number.
     case message(ProducerMessage, DoorCaller)
-    /// Whether the core turns, and takes callers.
+    /// Asks whether the core loop is running and accepts callers.
     case pulse(number: Int64)
     /// The node's whole status, for the probes.
     case status(number: Int64)
-    /// These tokens end soon; said when that changes.
+    /// Reports the tokens that expire soon, whenever that list changes.
     case endingTokens([TokenTable.End])
 }
 
-/// Who asks over HTTP.
+/// The caller of an HTTP request.
 public struct DoorCaller: Sendable, Hashable {
-    /// Whose token he has.
+    /// The owner of the caller's token.
     public let owner: TokenTable.Owner
-    /// Where he comes from, without a port.
+    /// The caller's address, without a port.
     public let address: String
 }
 
-/// What the core says to that.
+/// What the core sends to the web loop.
 public enum DoorAnswer: Sendable {
-    /// A message for a caller, in its frames: an answer, or something that he was not asked for.
+    /// The frames of a message for a caller: an answer, or an unsolicited message such as a receipt.
     case frames([[UInt8]], to: String)
-    /// The core turns. `isLive`: the loops for APNs do, too.
+    /// The core loop is running. `isLive` says whether the APNs loops are running too.
     case pulse(number: Int64, isReady: Bool, isLive: Bool)
     /// The status document.
     case status(number: Int64, document: [UInt8])
@@ -38,18 +38,18 @@ public enum DoorAnswer: Sendable {
 public struct DoorNode: Sendable {
     /// Where requests to the core go.
     public let asked: Mailbox<DoorRequest>
-    /// Which limit of somebody's name is reached when he holds so many connections and bytes; nil: none.
+    /// Returns the limit that the named caller would reach with these connections and bytes, or nil.
     public let limitReached: @Sendable (_ name: String, _ connections: Int, _ bytes: Int) -> String?
-    /// What payloads for a name are judged by, if this owner of a token may use the name.
+    /// Returns the linter for a target's payloads, or a fault if the token's owner may not use the target.
     public let linter: @Sendable (_ owner: TokenTable.Owner, _ target: Target) -> Result<PayloadLinter, Fault>
     /// The status document as figures for Prometheus.
     public let figures: @Sendable (JSONValue) -> String
-    /// Somebody was not let in.
+    /// Reports a caller that failed authentication.
     public let refused: @Sendable (_ fault: Fault, _ address: String) -> Void
-    /// Something that an operator should know.
+    /// Reports a problem to the operator.
     public let warn: @Sendable (Fault) -> Void
 
-    /// Names all of it.
+    /// Creates the value from its mailbox and callbacks.
     public init(
         asked: Mailbox<DoorRequest>, limitReached: @escaping @Sendable (String, Int, Int) -> String?,
         linter: @escaping @Sendable (TokenTable.Owner, Target) -> Result<PayloadLinter, Fault>,

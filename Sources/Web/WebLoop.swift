@@ -4,8 +4,8 @@ internal import HTTP2
 internal import Loops
 internal import Wire
 
-/// The thread that serves HTTP: the interface for callers and the probes, each on its own listener. What it wants of
-/// the core goes through a mailbox, so that nobody who is slow here holds the core up.
+/// The thread that serves the HTTP API and the probes, each on its own listener. It reaches the core through a mailbox,
+/// so slow clients cannot block the core.
 actor WebLoop {
     private enum Tag: UInt64 {
         case woken
@@ -13,7 +13,7 @@ actor WebLoop {
         case probes
     }
 
-    /// Between two looks at clocks and files, in milliseconds.
+    /// The interval between checks for time-outs and changed files.
     private static let lookMilliseconds: Int64 = 1000
     /// How long answers may still leave when the node stops, in milliseconds.
     private static let endMilliseconds: Int64 = 500
@@ -34,7 +34,7 @@ actor WebLoop {
     private let probeServer: HTTPServer?
     private var batch: [DoorAnswer] = []
     private var lookAt: Int64 = 0
-    /// Why the certificate that lies there cannot be used; told once.
+    /// Why the TLS certificate on disk is unusable; kept so that it is reported only once.
     private var identityFault: Fault?
 
     init(_ settings: WebSettings, _ node: DoorNode) throws(Fault) {
@@ -77,7 +77,7 @@ actor WebLoop {
     private func run() {
         var isBusy = false
         while !answers.isClosed { isBusy = turn(isBusy: isBusy) }
-        // What the core said last is still on its way to the callers.
+        // Deliver the core's last answers before closing the connections.
         takeAnswers()
         apiServer?.drain()
         probeServer?.drain()
@@ -87,7 +87,7 @@ actor WebLoop {
         probeServer?.stop()
     }
 
-    /// One turn; whether the next one should not wait.
+    /// Runs one turn. Returns whether the next turn should start without waiting.
     private func turn(isBusy: Bool) -> Bool {
         var ready: Set<UInt64> = []
         let sleep = isBusy ? 0 : max(0, lookAt - Clock.bootMilliseconds())
@@ -111,7 +111,7 @@ actor WebLoop {
         for answer in batch {
             switch answer {
             case .frames(let frames, let name):
-                // What this node cannot read of another's answer is no answer; the caller's time runs out.
+                // An undecodable answer from another node is dropped, and the request times out.
                 if case .success(let message) = NodeMessage.decode(frames) { api?.take(message, for: name) }
             case .pulse(let number, let isReady, let isLive): probes?.take(number, isReady: isReady, isLive: isLive)
             case .status(let number, let document): probes?.take(number, document)
@@ -129,7 +129,7 @@ actor WebLoop {
         renewIdentity()
     }
 
-    /// Takes certificate and key that have changed; what cannot be used is told, and the former goes on.
+    /// Loads a changed TLS certificate and key. Unusable ones are reported, and the previous pair stays in use.
     private func renewIdentity() {
         guard let apiServer, settings.identityFiles != nil else { return }
         do throws(Fault) {
@@ -148,7 +148,7 @@ extension WebSettings.Place {
         guard host == "*" else {
             return try Listener(host: String(host.filter { $0 != "[" && $0 != "]" }), port: port)
         }
-        // Both families where there are two.
+        // Prefer a dual-stack socket, and fall back to IPv4.
         if let listener = try? Listener(host: "::", port: port) { return listener }
         return try Listener(host: "0.0.0.0", port: port)
     }

@@ -15,7 +15,7 @@ public final class WebService: Sendable {
         loop = try WebLoop(settings, node)
     }
 
-    /// Opens the ports for a moment, with the certificate.
+    /// Checks that the ports can be opened and the TLS certificate can be used.
     public static func check(_ settings: WebSettings) throws(Fault) {
         let nobody = DoorNode(
             asked: Mailbox(capacity: 1), limitReached: { _, _, _ in nil },
@@ -24,7 +24,7 @@ public final class WebService: Sendable {
         _ = try WebService(settings, nobody)
     }
 
-    /// Where the core says what callers and probes are to hear.
+    /// The mailbox for the core's answers to callers and probes.
     public var answers: Mailbox<DoorAnswer> { loop.answers }
     /// Where callers connect; nil: nowhere.
     public var apiPort: UInt16? { loop.apiPort }
@@ -34,7 +34,7 @@ public final class WebService: Sendable {
     /// Begins to answer.
     public func start() { loop.start() }
 
-    /// Lets answers that are there leave, and ends every connection.
+    /// Sends the pending answers and closes every connection.
     public func stop() {
         loop.answers.close()
         loop.thread.wakeup.signal()

@@ -17,11 +17,11 @@ public struct WebSettings: Sendable {
     public var probes: Place?
     /// Certificate chain and key, PEM; nil: without TLS.
     public var identityFiles: (certificate: String, key: String)?
-    /// Where tokens lie, by role; nil: everybody is let in, as an admin.
+    /// The token directory of each role. Nil disables authentication and treats every caller as an admin.
     public var tokens: [(role: String, path: String)]?
-    /// What bounds the callers.
+    /// Limits on callers' connections.
     public var limits = HTTPServer.Limits()
 
-    /// Listens nowhere.
+    /// Creates settings with no listeners.
     public init() {}
 }

@@ -10,7 +10,8 @@ public enum ProducerProtocol {
     public static let batchItemsMax = 128
     /// Most frames of a `batch`, the routing identity not counted: tag, header, and at most two for each item.
     public static let batchFramesMax = 2 + 2 * batchItemsMax
-    /// Most frames that are read: with one too many a request is no good, and can still be refused by its number.
+    /// Most frames read from a request. The extra frame lets an overlong request be recognised and refused with its
+    /// sequence number.
     public static let requestFramesMax = batchFramesMax + 1
     /// Longest header a producer may send, in bytes.
     public static let requestHeaderBytesMax = 4096

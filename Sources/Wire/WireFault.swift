@@ -19,6 +19,6 @@ public struct WireFault: Error, Hashable, Sendable {
         self.sequence = sequence
     }
 
-    /// The same as the error value of the other modules.
+    /// This error as a `Fault`, the error type of the other modules.
     public var fault: Fault { Fault(code, detail, at: field) }
 }

@@ -2,8 +2,9 @@ internal import Codes
 internal import LiveActivity
 public import Wire
 
+/// Converts a node's messages to HTTP answers.
 extension Call {
-    /// What a node's answer is over HTTP.
+    /// Converts a node's answer to an HTTP answer.
     public func answer(_ message: NodeMessage) -> HTTPAnswer {
         switch message {
         case .nack(var nack):
@@ -33,13 +34,13 @@ extension Call {
         return HTTPAnswer(route.success, body, contentType: "application/x-ndjson")
     }
 
-    /// Whether the answer is one of many.
+    /// Whether the answer has one line per event (NDJSON).
     public var hasLines: Bool {
         if case .events = route.work { return true }
         return false
     }
 
-    /// The members of the message as over ZeroMQ, without what only tells messages apart.
+    /// The message's JSON header as sent over ZeroMQ, without `command` and `seq`, and with `payload` if given.
     static func body(_ message: NodeMessage, payload: [UInt8]? = nil) -> [UInt8] {
         var body = members(of: message.header())
         guard let payload else { return body }
@@ -59,7 +60,7 @@ extension Call {
         return [UInt8(ascii: "{")] + rest
     }
 
-    /// One channel is an object of its own.
+    /// Returns a single channel as a plain object instead of a list.
     private static func single(_ answer: ChannelsAnswer) -> [UInt8] {
         let body = body(.channel(answer))
         guard let all = try? JSONValue(parsing: body.span, limits: JSONLimits(bytesMax: 1 << 20)),

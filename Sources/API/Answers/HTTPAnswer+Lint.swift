@@ -2,16 +2,17 @@ internal import Codes
 public import LiveActivity
 public import Wire
 
+/// The answers of the lint routes.
 extension HTTPAnswer {
-    /// What the linter of a name says of a payload that is to be published for it.
+    /// Lints a payload for `target` and answers with the findings.
     public init(linting payload: [UInt8], for target: Target, _ linter: PayloadLinter, nowMilliseconds: Int64) {
-        // What is no start is judged as an update, also when it cannot be read.
+        // For an activity, anything but a start is linted as an update, including unparsable payloads.
         let event = (try? JSONValue(parsing: payload.span))?["aps"]?["event"]?.string
         let kind: RequestKind = target.name.kind == .channel ? .broadcast : event == "start" ? .start : .device
         self.init(linting: payload, as: kind, linter, nowMilliseconds: nowMilliseconds)
     }
 
-    /// What a linter says of a payload; by itself it knows Apple's rules and no types.
+    /// Lints a payload and answers with the findings. The default linter has Apple's rules but no app schemas.
     init(
         linting payload: [UInt8], as kind: RequestKind,
         _ linter: PayloadLinter = PayloadLinter(inspector: PayloadInspector()), nowMilliseconds: Int64

@@ -1,13 +1,14 @@
 internal import Codes
 internal import LiveActivity
 
+/// The answer of the schema route.
 extension HTTPAnswer {
-    /// Far more than the types of an app need, whose states have 4 KiB.
+    /// The parser's work limit. It is far more than real types need, since a state has at most 4 KiB.
     private static let schemaEffortMax = 1 << 18
     private static let sourceFaultsMax = 16
 
-    /// The schema of the types that a Swift source declares, or what is not understood of it. A hostile source takes
-    /// long, so no loop calls this.
+    /// Answers with the schema of the types in a Swift source, or with the parse errors. Hostile input can take long,
+    /// so do not call this on a loop thread.
     public static func schema(of source: [UInt8]) -> HTTPAnswer {
         let reading = SwiftSource.read([SwiftSource.File(name: "source", bytes: source)], effortMax: schemaEffortMax)
         guard let first = reading.faults.first else {

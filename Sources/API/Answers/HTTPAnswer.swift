@@ -44,7 +44,7 @@ extension HTTPAnswer {
         self.header += header
     }
 
-    /// The same for what a node refuses.
+    /// Converts a node's refusal to problem details.
     public init(refusing nack: Nack) {
         let status = nack.known?.httpStatus ?? 500
         self.init(status, Self.problem(nack, status), contentType: "application/problem+json")
@@ -84,7 +84,7 @@ extension HTTPAnswer {
 }
 
 extension Code {
-    /// The status that says the same over HTTP, as far as a status can.
+    /// The closest HTTP status for this code.
     public var httpStatus: Int { Self.httpStatuses[self] ?? (retryable ? 503 : 400) }
 
     private static let httpStatuses: [Code: Int] = [

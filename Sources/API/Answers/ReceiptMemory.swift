@@ -11,10 +11,10 @@ public struct ReceiptMemory: Sendable {
     private var receipts: [(number: UInt64, event: [UInt8])] = []
     private var last: UInt64 = 0
 
-    /// Begins with none.
+    /// Creates an empty memory for this run of the node.
     public init(run: String) { self.run = run }
 
-    /// Keeps a receipt; gives it as it is sent.
+    /// Stores a receipt and returns it as a server-sent event.
     public mutating func add(_ receipt: NodeMessage) -> [UInt8] {
         last += 1
         let event = Array("event: receipt\nid: \(run)-\(last)\ndata: ".utf8) + Call.body(receipt) + Array("\n\n".utf8)
@@ -23,7 +23,7 @@ public struct ReceiptMemory: Sendable {
         return event
     }
 
-    /// What a stream begins with whose last event was `id`; nothing when it had none.
+    /// The first bytes of a stream that resumes after event `id`. An empty `id` replays no receipts.
     public func beginning(after id: String) -> [UInt8] {
         guard !id.isEmpty else { return Array(": receipts\n\n".utf8) }
         let parts = id.split(separator: "-")

@@ -1,19 +1,19 @@
 public import Wire
 
-/// The newest state of a name as an event of a stream. Its ID is the state's version, so whoever comes back with the ID
-/// of what he had last gets what is newer, whichever node he asks.
+/// The newest state of a name as a server-sent event. Its ID is the state's version, so a client can resume with its
+/// last ID on any node.
 public struct StateChange: Sendable, Hashable {
     /// What `Last-Event-ID` is compared with.
     public let id: String
-    /// As it is sent.
+    /// The encoded event.
     public let bytes: [UInt8]
 
     /// Writes a state.
     public init(_ state: RecordState) {
-        // Versions begin anew when a name is forgotten.
+        // The time is included because versions restart after a name is forgotten.
         id = "\(state.epoch)-\(state.version)-\(state.storedAtMilliseconds)"
         var bytes = Array("event: state\nid: \(id)\ndata: ".utf8)
-        // A line break in the payload stands between two tokens of its JSON; here it would end the line.
+        // Line breaks are only whitespace in JSON, but would end the event's `data:` line.
         for byte in Call.body(.state(state), payload: state.payload) {
             if byte != UInt8(ascii: "\n"), byte != UInt8(ascii: "\r") { bytes.append(byte) }
         }

@@ -1,9 +1,9 @@
 internal import Codes
 public import LiveActivity
 
-/// What the platform asks a node. Anybody may ask, so nothing here has a name in it.
+/// The health and metrics endpoints. They need no authentication, so their answers reveal no names.
 public enum Probe: String, Sendable, CaseIterable {
-    /// Whether the process is to be started again: its loops turn.
+    /// Whether the loops are running. If they are not, the process should be restarted.
     case live = "/live"
     /// Whether callers are to be sent here.
     case ready = "/ready"

@@ -1,12 +1,12 @@
 /// How long the body of a request is to be, as far as its header tells.
 public enum BodyLength: Hashable, Sendable {
-    /// So many bytes: never fewer than none.
+    /// A known length, never negative.
     case bytes(Int)
-    /// It comes in pieces, and only its end tells.
+    /// The body is chunked, so its length is not known in advance.
     case untold
 
-    /// Reads the two fields that speak of it. Nil when they contradict each other or hold no length: a proxy may see
-    /// another end of such a request than we do, and take the rest for the next one.
+    /// Parses `Content-Length` and `Transfer-Encoding`. Returns nil if both are present or the length is invalid: a
+    /// proxy might disagree with us about where such a request ends (request smuggling).
     public init?(contentLength: String?, transferEncoding: String?) {
         guard let contentLength else {
             self = transferEncoding == nil ? .bytes(0) : .untold
@@ -19,6 +19,6 @@ public enum BodyLength: Hashable, Sendable {
         self = .bytes(bytes)
     }
 
-    /// Any number with so many digits can be added to others without care.
+    /// Lengths with at most this many digits can be added without overflow.
     private static let digitsMax = 15
 }

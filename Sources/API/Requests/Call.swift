@@ -2,10 +2,10 @@ internal import Codes
 internal import LiveActivity
 public import Wire
 
-/// What a request is for, once its path is known.
+/// A request that has been matched to a route.
 public struct Call: Sendable {
     let route: Route
-    /// What the path names.
+    /// The path parameters.
     let members: [(name: String, value: String)]
     let query: [(name: String, value: String)]
 
@@ -14,7 +14,7 @@ public struct Call: Sendable {
     /// Longest body that it takes, in bytes.
     public var bodyBytesMax: Int { route.bodyBytesMax }
 
-    /// Finds out by method and path; the failure is the answer.
+    /// Finds the route for a method and path. A failure carries the answer to send.
     public static func find(method: String, target: String) -> Result<Call, Refused> {
         guard let target = HTTPTarget(target) else { return .failure(Refused(HTTPAnswer(refusing: .unknownPath))) }
         // HEAD is GET without the body, which the server leaves out.
@@ -49,11 +49,11 @@ public struct Call: Sendable {
         case receipts(after: String)
         /// The state of a name is sent whenever it has changed.
         case changes(Target, after: String)
-        /// A payload for a name is judged by what its app decodes.
+        /// The payload is linted against the schema of the target's app.
         case lint(Target)
         /// A schema is made of the body.
         case schema
-        /// There is an answer.
+        /// The answer is already known.
         case answer(HTTPAnswer)
     }
 
@@ -126,8 +126,8 @@ public struct Call: Sendable {
 
     // MARK: One request
 
-    /// Writes the request as a producer would over ZeroMQ, and reads it with the same decoder: one place knows what is
-    /// allowed.
+    /// Encodes the request as a ZeroMQ producer would and decodes it with the same decoder, so that validation is in
+    /// one place.
     private func message(
         _ command: String, _ fixed: [String: String], _ request: HTTPRequest, _ number: Int64
     ) -> Result<ProducerMessage, Refused> {
@@ -161,7 +161,7 @@ public struct Call: Sendable {
 
     private func eventID(_ request: HTTPRequest) -> String? {
         guard let key = request.header["idempotency-key"], !key.isEmpty else { return nil }
-        // The draft of that header wants quotes; nobody sends them.
+        // The IETF draft for this header requires quotes, but clients usually omit them.
         return key.count > 2 && key.hasPrefix("\"") && key.hasSuffix("\"") ? String(key.dropFirst().dropLast()) : key
     }
 

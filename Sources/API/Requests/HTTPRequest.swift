@@ -1,6 +1,6 @@
-/// A request as it came over HTTP, before anybody has judged it.
+/// An HTTP request before authentication and validation.
 public struct HTTPRequest: Sendable {
-    /// What the interface reads of a request's header, in lower case; everything else is left where it is.
+    /// The header fields that the API reads, in lower case. Others are ignored.
     public static let fields = ["authorization", "host", "idempotency-key", "last-event-id", "origin"]
 
     /// The method, as it was sent.
@@ -31,7 +31,7 @@ public struct HTTPTarget {
     /// Most members of a query.
     static let queryMax = 64
 
-    /// Reads a request's target; nil when its escapes are none, or it is no path.
+    /// Parses a request target; nil if it is not a path, has invalid escapes, or has too many query members.
     public init?(_ target: String) {
         let halves = target.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
         guard let path = halves.first, path.hasPrefix("/") else { return nil }

@@ -1,9 +1,10 @@
 internal import Codes
 internal import LiveActivity
 
-/// A JSON object that a caller sends: its members become members of a request's header as they are written.
+/// Copies the members of a JSON request body verbatim into a producer-protocol header.
 enum ObjectBody {
-    /// Copies the members; why not when there is one that `known` does not name and `takes` does not take.
+    /// Copies the members that `takes` does not consume. Returns a refusal if the JSON is invalid, a member is not in
+    /// `known`, or a required one is missing.
     static func copy(
         _ body: [UInt8], _ known: [Member], into json: inout JSONWriter,
         takes: (_ name: String, _ value: [UInt8]) -> Bool = { _, _ in false }
@@ -17,7 +18,7 @@ enum ObjectBody {
         var missing = Set(known.filter(\.isRequired).map(\.name))
         for member in members {
             let name = LiveActivity.JSONText.string(body.span, member.name)
-            // Strings were told without their quotes.
+            // The scanner's range for a string excludes the quotes.
             let isText = member.kind.isString
             let quote = isText ? 1 : 0
             let value = Array(body[member.value.lowerBound - quote..<member.value.upperBound + quote])

@@ -1,6 +1,6 @@
 internal import LiveActivity
 
-/// The OpenAPI 3.1 document, made from the table of routes so that it cannot say anything else.
+/// The OpenAPI 3.1 document, generated from the route table so that the two cannot disagree.
 enum Description {
     static let document = Array(root.pretty.utf8) + [UInt8(ascii: "\n")]
 
@@ -56,7 +56,7 @@ enum Description {
         return .object(members)
     }
 
-    /// `post-apps-channels-events`.
+    /// The operation ID, such as `post-apps-channels-events`.
     private static func identifier(_ route: Route) -> String {
         let words = route.parts.dropFirst().compactMap { part in
             if case .word(let word) = part { return word.split(separator: ".").first.map(String.init) }
@@ -66,7 +66,7 @@ enum Description {
         return ([route.method.rawValue.lowercased()] + words).joined(separator: "-") + last
     }
 
-    /// Of what a path names; 200 for everything else.
+    /// The maximum lengths of path parameters; the default is 200.
     private static let bytesMax: [String: Int64] = ["id": 64, "app": 128, "node": 64]
 
     private static func parameters(_ route: Route) -> [JSONValue] {
@@ -119,7 +119,7 @@ enum Description {
     private static func body(_ route: Route) -> JSONValue? {
         switch route.body {
         case .none: nil
-        // The linter is there for what is no good payload.
+        // Lint routes take any JSON, because their purpose is to diagnose bad payloads.
         case .payload where !route.takesEventID: content("application/json", .object([]))
         case .payload:
             content(

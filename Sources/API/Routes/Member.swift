@@ -35,7 +35,7 @@ struct Member: Sendable {
         Member(name: name, kind: .word(words), meaning: meaning)
     }
 
-    /// Writes what a query says of it as a member of a request's header; why not when it is no such value.
+    /// Writes a query value as a member of the request's header. Returns a refusal if it has the wrong type.
     func write(_ value: String, into json: inout JSONWriter) -> HTTPAnswer? {
         switch kind {
         case .text: json.member(name, value)
@@ -61,7 +61,7 @@ struct Member: Sendable {
 }
 
 extension HTTPAnswer {
-    /// Refuses a member that nobody knows: a slip in its name would otherwise mean nothing, and nobody would notice.
+    /// Refuses an unknown member, because a misspelt name would otherwise be silently ignored.
     init(unknownMember name: String, among members: [Member], in place: String) {
         let guess = Suggestion.phrase(for: name, among: members.map(\.name))
         let name = String(name.prefix(64))

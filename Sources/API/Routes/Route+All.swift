@@ -1,3 +1,4 @@
+/// The route table of the HTTP API.
 extension Route {
     private static let app = "/v1/apps/{app}"
     private static let channel = app + "/channels/{channel}"
@@ -22,7 +23,7 @@ extension Route {
         .flag("fallback", "For a start: the alert goes out as an ordinary notification where no activity can be had."),
     ]
 
-    /// What a line of many events names besides: the header of a single one has it elsewhere.
+    /// The members of an NDJSON line. They include what a single publish has in its path and `Idempotency-Key`.
     static let lineMembers: [Member] =
         [
             .text("channel", 200, "The channel that the event is for."),
@@ -47,7 +48,7 @@ extension Route {
         .text("device", 128, "The caller's name for the device.", required: true),
     ]
 
-    /// Everything there is, in the order of the description.
+    /// All routes, in the order of the OpenAPI document.
     static let all: [Route] = events + channels + activities + administration + others
 
     private static let events: [Route] = [

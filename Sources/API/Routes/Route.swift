@@ -1,5 +1,4 @@
-/// One thing that can be asked for over HTTP. From this table requests are read, and the description of the interface
-/// is made.
+/// One endpoint of the HTTP API. The route table drives both request parsing and the OpenAPI document.
 struct Route: Sendable {
     enum Method: String, Sendable, CaseIterable {
         case get = "GET"
@@ -21,7 +20,7 @@ struct Route: Sendable {
         case source
     }
 
-    /// Who answers.
+    /// How the request is handled.
     enum Work: Sendable {
         /// A command of the producer protocol, with members that follow from the route.
         case command(String, [String: String] = [:])
@@ -31,11 +30,11 @@ struct Route: Sendable {
         case lint
         /// The schema of the types in a Swift source.
         case schema
-        /// Receipts as they come, without an end.
+        /// An open-ended stream of receipts.
         case receipts
-        /// The newest state of a name and each that takes its place, without an end.
+        /// An open-ended stream of a name's newest state.
         case changes
-        /// What this interface is.
+        /// The OpenAPI document.
         case description
         /// What a code means.
         case code
@@ -44,7 +43,7 @@ struct Route: Sendable {
     /// A part of the path.
     enum Part: Sendable, Hashable {
         case word(String)
-        /// Stands for the member of this name.
+        /// A path parameter with this name.
         case member(String)
     }
 
@@ -100,7 +99,7 @@ struct Route: Sendable {
         }
     }
 
-    /// The members that the path names; nil when it is another path.
+    /// Extracts the path parameters; nil if `path` does not match this route.
     func members(of path: [String]) -> [(name: String, value: String)]? {
         guard path.count == parts.count else { return nil }
         var members: [(String, String)] = []

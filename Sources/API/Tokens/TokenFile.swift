@@ -14,7 +14,7 @@ public struct TokenFile: Sendable, Hashable {
         self.expiresAtMilliseconds = expiresAtMilliseconds
     }
 
-    /// Reads a file; nil when it does not say both.
+    /// Parses a file; nil if the hash or the expiry is missing or invalid.
     public init?(_ bytes: [UInt8]) {
         var values: [Substring: Substring] = [:]
         for line in String(decoding: bytes, as: UTF8.self).split(separator: "\n") where !line.hasPrefix("#") {

@@ -1,6 +1,6 @@
 public import Codes
 
-/// Who has which token, by its hash. A plain value.
+/// Maps token hashes to their owners and expiry times.
 public struct TokenTable: Sendable {
     /// Somebody who has a token.
     public struct Owner: Sendable, Hashable {
@@ -15,7 +15,7 @@ public struct TokenTable: Sendable {
         public init(name: String, role: String, mark: String) { (self.name, self.role, self.mark) = (name, role, mark) }
     }
 
-    /// When somebody's last token ends.
+    /// When the last token of a name expires.
     public struct End: Sendable, Hashable {
         /// Whose it is.
         public let name: String
@@ -41,7 +41,7 @@ public struct TokenTable: Sendable {
         owners[file.hash] = (owner, file.expiresAtMilliseconds)
     }
 
-    /// Whose the token with this hash is, if it is still good.
+    /// Returns the owner of the token with this hash, or a fault if it is unknown or expired.
     public func owner(hash: [UInt8], nowMilliseconds: Int64) -> Result<Owner, Fault> {
         guard let found = owners[hash] else { return .failure(Fault(.tokenUnknown)) }
         guard nowMilliseconds < found.expiresAtMilliseconds else {
@@ -50,8 +50,8 @@ public struct TokenTable: Sendable {
         return .success(found.owner)
     }
 
-    /// Whose tokens all end before a time, the first first. Those that are over count for a week: by then nobody misses
-    /// them.
+    /// The names whose tokens all expire before `limit`, earliest first. Expired ones are listed for one more week,
+    /// after which they are assumed to be unused.
     public func ending(before limit: Int64, nowMilliseconds now: Int64) -> [End] {
         var last: [String: Int64] = [:]
         for entry in owners.values {
@@ -70,8 +70,8 @@ public struct TokenTable: Sendable {
         return String(parts[1])
     }
 
-    /// The token in the place of a password, as a browser sends it, or as everybody else does. The name does not count.
-    /// Only for what changes nothing: a browser sends it along whatever page made the request.
+    /// The token from a Basic password (as browsers send it; the user name is ignored) or a Bearer header. Use this
+    /// only for read-only requests: a browser attaches Basic credentials whichever page made the request.
     public static func password(in request: HTTPRequest) -> String? {
         guard let value = request.header["authorization"] else { return nil }
         let parts = value.split(separator: " ")
@@ -113,7 +113,7 @@ enum Base64 {
 }
 
 extension HTTPAnswer {
-    /// Refuses whoever did not show a good token.
+    /// Refuses a request that failed authentication.
     public init(unauthorised fault: Fault) {
         let isToldHow = fault.code.httpStatus == 401
         self.init(

@@ -1,6 +1,7 @@
 import Codes
 public import Wire
 
+/// Requests other than publishing: queries, tokens, channels and administration.
 extension CarillonProducer {
     private func unexpected(_ message: NodeMessage) -> Refusal {
         Refusal(Fault(.malformed, "the node answered with another message than asked for"))
@@ -117,16 +118,16 @@ extension CarillonProducer {
         return document
     }
 
-    /// Accepts that what the missing copies of a stuck shard had is lost; nil: of all that are stuck. Returns a JSON
-    /// object that names those for which it counts (Docs/Protocol/Producer.md, `shard-recover`). Needs a certificate
-    /// with the role admin.
+    /// Accepts the loss of the data in a stuck shard's missing copies; nil means all stuck shards. Returns a JSON
+    /// object that lists the affected shards (Docs/Protocol/Producer.md, `shard-recover`). Needs a certificate with the
+    /// role admin.
     public func acceptLoss(ofShard shard: UInt16?) async throws(Refusal) -> [UInt8] {
         let answer = try await ask { .recover(ShardRecovery(sequence: $0, shard: shard)) }
         guard case .nodeStatus(_, let document) = answer else { throw unexpected(answer) }
         return document
     }
 
-    /// Asks the node to read its configuration again, or only what would come of it. Returns a JSON object that says so
+    /// Makes the node reload its configuration or, with `isTrial`, only check it. Returns the result as a JSON object
     /// (Docs/Protocol/Producer.md, `reload`). Needs a certificate with the role admin.
     public func reload(isTrial: Bool = false) async throws(Refusal) -> [UInt8] {
         let answer = try await ask { .reload(Reload(sequence: $0, isTrial: isTrial)) }
@@ -134,8 +135,8 @@ extension CarillonProducer {
         return document
     }
 
-    /// Says that a member of the cluster does not come back. Returns a JSON object that names it
-    /// (Docs/Protocol/Producer.md, `member-remove`). Needs a certificate with the role admin.
+    /// Removes a member that will never return. Returns a JSON object that names it (Docs/Protocol/Producer.md,
+    /// `member-remove`). Needs a certificate with the role admin.
     public func removeMember(named node: String, acceptsLoss: Bool) async throws(Refusal) -> [UInt8] {
         let answer = try await ask { .remove(MemberRemoval(sequence: $0, node: node, acceptsLoss: acceptsLoss)) }
         guard case .nodeStatus(_, let document) = answer else { throw unexpected(answer) }

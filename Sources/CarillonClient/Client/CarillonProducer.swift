@@ -21,7 +21,7 @@ public final class CarillonProducer: Sendable {
     /// certificate.
     ///
     /// - Parameters:
-    ///   - settings: Where to and how patiently.
+    ///   - settings: The nodes to connect to, and the time-outs.
     ///   - context: A context to share; by default its own.
     ///   - onResults: Called on the client's thread with results of `submit`; must return soon and may call `submit`.
     public init(
@@ -45,7 +45,7 @@ public final class CarillonProducer: Sendable {
         if !thread.isCurrent { thread.join() }
     }
 
-    /// What the node said when it opened the session that is or was open last; nil before the first.
+    /// The node's `ready` message for the latest session; nil before the first session.
     public var ready: Ready? { shared.waiters.ready }
 
     /// What the client has done so far, at most a twentieth of a second old.

@@ -77,7 +77,7 @@ final class ClientLoop {
         if connection.poll.isReadable(connection.woken) { shared.mailbox.wakeup.clear() }
     }
 
-    /// One round over everything; whether there was anything to do.
+    /// Runs one turn of the loop. Returns whether there was any work.
     private func turn() -> Bool {
         let now = Clock.bootMilliseconds()
         if connection == nil, now >= openAt { open(now) }
@@ -191,7 +191,7 @@ final class ClientLoop {
         var wantsChange = false
         for effect in effects {
             switch effect {
-            // A full or lost connection needs no answer here: the session sends again what stays unanswered.
+            // A failed send can be ignored, because the session resends unanswered messages.
             case .send(let message): _ = connection?.socket.send(message.frames())
             case .settle(.tag(let tag), let result): results.append(PublishResult(tag: tag, result: result))
             case .settle(.waiter(let waiter), let result): shared.waiters.settle(waiter, result)

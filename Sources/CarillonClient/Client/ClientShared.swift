@@ -27,17 +27,16 @@ final class ClientShared: Sendable {
 
     var currentStatistics: ProducerStatistics { statistics.withLock { $0 } }
 
-    /// Asks the thread to end once everything has its result, and at `deadline` in any case. An earlier deadline
-    /// counts.
+    /// Asks the thread to end once everything has a result, at `deadline` at the latest. The earliest deadline wins.
     func end(by deadline: Int64) {
         endDeadline.withLock { $0 = min($0 ?? deadline, deadline) }
         mailbox.wakeup.signal()
     }
 
-    /// When the thread must have ended; nil: it need not.
+    /// The deadline for closing; nil until closing is requested.
     var mustEndBy: Int64? { endDeadline.withLock { $0 } }
 
-    /// The thread is at its end.
+    /// Called by the client's thread as it exits.
     func end(_ statistics: ProducerStatistics) {
         publish(statistics)
         mailbox.close()

@@ -45,7 +45,7 @@ final class ClientWaiters: Sendable {
 
     var ready: Ready? { state.withLock { $0.ready } }
 
-    /// The thread is at its end: nobody waits any longer.
+    /// Resumes all waiting callers when the client's thread exits.
     func end() {
         let left = state.withLock { state in
             defer {

@@ -20,6 +20,6 @@ public struct ProducerStatistics: Sendable, Equatable {
     public var handshakesFailed: UInt64 = 0
     /// Nodes left because they did not even answer a ping.
     public var silences: UInt64 = 0
-    /// Nodes left because they did not reach the one that had to take an event.
+    /// Times the client changed nodes because its node could not reach an event's owner.
     public var movesLeft: UInt64 = 0
 }

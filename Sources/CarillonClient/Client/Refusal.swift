@@ -14,7 +14,7 @@ public struct Refusal: Error, Sendable, CustomStringConvertible {
         fault = nack.fault
     }
 
-    /// A failure on the way.
+    /// A failure in the client or the connection.
     public init(_ fault: Fault) {
         self.fault = fault
         nack = nil

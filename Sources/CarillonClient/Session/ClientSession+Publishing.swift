@@ -1,6 +1,7 @@
 import Codes
 import Wire
 
+/// Sends, retries and settles publishes, keeping the events of each name in order.
 extension ClientSession {
     /// A publish is handed over.
     mutating func submit(_ submission: Submission, into effects: inout [ClientEffect]) {
@@ -30,7 +31,7 @@ extension ClientSession {
         return held.take(credit.available) { targets[$0]?.unanswered ?? 0 }
     }
 
-    /// Whether an event must follow the answers to earlier ones of its names.
+    /// Whether an event must be held until earlier events for its names are answered.
     private func mustWait(_ publish: Publish) -> Bool {
         func isBusy(_ name: Target) -> Bool {
             held.holds(name)
@@ -72,8 +73,8 @@ extension ClientSession {
         effects.append(.send(.publish(submission.publish)))
     }
 
-    /// After a lost session. Without a revision an event must not follow a newer one of its key that was acknowledged:
-    /// the node would take it for the newest.
+    /// Resends unanswered events after a lost session. An event without a revision is not resent if a newer one for its
+    /// key was acknowledged, because the node would take it for the newest.
     mutating func resendLost(_ now: Int64, _ effects: inout [ClientEffect]) {
         guard !resends.isEmpty else { return }
         var done = 0
@@ -131,7 +132,7 @@ extension ClientSession {
     // MARK: Answers
 
     mutating func acknowledge(_ ack: Ack, _ effects: inout [ClientEffect]) {
-        // An earlier copy of one that waits to be sent again may be acknowledged after all: its credit is back already.
+        // An ack may arrive for an event that is waiting to be resent. Its credit was already returned.
         let isOut = pending[ack.sequence]?.isOut ?? false
         if !unserved.isEmpty, let target = pending[ack.sequence]?.publish.target { unserved[target] = nil }
         guard settlePending(ack.sequence, .success(ack), &effects) else {
@@ -157,13 +158,13 @@ extension ClientSession {
             settlePending(sequence, .failure(Refusal(nack)), &effects)
             return
         }
-        // Of an earlier copy: this event waits to be sent again already, once.
+        // The refusal is for an earlier attempt, and the event is already queued for resending.
         guard submission.isOut else { return statistics.unexpected += 1 }
         retries.append(Retry(at: now + wait, sequence: sequence, refusal: Refusal(nack)))
     }
 
-    /// How long to wait before what was refused is sent again; nil: it is refused for good. A shard that moves arrives,
-    /// whether the node says when or not, and the same event ID is not accepted twice.
+    /// The delay before resending a refused event; nil if the refusal is final. A shard move is always retried, even
+    /// without a retry time from the node: moves finish, and an event ID is not accepted twice.
     private func wait(after nack: Nack) -> Int64? {
         nack.retryMilliseconds ?? (nack.known == .shardMoves ? Self.moveMilliseconds : nil)
     }

@@ -3,7 +3,7 @@ import Wire
 
 /// A request other than `publish`.
 struct ClientRequest: Sendable {
-    /// What the shell calls it.
+    /// The caller's number in `ClientWaiters`.
     let waiter: UInt64
     /// The message with its number.
     let message: ProducerMessage
@@ -11,9 +11,9 @@ struct ClientRequest: Sendable {
     let deadline: Int64
     /// Whether it was sent in this session.
     var isSent = false
-    /// Not to be sent before: the node asked for patience.
+    /// The earliest time to resend, as requested by the node.
     var notBefore: Int64 = 0
-    /// Why it was put off last.
+    /// The latest retryable refusal.
     var refusal: Refusal?
 }
 
@@ -42,8 +42,8 @@ extension ClientSession {
         }
     }
 
-    /// A request was refused: for now, when the node says when to ask again and there is time left for it. Nothing was
-    /// carried out, so it can be sent again as it is.
+    /// Handles a refusal. The request is retried if the node gives a retry time before the deadline, which is safe
+    /// because a refused request has had no effect.
     mutating func refuseRequest(_ nack: Nack, _ sequence: Int64, _ now: Int64, _ effects: inout [ClientEffect]) {
         guard let request = requests[sequence], let wait = nack.retryMilliseconds, now + wait < request.deadline else {
             return finishRequest(sequence, .failure(Refusal(nack)), &effects)

@@ -6,7 +6,7 @@ import Wire
 /// Pure: what happens comes in with the time, in milliseconds that never step; what is to be done goes out as effects.
 /// The rules are those of Docs/Protocol/Producer.md 7.
 struct ClientSession {
-    /// How long to wait for what.
+    /// The session's time-outs.
     struct Patience {
         var answerMilliseconds: Int64
         var resendMilliseconds: Int64
@@ -39,7 +39,7 @@ struct ClientSession {
 
     /// A publish to be sent again.
     struct Retry {
-        /// When.
+        /// When to resend it.
         let at: Int64
         let sequence: Int64
         /// What the caller is told if it cannot be sent again after all.
@@ -56,7 +56,7 @@ struct ClientSession {
 
     /// Handed over, not yet sent.
     var waiting = SubmissionQueue()
-    /// Handed over, and to follow answers to earlier ones of their names.
+    /// Publishes held until earlier ones for the same names are answered.
     var held = HeldSubmissions()
     /// Sent and unanswered in this session, or to be sent again, by number.
     var pending: [Int64: Submission] = [:]
@@ -72,29 +72,29 @@ struct ClientSession {
     var isClosing = false
     var closeDeadline: Int64 = 0
     var failuresInARow = 0
-    /// When to leave a node that goes away.
+    /// When to leave a node that has sent `goaway`.
     var leaveAt: Int64?
-    /// When the node said anything last, or had nothing to say.
+    /// When the node last sent a message, or when no answer was outstanding.
     private var heardAt: Int64 = 0
-    /// When a publish got its result last, or none was without.
+    /// When a publish was last acknowledged, or when none was pending.
     private var progressAt: Int64 = 0
-    /// A node is not left before because it does not reach another one.
+    /// Until this time, `watchMoves` does not change nodes again.
     private var staysUntil: Int64 = 0
-    /// Names of which this node takes no event, because it does not reach who serves them, with the time since when.
+    /// The names that this node refuses because it cannot reach their owner, with the time of the first refusal.
     var unserved: [Target: Int64] = [:]
     static let unservedMax = 1000
-    /// The number of the last `ping`, until anything is heard.
+    /// The number of the outstanding `ping`; any message from the node clears it.
     private var pinged: Int64?
 
     /// Publishes are numbered from 1, other requests from here on, so that a `nack` tells which it is for.
     static let firstRequest: Int64 = 1 << 52
-    /// Most other requests that may be unanswered; the node refuses more than 64.
+    /// Most other requests that may be unanswered; well below `ProducerProtocol.unansweredRequestsMax`.
     static let requestsMax = 32
     /// Handshakes that may fail in a row before callers are told: one may hit a node that is just being restarted.
     static let failuresMax = 3
-    /// When to come again while a shard moves, if the node does not say.
+    /// The retry delay while a shard moves, if the node gives none.
     static let moveMilliseconds: Int64 = 100
-    /// How long a node that goes away may take to answer what it has.
+    /// How long to wait for outstanding answers after `goaway`.
     static let leaveMilliseconds: Int64 = 2000
 
     init(name: String, nodes: Int = 1, patience: Patience, now: Int64) {
@@ -104,7 +104,7 @@ struct ClientSession {
         phase = .connecting(since: now)
     }
 
-    /// Whether nothing is handed over that has no result yet.
+    /// Whether every publish and request has its result.
     var isIdle: Bool { waiting.isEmpty && held.isEmpty && pending.isEmpty && requests.isEmpty }
 
     // MARK: Connections
@@ -116,7 +116,7 @@ struct ClientSession {
         greet(now, &effects)
     }
 
-    /// The connection is gone. Nobody is told yet: the next one may come at once.
+    /// Handles a lost connection. Callers are not told yet, because a reconnect may follow at once.
     mutating func disconnected(now: Int64) {
         guard phase != .closed else { return }
         if case .connecting = phase { return }
@@ -247,8 +247,8 @@ struct ClientSession {
         expireRequests(now, &effects)
     }
 
-    /// A frozen node keeps its connection open: whoever does not even answer a ping is left for the next one. So is a
-    /// node that answers but gets no event accepted: it may be cut off from the others.
+    /// Changes nodes if this one does not answer a ping, since a frozen node keeps its connection open. Also changes
+    /// nodes if it answers but acknowledges no events, since it may be cut off from the cluster.
     private mutating func watchSilence(_ now: Int64, _ effects: inout [ClientEffect]) {
         let isWaiting = !pending.isEmpty || requests.values.contains(where: \.isSent)
         guard phase == .open, nodes > 1, isWaiting else {
@@ -268,8 +268,8 @@ struct ClientSession {
         }
     }
 
-    /// A node that is cut off from one other refuses the events of that one for as long, while all the rest is
-    /// accepted: the next node may reach both. Not at once again: where no node can serve them, leaving helps nobody.
+    /// Changes nodes if this one keeps refusing a name. It may be cut off from just that name's owner, which another
+    /// node may reach. Changes are spaced out, because they do not help if no node can serve the name.
     private mutating func watchMoves(_ now: Int64, _ effects: inout [ClientEffect]) {
         guard phase == .open, nodes > 1, leaveAt == nil, now >= staysUntil,
             let oldest = unserved.values.min(), now - oldest >= patience.silenceMilliseconds

@@ -2,8 +2,8 @@ import Wire
 
 /// Events that wait for answers to earlier ones of their names, in the order in which they were handed over.
 ///
-/// A node knows the last 16 events of a name again (Docs/Protocol/Producer.md 7, rule 2). Were more of them unanswered
-/// when the session is lost, it would take the oldest for new when they are sent again, and phones would go back.
+/// A node recognises repeats of only the last 16 events of a name (Docs/Protocol/Producer.md 7, rule 2). If more were
+/// resent after a lost session, it would treat the oldest as new, and phones would show an older state.
 struct HeldSubmissions {
     /// Events of a name, without revision, that may be unanswered at once.
     static let unansweredMax = 16
@@ -13,7 +13,7 @@ struct HeldSubmissions {
     private var waiting: [Submission] = []
     /// How many wait, by name.
     private var names: [Target: Int] = [:]
-    /// Whether anything has changed since they were looked at last.
+    /// Whether a held event may have become sendable since the last `take`.
     private(set) var mayGo = false
 
     var isEmpty: Bool { waiting.isEmpty }
@@ -30,7 +30,7 @@ struct HeldSubmissions {
     /// An event of this name has got its result.
     mutating func answered(_ name: Target) { if holds(name) { mayGo = true } }
 
-    /// Takes out what may be sent now, at most `most`, in order; `unanswered` says how many events of a name are.
+    /// Removes and returns up to `most` sendable events, in order. `unanswered` counts a name's unanswered events.
     mutating func take(_ most: Int, unanswered: (Target) -> Int) -> [Submission] {
         mayGo = false
         var taken: [Submission] = []
@@ -55,7 +55,7 @@ struct HeldSubmissions {
         return taken
     }
 
-    /// Takes out those whose callers wait no longer.
+    /// Removes and returns the events whose deadline has passed.
     mutating func takeLate(now: Int64) -> [Submission] {
         guard waiting.contains(where: { $0.deadline <= now }) else { return [] }
         let late = waiting.filter { $0.deadline <= now }

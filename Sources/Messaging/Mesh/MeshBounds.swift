@@ -1,13 +1,14 @@
-/// What the connections of nodes may hold of this one's memory. Says which are to be cut; knows neither sockets nor
-/// clocks.
+/// Limits the memory that peers' connections may occupy in this node. It only decides which connections to cut, and
+/// uses neither sockets nor clocks.
 ///
-/// Nodes wait for each other's answers, so little of them ever lies here unread. Whoever has a node's key need not.
+/// Honest nodes wait for each other's answers, so little of their data is ever unread. An attacker with a node's key
+/// need not wait.
 struct MeshBounds {
     /// What a connection is cut for; the names are those of the metrics.
     enum Excess: String {
         /// Its certificate was taken away.
         case withdrawn
-        /// More waits of its node than any node sends.
+        /// The peer has more unread bytes queued here than an honest node would send.
         case waitingBytes = "waiting_bytes"
         /// Its node has more connections than any node makes.
         case connections
@@ -15,23 +16,23 @@ struct MeshBounds {
         case hostile
     }
 
-    /// A connection that is to end; `name` is the node's, empty when nothing was heard of it.
+    /// A connection to cut. `name` is the peer's name, or empty if no message has arrived from it.
     struct Cut: Equatable {
         let descriptor: Int32
         let name: String
         let excess: Excess
     }
 
-    /// Most bytes of a connection that belong to no message: the longest has 4 MiB.
+    /// Most bytes that a connection may send without completing its first message. The longest message has 4 MiB.
     static let unheardBytesMax = 2 * MeshPort.messageBytesMax
-    /// Most connections of one node that have said something. An honest one has a single one; those that its network
-    /// lost before are noticed after some seconds. How many may say nothing is decided when they are let in.
+    /// Most connections per node that have delivered a message. An honest node has one, but connections lost in the
+    /// network take some seconds to be noticed. Silent connections are limited at admission instead.
     static let connectionsMax = 16
 
-    /// Most bytes that may wait of one node.
+    /// Most unread bytes per node.
     let waitingBytesMax: Int
 
-    /// `name` says whose a certificate is, nil when it counts no more.
+    /// Returns the connections to cut. `name` maps a user ID to its node, or to nil if the certificate was withdrawn.
     func excess(_ loads: [ProducerPort.Load], name: (String) -> String?) -> [Cut] {
         var cuts: [Cut] = []
         var heard: [String: [ProducerPort.Load]] = [:]
@@ -47,7 +48,7 @@ struct MeshBounds {
                 cuts.append(Cut(descriptor: load.descriptor, name: former, excess: .withdrawn))
                 continue
             }
-            // Without certificates nobody knows whose it is.
+            // Without certificates peers have no names, so each connection is counted separately.
             let account = owner.isEmpty ? "\(load.descriptor)" : owner
             heard[account, default: []].append(load)
         }

@@ -1,8 +1,8 @@
 internal import CLinux
 import Codes
 
-/// Where a peer listens: `tcp://HOST:PORT`, the only transport of the mesh. Endpoints come from other nodes, and libzmq
-/// would also follow one into this process.
+/// Where a peer listens: `tcp://HOST:PORT`, the only transport of the mesh. Endpoints come from other nodes and must be
+/// validated, because libzmq would also connect to an `inproc://` endpoint in this process.
 struct MeshEndpoint: Hashable, Sendable {
     /// A name or an address, without brackets.
     let host: String
@@ -19,7 +19,7 @@ struct MeshEndpoint: Hashable, Sendable {
         guard !host.isEmpty, host.utf8.allSatisfy(Self.isHostByte) else {
             throw Fault(.badEndpoint, "no host", at: text)
         }
-        // 0.0.0.0, 0, ::, 0::0: whoever connects there meets itself.
+        // Connecting to a wildcard address (0.0.0.0, 0, ::, 0::0) would reach this machine instead of the peer.
         guard !host.utf8.allSatisfy({ "0.:".utf8.contains($0) }) else {
             throw Fault(.badEndpoint, "every interface of the peer, and none", at: text)
         }
@@ -33,7 +33,7 @@ struct MeshEndpoint: Hashable, Sendable {
         isNumeric = inet_pton(AF_INET, host, &address) == 1 || inet_pton(AF_INET6, host, &address) == 1
     }
 
-    /// What libzmq takes.
+    /// The endpoint in libzmq's syntax.
     var text: String { host.contains(":") ? "tcp://[\(host)]:\(port)" : "tcp://\(host):\(port)" }
 
     private static func isHostByte(_ byte: UInt8) -> Bool {

@@ -1,5 +1,5 @@
-/// Who sends over a connection, asked for every message: removing a certificate does not end the connections that it
-/// opened.
+/// Identifies and authorizes the sender of each mesh message. Every message is checked, because removing a certificate
+/// does not close the connections that were opened with it.
 struct MeshGuard {
     /// Most senders that are remembered; then all are looked up anew.
     private static let sendersMax = 4096
@@ -7,14 +7,15 @@ struct MeshGuard {
     private let allowList: AllowList?
     private var snapshot = AllowList.Snapshot()
     private var names: [String: String?] = [:]
-    /// The key with which each node proved itself last. Who listens under a name has the same one.
+    /// The key with which each node last authenticated here. A node uses the same key for listening.
     private var proven: [String: PublicKey] = [:]
     private var hasNewProof = false
 
-    /// Nil lets everybody in under no name.
+    /// With a nil list, every sender is accepted and has an empty name.
     init(_ allowList: AllowList?) { self.allowList = allowList }
 
-    /// Takes the list as it is now; call once for each batch of messages. Whether it has changed, or the key of a node.
+    /// Takes a new snapshot of the allow-list; call it once per batch of messages. Returns whether the list has changed
+    /// or a node has authenticated with a new key.
     mutating func refresh() -> Bool {
         guard let allowList else { return false }
         let now = allowList.snapshot

@@ -1,29 +1,29 @@
-/// The way to one peer on one plane: a DEALER that is only written to.
+/// The outgoing connection to one peer on one plane: a write-only DEALER.
 ///
-/// libzmq connects again by itself as long as the address stays and the peer lets us in; it gives up for good when the
-/// peer refuses the key, and knows nothing of new addresses. So a link that stays unreachable is dialled anew.
+/// libzmq reconnects by itself, but it gives up for good when the peer refuses our key, and it does not notice address
+/// changes. So a link that stays unreachable is dialled again.
 ///
-/// A name may have several addresses, and some of them may be nobody's: those of a run before, or of a family that does
-/// not get through. They are tried one after the other at a steady pace. A name may also have none yet, or other ones
-/// soon: it is asked for again at a steady pace, which costs only a question.
+/// A host name may have several addresses, some of them stale or of an unreachable address family. They are tried in
+/// turn at a steady pace. A name may also have no address yet, or get new ones, so it is resolved again at a steady
+/// pace, which is cheap.
 ///
-/// While the peer's key is changed it has two, and only a handshake tells which one it listens with: every address is
+/// During a key change the peer has two keys, and only a handshake shows which one it listens with, so every address is
 /// tried with both.
 final class MeshLink {
     /// How long a link may be unreachable before it is dialled anew, at first; doubles up to `redialMillisecondsMax`.
     static let redialMilliseconds: Int64 = 3000
     static let redialMillisecondsMax: Int64 = 24_000
-    /// The same when the peer is heard, and so lives somewhere else or lets us in by now. That doubles, too: dialling
-    /// anew ends the handshake that is under way, and over a long distance each one takes seconds.
+    /// The redial delay while messages arrive from the peer, which suggests that it has moved or now accepts our key.
+    /// This delay also doubles, because redialling aborts a handshake, and distant handshakes take seconds.
     static let redialHeardMilliseconds: Int64 = 1000
     static let redialHeardMillisecondsMax: Int64 = 4000
-    /// How long one address of several gets: four ways to and fro, and a slow machine.
+    /// How long each of several addresses is tried: enough for four round trips and a slow machine.
     static let tryMilliseconds: Int64 = 1500
-    /// Between two questions for the name of a peer that is not reachable.
+    /// The interval between DNS look-ups for an unreachable peer.
     static let askMilliseconds: Int64 = 2000
-    /// After which a name server counts as silent.
+    /// How long a look-up may take before the name server counts as unresponsive.
     static let silentMilliseconds: Int64 = 3000
-    /// Most messages that are dropped at one look.
+    /// Most unexpected incoming messages that one call of `look` discards.
     static let dropsMax = 10_000
     /// Most addresses of a name that are tried.
     static let addressesMax = 16
@@ -38,19 +38,19 @@ final class MeshLink {
     enum Step: Equatable {
         case nothing
         case dial(Way)
-        /// Ask where the name is now.
+        /// Resolve the peer's host name.
         case ask
     }
 
     let number: UInt64
     let plane: MeshPlane
-    /// Where the peer says that it is.
+    /// The endpoint that the peer advertises.
     let endpoint: MeshEndpoint
-    /// The same in its own words.
+    /// The advertised endpoint, unparsed.
     let text: String
     /// The peer's keys, the likeliest first; empty without encryption.
     private var keys: [PublicKey]
-    /// The one that was dialled with last.
+    /// The key that the last dial used.
     private var dialledKey: PublicKey?
     private let bytesMax: Int
     private var unwanted = Multipart()
@@ -58,12 +58,12 @@ final class MeshLink {
     private(set) var flight = SendFlight()
     private(set) var isReachable = false
     private(set) var isResolving = false
-    /// The last answer had no address.
+    /// The last look-up returned no address.
     private var hasNoAddress = false
     /// The name's last addresses, and those of them that are still to be tried.
     private var addresses: [MeshEndpoint] = []
     private var candidates: ArraySlice<Way> = []
-    /// Whatever the answer is, it is dialled.
+    /// Dial after the next successful look-up, even if the addresses have not changed.
     private var mustDial = false
     private var triedAt: Int64
     private var askedAt: Int64
@@ -108,14 +108,14 @@ final class MeshLink {
 
     // MARK: Finding the peer
 
-    /// Where to begin: now, and whatever is connected.
+    /// Returns the first step of a new dial, even if the link is connected.
     func start() -> Step {
         guard !endpoint.isNumeric else { return dial([endpoint]) }
         mustDial = true
         return .ask
     }
 
-    /// Begins with the first way and leaves the others to be tried.
+    /// Dials the first pair of address and key, and keeps the other pairs as candidates.
     private func dial(_ addresses: [MeshEndpoint]) -> Step {
         let ways = addresses.flatMap { address in
             keys.isEmpty ? [Way(address: address, key: nil)] : keys.map { Way(address: address, key: $0) }
@@ -124,18 +124,19 @@ final class MeshLink {
         return .dial(ways[0])
     }
 
-    /// Takes the peer's keys as they are known now, and says what is to be done; nil when the key that the link was
-    /// dialled with is nobody's any more.
+    /// Updates the peer's keys and returns the next step, or nil if the key that the link was dialled with is no longer
+    /// among them.
     func take(_ keys: [PublicKey]) -> Step? {
         guard keys != self.keys else { return .nothing }
         if let dialledKey, !keys.contains(dialledKey) { return nil }
         let isElsewhere = dialledKey != nil && keys.first != self.keys.first && keys.first != dialledKey
         self.keys = keys
-        // The peer has proved itself with the other key: it was started again, and listens with that one.
+        // A peer that has authenticated with its other key has restarted, and now listens with that key.
         return isElsewhere ? start() : .nothing
     }
 
-    /// Nobody answers on a link, but whoever holds a node's key could, and fill memory.
+    /// Discards incoming messages. Honest peers never reply on a link, but an attacker with a node's key could fill
+    /// memory that way.
     private func dropWhatIsSaid() {
         guard let socket else { return }
         for _ in 0..<Self.dropsMax { if socket.receive(into: &unwanted) == .empty { return } }
@@ -168,18 +169,18 @@ final class MeshLink {
         return !endpoint.isNumeric && now - askedAt >= Self.askMilliseconds ? .ask : .nothing
     }
 
-    /// Whether the peer's name has no address, or nobody says which.
+    /// Whether the peer is unreachable and its host name has no address or the name server does not answer.
     func isUnknown(now: Int64) -> Bool {
         !isReachable && (hasNoAddress || isResolving && now - askedAt >= Self.silentMilliseconds)
     }
 
-    /// The name is being asked for.
+    /// Records that a look-up has started.
     func asked(now: Int64) {
         isResolving = true
         askedAt = now
     }
 
-    /// The answer, which may be empty.
+    /// Takes the result of a look-up, which may be empty, and returns the next step.
     func resolved(_ answer: [MeshEndpoint], now: Int64) -> Step {
         isResolving = false
         askedAt = now
@@ -189,7 +190,7 @@ final class MeshLink {
         let known = addresses
         addresses = found
         let fresh = found.filter { !known.contains($0) }
-        // The peer that is not where it was is most likely where nobody was.
+        // An unreachable peer has most likely moved to one of the new addresses, so those are tried first.
         guard mustDial || !fresh.isEmpty && !isReachable else { return .nothing }
         mustDial = false
         return dial(fresh + found.filter(known.contains))

@@ -1,10 +1,10 @@
 internal import Codes
 import Loops
 
-/// libzmq bounds neither the parts of a message nor how many wait, and ends no connection for a certificate that is
-/// gone: so the port does.
+/// Enforces limits that libzmq lacks: it bounds neither the frames of a message nor the number of queued messages, and
+/// does not close connections whose certificate was withdrawn.
 extension MeshPort {
-    /// Between two looks at what waits in libzmq.
+    /// The interval between checks of what is queued in libzmq.
     private static let boundsMilliseconds: Int64 = 100
 
     /// Counts the message in the buffer as read. The first message of a connection tells whose the connection is.

@@ -6,10 +6,11 @@ extension MeshPort {
     /// How often `maintain` looks at the connections.
     private static let lookMilliseconds: Int64 = 500
 
-    /// Says where a peer listens; nil: that plane is not known yet, or not wanted any more. What is the same as before
-    /// changes nothing; a new address or key makes a new connection. Returns at once; throws for an endpoint that is
-    /// none, and when there are too many peers or sockets. Nothing is connected for a peer whose certificate is not
-    /// known, until it is. `certificate`: the name in it, when that is not what the peer is called here.
+    /// Sets where a peer listens. A nil endpoint means that the plane is not known yet or no longer wanted. Only a new
+    /// address or key causes a new connection, and none is made until the peer's certificate is known. `certificate` is
+    /// the name in that certificate, if it differs from `peer`.
+    ///
+    /// Returns at once. Throws if an endpoint is invalid or there are too many peers.
     public func connect(
         _ peer: String, certificate: String? = nil, control: String?, data: String?, now: Int64
     ) throws(Fault) {
@@ -33,8 +34,8 @@ extension MeshPort {
         for plane in MeshPlane.allCases { drop(entry, plane) }
     }
 
-    /// The peer has started again: where it is found by name it may have another address by now, and a connection to
-    /// the old one looks fine for seconds. Dials it anew at once; does nothing for a peer with a numeric address.
+    /// Redials a peer that has restarted: its host name may have a new address, and a connection to the old one looks
+    /// healthy for seconds. Does nothing for a peer with a numeric address.
     public func dialAgain(_ peer: String, now: Int64) {
         guard let entry = peers[peer] else { return }
         for plane in MeshPlane.allCases {
@@ -47,7 +48,7 @@ extension MeshPort {
     /// keys. Call it every turn with the milliseconds since boot; mostly it does nothing.
     public func maintain(now: Int64) {
         takeAnswers(now)
-        // libzmq waits for the reader of a thousand events.
+        // libzmq blocks once a thousand monitor events are unread.
         for plane in MeshPlane.allCases { readMonitor(plane) }
         keepBounds(now: now)
         guard now >= looksAt else { return }
@@ -69,7 +70,7 @@ extension MeshPort {
         carryOut(link.look(now: now, isHeard: entry.isHeard), name, link, now)
     }
 
-    /// Makes the link of a plane what endpoint and key say.
+    /// Creates, replaces or drops the link of a plane to match the peer's current endpoint and keys.
     private func update(_ name: String, _ entry: Peer, _ plane: MeshPlane, _ now: Int64) throws(Fault) {
         let keys = senders.keys(of: entry.certificate)
         guard let text = entry.endpoints[plane], settings.security == nil || !keys.isEmpty else {

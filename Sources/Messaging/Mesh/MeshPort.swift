@@ -3,14 +3,14 @@ import Loops
 
 /// A node's sockets towards the other nodes: bytes in and out, with everything that goes wrong counted.
 ///
-/// On each plane one DEALER is bound and only read from, and each peer has one DEALER that is only written to; an
-/// answer travels on the way to its asker. Nothing is queued for a peer that is not connected, and nothing ever waits:
-/// what cannot be sent now is lost, and the protocols repeat or repair it. Peers are known by the name in their
+/// On each plane one DEALER is bound and only read from, and each peer has one DEALER that is only written to. Replies
+/// use the replying node's own outgoing link. Nothing is queued for a disconnected peer and no call blocks: a message
+/// that cannot be sent now is lost, and the protocols retry or repair it. Peers are identified by the name in their
 /// certificate.
 ///
 /// Threads: the core, which owns the sockets.
 public final class MeshPort {
-    /// Longest message in bytes; what is longer is not sent, and dropped when it comes.
+    /// Longest message in bytes; callers must not exceed it. Receivers drop messages with too many frames.
     public static let messageBytesMax = 4 << 20
     /// Longest ZeroMQ frame in bytes, encryption included; the connection of a peer that sends a longer one is cut.
     /// Also what a stranger can make the node hold for each connection until its handshake has failed.
@@ -28,7 +28,7 @@ public final class MeshPort {
         case full
         /// The peer is not connected.
         case unreachable
-        /// Nobody said where the peer is, or its certificate is missing.
+        /// The peer's endpoint is unknown, or its certificate is missing.
         case unknown
     }
 
@@ -106,14 +106,14 @@ public final class MeshPort {
         _ = senders.refresh()
         control = try Inlet(.control, context: context, settings: settings)
         data = try Inlet(.data, context: context, settings: settings)
-        // Before anybody has connected: each says under which descriptor it listens.
+        // Read the listening events now, so that the listeners' TCP segment size is set before peers connect.
         for plane in MeshPlane.allCases { readMonitor(plane) }
     }
 
     static func options(_ plane: MeshPlane, _ settings: MeshSettings) -> SocketOptions {
         var options = SocketOptions()
         options.lingerMilliseconds = 0
-        // A sender stops at its own bytes, so a plane with few messages in the receiver's queue is never short of any.
+        // This caps the number of queued messages. Each link also caps the bytes that it has in flight.
         options.sendHighWater = plane == .control ? 256 : 10_000
         options.frameBytesMax = frameBytesMax
         options.framesMax = (messageBytesMax + partBytes - 1) / partBytes
@@ -137,8 +137,8 @@ public final class MeshPort {
         return self[plane].statistics
     }
 
-    /// Lets `poll` end its wait when messages wait, or when `maintain` has something to do. Gives the places of control
-    /// and data plane: what the poll did not find readable need not be asked, which is a call of the kernel.
+    /// Lets `poll` wake up when messages wait or `maintain` has work. Returns the poll entries of both planes, so that
+    /// the caller can save a system call by skipping a plane that is not readable.
     @discardableResult
     public func add(to poll: SocketPoll) -> (control: SocketPoll.Place, data: SocketPoll.Place) {
         _ = poll.add(resolver.wakeup)
@@ -219,7 +219,7 @@ public final class MeshPort {
         body(Message(bytes: bytes, name: name))
     }
 
-    /// What the sender cut into frames; most messages are one.
+    /// Joins the frames of a message. Most messages have only one.
     private static func whole(_ frames: [[UInt8]]) -> [UInt8]? {
         guard frames.count > 1 else { return frames.first }
         var bytes: [UInt8] = []

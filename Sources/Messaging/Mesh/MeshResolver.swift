@@ -1,10 +1,10 @@
 import Loops
 
-/// Turns the peers' host names into addresses on threads of its own. libzmq would do it on its I/O thread, and there
-/// the resolver of the system holds up every connection of the node for as long as it waits.
+/// Resolves the peers' host names on dedicated threads. libzmq would resolve them on its I/O thread, where a slow
+/// look-up blocks every connection of the node.
 ///
-/// The resolver of the system waits for many seconds when a name server says nothing, and often it says nothing about
-/// the one name whose node is gone. So there are a few threads, and a question goes to the one with the fewest.
+/// The system resolver blocks for many seconds when a name server does not answer, which often affects only the name of
+/// a node that is gone. So there are several threads, and each look-up goes to the least busy one.
 ///
 /// Threads: `ask` and `take` from the owner of the port.
 final class MeshResolver: Sendable {

@@ -4,14 +4,14 @@ public struct MeshSettings: Sendable {
     public var control: String
     /// Where the data plane listens.
     public var data: String
-    /// The node's certificate with its secret, and whom it knows; nil: no encryption, and anybody gets in.
+    /// The node's secret certificate and its allow-list. Nil disables encryption and authentication.
     public var security: Security?
     /// Most bytes that wait for one peer on the control plane; what exceeds them is dropped.
     public var controlBytesMax = 8 << 20
     /// Most bytes that wait for one peer on the data plane.
     public var dataBytesMax = 64 << 20
-    /// Most bytes of one peer that wait here to be read, on the control plane. The connections of one that has more are
-    /// cut: above what an honest peer holds back itself.
+    /// Most unread bytes per peer on the control plane; beyond that, its connections are cut. The limit is higher than
+    /// what an honest peer queues on its own side.
     public var controlWaitingMax = 16 << 20
     /// The same on the data plane.
     public var dataWaitingMax = 128 << 20
@@ -20,19 +20,20 @@ public struct MeshSettings: Sendable {
     /// How names become addresses; the system's resolver, unless a test has names of its own.
     public var lookUp: LookUp = MeshEndpoint.addresses(of:)
 
-    /// Hears of every connection that was refused before it showed a key, or that was cut; of others the
-    /// `Authenticator` tells. The place of the fault is what there was too much of.
+    /// Called for each connection that was cut, or refused before presenting a key; `Authenticator` reports the other
+    /// refusals. If a limit was exceeded, the fault's place names it.
     public var whenRefused: @Sendable (RefusedConnection) -> Void = { _ in }
 
-    /// Hears, ten times a second, what has become of connections, and since when those are open of which nothing was
-    /// heard, in milliseconds since boot: whoever lets nodes in counts them by that. Not without encryption.
+    /// Called ten times a second with the connection changes and the accept times (milliseconds since boot) of
+    /// connections that have sent no message yet. Admission control counts connections from these. It is not called
+    /// without encryption.
     public var whenLooked: @Sendable (_ changes: [ProducerPort.Change], _ silentSince: [Int64]) -> Void = { _, _ in }
 
     /// Finds the addresses of a host, numeric ones in the order in which they are to be tried; none when it has none.
     /// May block. Called on any thread, also on several at a time.
     public typealias LookUp = @Sendable (_ host: String) -> [String]
 
-    /// How nodes know each other.
+    /// How nodes authenticate each other.
     public struct Security: Sendable {
         /// ZAP domain of nodes; see `Authenticator`.
         public static let domain = "nodes"
@@ -42,7 +43,7 @@ public struct MeshSettings: Sendable {
         /// The certificates of all nodes. An `Authenticator` must let them in under `domain`.
         public var allowList: AllowList
 
-        /// Takes both.
+        /// Creates the security settings.
         public init(certificate: Certificate, allowList: AllowList) {
             self.certificate = certificate
             self.allowList = allowList

@@ -4,7 +4,7 @@ public struct MeshStatistics: Sendable, Equatable {
     public var received: UInt64 = 0
     /// Their bytes.
     public var receivedBytes: UInt64 = 0
-    /// Messages with more than one frame, dropped.
+    /// Messages dropped because they had too many frames.
     public var tooManyFrames: UInt64 = 0
     /// Messages over connections whose certificate is no longer allowed, or is no node's; dropped.
     public var revoked: UInt64 = 0
@@ -16,7 +16,7 @@ public struct MeshStatistics: Sendable, Equatable {
     public var sendsFull: UInt64 = 0
     /// Messages dropped because the peer is not connected.
     public var sendsUnreachable: UInt64 = 0
-    /// Messages dropped because nobody said where the peer is, or its certificate is missing.
+    /// Messages dropped because the peer's endpoint is unknown or its certificate is missing.
     public var sendsUnknown: UInt64 = 0
     /// Messages dropped for another reason.
     public var sendsFailed: UInt64 = 0

@@ -1,7 +1,7 @@
-/// What lies in libzmq of each connection: what the kernel has received of it, less what was read.
+/// Estimates the bytes that libzmq buffers per connection: those the kernel has received, less those we have read.
 extension ConnectionTable {
-    /// How much waits of every open connection; a call of the kernel or two for each. `isEmpty`: the socket had been
-    /// read to its end just before. `messages`: how many were read of it.
+    /// Returns the buffered bytes of every open connection, at one or two system calls each. `isEmpty` says that the
+    /// socket has just been drained; `messages` is the total number read from it.
     mutating func loads(isEmpty: Bool, messages: UInt64) -> [ProducerPort.Load] {
         open.compactMap { descriptor, entry in
             guard !entry.isCut, let bytes = Descriptor.bytes(descriptor) else { return nil }
@@ -12,7 +12,8 @@ extension ConnectionTable {
                     acceptedAt: entry.acceptedAt,
                     waitingBytes: Int(clamping: bytes.received - read + max(0, entry.sentBytes - bytes.confirmed)))
             }
-            // What the kernel still has, or libzmq was given just now, may be a message that nobody could read yet.
+            // Bytes that are still in the kernel or have only just reached libzmq may be a valid message that could not
+            // be read yet, so an earlier sample is reported.
             let sight = Sight(takenBytes: taken(descriptor, of: bytes.received), messages: messages)
             let former = look(at: descriptor, sight, isEmpty: isEmpty)
             return ProducerPort.Load(
@@ -21,8 +22,9 @@ extension ConnectionTable {
         }
     }
 
-    /// Counts everything as read that came before a message which was not whole when the socket was empty last:
-    /// heartbeats are in no message, and would add up over months. Gives the bytes that were read.
+    /// Counts as read all bytes that libzmq had taken when the socket was last found drained, provided that a message
+    /// has been read since. Heartbeats belong to no message and would otherwise add up over months. Returns the number
+    /// of bytes read.
     private mutating func settle(_ descriptor: Int32, receivedBytes: Int64) -> Int64 {
         guard var entry = open[descriptor], entry.messages > entry.settled.messages else {
             return open[descriptor]?.readBytes ?? 0
@@ -33,7 +35,7 @@ extension ConnectionTable {
         return entry.readBytes
     }
 
-    /// What libzmq has of the bytes that the kernel has received.
+    /// How many of the received bytes libzmq has taken from the kernel.
     private func taken(_ descriptor: Int32, of receivedBytes: Int64) -> Int64 {
         receivedBytes - (Descriptor.unreadBytes(descriptor) ?? receivedBytes)
     }

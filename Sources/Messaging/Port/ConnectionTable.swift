@@ -1,32 +1,33 @@
-/// Which connections of a port are open, and under which descriptors. Fed with what the socket's monitor tells, in its
-/// order, and with the messages that arrive.
+/// Tracks the open connections of a port and their descriptors, from the socket monitor's events (in order) and the
+/// incoming messages.
 ///
-/// libzmq closes a descriptor by itself, and the next connection may get the same one: a number is never used twice.
+/// libzmq closes descriptors by itself and the next connection may reuse one, so connections also have a number, which
+/// the ZAP handler never reuses.
 struct ConnectionTable {
     struct Entry {
-        /// 0 while nothing was heard of it.
+        /// The connection number; 0 until the first message arrives.
         var number: UInt64 = 0
         var userID = ""
         let peer: PeerAddress?
         let acceptedAt: Int64
-        /// It was told to end, and will have soon.
+        /// The connection has been cut and will close soon.
         var isCut = false
-        /// The ROUTER's name for it.
+        /// The ROUTER's routing identity for the connection.
         var identity: [UInt8] = []
         /// Bytes of its messages that were read.
         var readBytes: Int64 = 0
         /// Messages that were read.
         var messages: UInt64 = 0
-        /// How many there were when the socket was empty once, and what libzmq had taken by then.
+        /// The message count and the bytes that libzmq had taken when `settle` last ran on a drained socket.
         var settled: (messages: UInt64, bytes: Int64) = (0, 0)
         /// Bytes that were sent to it.
         var sentBytes: Int64 = 0
-        /// While nothing was heard of it: what libzmq had of it at some look.
+        /// The latest sample, used until the first message arrives.
         var sight: Sight?
     }
 
-    /// What libzmq had taken of a connection at some moment. A message that was whole by then is heard when the socket
-    /// has been read to its end since, or once for every connection: libzmq takes from all in turn.
+    /// A sample of how many bytes libzmq had taken from a connection. A message that was complete by then has been read
+    /// once the socket was drained or every connection had its turn: libzmq serves them round-robin.
     struct Sight {
         let takenBytes: Int64
         /// Messages of all connections that had been read.
@@ -38,10 +39,10 @@ struct ConnectionTable {
     private var descriptors: [UInt64: Int32] = [:]
     private var byIdentity: [[UInt8]: Int32] = [:]
     private var changes: [ProducerPort.Change] = []
-    /// Open connections of which nothing was heard.
+    /// The number of open connections that have not delivered a message yet.
     private(set) var unheardCount = 0
 
-    /// A stranger's connection; whatever had the descriptor before is gone.
+    /// Records a new, unauthenticated connection. Any earlier connection with this descriptor has closed.
     mutating func accepted(_ descriptor: Int32, from peer: PeerAddress?, at now: Int64) {
         closed(descriptor)
         open[descriptor] = Entry(peer: peer, acceptedAt: now)
@@ -59,20 +60,20 @@ struct ConnectionTable {
         changes.append(.ended(.init(number: entry.number, userID: entry.userID)))
     }
 
-    /// Notes that a connection is being ended; its peer, when that was not done before.
+    /// Marks a connection as cut and returns its peer; nil if it is unknown or already cut.
     mutating func cut(_ descriptor: Int32) -> PeerAddress? {
         guard let entry = open[descriptor], !entry.isCut else { return nil }
         open[descriptor]?.isCut = true
         return entry.peer
     }
 
-    /// Whether it has been heard and is open.
+    /// Whether the connection has delivered a message and is still open.
     func isOpen(_ number: UInt64) -> Bool { descriptors[number] != nil }
 
-    /// Where a connection that has been heard comes from; nil when that is not known.
+    /// The peer address of a connection that has delivered a message; nil if unknown.
     func peer(of number: UInt64) -> PeerAddress? { descriptors[number].flatMap { open[$0]?.peer } }
 
-    /// Notes a message; false when it is the first of its connection, which `heard` must be told.
+    /// Counts a message. Returns false for the first one of a connection; the caller must then call `heard`.
     mutating func read(_ number: UInt64, bytes: Int) -> Bool {
         guard let descriptor = descriptors[number] else { return false }
         open[descriptor]?.readBytes += Int64(bytes)
@@ -90,7 +91,7 @@ struct ConnectionTable {
 
     /// The first message of a connection has come.
     mutating func heard(_ number: UInt64, of userID: String, as identity: [UInt8], on descriptor: Int32) {
-        // What was still to be read of a connection that has ended may come after the first message of the next one.
+        // Leftover messages of a closed connection may follow the first message of the descriptor's next one.
         guard var entry = open[descriptor], entry.number < number else { return }
         if entry.number == 0 { unheardCount -= 1 } else { end(entry) }
         (entry.number, entry.userID, entry.identity) = (number, userID, identity)
@@ -100,8 +101,8 @@ struct ConnectionTable {
         changes.append(.heard(.init(number: number, userID: userID)))
     }
 
-    /// Looks at a connection of which nothing was heard. Gives an earlier sight once everything that was whole by then
-    /// has been read: what it holds is no message.
+    /// Samples a connection that has delivered no message. Returns the previous sample once every message that was
+    /// complete by then must have been read: the bytes of that sample form no complete message.
     mutating func look(at descriptor: Int32, _ sight: Sight, isEmpty: Bool) -> Sight? {
         guard let former = open[descriptor]?.sight else {
             open[descriptor]?.sight = sight
@@ -116,7 +117,7 @@ struct ConnectionTable {
 
     mutating func note(_ change: ProducerPort.Change) { changes.append(change) }
 
-    /// What has happened since this was asked.
+    /// Returns the changes since the last call.
     mutating func takeChanges() -> [ProducerPort.Change] {
         defer { changes.removeAll(keepingCapacity: true) }
         return changes

@@ -1,13 +1,13 @@
 internal import Codes
 
-/// The names that libzmq gives to the peers of a ROUTER: a zero byte and a number that counts up, one for each
-/// connection at most. A client may call itself so, too, and when libzmq comes to a name that is taken it ends the
-/// process.
+/// Detects clients that claim a routing identity which libzmq may generate later. A ROUTER's generated identities are a
+/// zero byte and a counter that advances at most once per connection. A client may choose such an identity too, and
+/// libzmq aborts the process when it generates one that is taken.
 struct GivenIdentities {
-    /// The number in the first of them.
+    /// The counter value of the first generated identity.
     private let first: UInt32
 
-    /// Connects to the socket inside this process to see which name comes first.
+    /// Connects to the socket in-process to learn the first generated identity.
     init(of socket: Socket, _ context: MessagingContext) throws(Fault) {
         let place = try socket.bind("inproc://first-\(UInt(bitPattern: socket.pointer))")
         let own = try Socket(.dealer, context: context)
@@ -27,7 +27,7 @@ struct GivenIdentities {
         return identity[1...].reduce(0) { $0 << 8 | UInt32($1) }
     }
 
-    /// Whether a client calls itself what libzmq may call a later one. So many `connections` were made so far.
+    /// Whether libzmq could still generate `identity`, given the number of `connections` made so far.
     func isClaimed(by identity: [UInt8], connections: UInt64) -> Bool {
         guard let number = Self.number(in: identity) else { return false }
         return UInt64(number &- first) > connections

@@ -1,6 +1,6 @@
 internal import CLinux
 
-/// The other end of a TCP connection, to recognise it by: descriptors are used again.
+/// The remote address of a TCP connection. It identifies the connection even when descriptors are reused.
 struct PeerAddress: Equatable {
     private let bytes: [UInt8]
 
@@ -29,7 +29,7 @@ struct PeerAddress: Equatable {
         return Self.plain(String(decoding: text.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self))
     }
 
-    /// A socket for both families gives addresses of version 4 as ones of version 6.
+    /// Unwraps the IPv4-mapped IPv6 addresses that a dual-stack socket reports.
     static func plain(_ address: String) -> String {
         address.hasPrefix("::ffff:") && address.contains(".") ? String(address.dropFirst(7)) : address
     }
@@ -41,7 +41,7 @@ enum Descriptor {
     /// glibc's ends before them.
     private static let bytesOffset = 120
 
-    /// Bytes that have come over a connection, and those that its peer has confirmed; nil when it is none any more.
+    /// The bytes received on a connection and the sent bytes that the peer has acknowledged; nil if it is closed.
     static func bytes(_ descriptor: Int32) -> (received: Int64, confirmed: Int64)? {
         var info = [UInt8](repeating: 0, count: bytesOffset + 16)
         var size = socklen_t(info.count)
@@ -54,8 +54,7 @@ enum Descriptor {
         }
     }
 
-    /// Bytes of a connection that lie in the kernel and nobody has read, at least: it counts what they take of its
-    /// memory.
+    /// An upper bound on the connection's unread bytes in the kernel, which reports the memory that they occupy.
     static func unreadBytes(_ descriptor: Int32) -> Int64? {
         var memory = [UInt32](repeating: 0, count: 16)
         var size = socklen_t(memory.count * MemoryLayout<UInt32>.size)
@@ -63,18 +62,18 @@ enum Descriptor {
         return Int64(memory[0])
     }
 
-    /// The most bytes of a TCP segment that every network takes: those of IPv6 carry packets of 1280 bytes at least.
+    /// A TCP segment size that fits every network: IPv6 guarantees packets of 1280 bytes.
     private static let segmentBytes: Int32 = 1200
 
-    /// Lets connections to a listening socket have small segments only, both ways. A tunnel that takes smaller packets
-    /// than the machines send, and says nothing when it drops larger ones, then holds up nothing.
+    /// Limits the segment size, in both directions, of a listener's connections. Otherwise a tunnel with a small MTU
+    /// that silently drops larger packets would stall them.
     static func keepSegmentsSmall(_ listener: Int32) {
         var bytes = segmentBytes
         setsockopt(listener, Int32(IPPROTO_TCP), TCP_MAXSEG, &bytes, socklen_t(MemoryLayout<Int32>.size))
     }
 
-    /// Ends a connection as if its peer had gone; libzmq does the rest. It may close the descriptor at any moment, and
-    /// the next connection get it: so the connection is held under a descriptor of our own while it is recognised.
+    /// Shuts a connection down as if its peer had left; libzmq cleans up. libzmq may close and reuse the descriptor at
+    /// any moment, so the peer is verified and the connection shut down through a duplicate.
     static func cut(_ descriptor: Int32, of peer: PeerAddress) {
         let held = dup(descriptor)
         guard held >= 0 else { return }

@@ -3,16 +3,16 @@ internal import Loops
 
 /// The node's ROUTER for producers and admins: bytes in and out, with everything that goes wrong counted.
 ///
-/// Threads: the core, which owns the socket. It decides nothing: what messages mean is `Wire`'s, who may send them the
-/// allow-list's and the core's.
+/// Threads: the core, which owns the socket. The port has no policy: `Wire` decodes the messages, and the allow-list
+/// and the core authorize the senders.
 public final class ProducerPort {
     /// What has happened at the port so far; only grows.
     public struct Statistics: Sendable, Equatable {
-        /// Messages handed on.
+        /// Messages received and passed to the caller.
         public var received: UInt64 = 0
-        /// Messages with too many frames, dropped here.
+        /// Messages with too many frames; the excess frames were dropped.
         public var tooManyFrames: UInt64 = 0
-        /// Messages handed out.
+        /// Messages handed to libzmq for sending.
         public var sent: UInt64 = 0
         /// Answers that found the producer's queue full and were dropped.
         public var sendsFull: UInt64 = 0
@@ -32,11 +32,11 @@ public final class ProducerPort {
         public var disconnected: UInt64 = 0
         /// Connections that were ended here.
         public var cut: UInt64 = 0
-        /// Those among them that had taken an identity which libzmq gives.
+        /// Connections cut for claiming a routing identity that libzmq may generate.
         public var claims: UInt64 = 0
     }
 
-    /// A connection over which something was heard.
+    /// A connection that has delivered at least one message.
     public struct Connection: Sendable, Equatable {
         /// As `Multipart.connection`.
         public let number: UInt64
@@ -50,20 +50,20 @@ public final class ProducerPort {
         case heard(Connection)
         /// It is gone.
         case ended(Connection)
-        /// It had taken an identity that libzmq gives, which nobody does by chance, and was cut.
+        /// It was cut for claiming a routing identity that libzmq may generate, which no client does by accident.
         case claimed(Connection)
     }
 
-    /// How much of a connection lies in libzmq.
+    /// How many bytes libzmq buffers for a connection.
     public struct Load: Sendable {
-        /// Nil while nothing was heard.
+        /// Nil until the first message arrives.
         public let connection: Connection?
         /// Names the connection for `cut`.
         public let descriptor: Int32
         /// When it was accepted, in milliseconds since boot.
         public let acceptedAt: Int64
-        /// Bytes that have come and were not read as part of a message, heartbeats among them, and answers that the
-        /// peer has not taken. While nothing was heard: those that belong to no message that is whole.
+        /// Received bytes that were not read as part of a message (including heartbeats), plus answers that the peer
+        /// has not acknowledged. Before the first message: the bytes that form no complete message.
         public let waitingBytes: Int
     }
 
@@ -76,7 +76,7 @@ public final class ProducerPort {
     private var counters = Statistics()
     private var connections = ConnectionTable()
     private var handshakes: HandshakeWatch
-    /// Hears of every connection that was refused before it showed a key; of others the `Authenticator` tells.
+    /// Called for each connection refused before presenting a key; `Authenticator` reports the other refusals.
     public var whenRefused: @Sendable (RefusedConnection) -> Void = { _ in }
     private let identities: GivenIdentities
 
@@ -94,8 +94,8 @@ public final class ProducerPort {
         handshakes = HandshakeWatch(self.endpoint)
     }
 
-    /// Lets `poll` end its wait when messages wait, or `takeChanges` has something to do: who is refused is gone a
-    /// moment after he came, and only until then can be asked where he is. Gives the place of the messages.
+    /// Lets `poll` wake up when messages wait or `takeChanges` has work. A refused connection closes almost at once,
+    /// and its address can only be read before that. Returns the poll entry for messages.
     public func add(to poll: SocketPoll) -> SocketPoll.Place {
         _ = monitor.add(to: poll)
         return poll.add(socket)
@@ -107,9 +107,9 @@ public final class ProducerPort {
         return counters
     }
 
-    /// Hands at most `budget` messages to `body`; returns how many were taken. Fewer than `budget` means that nothing
-    /// more waits. One with too many frames comes without the last ones: `framesMax` has to be more than any good
-    /// message has, so that it is refused and not taken for another.
+    /// Passes at most `budget` messages to `body` and returns how many were taken; fewer than `budget` means that the
+    /// socket is drained. A message with too many frames is truncated, so `framesMax` must exceed the frame count of
+    /// every valid message, or a truncated one could pass as valid.
     public func receive(budget: Int, _ body: (Multipart) -> Void) -> Int {
         for taken in 0..<budget {
             let result = socket.receive(into: &buffer)
@@ -121,9 +121,9 @@ public final class ProducerPort {
         return budget
     }
 
-    /// Takes note of a connection at its first message; false when it is not to be heard.
+    /// Registers a connection at its first message. Returns false if the message must be dropped.
     private func introduce() -> Bool {
-        // It is in the monitor before its first message is here.
+        // The monitor reports a connection before its first message arrives.
         readMonitor()
         guard !identities.isClaimed(by: buffer.identity, connections: counters.handshakesSucceeded) else {
             counters.claims += 1
@@ -159,17 +159,17 @@ public final class ProducerPort {
     /// The address that a connection comes from, without a port; empty when it is not known.
     public func address(of connection: UInt64) -> String { connections.peer(of: connection)?.host ?? "" }
 
-    /// Open connections, and those among them of which nothing was heard so far.
+    /// The number of open connections, and how many of them have not delivered a message yet.
     public var connectionCounts: (open: Int, unheard: Int) { (connections.open.count, connections.unheardCount) }
 
-    /// Hands to `body` which connections were heard for the first time, and which of those have ended. Call it every
-    /// turn: libzmq waits for the reader of a thousand events.
+    /// Tells `body` which connections have delivered their first message, and which of those have closed. Call it every
+    /// turn: libzmq blocks once a thousand monitor events are unread.
     public func takeChanges(_ body: (Change) -> Void) {
         readMonitor()
         for change in connections.takeChanges() { body(change) }
     }
 
-    /// How much waits of every connection; a call of the kernel or two for each.
+    /// The buffered bytes of every connection, at one or two system calls each.
     public func loads() -> [Load] {
         readMonitor()
         return connections.loads(isEmpty: !socket.isReadable, messages: counters.received + counters.tooManyFrames)
@@ -202,7 +202,7 @@ public final class ProducerPort {
         }
     }
 
-    /// Takes no more and lets go of the port; what was sent may still leave within the linger.
+    /// Closes the port. Queued messages may still be sent during the linger period.
     public func close() {
         monitor.stop()
         socket.close()

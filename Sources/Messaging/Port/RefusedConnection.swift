@@ -1,26 +1,26 @@
 public import Codes
 
-/// A connection that was not let in, and why: whoever made the mistake finds it in the log of the node.
+/// A refused connection and the reason, for the node's log.
 public struct RefusedConnection: Sendable, Equatable {
-    /// Where it came from, without a port; empty when it was gone before anybody could ask.
+    /// The peer's address without a port; empty if the connection closed before it could be read.
     public let address: String
-    /// The key that it showed; nil when it did not come so far.
+    /// The key that the peer presented; nil if the handshake did not get that far.
     public let key: PublicKey?
-    /// Whose key that is; empty when it is nobody's.
+    /// The name of the key's certificate; empty if the key is unknown.
     public let name: String
     /// What was wrong, and what to do.
     public let fault: Fault
 }
 
-/// Finds in what a socket's monitor tells who was refused before showing a key. Fed with every event, in their order.
+/// Detects connections that were refused before presenting a key. It must get every monitor event, in order.
 ///
-/// libzmq tells the reason first, without saying of whom, and next the end of that connection: one I/O thread carries
-/// all connections of a socket, so nothing comes between the two. For a peer that speaks another protocol there is no
-/// reason, only the end, before any handshake has succeeded since it came.
+/// libzmq reports a handshake failure without naming the connection, and then the disconnect. One I/O thread carries
+/// all connections of a socket, so no event comes between the two. A peer that speaks another protocol causes only a
+/// disconnect, and is recognised because no handshake has succeeded since it was accepted.
 struct HandshakeWatch {
     private enum Reason {
         case known(Code)
-        /// Not worth a line, or told by whoever knows more: the ZAP handler.
+        /// Not worth logging, or reported in more detail by the ZAP handler.
         case other
     }
 
@@ -37,7 +37,7 @@ struct HandshakeWatch {
     /// For the socket that listens at `endpoint`.
     init(_ endpoint: String) { self.endpoint = endpoint }
 
-    /// Takes an event; for an accepted connection with the address of its peer. Gives the connection that was refused.
+    /// Processes an event and returns the refused connection, if any. Pass the peer's `address` for `accepted`.
     mutating func note(_ event: SocketMonitor.Event, from address: String = "") -> RefusedConnection? {
         switch event {
         case .accepted(let descriptor): guests[descriptor] = Guest(address: address, successesBefore: successes)

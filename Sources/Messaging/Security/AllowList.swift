@@ -1,9 +1,9 @@
 public import Codes
 internal import Loops
 
-/// The public certificates that are let in: a directory of `.key` files for each role, read again when they change. Who
-/// a file speaks of is said by its place: the directory is the role, the file's name the owner's. While somebody's key
-/// is changed he has two: `NAME.key` and `NAME.next.key`.
+/// The public certificates that may connect: one directory of `.key` files per role, reloaded when they change. The
+/// directory determines the role, and the file name determines the certificate's name. During a key change a name has
+/// two files: `NAME.key` and `NAME.next.key`.
 ///
 /// The ZAP handler asks by key when a connection is made; the core asks by name for every message, because removing a
 /// certificate does not end the connections that it opened. Threads: any.
@@ -21,7 +21,7 @@ public final class AllowList: Sendable {
         fileprivate var byKey: [[UInt8]: Certificate] = [:]
         fileprivate var faultsByKey: [[UInt8]: Fault] = [:]
         fileprivate var byPath: [String: Certificate] = [:]
-        /// A file could not be opened although it may be read, for want of descriptors say: it has to be tried again.
+        /// A readable file could not be opened, for example for lack of descriptors, so the load must be retried.
         fileprivate var isIncomplete = false
 
         /// The role of the owner of a connection; nil when its certificate is not (or no longer) allowed, or its name
@@ -41,13 +41,13 @@ public final class AllowList: Sendable {
         /// The certificate with this public key (32 bytes), if it is allowed.
         public func certificate(key: [UInt8]) -> Certificate? { byKey[key] }
 
-        /// Why the file with this public key lets nobody in, if there is one.
+        /// Why the certificate file with this public key was rejected, if there is such a file.
         func fault(ofKey key: [UInt8]) -> Fault? { faultsByKey[key] }
 
-        /// Takes one in; refused when its name or key is somebody else's.
+        /// Adds a certificate. Throws if its name or key belongs to another certificate.
         fileprivate mutating func add(_ certificate: Certificate, isNext: Bool, from path: String) throws(Fault) {
             let (name, key) = (certificate.name, certificate.publicKey.bytes)
-            // While files are copied about, both may have the same key for a moment.
+            // While files are being copied, `NAME.key` and `NAME.next.key` may briefly hold the same key.
             if isNext, let same = byKey[key], same.userID == certificate.userID { return }
             let others = isNext ? nextByName : byName
             guard others[name] == nil, byKey[key] == nil,
@@ -73,8 +73,7 @@ public final class AllowList: Sendable {
     private let directories: [(role: Certificate.Role, path: String)]
     private let state = Lock(State())
 
-    /// Reads `directories`; throws when one cannot be read at all. Single bad files are left out and stand in
-    /// `Snapshot.faults`.
+    /// Reads `directories`; throws if one is unreadable. Bad files are skipped and listed in `Snapshot.faults`.
     public init(_ directories: [Certificate.Role: String]) throws(Fault) {
         // Admins come first: of two files with one key or name, theirs counts.
         self.directories = [Certificate.Role.admin, .producer, .reader, .node].compactMap { role in
@@ -86,11 +85,10 @@ public final class AllowList: Sendable {
     /// The list as it is now. Take it once per batch of messages: it costs a lock.
     public var snapshot: Snapshot { state.withLock { $0.snapshot } }
 
-    /// Why the directories could not be read when they were looked at last: until they can, nobody new is let in and
-    /// nobody locked out.
+    /// Why the last reload failed. Until one succeeds, added and removed certificates have no effect.
     public var unreadable: Fault? { state.withLock { $0.unreadable } }
 
-    /// Reads the directories again if anything in them has changed; whether it has. On a fault the list stays as it is.
+    /// Reloads the directories if they have changed, and returns whether they had. A fault leaves the list unchanged.
     @discardableResult
     public func reload() throws(Fault) -> Bool {
         do throws(Fault) {
@@ -146,8 +144,8 @@ public final class AllowList: Sendable {
         return snapshot
     }
 
-    /// The certificate in a file. One that is there and cannot be opened for the moment is withdrawn by nobody: the
-    /// former one stays, since its connections would be cut.
+    /// Reads a certificate. If the file exists but cannot be opened for the moment, the previous certificate is kept,
+    /// because treating it as withdrawn would cut its connections.
     private static func read(
         _ file: CertificateDirectory.File, former: Snapshot, _ isIncomplete: inout Bool
     ) throws(Fault) -> Certificate {

@@ -1,7 +1,8 @@
 import Codes
 
+/// Explains refused ZAP requests, for the log.
 extension Authenticator {
-    /// Why a request of ZAP is refused, as far as the certificates of all domains tell; nil when it shows no key.
+    /// Explains why a ZAP request is refused, using the certificates of all domains; nil if it contains no key.
     static func refusal(_ frames: [[UInt8]], _ domains: [Domain]) -> RefusedConnection? {
         guard frames.count == 8, let key = PublicKey(bytes: frames[7]) else { return nil }
         let address = PeerAddress.plain(String(decoding: frames[4], as: UTF8.self))
@@ -21,7 +22,7 @@ extension Authenticator {
         return refused("", Fault(.keyUnknown))
     }
 
-    /// The same for somebody who has too much of something.
+    /// The refusal for an allowed certificate that has exceeded a limit.
     static func refusal(of certificate: Certificate, _ frames: [[UInt8]]) -> RefusedConnection {
         let code: Code = certificate.role == .node ? .nodeLimit : .producerLimit
         return RefusedConnection(

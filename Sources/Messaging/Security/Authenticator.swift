@@ -7,15 +7,15 @@ import Loops
 ///
 /// Start it before any server socket binds. Its thread also looks every second whether the directories have changed.
 public final class Authenticator: Sendable {
-    /// Whom the sockets of one ZAP domain let in.
+    /// The admission rules for the sockets of one ZAP domain.
     public struct Domain: Sendable {
         let name: [UInt8]
         let allowList: AllowList
         let roles: Set<Certificate.Role>
         let admits: @Sendable (Certificate, UInt64) -> Bool
 
-        /// Lets in those of `allowList` that have one of `roles`, unless `admits` says for a connection, given its
-        /// number, that it is one too many just now; asked on the handler's thread.
+        /// Admits certificates in `allowList` that have one of `roles`. `admits` is called on the handler's thread with
+        /// the certificate and the connection number, and returns false to refuse a connection over a limit.
         public init(
             _ name: String, _ allowList: AllowList, roles: Set<Certificate.Role> = Set(Certificate.Role.allCases),
             admits: @escaping @Sendable (Certificate, UInt64) -> Bool = { _, _ in true }
@@ -27,13 +27,13 @@ public final class Authenticator: Sendable {
         }
     }
 
-    /// What it has decided so far.
+    /// Counts of the handler's decisions and reloads.
     public struct Statistics: Sendable, Equatable {
         /// Handshakes let in.
         public var accepted: UInt64 = 0
         /// Handshakes with a key that is not allowed, of a role that is not, or for an unknown domain.
         public var refused: UInt64 = 0
-        /// Handshakes of allowed keys that were one too many.
+        /// Handshakes with an allowed key that were refused because of a limit.
         public var tooMany: UInt64 = 0
         /// Requests that were no ZAP 1.0.
         public var malformed: UInt64 = 0
@@ -65,8 +65,8 @@ public final class Authenticator: Sendable {
         try self.init(context: context, domains: [Domain(domain, allowList)])
     }
 
-    /// The same for the sockets of several domains. `report` hears of every file that lets nobody in, at the start and
-    /// whenever a directory has changed, `whenRefused` of every connection that is refused; both on any thread.
+    /// Starts a handler for several domains. `report` is called for each rejected certificate file, at the start and
+    /// whenever a directory changes. `whenRefused` is called for each refused connection. Both may run on any thread.
     public init(
         context: MessagingContext, domains: [Domain], report: @escaping @Sendable (Fault) -> Void = { _ in },
         whenRefused: @escaping @Sendable (RefusedConnection) -> Void = { _ in }
@@ -99,7 +99,7 @@ public final class Authenticator: Sendable {
         }
     }
 
-    /// What it has decided so far.
+    /// The current counts.
     public var statistics: Statistics { state.withLock { $0.statistics } }
 
     /// Looks at the directory now instead of within a second, for example after SIGHUP. Returns at once.
@@ -181,7 +181,7 @@ public final class Authenticator: Sendable {
     private struct Decision {
         let status: String
         let text: String
-        /// What the socket is told of the connection: whose it is, and a number that no other one has.
+        /// The ZAP `User-Id`: the certificate's user ID and a unique connection number.
         var user = ""
         let counter: WritableKeyPath<Statistics, UInt64>
         var refused: RefusedConnection?
@@ -200,7 +200,7 @@ public final class Authenticator: Sendable {
             state.connections += 1
             return state.connections
         }
-        // 300: the connection is ended without a word, and libzmq tries again by itself.
+        // Status 300 closes the connection silently, and the client's libzmq retries by itself.
         guard domain.admits(certificate, number) else {
             return Decision(
                 status: "300", text: "too many", counter: \.tooMany, refused: Self.refusal(of: certificate, frames))

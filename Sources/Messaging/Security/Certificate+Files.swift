@@ -1,6 +1,7 @@
 internal import CLinux
 public import Codes
 
+/// Reads and writes certificate files.
 extension Certificate {
     /// Reads a `.key` or `.key_secret` file, as Carillon, czmq or pyzmq write it. With `secret` the secret half must be
     /// there and nobody but the owner may be able to read the file.
@@ -38,8 +39,8 @@ extension Certificate {
         return (publicPath, secretPath)
     }
 
-    /// Reads the secret with which a process proves who it is: the one in `NAME.next.key_secret` beside the file, if it
-    /// is there, because then its key is being changed.
+    /// Reads the process's own secret certificate. If `NAME.next.key_secret` exists next to `path`, a key change is
+    /// under way and that file is used instead.
     public static func readOwn(_ path: String) throws(Fault) -> Certificate {
         let files = CertificateFiles(secret: path)
         return try read(files.hasNextSecret ? files.nextSecretPath : path, secret: true)
@@ -63,7 +64,7 @@ enum CertificateFile {
         return String(file)
     }
 
-    /// Whether a file that may be read cannot be opened for the moment, for want of descriptors say.
+    /// Whether opening a file fails despite read permission, for example for lack of descriptors.
     static func isOutOfReach(_ path: String) -> Bool {
         let file = crl_open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK, 0)
         if file >= 0 { close(file) }

@@ -9,7 +9,7 @@ public struct Certificate: Sendable, CustomStringConvertible, CustomDebugStringC
     public enum Role: String, Sendable, CaseIterable {
         /// Publishes, asks, registers.
         case producer
-        /// Sees how the cluster is, and no payload.
+        /// Can read the cluster's status, but no payloads.
         case reader
         /// All of that, and administers the cluster.
         case admin
@@ -70,8 +70,8 @@ public struct Certificate: Sendable, CustomStringConvertible, CustomDebugStringC
         return secret
     }
 
-    /// What ZAP calls the owner of a connection: name and key, so that a connection opened with a key that was replaced
-    /// under the same name is told from the new one. No name holds a `#`.
+    /// The ZAP user ID. It contains name and key, so that connections with an old and a new key of the same name can be
+    /// told apart. Names never contain `#`.
     public var userID: String { "\(name)#\(publicKey)" }
 
     /// The name in a `userID`; empty for a connection without authentication.
@@ -85,6 +85,6 @@ public struct Certificate: Sendable, CustomStringConvertible, CustomDebugStringC
     /// Name, role and public key.
     public var description: String { "\(name) (\(role.rawValue)) \(publicKey)" }
 
-    /// The same.
+    /// The same as `description`.
     public var debugDescription: String { description }
 }

@@ -1,17 +1,17 @@
 internal import CLinux
 import Codes
 
-/// What a directory of certificates looks like from outside: enough to see that something changed without reading it.
+/// Fingerprints a certificate directory by file metadata, to detect changes without reading the files.
 enum CertificateDirectory {
     struct File: Equatable, Sendable {
         var path: String
-        /// What the directory makes of its owner.
+        /// The role of the directory that contains the file.
         var role: Certificate.Role
         var inode: UInt64
         var size: Int64
         var modifiedSeconds: Int
         var modifiedNanoseconds: Int
-        /// Says that its mode was changed, too: whoever could not read it may be able to now.
+        /// The ctime also reveals permission changes, which may have made the file readable.
         var changedSeconds: Int
         var changedNanoseconds: Int
     }

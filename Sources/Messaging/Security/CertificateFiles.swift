@@ -2,8 +2,9 @@ internal import CLinux
 internal import CZeroMQ  // its header brings rename
 public import Codes
 
-/// The files of one owner, and how his key is changed without cutting him off: a second pair, `NAME.next.key` and
-/// `NAME.next.key_secret`, lies beside the first, both are let in, and in the end it takes the place of the first.
+/// The certificate files of one name, and the steps that change its key without an outage. A second pair,
+/// `NAME.next.key` and `NAME.next.key_secret`, is added next to the first. Both are accepted until the second replaces
+/// the first.
 ///
 /// Each step can be repeated, also after a crash in its middle, and works with those files that are there: a machine
 /// may have the public ones only.
@@ -24,11 +25,11 @@ public struct CertificateFiles: Sendable {
     public var publicPath: String { stem + ".key" }
     /// The secret one.
     public var secretPath: String { stem + ".key_secret" }
-    /// The public certificate that is to take its place.
+    /// The new public certificate during a key change.
     public var nextPublicPath: String { stem + Self.nextEnding }
-    /// The secret one that is to take its place.
+    /// The new secret certificate during a key change.
     public var nextSecretPath: String { stem + Self.nextEnding + "_secret" }
-    /// Where that one waits while its change is being taken back: its owner does not find it there when he starts.
+    /// Where the new secret is kept during a rollback, so that a restarting process does not load it.
     var asidePath: String { nextSecretPath + ".aside" }
 
     /// Whether the owner is known here at all.
@@ -46,7 +47,7 @@ public struct CertificateFiles: Sendable {
         return keys
     }
 
-    /// Makes the second pair, if there is none; whether it was made now.
+    /// Creates the second pair unless it exists. Returns whether it was created.
     public func beginChange() throws(Fault) -> Bool {
         try fetchAside()
         guard access(nextPublicPath, F_OK) != 0 else { return false }
@@ -63,26 +64,26 @@ public struct CertificateFiles: Sendable {
         return true
     }
 
-    /// Puts the second pair in the place of the first: from then on the former key lets nobody in.
+    /// Replaces the first pair with the second. The old key is no longer accepted afterwards.
     public func finishChange() throws(Fault) {
         try fetchAside()
         if access(nextPublicPath, F_OK) == 0, !hasNextSecret, access(secretPath, F_OK) == 0 {
             let next = try Certificate.read(nextPublicPath, secret: false).publicKey
-            // Else its owner would be left with a secret that nobody lets in.
+            // Otherwise the owner would be left with a secret whose public key is no longer accepted.
             guard try Certificate.read(secretPath, secret: true).publicKey == next else {
                 let text = "it is that of the former key: put the new one there, or remove it if that lies elsewhere"
                 throw Fault(.secretOfAnother, text, at: secretPath)
             }
         }
-        // The secret first: with either of them its owner is let in until the public file is in its place.
+        // Rename the secret first: both keys are accepted until the public file is replaced.
         for (path, place) in [(nextSecretPath, secretPath), (nextPublicPath, publicPath)]
         where access(path, F_OK) == 0 && rename(path, place) != 0 {
             throw Fault(.certificateNotWritten, CertificateFile.errorText(), at: place)
         }
     }
 
-    /// Puts the secret of the second pair aside, so that its owner goes back to the first when he starts again. It is
-    /// there until the change is taken back, since that may be refused: then the next step brings it back.
+    /// Moves the new secret aside, so that its owner uses the old key after a restart. It is not deleted yet because
+    /// the rollback may be refused; `beginChange` and `finishChange` restore it.
     public func putSecretAside() throws(Fault) { try move(nextSecretPath, to: asidePath) }
 
     private func fetchAside() throws(Fault) {
@@ -95,7 +96,7 @@ public struct CertificateFiles: Sendable {
         }
     }
 
-    /// Removes the second pair: its key lets nobody in any more.
+    /// Removes the second pair, so that its key is no longer accepted.
     public func takeBackChange() throws(Fault) {
         for path in [nextSecretPath, asidePath, nextPublicPath] { try remove(path) }
     }

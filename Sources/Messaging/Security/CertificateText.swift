@@ -5,9 +5,8 @@ enum CertificateText {
     /// Longest file that is read, in bytes.
     static let bytesMax = 16_384
 
-    /// Reads a certificate; `stem` is its name when the file says none. With `place`, the role of the directory that it
-    /// lies in, it may say no other name and no other role than its place: whoever sends a public file must not choose
-    /// what its owner may do.
+    /// Parses a certificate; `stem` is its default name. If `place`, the role of its directory, is given, the name and
+    /// role in the file must match `stem` and `place`: the supplier of a file must not choose its rights.
     static func parse(
         _ bytes: [UInt8], stem: String, path: String, place: Certificate.Role? = nil
     ) throws(Fault) -> Certificate {
@@ -30,7 +29,7 @@ enum CertificateText {
         }
         let name = values["metadata/name"] ?? stem
         guard Certificate.isName(name) else { throw Fault(.badCertificateName, "'\(name)'", at: path) }
-        // czmq and pyzmq write no role: such a certificate gets the least.
+        // czmq and pyzmq write no role, so it defaults to that of the directory, or else to producer.
         let word = values["metadata/role"] ?? (place ?? .producer).rawValue
         guard let role = Certificate.Role(rawValue: word) else {
             throw Fault(.badCertificateName, "role '\(word)'", at: path)

@@ -11,7 +11,7 @@ public struct PublicKey: Hashable, Sendable, CustomStringConvertible {
         self.bytes = bytes
     }
 
-    /// Takes 40 characters of Z85; nil when they are none.
+    /// Parses 40 characters of Z85; nil for any other text.
     public init?(text: String) {
         guard let bytes = Z85.decode(text) else { return nil }
         self.bytes = bytes

@@ -5,7 +5,7 @@ enum Z85 {
     static let alphabet = Array(
         "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.-:+=^!/*?&<>()[]{}@%$#".utf8)
 
-    /// 32 bytes of 40 characters; nil for anything else.
+    /// Decodes 40 characters into 32 bytes; nil for invalid input.
     static func decode(_ text: String) -> [UInt8]? {
         // Checked here because libzmq's decoder has read beyond its table for other characters.
         guard text.utf8.count == 40, text.utf8.allSatisfy(alphabet.contains) else { return nil }

@@ -17,9 +17,9 @@ public final class MessagingContext: @unchecked Sendable {  // libzmq contexts a
         zmq_ctx_set(context, ZMQ_MAX_SOCKETS, socketsMax)
     }
 
-    /// libzmq numbers the peers of a ROUTER from what `rand` says, and seeds it nowhere: every node would begin at the
-    /// same number, and a client that takes the next one as its own name ends the process (Docs/Security.md). Once for
-    /// the process, before its first context.
+    /// Seeds `rand` once, before the first context. libzmq derives a ROUTER's routing identities from `rand` but never
+    /// seeds it, so they would be predictable, and a client that claims the next one aborts the process
+    /// (Docs/Security.md).
     private static let seeded: Void = {
         var generator = SystemRandomNumberGenerator()
         srand(generator.next())

@@ -10,10 +10,10 @@ public struct Multipart: Sendable {
     public private(set) var identity: [UInt8] = []
     /// The frames after the routing identity.
     public private(set) var frames: [[UInt8]] = []
-    /// Name in the sender's certificate, as the ZAP handler gave it; empty without CURVE.
+    /// The sender's `Certificate.userID`, as the ZAP handler gave it; empty without CURVE.
     public private(set) var userID = ""
-    /// Number of the sender's connection, given by the ZAP handler and never twice; without CURVE its descriptor. The
-    /// identity tells no two connections apart: clients may choose it.
+    /// The unique number that the ZAP handler gave the connection, or its descriptor without CURVE. The routing
+    /// identity cannot serve this purpose, because clients may choose it.
     public private(set) var connection: UInt64 = 0
     /// The descriptor of the sender's connection when it was made; -1 inside the process.
     public private(set) var descriptor: Int32 = -1
@@ -21,10 +21,10 @@ public struct Multipart: Sendable {
     public private(set) var peerAddress = ""
 
     private(set) var count = 0
-    /// What the message took of its connection.
+    /// The size of the message on the wire.
     private(set) var wireBytes = 0
     private let wantsAddress: Bool
-    /// What libzmq said last of a sender, to which `userID` and `connection` belong: messages come in runs.
+    /// The last `User-Id` property, cached to avoid parsing it again: consecutive messages often share a sender.
     private var origin: [CChar] = [0]
 
     /// Makes an empty buffer; `wantsAddress` also reads the peer's address, which costs a little.
@@ -63,7 +63,7 @@ public struct Multipart: Sendable {
         wireBytes += Self.wireBytes(of: body.count, isEncrypted: !userID.isEmpty)
     }
 
-    /// What a frame takes of a connection.
+    /// The size of a frame on the wire.
     static func wireBytes(of bodyBytes: Int, isEncrypted: Bool) -> Int {
         let byteCount = bodyBytes + (isEncrypted ? 33 : 0)
         return byteCount + (byteCount > 255 ? 9 : 2)
@@ -90,7 +90,7 @@ public struct Multipart: Sendable {
     private static func property(
         _ name: StaticString, of message: UnsafeMutablePointer<zmq_msg_t>
     ) -> UnsafePointer<CChar>? {
-        // A static string is passed as it lies; a `String` would be copied for every message.
+        // A `StaticString` is passed without copying; a `String` would be copied for every message.
         zmq_msg_gets(message, UnsafeRawPointer(name.utf8Start).assumingMemoryBound(to: CChar.self))
     }
 

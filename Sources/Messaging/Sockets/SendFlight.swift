@@ -1,10 +1,10 @@
 internal import CZeroMQ
 import Loops
 
-/// What a socket was given and still holds: libzmq says when it lets go of the memory of a message, be it because the
-/// message has left or because it was dropped. Only for sockets with one peer.
+/// Counts the outgoing bytes and frames that a socket still holds. libzmq calls back when it frees a frame, whether
+/// sent or dropped. Only for sockets with one peer.
 ///
-/// Threads: any; libzmq's thread lands what the owner of the socket began.
+/// Threads: any. The socket's owner calls `begin`, and libzmq's thread usually calls `land`.
 final class SendFlight: Sendable {
     struct Load: Sendable {
         var bytes = 0
@@ -74,7 +74,7 @@ extension Socket {
                 let outcome = sendPart(UnsafeRawBufferPointer(rebasing: part), more: frame + 1 < frames, in: flight)
                 guard outcome != .sent else { continue }
                 result = outcome
-                // Of a message whose beginning was taken libzmq drops the rest, and must be given it.
+                // If libzmq accepted the first frame, it must be given the remaining ones, although it drops them.
                 guard frame == 0 else { continue }
                 for left in 1..<frames { flight.land(min(partBytes, bytes.count - left * partBytes)) }
                 break
@@ -98,7 +98,7 @@ extension Socket {
         return .sent
     }
 
-    /// Whether a message would be taken at once; also lets libzmq see to what happened to the connection. A socket
-    /// with `immediate` is writable only while it is connected.
+    /// Whether a send would succeed now. Asking also makes libzmq process pending connection events. A socket with
+    /// `ZMQ_IMMEDIATE` is writable only while connected.
     var isWritable: Bool { events & Int32(ZMQ_POLLOUT) != 0 }
 }

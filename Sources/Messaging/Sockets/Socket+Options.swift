@@ -1,6 +1,7 @@
 internal import CZeroMQ
 import Codes
 
+/// Applies `SocketOptions` to a libzmq socket.
 extension Socket {
     /// Sets everything of `options`; called once, before binding or connecting.
     func apply(_ options: SocketOptions, kind: Kind) throws(Fault) {

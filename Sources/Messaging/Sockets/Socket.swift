@@ -10,7 +10,7 @@ public final class Socket {
     public enum Kind: Sendable {
         /// Many peers, told apart by routing identity.
         case router
-        /// One or more peers of the same standing.
+        /// One or more interchangeable peers.
         case dealer
         /// Exactly one peer, in this process.
         case pair
@@ -153,7 +153,7 @@ public final class Socket {
                 buffer.setIdentity(body)
                 isIdentity = false
             } else if buffer.count < framesMax {
-                // Not of the identity frame: after a poll libzmq makes that one without the properties of the peer.
+                // Skip the identity frame for this: after a poll, libzmq creates it without the peer's properties.
                 if buffer.count == 0 { buffer.readOrigin(of: message) }
                 buffer.append(body)
             } else {
@@ -169,7 +169,7 @@ public final class Socket {
     private func next() -> Bool {
         zmq_msg_close(message)
         guard receiveFrame() else {
-            // A message arrives whole, so this cannot be; the slot must be valid for the close that follows.
+            // This cannot happen, since messages arrive whole. `message` must still be valid for the caller's close.
             zmq_msg_init(message)
             return false
         }

@@ -17,7 +17,7 @@ public final class SocketMonitor {
         case handshakeFailed(Failure)
         /// The handshake was refused by ZAP; `status` is its code, 400 for a key that is not allowed.
         case handshakeRefused(status: UInt32)
-        /// A connection ended; its descriptor may have another one by now.
+        /// A connection closed. Its descriptor may already have been reused.
         case disconnected(descriptor: Int32)
     }
 
@@ -31,7 +31,7 @@ public final class SocketMonitor {
         case brokenOff
     }
 
-    /// More events than can wait to be read: what both ends of the pair let wait.
+    /// An upper bound on the events queued at both ends of the pair.
     private static let queueMax = 20_000
 
     private let observed: Socket
@@ -93,13 +93,12 @@ public final class SocketMonitor {
         }
     }
 
-    /// Stops watching. Done by itself when the monitor goes away: without a reader libzmq's thread would wait for one
-    /// for ever.
+    /// Stops monitoring. `deinit` calls this too, because libzmq's thread would block forever without a reader.
     public func stop() {
         guard !stopped else { return }
         stopped = true
-        // Where nobody has read for long the queue is full. libzmq's thread then waits for room with the lock in hand
-        // that the next call needs, so room is made first.
+        // Drain the queue first. If it is full, libzmq's thread blocks while holding the lock that `zmq_socket_monitor`
+        // needs.
         var left = Self.queueMax
         while left > 0, pair.receive(into: &buffer) == .received { left -= 1 }
         if observed.isOpen { zmq_socket_monitor(observed.pointer, nil, 0) }

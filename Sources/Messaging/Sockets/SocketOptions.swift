@@ -38,7 +38,7 @@ public struct SocketOptions: Sendable {
     public var routingID: [UInt8]?
     /// Waiting connections of the listening socket.
     public var backlog: Int32 = 256
-    /// How peers are told apart.
+    /// How peers are authenticated.
     public var security: Security = .insecure
 
     /// The defaults above.

@@ -6,14 +6,14 @@ public import Loops
 /// Built on zmq_poll, which looks at the sockets' own state: the descriptors of libzmq are edge-triggered, and a loop
 /// that watches them itself stalls unless it reads every socket dry. Threads: the owner of the sockets.
 public final class SocketPoll {
-    /// Names something that is waited for.
+    /// Identifies an entry of the poll.
     public struct Place: Sendable, Hashable {
         fileprivate let index: Int
     }
 
     private var items: [zmq_pollitem_t] = []
 
-    /// Waits for nothing yet.
+    /// Creates an empty poll.
     public init() {}
 
     /// Waits for messages of `socket` from now on. The socket must outlive the poll.
@@ -36,7 +36,7 @@ public final class SocketPoll {
         return Place(index: items.count - 1)
     }
 
-    /// Waits until something is readable, at most `milliseconds` (-1: for ever, 0: only looks); whether anything is.
+    /// Waits up to `milliseconds` (-1: forever, 0: not at all) and returns whether anything is readable.
     @discardableResult
     public func wait(milliseconds: Int) -> Bool {
         let ready = zmq_poll(&items, Int32(items.count), milliseconds)

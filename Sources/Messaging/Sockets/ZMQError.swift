@@ -6,6 +6,5 @@ struct ZMQError {
 
     static var last: ZMQError { ZMQError(number: zmq_errno()) }
 
-    /// libzmq's words.
     var text: String { String(cString: zmq_strerror(number)) }
 }

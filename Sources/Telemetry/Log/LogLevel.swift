@@ -1,4 +1,4 @@
-/// How much a log line matters to whom.
+/// The severity of a log line.
 public enum LogLevel: UInt8, Sendable, Comparable, CaseIterable {
     /// Anything; for a developer's own machine.
     case trace = 0

@@ -1,6 +1,6 @@
 internal import Loops
 
-/// Says what happens, in lines of a constant message and fields, without ever blocking.
+/// A non-blocking structured logger. Each line has a constant message and variable fields.
 ///
 /// A value to be copied freely: `logger.with("apns-0", ["app": "cricket"])` makes one for a component. A disabled level
 /// costs a comparison: fields are built only when the line is written. Never pass tokens, payloads or keys: `Redacted`.
@@ -8,11 +8,11 @@ public struct Logger: Sendable {
     private let writer: LogWriter?
     /// Lines below it are not built.
     public let level: LogLevel
-    /// The part of the process that speaks: a loop or a command.
+    /// The loop or command that the lines come from.
     public let component: String
     private let context: LogFields
 
-    /// Speaks through `writer` from `level` on.
+    /// Creates a logger that sends lines of `level` and above to `writer`.
     public init(_ writer: LogWriter, level: LogLevel, component: String, context: LogFields = [:]) {
         self.init(writer: writer, level: level, component: component, context: context)
     }
@@ -24,10 +24,10 @@ public struct Logger: Sendable {
         self.context = context
     }
 
-    /// Says nothing; for tests and tools.
+    /// Discards all lines; for tests and tools.
     public static let silent = Logger(writer: nil, level: .error, component: "", context: [:])
 
-    /// The same for another component, with further fields on every line.
+    /// Returns a logger for another component that adds `fields` to every line.
     public func with(_ component: String, _ fields: LogFields = [:]) -> Logger {
         var context = context
         context.pairs += fields.pairs

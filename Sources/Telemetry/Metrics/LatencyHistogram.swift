@@ -80,8 +80,8 @@ public struct LatencyHistogram: Sendable, Hashable {
         return buckets.prefix(end).reduce(0, +)
     }
 
-    /// The buckets that hold anything, smallest first: the largest value that falls into each, and how many did.
-    /// Recorded again they give the same buckets, so that counts may travel, be added and be taken off each other.
+    /// The non-empty buckets in ascending order, as upper bound and count. Recording these pairs reproduces the same
+    /// buckets, so histograms can be transmitted, added and subtracted in this form.
     public var counts: [(upTo: Int64, times: UInt64)] {
         buckets.enumerated().compactMap { $1 > 0 ? (Self.upperBorder(of: $0), $1) : nil }
     }

@@ -1,7 +1,7 @@
-/// Who gives way when all places for connections are taken: whoever has not shown who he is, and among those who are
-/// alike the one that has asked for nothing for longest. Knows neither sockets nor clocks.
+/// Chooses the connection to evict when a connection limit is reached: unauthenticated ones first, and among equals the
+/// one that has been idle longest. It uses neither sockets nor clocks.
 struct ConnectionRoom {
-    /// A connection that has a place.
+    /// An open connection.
     struct Guest: Equatable {
         /// Where it comes from, without a port.
         let address: String
@@ -9,7 +9,7 @@ struct ConnectionRoom {
         let idleSince: Int64
         /// Its caller has shown a good token.
         let isKnown: Bool
-        /// He has asked for something and waits for it, or reads a stream.
+        /// A request or stream is in progress on the connection.
         let isServed: Bool
     }
 
@@ -17,9 +17,9 @@ struct ConnectionRoom {
     enum Welcome: Equatable {
         /// There is room.
         case free
-        /// It gets the place of this one.
+        /// It replaces the guest at this index.
         case insteadOf(Int)
-        /// Everybody else is being served: it has to go.
+        /// It is rejected, because every candidate for eviction is serving an authenticated caller.
         case none
     }
 

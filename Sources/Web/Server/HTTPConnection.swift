@@ -1,18 +1,18 @@
 internal import CLinux
 internal import Loops
 
-/// A connection of a client, and until when it must have done what it is about to do.
+/// A client's connection, with the deadline for the client's next step.
 final class HTTPConnection {
     private let descriptor: Int32
-    /// In milliseconds since boot; `.max`: we are to act.
+    /// In milliseconds since boot; `.max` while the client is waiting for the server.
     var deadline: Int64
-    /// What it asks at the moment.
+    /// The request in progress.
     weak var exchange: HTTPExchange?
-    /// Its caller has shown who he is, with the last request at least.
+    /// Whether the latest authentication on this connection succeeded.
     var isKnown = false
     /// When it came, or was answered last, in milliseconds since boot.
     var idleSince = Clock.bootMilliseconds()
-    /// It was told to end, and will have soon.
+    /// The connection has been shut down and will close soon.
     private(set) var isCut = false
 
     init(_ descriptor: Int32) {
@@ -42,7 +42,7 @@ final class HTTPConnection {
         }
         guard result else { return "" }
         let host = String(decoding: text.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
-        // A socket for both families gives addresses of version 4 as ones of version 6.
+        // A dual-stack socket reports IPv4 addresses as IPv4-mapped IPv6 addresses.
         return host.hasPrefix("::ffff:") && host.contains(".") ? String(host.dropFirst(7)) : host
     }()
 }

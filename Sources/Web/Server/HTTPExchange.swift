@@ -13,25 +13,25 @@ public final class HTTPExchange {
         case reading
         /// The library waits until there is an answer.
         case waiting
-        /// There is one, and the library will ask for it.
+        /// The answer is ready and is sent in the library's next callback.
         case answering(HTTPAnswer)
-        /// The same for a stream of this type.
+        /// A stream is ready and is opened in the library's next callback.
         case opening(HTTPStream, contentType: String)
         case answered
     }
 
     private static let unwantedBytesMax = 4 << 20
 
-    /// What has come of it.
+    /// The request as received so far.
     public private(set) var request: HTTPRequest
-    /// What the handler remembers of it.
+    /// The handler's own state for this request.
     public var note: AnyObject?
     private unowned let server: HTTPServer
     private let pointer: OpaquePointer
     private let connection: HTTPConnection?
     private var phase = Phase.begun
     private var bytesMax = 0
-    /// The answer to a request whose body nobody wants.
+    /// The refusal to send once the body has been read and discarded.
     private var refusal: HTTPAnswer?
     private var unwantedBytes = 0
     private(set) var stream: HTTPStream?
@@ -46,11 +46,11 @@ public final class HTTPExchange {
     /// The client's address, without a port.
     public var address: String { connection?.address ?? "" }
 
-    /// How long the body is to be.
+    /// The body length that the header announces.
     public private(set) var bodyLength = BodyLength.untold
 
-    /// Whether its caller has shown who he is. The connection stays for his next request only then: a stranger could
-    /// hold it for a minute with each request, and all of them with a few machines.
+    /// Whether the caller is authenticated. Only then is the connection kept alive. Otherwise each anonymous request
+    /// could hold a connection for a minute, and a few machines could occupy them all.
     public var isKnown: Bool {
         get { connection?.isKnown ?? false }
         set { connection?.isKnown = newValue }
@@ -104,7 +104,7 @@ public final class HTTPExchange {
             self.bytesMax = bytesMax
             if case .bytes(let announced) = length, announced > bytesMax { refuseLength() }
         }
-        // Whoever asks before he sends his body is told at once.
+        // A client that sends `Expect` waits before sending its body, so it can be refused at once.
         if let refusal, field("expect") != nil { return send(refusal) }
         return true
     }
@@ -114,7 +114,8 @@ public final class HTTPExchange {
         request.body = []
     }
 
-    /// What nobody wants is read all the same, up to a bound: a client that is cut while it sends does not read why.
+    /// Reads a piece of the body. A refused body is still read, up to a limit, because a client that is disconnected
+    /// while sending would not see the refusal.
     private func read(_ bytes: UnsafeRawBufferPointer) -> Bool {
         if refusal == nil, request.body.count + bytes.count > bytesMax { refuseLength() }
         guard refusal != nil else {
@@ -148,7 +149,7 @@ public final class HTTPExchange {
 
     // MARK: From the handler
 
-    /// Answers a request that waits; does nothing when it does not.
+    /// Answers a suspended request; does nothing in any other phase.
     public func answer(_ answer: HTTPAnswer) {
         guard case .waiting = phase else { return }
         phase = .answering(answer)
@@ -183,14 +184,14 @@ public final class HTTPExchange {
         }
     }
 
-    /// Lets the library go on, because it is about to be stopped.
+    /// Ends a suspended request or stream, which must happen before the library is stopped.
     func abandon() {
         if case .waiting = phase { answer(HTTPAnswer(refusing: .draining)) }
         stream?.end()
     }
 }
 
-/// Calls `body` with names and values in turn, and a null pointer behind them.
+/// Calls `body` with a null-terminated array of alternating names and values.
 private func withFields<Result>(
     _ fields: [(String, String)], _ body: (UnsafePointer<UnsafePointer<CChar>?>) -> Result
 ) -> Result {

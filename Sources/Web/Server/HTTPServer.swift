@@ -5,11 +5,11 @@ public import Codes
 public import HTTP2
 public import Loops
 
-/// Who decides what requests get. Called on the thread of the server.
+/// Handles the requests of an `HTTPServer`. It is called on the server's thread.
 public protocol HTTPHandler: AnyObject {
     /// The header of a request has come; says how long its body may be, or refuses it unread.
     func begin(_ exchange: HTTPExchange) -> HTTPOpening
-    /// The whole request has come. Nil: the answer comes later, by `HTTPExchange.answer` or `stream`.
+    /// Handles a complete request. Return nil to answer with `HTTPExchange.answer` or `startStream` instead.
     func take(_ exchange: HTTPExchange) -> HTTPAnswer?
     /// It was answered, or its client is gone.
     func end(_ exchange: HTTPExchange)
@@ -27,7 +27,7 @@ public enum HTTPOpening {
 ///
 /// Threads: one loop thread, which also made it.
 public final class HTTPServer {
-    /// What bounds the callers.
+    /// Limits on clients' connections.
     public struct Limits: Sendable {
         /// Most connections.
         public var connections = 1000
@@ -36,7 +36,7 @@ public final class HTTPServer {
         /// Memory of each connection, in bytes: its header has to fit in.
         public var connectionBytes = 16_384
 
-        /// With every default.
+        /// Creates the default limits.
         public init() {}
     }
 
@@ -54,12 +54,12 @@ public final class HTTPServer {
 
     /// Longest time from the beginning of a connection to the whole header of its first request, in milliseconds.
     static let firstHeaderMilliseconds: Int64 = 5_000
-    /// Longest time from one request to the whole header of the next, in milliseconds: whoever sends it byte by byte is
-    /// cut.
+    /// Longest time from one request to the complete header of the next, in milliseconds. It disconnects clients that
+    /// send a header byte by byte.
     static let headerMilliseconds: Int64 = 60_000
-    /// Longest time for a body, and for taking an answer.
+    /// Longest time that a client may take to send a body or to read an answer.
     static let transferMilliseconds: Int64 = 30_000
-    /// Connections that the library may hold beyond the limit: those that were told to give way and have not ended yet.
+    /// Extra connections that the library may hold, to allow for evicted ones that have not closed yet.
     private static let leavingMax = 64
 
     let handler: any HTTPHandler
@@ -69,10 +69,10 @@ public final class HTTPServer {
     private let tag: UInt64
     private let callbacks: UnsafeMutablePointer<crl_http_callbacks>
     private var server: OpaquePointer
-    /// The newest one that was tried.
+    /// The TLS identity that was tried last, even if it was unusable.
     private var identity: Identity?
     private var isStopped = false
-    /// Those that began with a certificate that was changed since: they serve their connections to the end.
+    /// Server instances with an earlier certificate. They run until their last connection closes.
     private var former: [OpaquePointer] = []
     private var connections: [ObjectIdentifier: HTTPConnection] = [:]
     /// Whether something was done for a connection that `run` has to carry on with.
@@ -144,7 +144,7 @@ public final class HTTPServer {
 
     // MARK: The loop
 
-    /// Does everything that can be done now; whether it wants to be run again at once.
+    /// Does all work that is ready. Returns whether it should be called again at once.
     public func run() -> Bool {
         isDue = false
         MHD_run(server)
@@ -156,7 +156,7 @@ public final class HTTPServer {
         return isBusy || isDue
     }
 
-    /// Cuts who takes too long, and lets go of what serves nobody any more. Call it about once a second.
+    /// Cuts connections past their deadline and stops unused former servers. Call it about once a second.
     public func look(now bootMilliseconds: Int64) {
         for connection in connections.values where connection.deadline < bootMilliseconds { connection.cut() }
         former.removeAll { old in
@@ -171,10 +171,11 @@ public final class HTTPServer {
     /// How many connections there are.
     public var connectionCount: Int { connections.count }
 
-    /// One that never ran has no connection that would have to be told.
+    /// A server that never ran has no connections to drain, so it can simply be stopped.
     deinit { if !isStopped { stop() } }
 
-    /// Answers whoever still waits, and ends all streams: the library must not be stopped before. `run` it then.
+    /// Answers all suspended requests and ends all streams, as the library requires before it is stopped. Call `run`
+    /// afterwards to send the answers.
     public func drain() {
         for connection in connections.values { connection.exchange?.abandon() }
     }
@@ -200,8 +201,8 @@ public final class HTTPServer {
         return made
     }
 
-    /// The library turns newcomers away when it is full; then whoever holds connections and asks nothing would keep
-    /// everybody out.
+    /// Evicts a connection if a limit is reached. The library itself would reject new connections, so idle ones could
+    /// lock everybody out.
     private func makeRoom(for new: HTTPConnection) {
         let others = connections.values.filter { !$0.isCut }
         guard others.count >= min(limits.connections, limits.connectionsPerAddress) else { return }

@@ -1,7 +1,7 @@
 internal import CMicroHTTP
 internal import Loops
 
-/// An answer without an end. Who does not read it is cut, and nobody else notices.
+/// An open-ended answer. A client that stops reading is disconnected without affecting others.
 ///
 /// Threads: the server's.
 public final class HTTPStream {
@@ -12,7 +12,7 @@ public final class HTTPStream {
     private let pointer: OpaquePointer
     private let connection: HTTPConnection?
     private var waiting: [UInt8]
-    /// How many of them the stream began with. They were kept for this reader, so he is not slow because they wait.
+    /// How many waiting bytes belong to the initial backlog. They do not count towards the limit for slow readers.
     private var beginningBytes: Int
     private var isSuspended = false
     private var hasEnded = false
@@ -44,7 +44,7 @@ public final class HTTPStream {
         return true
     }
 
-    /// Ends the answer behind what was written.
+    /// Ends the answer after the bytes written so far.
     public func end() {
         hasEnded = true
         resume()
@@ -69,7 +69,7 @@ public final class HTTPStream {
         buffer.copyBytes(from: waiting.prefix(count))
         waiting.removeFirst(count)
         beginningBytes = max(0, beginningBytes - count)
-        // Whoever reads has time for the rest, however much there always is.
+        // Progress renews the deadline, so a client that keeps reading is not cut even if the buffer never empties.
         connection?.wait(HTTPServer.transferMilliseconds)
         return count
     }

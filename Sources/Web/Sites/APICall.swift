@@ -2,12 +2,12 @@ internal import API
 internal import Codes
 internal import Loops
 
-/// A request under way: who asks, what, and what was answered so far.
+/// An API request in progress, with its caller and the answers collected so far.
 final class APICall {
     let call: Call
-    /// Nil for what needs no token.
+    /// Nil for routes that need no token.
     let owner: TokenTable.Owner?
-    /// By how much he was charged for its body, in bytes.
+    /// The bytes charged to the caller's account for the body.
     let bytes: Int
     let deadline: Int64
     var items: [Call.Item] = []
@@ -27,7 +27,7 @@ final class APICall {
         deadline = Clock.bootMilliseconds() + HTTPServer.transferMilliseconds + Self.patienceMilliseconds
     }
 
-    /// The whole answer; what is missing was not answered in time.
+    /// The combined answer. Items without an answer are reported as timed out.
     var answer: HTTPAnswer {
         let answers = answers.map { $0 ?? HTTPAnswer(refusing: .noAnswer) }
         if call.hasLines { return call.answer(Array(zip(items, answers)).map { (item: $0, answer: $1) }) }

@@ -4,11 +4,11 @@ internal import Loops
 internal import Pages
 internal import Wire
 
-/// The interface for everybody: finds out who asks and what, hands it to the core, and gives the answers back.
+/// The HTTP API: authenticates and routes requests, passes them to the core, and returns its answers.
 ///
 /// Threads: the web loop's.
 final class APISite: HTTPHandler {
-    /// What somebody holds at the moment.
+    /// The requests and body bytes that one caller has in progress.
     private struct Account {
         var connections = 0
         var bytes = 0
@@ -36,14 +36,14 @@ final class APISite: HTTPHandler {
     /// When an unknown token may have the directory read again, in milliseconds since boot.
     private var lookAgainAt = Int64.min
     private static let lookAgainMilliseconds: Int64 = 100
-    /// When tokens that end soon were looked for last, and what was found.
+    /// When to check next for tokens that expire soon, and the result of the last check.
     private var endsLookAt: Int64 = 0
     private var endingTokens: [TokenTable.End] = []
     private static let endsLookMilliseconds: Int64 = 60_000
     private static let endsAheadMilliseconds: Int64 = 30 * 86_400_000
     private var accounts: [String: Account] = [:]
     private var bytes = 0
-    /// By the numbers of their items.
+    /// The exchanges that wait for the core, by the sequence numbers of their items.
     private var waiting: [Int64: HTTPExchange] = [:]
     private var lastNumber: Int64 = 0
     private var followers: [String: [Follower]] = [:]
@@ -95,7 +95,8 @@ final class APISite: HTTPHandler {
         guard let tokens else {
             // Without tokens any page that a browser on this machine shows could publish.
             if exchange.request.header["origin"] != nil { return .failure(Fault(.notAllowed, "it comes from a page")) }
-            // Reading, a browser names no origin, and whoever owns a domain can let it lead to this machine.
+            // Browsers send no `Origin` on same-origin reads, and an attacker can point a domain at this machine (DNS
+            // rebinding).
             if let host = exchange.request.header["host"], Self.isPublicName(host) {
                 return .failure(Fault(.notAllowed, "without tokens this node does not answer as \(host)"))
             }
@@ -105,20 +106,20 @@ final class APISite: HTTPHandler {
         let owner = tokens.owner(of: token)
         let now = Clock.bootMilliseconds()
         guard case .failure(let fault) = owner, fault.code == .tokenUnknown, now >= lookAgainAt else { return owner }
-        // One that was made just now counts at once. Strangers do not keep the disk busy.
+        // Reload so that a new token works at once. The rate is limited so that bad tokens cannot keep the disk busy.
         lookAgainAt = now + Self.lookAgainMilliseconds
         reloadTokens()
         return self.tokens?.owner(of: token) ?? owner
     }
 
-    /// Whether the value of `Host` is a name that may be anybody's: no address, and none of the own network.
+    /// Whether `Host` could be a public domain name: it contains a dot and is not an IP address.
     static func isPublicName(_ host: String) -> Bool {
         if host.hasPrefix("[") { return false }
         let name = host.split(separator: ":", omittingEmptySubsequences: false)[0]
         return name.contains(".") && !name.utf8.allSatisfy { $0 == UInt8(ascii: ".") || (0x30...0x39).contains($0) }
     }
 
-    /// Charges the caller with a connection and the body that he announces.
+    /// Charges one connection and the announced body size to the caller's account, or refuses the request.
     private func open(_ exchange: HTTPExchange, _ call: Call, _ owner: TokenTable.Owner) -> HTTPOpening {
         var size = call.bodyBytesMax
         if case .bytes(let announced) = exchange.bodyLength { size = min(announced, size) }
@@ -145,7 +146,7 @@ final class APISite: HTTPHandler {
         case .failure(let refused): return refused.answer
         case .success(.answer(let answer)): return answer
         case .success(.receipts(let after)):
-            // They tell what was published under his name.
+            // Receipts reveal what was published under the caller's name, which readers may not see.
             guard work.owner?.role != "reader" else { return HTTPAnswer(refusing: .notAllowed) }
             follow(exchange, work, after: after)
             return nil
@@ -165,7 +166,7 @@ final class APISite: HTTPHandler {
         }
     }
 
-    /// Hands requests to the core; an answer when there is nothing to wait for.
+    /// Passes requests to the core. Returns an answer only if there is nothing to wait for.
     private func ask(_ items: [Call.Item], _ exchange: HTTPExchange, _ work: APICall) -> HTTPAnswer? {
         guard let owner = work.owner else { return HTTPAnswer(refusing: .internalTrouble) }
         let caller = DoorCaller(owner: owner, address: exchange.address)
@@ -247,7 +248,7 @@ final class APISite: HTTPHandler {
 
     // MARK: Time
 
-    /// Tells the core whose tokens end soon, when that has changed.
+    /// Tells the core which callers' tokens expire soon, if that has changed.
     private func lookForEnds(now: Int64) {
         guard let tokens, now >= endsLookAt else { return }
         endsLookAt = now + Self.endsLookMilliseconds
@@ -256,7 +257,7 @@ final class APISite: HTTPHandler {
         if ending != endingTokens, node.asked.post([.endingTokens(ending)]) { endingTokens = ending }
     }
 
-    /// Gives up what was not answered, reads tokens that have changed, and ends the streams of those that are gone.
+    /// Times out unanswered requests, reloads changed tokens, and ends streams whose token is no longer valid.
     func look(now: Int64) {
         reloadTokens()
         lookForEnds(now: now)
@@ -281,7 +282,7 @@ final class APISite: HTTPHandler {
         changes.look(now: now, isPulse: isPulse) { isStill($0, $1) }
     }
 
-    /// Whether a stream may go on: whoever has another name or role by now has to ask anew.
+    /// Whether a stream may continue: its token must still be valid, with the same name and role.
     private func isStill(_ owner: TokenTable.Owner?, _ exchange: HTTPExchange) -> Bool {
         guard let tokens else { return true }
         return (try? tokens.owner(of: TokenTable.token(in: exchange.request) ?? "").get()) == owner

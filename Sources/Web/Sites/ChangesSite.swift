@@ -3,12 +3,12 @@ internal import Codes
 internal import Loops
 internal import Wire
 
-/// Names whose newest states callers follow. The node that owns a name is asked once a second, however many follow it:
-/// so the streams need nothing of the core, and go on when the name moves to another node.
+/// Streams the newest state of a name to callers. The name's owner is polled once a second per token, however many
+/// streams use that token. So the core keeps no stream state, and streams survive a change of owner.
 ///
 /// Threads: the web loop's.
 final class ChangesSite {
-    /// What somebody follows. His rights are judged with each question, so nobody else gets the answer.
+    /// A followed name and the caller. Each poll is authorized for that caller, so callers do not share answers.
     private struct Subject: Hashable {
         let target: Target
         let owner: TokenTable.Owner
@@ -16,20 +16,20 @@ final class ChangesSite {
 
     private struct Follower {
         let exchange: HTTPExchange
-        /// The state that he has already.
+        /// The ID of the state that the client already has.
         let after: String
-        /// Nil until it is known whether he may follow.
+        /// Nil until the first poll shows that the caller may follow the name.
         var stream: HTTPStream?
     }
 
     private struct Followed {
         var followers: [Follower] = []
         var newest: StateChange?
-        /// When the question was asked that is under way; nil: none is.
+        /// When the outstanding poll was sent; nil if there is none.
         var askedAt: Int64?
     }
 
-    /// Numbers of its questions; those of the console are higher, and those of callers lower.
+    /// The sequence numbers of polls. The console uses higher ones, and API requests use lower ones.
     private static let numbers: Range<Int64> = 1 << 51..<1 << 52
     /// How long an answer may take, in milliseconds. Then the owner is asked again.
     private static let patienceMilliseconds: Int64 = 10_000
@@ -43,10 +43,10 @@ final class ChangesSite {
 
     init(_ node: DoorNode) { self.node = node }
 
-    /// Whether an answer is to one of its questions.
+    /// Whether a sequence number belongs to this site.
     static func asked(_ number: Int64) -> Bool { numbers.contains(number) }
 
-    /// Somebody wants to follow a name; `after` is the state that he had last.
+    /// Adds a follower of a name. `after` is the ID of the last state that the client received.
     func follow(_ exchange: HTTPExchange, _ target: Target, as owner: TokenTable.Owner, after: String) {
         let subject = Subject(target: target, owner: owner)
         all[subject, default: Followed()].followers.append(Follower(exchange: exchange, after: after))
@@ -54,7 +54,7 @@ final class ChangesSite {
         ask(subject, now: Clock.bootMilliseconds())
     }
 
-    /// A request is over; whoever followed does not any more.
+    /// Removes the follower of a request that has ended.
     func end(_ exchange: HTTPExchange) {
         guard let subject = subjects.removeValue(forKey: ObjectIdentifier(exchange)) else { return }
         all[subject]?.followers.removeAll { $0.exchange === exchange }
@@ -79,7 +79,7 @@ final class ChangesSite {
         case .state(let state): tell(StateChange(state), to: subject)
         case .nack(let nack) where nack.known == .unknownKey: tell(nil, to: subject)
         case .nack(let nack) where nack.retryMilliseconds == nil && nack.known?.retryable != true: refuse(nack, subject)
-        // Open streams outlast a "later": the node is asked again with the next look.
+        // Open streams survive a retryable refusal; the next `look` polls again.
         case .nack(let nack): refuseWhoWaits(subject, HTTPAnswer(refusing: nack))
         default: break
         }
@@ -107,8 +107,8 @@ final class ChangesSite {
         for follower in all[subject]?.followers ?? [] { follower.stream?.end() }
     }
 
-    /// Asks for all that is followed. `isStill`: whether a follower may go on; `isPulse`: the streams are to say
-    /// something, so that both sides notice a lost connection.
+    /// Polls every followed name. `isStill` says whether a follower is still authorized. With `isPulse`, streams send a
+    /// keep-alive so that both sides notice a lost connection.
     func look(now: Int64, isPulse: Bool, _ isStill: (TokenTable.Owner, HTTPExchange) -> Bool) {
         for (subject, followed) in all {
             for follower in followed.followers {
@@ -129,7 +129,7 @@ final class ChangesSite {
         }
     }
 
-    /// Who does not know yet whether he may follow is not left without an answer.
+    /// Refuses the followers whose stream has not started yet.
     private func refuseWhoWaits(_ subject: Subject, _ answer: HTTPAnswer) {
         for follower in all[subject]?.followers ?? [] where follower.stream == nil {
             follower.exchange.answer(answer)

@@ -6,7 +6,7 @@ internal import Overview
 internal import Pages
 internal import Wire
 
-/// The console: asks the nodes what a page has to know, as its reader, and writes it. It can ask and nothing else.
+/// The read-only web console: queries the nodes with the visitor's rights and renders the page.
 ///
 /// Threads: the web loop's.
 final class ConsoleSite {
@@ -15,7 +15,7 @@ final class ConsoleSite {
         let page: Page
         let owner: TokenTable.Owner
         let deadline: Int64
-        /// The first question is how the serving node is: it knows the others.
+        /// The serving node's status. It is fetched first, because it lists the other nodes.
         var own: JSONValue?
         var names: [String] = []
         var answers: [Question: Knowledge.Answer] = [:]
@@ -27,18 +27,18 @@ final class ConsoleSite {
         }
     }
 
-    /// Most pages that are being written at a time; one of a browser or two each.
+    /// Most pages in progress at a time. Each browser needs one or two.
     private static let visitsMax = 64
-    /// Most of them of one name: nobody keeps others out.
+    /// Most pages in progress per caller, so that one caller cannot lock others out.
     private static let ownVisitsMax = 16
-    /// How long nodes may take, in milliseconds. Who has not answered then is shown as silent.
+    /// How long nodes may take to answer, in milliseconds. Slower nodes are shown as silent.
     private static let patienceMilliseconds: Int64 = 3_000
-    /// So long what a node says of itself is good for all who look: however many they are, they cost it the same.
+    /// How long a node's answer is cached, so that its load does not grow with the number of visitors.
     private static let freshMilliseconds: Int64 = 900
-    /// Numbers from here on are the console's; those of the interface for callers never get here.
+    /// The console's sequence numbers start here; those of API requests never get this high.
     private static let firstNumber: Int64 = 1 << 52
 
-    /// A question and who asks: what one role may know another may not.
+    /// The cache key. It includes the role, because roles may see different things.
     private struct Asked: Hashable {
         let question: Question
         let role: String
@@ -59,7 +59,7 @@ final class ConsoleSite {
 
     // MARK: Requests
 
-    /// A request for an address of the console; `owner` looks up who has a token.
+    /// Begins a request for a console URL. `owner` authenticates the caller.
     func begin(_ exchange: HTTPExchange, owner: () -> Result<TokenTable.Owner, Fault>) -> HTTPOpening {
         guard ["GET", "HEAD"].contains(exchange.request.method) else {
             var answer = HTTPAnswer(page: Fault(.unknownMethod))
@@ -70,7 +70,7 @@ final class ConsoleSite {
         switch owner() {
         case .failure(let fault):
             exchange.isKnown = false
-            // A browser comes without a token first: that is no attack.
+            // A browser's first request has no token, so that is not reported as a refusal.
             if fault.code != .tokenMissing { node.refused(fault, exchange.address) }
             return .refuse(HTTPAnswer(page: fault))
         case .success(let owner):
@@ -99,7 +99,7 @@ final class ConsoleSite {
         return visit.waiting.isEmpty ? HTTPAnswer(page: Fault(.overloaded)) : nil
     }
 
-    /// What was answered to somebody else of the same role a moment ago.
+    /// A fresh cached answer for the visitor's role, if there is one.
     private func recent(_ question: Question, for visit: Visit) -> JSONValue? {
         guard let known = shared[Asked(question: question, role: visit.owner.role)],
             Clock.bootMilliseconds() - known.at < Self.freshMilliseconds
@@ -118,7 +118,7 @@ final class ConsoleSite {
         for question in questions {
             lastNumber += 1
             let message = question.message(sequence: lastNumber)
-            // Addresses come from anybody, and the core relies on the limits of the protocol.
+            // The question is built from an untrusted URL, and the core relies on the decoder's limits.
             guard case .success = ProducerMessage.decode(message.frames()) else {
                 visit.answers[question] = .failure(Fault(.malformed))
                 continue
@@ -161,7 +161,7 @@ final class ConsoleSite {
         }
     }
 
-    /// The serving node has said how it is, and who else there is: now everything else can be asked.
+    /// Takes the serving node's status, which lists the members, and asks the page's remaining questions.
     private func meet(_ document: JSONValue, _ exchange: HTTPExchange, _ visit: Visit) {
         visit.own = document
         ownName = document["node"]?.string ?? ""
@@ -198,7 +198,7 @@ final class ConsoleSite {
 
     // MARK: Time
 
-    /// Writes pages without the nodes that are silent, and forgets what nobody looks at any more.
+    /// Renders overdue pages without the silent nodes, and drops stale histories and cached answers.
     func look(now: Int64) {
         for exchange in Array(visits.values) {
             guard let visit = exchange.note as? Visit, visit.deadline < now, !visit.waiting.isEmpty else { continue }
@@ -212,7 +212,7 @@ final class ConsoleSite {
 }
 
 extension Fault {
-    /// Why a node refused. What its code means and what to do is on the page already.
+    /// Converts a node's refusal, leaving out the code's meaning and advice, which the page already shows.
     fileprivate init(_ nack: Nack) {
         let code = nack.known ?? .internalTrouble
         let detail = nack.text.hasSuffix(code.action) ? String(nack.text.dropLast(code.action.count + 1)) : nack.text

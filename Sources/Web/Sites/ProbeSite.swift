@@ -2,13 +2,13 @@ internal import API
 internal import LiveActivity
 internal import Loops
 
-/// Probes and figures: every question goes to the core, so that an answer means that it turns.
+/// Serves health probes and metrics. Requests go through the core, so an answer proves that its loop is running.
 ///
 /// Threads: the web loop's.
 final class ProbeSite: HTTPHandler {
     /// How long the core may take for an answer, in milliseconds.
     private static let patienceMilliseconds: Int64 = 4_000
-    /// So long a status is good for others who ask: it costs the core milliseconds.
+    /// How long a status document is cached. Building one takes the core milliseconds.
     private static let freshMilliseconds: Int64 = 1_000
 
     private struct Question {
@@ -84,7 +84,7 @@ final class ProbeSite: HTTPHandler {
         for question in waiting { question.exchange.answer(answer(question.probe, document)) }
     }
 
-    /// Answers for a core that does not.
+    /// Fails the probes that the core has not answered in time.
     func look(now: Int64) {
         let late = questions.filter { $0.value.contains { now - $0.askedAt > Self.patienceMilliseconds } }
         for (number, waiting) in late {
@@ -92,7 +92,7 @@ final class ProbeSite: HTTPHandler {
             if statusNumber == number { statusNumber = nil }
             for question in waiting { question.exchange.answer(Self.silence) }
         }
-        // Nobody has asked for a while: the tree is large.
+        // Release the stale document, because it is large.
         if let status, now - status.at > Self.freshMilliseconds { self.status = nil }
     }
 }

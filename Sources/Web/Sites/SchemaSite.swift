@@ -2,8 +2,8 @@ internal import API
 internal import Codes
 internal import Loops
 
-/// Makes schemas from Swift source, one at a time and on a thread that lives as long as that takes: other callers and
-/// the probes wait for no source.
+/// Builds schemas from Swift source, one at a time, on a temporary thread so that parsing does not delay other callers
+/// or the probes.
 ///
 /// Threads: the web loop's.
 final class SchemaSite {
@@ -13,7 +13,7 @@ final class SchemaSite {
     /// `wakeup` is the web loop's.
     init(_ wakeup: Wakeup) { made = Mailbox(capacity: 1, wakeup: wakeup) }
 
-    /// Begins to read the body of a request; a refusal while another one is read.
+    /// Starts parsing the request's body. Returns a refusal if another source is being parsed.
     func take(_ exchange: HTTPExchange) -> HTTPAnswer? {
         guard work == nil else {
             return HTTPAnswer(refusing: .overloaded, "another source is being read", retryMilliseconds: 1000)

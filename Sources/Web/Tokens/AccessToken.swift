@@ -3,19 +3,18 @@ internal import CLinux
 internal import COpenSSL
 public import Codes
 
-/// A token with which somebody is let in over HTTP, as `carillon keys new --http` makes it: shown once, and kept as a
-/// hash.
+/// An HTTP bearer token, as made by `carillon keys new --http`. It is shown once, and only its hash is stored.
 public struct AccessToken: Sendable {
     static let ending = ".token"
     static let nextEnding = ".next.token"
 
-    /// What its owner sends.
+    /// The token that the caller sends.
     public let text: String
-    /// The file that lets him in.
+    /// The file that holds its hash.
     public let path: String
 
-    /// Makes a token for `name` and writes its file into the directory of his role. While he has one, the new one is
-    /// his second: both are good. Who has two gets no third.
+    /// Creates a token for `name` and writes its file into the role's directory. A name may have two valid tokens at
+    /// once; asking for a third throws.
     public static func make(
         name: String, directory: String, expiresAtMilliseconds: Int64
     ) throws(Fault) -> AccessToken {
@@ -35,7 +34,7 @@ public struct AccessToken: Sendable {
     public struct Known: Sendable, Hashable {
         /// Whose it is.
         public let name: String
-        /// He has another one beside it, which was made earlier.
+        /// Whether this is the name's second token, `NAME.next.token`.
         public let isNext: Bool
         /// In milliseconds since 1970.
         public let expiresAtMilliseconds: Int64

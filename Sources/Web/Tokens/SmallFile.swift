@@ -24,14 +24,14 @@ enum SmallFile {
         return Array(bytes[..<count])
     }
 
-    /// Whether a file that may be read cannot be opened for the moment, for want of descriptors say.
+    /// Whether opening a file fails despite read permission, for example for lack of descriptors.
     static func isOutOfReach(_ path: String) -> Bool {
         let file = crl_open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK, 0)
         if file >= 0 { close(file) }
         return file < 0 && access(path, R_OK) == 0
     }
 
-    /// Writes a new file; one that is there stays as it is.
+    /// Writes a new file; throws if it already exists.
     static func write(_ text: String, to path: String) throws(Fault) {
         let file = crl_open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o644)
         guard file >= 0 else { throw Fault(.certificateNotWritten, errorText(), at: path) }

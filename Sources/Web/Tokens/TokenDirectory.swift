@@ -3,15 +3,15 @@ internal import CLinux
 internal import Codes
 internal import Loops
 
-/// The tokens that let somebody in: `NAME.token` and `NAME.next.token` in the directories of the certificates, read
-/// again when they change.
+/// The accepted HTTP tokens: `NAME.token` and `NAME.next.token` in the certificate directories, reloaded when they
+/// change.
 ///
 /// Threads: the web loop's.
 struct TokenDirectory {
     struct File: Equatable {
         let path: String
         let name: String
-        /// It is the second of two.
+        /// Whether the file is `NAME.next.token`.
         let isNext: Bool
         let role: String
         let inode: UInt64
@@ -31,7 +31,7 @@ struct TokenDirectory {
 
     init(_ places: [(role: String, path: String)]) { self.places = places }
 
-    /// Reads everything again if a file has changed; the files that let nobody in.
+    /// Reloads all tokens if a file has changed. Returns the faults of unusable files.
     mutating func reload() -> [Fault] {
         let found = places.flatMap { Self.list($0.path, role: $0.role) }
         guard found != files else { return [] }
@@ -52,8 +52,8 @@ struct TokenDirectory {
         return faults
     }
 
-    /// What a file holds. One that may be read and cannot be opened for the moment, for want of descriptors say, is
-    /// withdrawn by nobody: what it held before counts, and it is tried again.
+    /// Reads a token file. If it cannot be opened for the moment, for example for lack of descriptors, the token is not
+    /// treated as withdrawn: its previous content is used, and the next reload tries again.
     private mutating func read(_ file: File) throws(Fault) -> TokenFile {
         let bytes: [UInt8]
         do throws(Fault) {
@@ -74,7 +74,7 @@ struct TokenDirectory {
     }
 
     static func list(_ directory: String, role: String) -> [File] {
-        // One that is not there has no tokens; that certificates need it is told elsewhere.
+        // A missing directory has no tokens. The certificate allow-list reports it if it is required.
         guard let stream = opendir(directory) else { return [] }
         defer { closedir(stream) }
         var files: [File] = []

@@ -1,12 +1,11 @@
-/// The node's side of the credit of one session: who may still publish, and when a lowered credit may be held against a
-/// producer.
+/// The node's side of a session's flow control: whether the producer may publish, and when a lowered credit takes
+/// effect.
 ///
-/// A producer cannot know of a lower credit before an answer that was sent after it has arrived. Until the node has
-/// sent and the producer has used such an answer, at most `old credit - unanswered` publishes can still be under way;
-/// so many are let through, then the new credit holds. No acknowledgement of `credit` is needed for that, because order
-/// is kept both ways.
+/// After the credit is lowered, up to `old credit - unanswered` publishes may arrive that were sent before the producer
+/// knew. That many are judged by the old credit, and then the new one applies. The `credit` message needs no
+/// acknowledgement, because messages stay in order in both directions.
 public struct NodeCredit: Hashable, Sendable {
-    /// The credit told last.
+    /// The credit last sent to the producer.
     public private(set) var credit: Int
     /// Publishes taken and not yet answered.
     public private(set) var unanswered = 0

@@ -1,6 +1,6 @@
 /// The producer's side of the credit: whether another publish may be sent now.
 public struct ProducerCredit: Hashable, Sendable {
-    /// The credit told last; 0 before `ready`.
+    /// The credit last received; 0 before `ready`.
     public private(set) var credit = 0
     /// Publishes sent and not yet answered.
     public private(set) var unanswered = 0

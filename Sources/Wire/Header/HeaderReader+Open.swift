@@ -1,5 +1,6 @@
 import Codes
 
+/// Validates the framing of a message before its members are read.
 extension HeaderReader {
     /// Checks frames 0 and 1 and their number, and finds the header's members.
     static func open(

@@ -1,5 +1,6 @@
 import LiveActivity
 
+/// Reads the value types that several messages share.
 extension HeaderReader {
     /// Reads `id`, which must be there.
     mutating func requireEventID() throws(WireFault) -> EventID {
@@ -38,7 +39,7 @@ extension HeaderReader {
         return String(decoding: text, as: UTF8.self)
     }
 
-    /// Reads `app`, which must be there, as text.
+    /// Reads a required member as text.
     mutating func requireText(_ name: StaticString, limit: Int) throws(WireFault) -> String {
         String(decoding: try requireName(name, limit: limit), as: UTF8.self)
     }

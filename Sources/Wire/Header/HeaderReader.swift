@@ -43,8 +43,7 @@ struct HeaderReader {
         return nil
     }
 
-    /// Refuses a member that nobody has asked for, if the peer wants that: `strict`. Else a slip in a name would mean
-    /// nothing, and nobody would notice.
+    /// If the header sets `strict`, refuses members that were not read. Otherwise a misspelt name is silently ignored.
     mutating func finish() throws(WireFault) {
         guard found.nonzeroBitCount < members.count, try flag("strict") else { return }
         guard let index = members.indices.first(where: { found & 1 << UInt64(truncatingIfNeeded: $0) == 0 }) else {

@@ -103,7 +103,7 @@ struct HeaderWriter {
             bytes.append(UInt8(ascii: "0") + UInt8(truncatingIfNeeded: rest % 10))
             rest /= 10
         } while rest > 0
-        // A slice that is turned round in its place is copied first.
+        // Reverse the digits by hand, because reversing a slice in place would copy the array.
         var high = bytes.count - 1
         while low < high {
             bytes.swapAt(low, high)

@@ -1,3 +1,4 @@
+/// Builds and reads a key's parts as bytes, without creating strings.
 extension Key {
     /// Builds instance 1 of a name from UTF-8 that a decoder has checked; nil when a length is out of range.
     init?(appBytes app: ArraySlice<UInt8>, kind: Kind, nameBytes name: ArraySlice<UInt8>) {

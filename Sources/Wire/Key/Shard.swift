@@ -2,7 +2,7 @@
 public enum Shard {
     /// How many shards a cluster has, for ever.
     public static let count: UInt16 = 4096
-    /// Number of one shard more: the tokens of devices, which every node has.
+    /// The number of the extra shard that holds device tokens. Every node has a copy of it.
     public static let registry: UInt16 = 4096
 }
 

@@ -1,17 +1,17 @@
-/// What a cluster is, made once at bootstrap and the same on all its nodes.
+/// A cluster's identity and founding parameters, created at bootstrap and identical on all its nodes.
 public struct Charter: Hashable, Sendable {
     /// 16 random bytes, in every mesh frame.
     public var cluster: NodeID
-    /// `[cluster] name` at the time.
+    /// `[cluster] name` at bootstrap.
     public var name: String
     /// Key of the shard hash; unrelated to any secret.
     public var shardSeed: [UInt64]
     /// The first voters with their names.
     public var voters: [Voter]
 
-    /// A voter of the first hour.
+    /// A founding voter.
     public struct Voter: Hashable, Sendable {
-        /// Who it is.
+        /// The voter's node ID.
         public var id: NodeID
         /// What the configuration calls it.
         public var name: String

@@ -5,7 +5,7 @@ public struct LogEntry: Hashable, Sendable {
 
     /// What an entry is.
     public enum Kind: UInt8, Hashable, Sendable, CaseIterable {
-        /// Nothing: what a new leader begins its term with.
+        /// A no-op, with which a new leader begins its term.
         case nothing = 0
         /// A command of the cluster state.
         case command = 1
@@ -31,9 +31,9 @@ public struct LogEntry: Hashable, Sendable {
     }
 }
 
-/// Who votes and who only listens.
+/// The voters and learners of the Raft group.
 public struct VoterSet: Hashable, Sendable {
-    /// Sorted.
+    /// The voting members, sorted.
     public var voters: [NodeID]
     /// Sorted; members that get the log and have no vote.
     public var learners: [NodeID]
@@ -47,12 +47,12 @@ public struct VoterSet: Hashable, Sendable {
 
 /// The messages of consensus (Raft).
 public enum ConsensusMessage: Hashable, Sendable {
-    /// A vote, or with `isTrial` the question whether one would be given (pre-vote). `isTransfer`: the leader asked for
-    /// this election, so the receiver need not have missed it.
+    /// Requests a vote, or a pre-vote with `isTrial`. `isTransfer` means that the leader asked for this election, so
+    /// the receiver may vote even though it has recently heard from the leader.
     case voteRequest(term: UInt64, lastIndex: UInt64, lastTerm: UInt64, isTrial: Bool, isTransfer: Bool)
     /// The answer.
     case vote(term: UInt64, isGranted: Bool, isTrial: Bool)
-    /// Entries behind (`previousIndex`, `previousTerm`); none is a heartbeat. `round` comes back with the answer.
+    /// The entries after (`previousIndex`, `previousTerm`); an empty list is a heartbeat. The answer echoes `round`.
     case append(
         term: UInt64, previousIndex: UInt64, previousTerm: UInt64, entries: [LogEntry], committed: UInt64, round: UInt64
     )
@@ -63,6 +63,6 @@ public enum ConsensusMessage: Hashable, Sendable {
         term: UInt64, index: UInt64, lastTerm: UInt64, voters: VoterSet, offset: UInt32, bytes: [UInt8], isLast: Bool)
     /// How much of the snapshot has arrived.
     case snapshotTaken(term: UInt64, index: UInt64, offset: UInt32)
-    /// Begin an election at once: the leader goes.
+    /// The leader is stepping down and asks the receiver to start an election at once.
     case transfer(term: UInt64)
 }

@@ -1,36 +1,36 @@
 /// The messages between members and the coordinator.
 public enum CoordinationMessage: Hashable, Sendable {
-    /// This is the cluster; for a node that belongs to none, in answer to its join.
+    /// The cluster's charter, in answer to a join from a node that belongs to no cluster yet.
     case charter(Charter)
-    /// I live and want my lease renewed; `request` comes back. The member describes itself, so that the coordinator can
-    /// admit it. `wallMilliseconds` is what its wall clock shows, `isProven` whether it has had a lease with this
-    /// clock.
+    /// Asks to renew the sender's lease; the answer echoes `request`. The member describes itself so that the
+    /// coordinator can admit it. `wallMilliseconds` is its wall clock, and `isProven` says whether it has held a lease
+    /// with this clock.
     case leaseRequest(request: UInt64, Member, wallMilliseconds: Int64, isProven: Bool)
-    /// Yes, for `milliseconds` from the moment the request was sent, as soon as the asker has applied the log up to
-    /// `index`: what was decided of its shards before. `term` is the coordinator's.
+    /// Grants a lease for `milliseconds` from when the request was sent. It is valid once the member has applied the
+    /// log up to `index`, which covers earlier decisions about its shards. `term` is the coordinator's.
     case lease(request: UInt64, term: UInt64, milliseconds: UInt32, index: UInt64)
-    /// No, and why.
+    /// Refuses a lease, with the reason.
     case leaseRefused(request: UInt64, term: UInt64, LeaseRefusal)
-    /// I am not the coordinator; this one is, as far as I know.
+    /// The sender is not the coordinator, and names the node that it believes is.
     case notCoordinator(request: UInt64, coordinator: NodeID)
-    /// What the sender has done of the placement: owned shards that are active at their epoch, learners that are
-    /// synced, shards that it has let go (hand-over).
+    /// How far the sender has carried out the placement: owned shards that are active at their epoch, learners that are
+    /// synced, and shards that it has released for a hand-over.
     case progress(Progress)
-    /// From the coordinator to an owner: let go of these shards at these epochs and say `released`; another replica is
-    /// to own them. Repeated until then; an epoch that is over means nothing.
+    /// The coordinator tells an owner to release these shards for another replica to own. It is repeated until the
+    /// owner reports `released`. Entries with a past epoch are ignored.
     case handOver(term: UInt64, [Progress.ShardEpoch])
-    /// From the coordinator to an owner that waits for copies to read: an operator accepts that they are lost, so begin
-    /// these shards at these epochs with what could be read. Repeated until then; an epoch that is over means nothing.
+    /// The coordinator tells an owner that waits for missing copies that an operator has accepted their loss. The owner
+    /// starts these shards with the data that it could read. It is repeated until then; past epochs are ignored.
     case acceptLoss(term: UInt64, [Progress.ShardEpoch])
     /// To the coordinator: the sender owns these shards at these epochs and waits for copies to read; repeated.
     case waiting([Progress.ShardEpoch])
-    /// To the living node that these shards were taken from: the sender serves them at these epochs, so that the next
-    /// may be let go. Said once; who does not hear it waits no longer than a moment.
+    /// Tells the previous owner, if alive, that the sender now serves these shards at these epochs, so that it can
+    /// release the next ones. It is sent once; if it is lost, the previous owner continues after a short wait.
     case served([Progress.ShardEpoch])
-    /// What does your log say of my data directory? From a node that starts with one that it has had before.
+    /// A node that starts with an existing data directory asks what the receiver's log records about that directory.
     case directoryAsked
-    /// The newest run and mark of the asker's data directory in the sender's log, zero when there is none, and what the
-    /// sender's own directory is worth.
+    /// The newest run and mark that the sender's log records for the asker's data directory (zero if none), and the
+    /// standing of the sender's own directory.
     case directoryKnown(Incarnation, DirectoryStanding)
     /// To the coordinator: APNs says that the channel of this name (`Key.nameBytes`) does not exist.
     case channelLost(name: [UInt8])
@@ -38,7 +38,7 @@ public enum CoordinationMessage: Hashable, Sendable {
     case channelOver(name: [UInt8])
     /// To the owner of the registry: APNs refused a device's token of this kind and app; `fault` 0: it is dead.
     case tokenRefused(kind: UInt8, app: String, address: [UInt8], fault: UInt8)
-    /// To the owner of the registry: APNs has taken something for a device's token that was registered long ago.
+    /// To the owner of the registry: APNs has accepted a push for a device token that was registered long ago.
     case tokenUsed(kind: UInt8, app: String, address: [UInt8])
 
     /// Longest token in bytes.
@@ -49,11 +49,11 @@ public enum CoordinationMessage: Hashable, Sendable {
 public enum DirectoryStanding: UInt8, Hashable, Sendable, CaseIterable {
     /// It is the newest that the cluster has seen of the node.
     case confirmed = 1
-    /// Others are still asked about it.
+    /// The node is still checking the directory with its peers.
     case unconfirmed = 2
-    /// It comes from a backup, and so may those of all others.
+    /// The directory was restored from a backup, and those of all other nodes may have been too.
     case restored = 3
-    /// It is older than the asker knows, and the node has gone on with it: the two have different histories.
+    /// The directory is older than the asker's log records, and the node has kept using it, so their histories differ.
     case diverged = 4
 }
 

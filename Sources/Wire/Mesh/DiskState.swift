@@ -8,10 +8,10 @@ public enum DiskState: UInt8, Hashable, Sendable, CaseIterable {
     case readOnly = 2
     /// Reading or writing gives errors.
     case failing = 3
-    /// A write does not come back.
+    /// A write does not return.
     case hanging = 4
 
-    /// The word of documents and of the command line.
+    /// The name used in status documents and on the command line.
     public var name: String {
         switch self {
         case .well: "ok"

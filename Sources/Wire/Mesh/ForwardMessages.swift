@@ -3,17 +3,17 @@
 public struct Forward: Hashable, Sendable {
     /// The sender's number; comes back with the answer and with receipts.
     public var request: UInt64
-    /// How many nodes have handed it on already; one that has been handed on twice is refused. 128: the sender does not
-    /// reach who answers it, and asks to have it brought there.
+    /// How many nodes have forwarded the request; the gateway limits this. The value 128 means that the sender cannot
+    /// reach the responsible node and asks the receiver to relay the request.
     public var hops: UInt8
     /// The caller's name.
     public var user: [UInt8]
-    /// The session that it came in, so that receipts find back.
+    /// The caller's session, so that receipts can be routed back.
     public var session: UInt64
     /// What is asked.
     public var content: Content
 
-    /// A request in the form in which nobody has to do again what was done.
+    /// The request, in a form that saves the receiver from repeating the sender's inspection.
     public enum Content: Hashable, Sendable {
         /// An event; its payload was inspected.
         case event(InspectedPublish)
@@ -31,13 +31,13 @@ public struct Forward: Hashable, Sendable {
     }
 }
 
-/// What comes back.
+/// An answer or a receipt for a forwarded request.
 public struct Forwarded: Hashable, Sendable {
-    /// The request.
+    /// The number from `Forward.request`.
     public var request: UInt64
     /// The caller's session.
     public var session: UInt64
-    /// Whether it is the answer, after which nothing but receipts comes, or a receipt.
+    /// True for the answer, false for a receipt. Only receipts follow the answer.
     public var isAnswer: Bool
     /// The frames for the producer.
     public var frames: [[UInt8]]

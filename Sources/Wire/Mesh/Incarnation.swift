@@ -1,6 +1,6 @@
 /// Which run of a node a verdict is about, and how often that run has contradicted one.
 public struct Incarnation: Hashable, Comparable, Sendable {
-    /// Highest generation that is taken from anybody. Generations are milliseconds since 1970, and this is beyond the
+    /// The highest generation accepted from a peer. Generations are milliseconds since 1970, and this is beyond the
     /// year 9999.
     public static let generationMax: UInt64 = 1 << 48
 

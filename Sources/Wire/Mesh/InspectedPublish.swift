@@ -1,13 +1,13 @@
 public import LiveActivity
 
-/// A publish that was inspected where it came in, with what was found in its payload. It travels so to the owner of its
-/// name, who has not to read it again.
+/// A publish with the results of inspecting its payload on the node that received it. It is forwarded in this form so
+/// that the owner need not parse it again.
 public struct InspectedPublish: Hashable, Sendable {
-    /// What the producer said.
+    /// The producer's message.
     public var publish: Publish
     /// `aps.event` of the payload.
     public var event: EventKind
-    /// Where stamp and alert lie in it.
+    /// The positions of the stamp and the alert in the payload.
     public var layout: PayloadLayout
     /// `aps.attributes-type`, for a start.
     public var attributesType: [UInt8]

@@ -5,9 +5,9 @@ public struct Member: Hashable, Sendable {
     /// Longest endpoint in bytes.
     public static let endpointBytesMax = 255
 
-    /// Who it is.
+    /// The node's ID.
     public var id: NodeID
-    /// Which run of it.
+    /// The node's current run and refutation count.
     public var incarnation: Incarnation
     /// What the configuration calls it; its certificate carries the same name.
     public var name: String
@@ -25,31 +25,30 @@ public struct Member: Hashable, Sendable {
     public var minor: UInt8
     /// It wants to hand over what it owns and leave for good, or until its next start.
     public var isDraining: Bool
-    /// It reaches its peers but not APNs: others should own what it owns until it does.
+    /// The node reaches its peers but not APNs. Other nodes should own its shards meanwhile.
     public var isCutOff: Bool
-    /// Whether its disk takes writes: if not, others should own what it owns until it does.
+    /// The state of the node's disk. While it cannot write, other nodes should own its shards.
     public var disk = DiskState.well
-    /// Nobody takes a second copy of its changes, because data ports do not answer: others should own what it owns.
+    /// The node cannot replicate its changes, because peers' data ports do not answer. Others should own its shards.
     public var isStranded = false
-    /// It was told that another process has its name, and has been let in nowhere since. Only a `join` says so.
+    /// The node was told that another process has its name, and has not been admitted since. Only `join` carries this.
     public var isTwin = false
-    /// How often this run has marked its data directory: one that has a lower mark than the cluster's log knows is an
-    /// older copy.
+    /// How often this run has marked its data directory. A directory with a lower mark than the cluster's log records
+    /// is an outdated copy.
     public var mark: UInt32 = 0
 
-    /// It answers questions about links, and knows the mark of those that are stranded. Others would refuse frames that
-    /// say so.
+    /// Whether the node understands link probes and `isStranded`. Older nodes would refuse frames that contain them.
     public var knowsLinks: Bool { minor >= 1 }
 
-    /// It lives and cannot serve what it owns.
+    /// The node is alive but cannot serve its shards.
     public var isHindered: Bool { isCutOff || isStranded || disk != .well }
 
-    /// It leaves for good: others get its copies, then it is removed. Its mark is that it drains with weight 0, which
-    /// nodes of every version understand and which `drain` says of nobody else.
+    /// The node is leaving for good: its copies move to other nodes, and then it is removed. This is encoded as
+    /// draining with weight 0, which every version understands and which `drain` produces in no other case.
     public var isLeaving: Bool { isDraining && weight == 0 }
 
-    /// Says that it hands over what it owns, for good or until its next start. In the latter case a member of weight 0
-    /// has nothing to say: it is given no shards anyway.
+    /// Marks the member as draining, for good or until its next start. A member of weight 0 is not marked for a
+    /// temporary drain: it has no shards anyway, and the mark would mean `isLeaving`.
     public mutating func drain(forGood: Bool) {
         if forGood { weight = 0 }
         isDraining = forGood || weight > 0
@@ -99,14 +98,14 @@ public struct Member: Hashable, Sendable {
 public enum MemberState: UInt8, Hashable, Sendable, CaseIterable {
     /// It answers.
     case alive = 1
-    /// Somebody got no answer; it may refute.
+    /// A probe went unanswered. The node may refute the suspicion.
     case suspect = 2
     /// It did not refute in time. Not final.
     case dead = 3
-    /// It said that it goes.
+    /// The node announced that it is leaving.
     case left = 4
 
-    /// The word of the command line.
+    /// The name shown on the command line.
     public var name: String {
         switch self {
         case .alive: "alive"

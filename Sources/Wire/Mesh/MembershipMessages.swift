@@ -37,25 +37,25 @@ public struct MemberRow: Hashable, Sendable {
 
 /// The messages of membership (SWIM).
 public enum MembershipMessage: Hashable, Sendable {
-    /// Are you there?
+    /// Probes whether the receiver is alive.
     case ping(sequence: UInt32, Gossip)
-    /// Yes; `sequence` is the ping's.
+    /// Answers a ping and echoes its `sequence`.
     case ack(sequence: UInt32, Gossip)
-    /// Ask `node` for me, and tell me its answer under my sequence.
+    /// Asks the receiver to ping `node` and relay the ack with this `sequence`.
     case pingRequest(sequence: UInt32, node: NodeID, Gossip)
-    /// I asked and have not heard yet: I am well, it may not be.
+    /// The target of a `pingRequest` has not answered yet. This shows the requester that the relay itself is reachable.
     case nack(sequence: UInt32)
     /// News outside of probes.
     case gossip(Gossip)
-    /// Everything the sender knows; `wantsReply` asks for the same. `isReply` answers one.
+    /// The sender's full member list. Unless `isReply` is set, the receiver answers with its own.
     case exchange(rows: [MemberRow], isReply: Bool, Gossip)
-    /// I want in; sent to an address of the configuration. The answer is an exchange or a `refused`.
+    /// Asks to join the cluster; sent to a configured address. The answer is `exchange` or `refused`.
     case join(clusterName: String, Member)
-    /// Not here: another cluster's name or identity, or a living node of the same name.
+    /// Refuses a node, for example because it belongs to another cluster or a live node has the same name.
     case refused(code: RefusalReason, detail: String)
-    /// I go.
+    /// The sender is leaving.
     case leave(Incarnation)
-    /// You speak to a generation of me that is over: this is me.
+    /// A frame was addressed to a past generation of the sender. This carries the sender's current description.
     case wrongGeneration(Member)
 }
 
@@ -71,6 +71,6 @@ public enum RefusalReason: UInt8, Hashable, Sendable, CaseIterable {
     case removed = 4
     /// The mesh protocol's major version differs.
     case otherVersion = 5
-    /// Another process is this node, with the same data directory or a copy of it, and lives.
+    /// Another live process is running as this node, with the same data directory or a copy of it.
     case running = 6
 }

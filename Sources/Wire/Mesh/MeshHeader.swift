@@ -1,4 +1,4 @@
-/// Stands at the beginning of every mesh frame.
+/// The header at the start of every mesh frame.
 public struct MeshHeader: Hashable, Sendable {
     /// Major version of the mesh protocol; frames of another one are refused.
     public static let major: UInt8 = 1

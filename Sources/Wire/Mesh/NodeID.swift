@@ -1,4 +1,4 @@
-/// What a node is: 16 random bytes made with its data directory. A wiped directory is another node.
+/// A node's identity: 16 random bytes created with its data directory. Wiping the directory makes it a new node.
 public struct NodeID: Hashable, Comparable, Sendable {
     /// Bytes of the identifier.
     public static let byteCount = 16

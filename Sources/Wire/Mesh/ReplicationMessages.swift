@@ -40,13 +40,13 @@ public struct ShardRow: Hashable, Sendable {
     }
 }
 
-/// The messages between the replicas of shards, on the data plane. Everything of one sender arrives in order or not at
-/// all; what is lost is found by watermarks.
+/// The messages between the replicas of shards, on the data plane. One sender's messages arrive in order but may be
+/// lost; watermarks reveal the gaps.
 public enum ReplicationMessage: Hashable, Sendable {
-    /// The owner's changes of one of its batches that concern the receiver. `stream` grows by one from each of these
-    /// messages to the next of the same sender run to the same receiver.
+    /// The changes in one of the owner's batches that concern the receiver. `stream` numbers these messages
+    /// consecutively, per sender run and receiver.
     case copies(stream: UInt64, sections: [CopySection])
-    /// Everything up to `stream` is durable, but for what was refused, each with the receiver's watermark and promise.
+    /// Everything up to `stream` is durable, except the refused sections.
     case copied(stream: UInt64, refused: [CopyRefusal])
     /// New owners ask for promises.
     case promise([PromiseRequest])
@@ -57,11 +57,11 @@ public enum ReplicationMessage: Hashable, Sendable {
     case rows(RowsPiece)
     /// A piece was taken; after the last one the rows up to `to` are durable.
     case rowsTaken(shard: UInt16, epoch: UInt64, piece: UInt32, to: ShardVersion)
-    /// Send me what I lack: a replica or learner to the owner, or a new owner to whoever is ahead.
+    /// Requests missing rows: a replica or learner asks the owner, or a new owner asks a replica that is ahead.
     case rowsWanted([RowsRequest])
     /// Count and hash of whole shards at a watermark.
     case digests([ShardDigest])
-    /// Whether messages get through both ways; the padding makes a large one.
+    /// Probes whether the data link works in both directions. The padding tests large messages.
     case linkAsked(number: UInt64, padding: [UInt8])
     /// The answer, as large as the question.
     case linkHeard(number: UInt64, padding: [UInt8])
@@ -71,9 +71,9 @@ public enum ReplicationMessage: Hashable, Sendable {
 public struct CopySection: Hashable, Sendable {
     /// Which shard.
     public var shard: UInt16
-    /// The change.
+    /// The version of this change.
     public var version: ShardVersion
-    /// The change before it; the receiver must stand there.
+    /// The preceding version, which the receiver's watermark must match.
     public var previous: ShardVersion
     /// Tombstones up to this change may be forgotten.
     public var purge: ShardVersion
@@ -96,7 +96,7 @@ public struct CopySection: Hashable, Sendable {
 public struct CopyRefusal: Hashable, Sendable {
     /// Which shard.
     public var shard: UInt16
-    /// Where the refuser stands.
+    /// The latest version that the refusing replica has.
     public var watermark: ShardVersion
     /// The highest epoch it has promised.
     public var promised: UInt64
@@ -109,7 +109,7 @@ public struct CopyRefusal: Hashable, Sendable {
     }
 }
 
-/// A new owner asks one replica.
+/// A new owner asks a replica to promise that it will refuse changes from earlier epochs.
 public struct PromiseRequest: Hashable, Sendable {
     /// Which shard.
     public var shard: UInt16
@@ -123,15 +123,15 @@ public struct PromiseRequest: Hashable, Sendable {
     }
 }
 
-/// What a replica says to a new owner.
+/// A replica's answer to a `PromiseRequest`.
 public struct PromiseAnswer: Hashable, Sendable {
     /// Which shard.
     public var shard: UInt16
-    /// The epoch that is promised: the one asked for, or a higher one, which means no.
+    /// The promised epoch. One higher than the requested epoch means that the request is refused.
     public var epoch: UInt64
-    /// Where it stands.
+    /// The latest version that the replica has.
     public var watermark: ShardVersion
-    /// Whether its table counts: false while it is a learner that was never synced.
+    /// Whether the replica's copy is usable; false for a learner that was never synced.
     public var isValid: Bool
 
     /// Makes an answer.
@@ -143,13 +143,13 @@ public struct PromiseAnswer: Hashable, Sendable {
     }
 }
 
-/// Who is behind asks for rows.
+/// A request for rows from a node that is behind.
 public struct RowsRequest: Hashable, Sendable {
     /// Which shard.
     public var shard: UInt16
     /// The epoch in which the asker is replica, learner or new owner.
     public var epoch: UInt64
-    /// Where it stands.
+    /// The latest version that the asker has.
     public var watermark: ShardVersion
 
     /// Makes a request.
@@ -160,24 +160,25 @@ public struct RowsRequest: Hashable, Sendable {
     }
 }
 
-/// Rows on their way to one that is behind.
+/// One piece of a row transfer to a node that is behind.
 public struct RowsPiece: Hashable, Sendable {
-    /// Aim for the bytes of one piece.
+    /// The target size of a piece, in bytes.
     public static let bytesWanted = 65_536
 
     /// Which shard.
     public var shard: UInt16
     /// The sender's epoch.
     public var epoch: UInt64
-    /// Where the receiver stood.
+    /// The receiver's watermark before the transfer.
     public var from: ShardVersion
-    /// Where it stands after the last piece.
+    /// The receiver's watermark after the last piece.
     public var to: ShardVersion
-    /// What the owner's epoch began on: a watermark of an earlier epoch above it holds changes that never were.
+    /// The version on which the owner's epoch began. A replica whose watermark is above it but in an earlier epoch has
+    /// changes that are not part of the shard's history.
     public var base: ShardVersion
     /// All rows of the shard, not only those above `from`.
     public var isWhole: Bool
-    /// From 0.
+    /// The number of this piece, from 0.
     public var piece: UInt32
     /// Whether it is the last.
     public var isLast: Bool

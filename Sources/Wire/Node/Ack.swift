@@ -1,4 +1,4 @@
-/// `ack`: the event is accepted and on so many disks; it or a newer one of its key will reach APNs.
+/// `ack`: the event is accepted and stored on `copies` disks. It or a newer event for its key will reach APNs.
 public struct Ack: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "ack"
 

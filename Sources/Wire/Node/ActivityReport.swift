@@ -66,7 +66,7 @@ public struct TokenView: Hashable, Sendable {
     public var device: String
     /// When it was registered, in milliseconds since 1970.
     public var registeredAtMilliseconds: Int64
-    /// It has not yet had the state that it was to get when it registered.
+    /// The token has not yet been sent the state that was due when it registered.
     public var isBehind: Bool
     /// Why nothing is sent to it: `wrong-environment` or `wrong-topic`; empty when it is in use.
     public var quarantine: String

@@ -12,19 +12,19 @@ public struct ChannelDescription: Hashable, Sendable {
         case deleted
         /// APNs refused; the reason says why.
         case failed
-        /// It is in use here, and APNs does not have it.
+        /// The catalogue has the channel, but APNs does not.
         case missing
-        /// APNs has it, and no name here does.
+        /// APNs has the channel, but no name in the catalogue refers to it.
         case unknown
     }
 
-    /// Our name; for an unknown one that of which it was the channel before, or empty.
+    /// Our name for the channel. For an `unknown` channel, its former name if it had one, or else empty.
     public var channel: String
     /// Where it is in its life.
     public var state: State
     /// Apple's name, base64: what an app subscribes to. Empty until there is one.
     public var channelID: String
-    /// What APNs keeps for offline devices; of an unknown one it is not known.
+    /// What APNs keeps for offline devices; meaningless for an `unknown` channel.
     public var storage: ChannelRequest.Storage
     /// Why it failed, or what an operator should know of it; empty otherwise.
     public var reason: String
@@ -71,12 +71,12 @@ public struct ChannelsAnswer: Hashable, Sendable, HeaderCoded {
     public var action: ChannelRequest.Action
     /// The app.
     public var app: String
-    /// One, or for `list` at most 500 in the order of their names' bytes, for `reconcile` of their IDs'.
+    /// One channel, or up to 500 sorted bytewise: by name for `list`, by ID for `reconcile`.
     public var channels: [ChannelDescription]
     /// Whether there are more after the last one.
     public var more: Bool
-    /// For `reconcile`: creates that APNs did not answer since the coordinator began. So many of the unknown channels
-    /// may be ours.
+    /// For `reconcile`: how many create requests APNs has left unanswered since the coordinator started. Up to that
+    /// many of the unknown channels may be ours.
     public var unansweredCreates: Int
 
     /// Makes the message.

@@ -8,7 +8,7 @@ public struct EventReport: Hashable, Sendable {
         public var reached: UInt32 = 0
         /// For how many a newer event took its place.
         public var superseded: UInt32 = 0
-        /// For how many it was of no more use.
+        /// For how many it expired before it was sent.
         public var expired: UInt32 = 0
         /// For how many APNs refused it.
         public var failed: UInt32 = 0

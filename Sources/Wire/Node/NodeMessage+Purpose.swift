@@ -1,12 +1,12 @@
-/// What the frames of another node are for. The rest of them is not read: most are passed on as they are.
+/// Classifies messages from another node without decoding them fully, since most are relayed unchanged.
 extension NodeMessage {
-    /// Whether they are a receipt, which may come unasked.
+    /// Whether the frames are a receipt, which may arrive unsolicited.
     public static func isReceipt(_ frames: [[UInt8]]) -> Bool { purpose(frames)?.command == "receipt" }
 
-    /// Whether they answer the request of this number, and tell the caller nothing else.
+    /// Whether the frames answer request `sequence` and are neither a receipt nor a session message.
     public static func isAnswer(_ frames: [[UInt8]], to sequence: Int64) -> Bool {
         guard let purpose = purpose(frames), purpose.sequence == sequence else { return false }
-        // These are a node's word about itself and its own sessions.
+        // A peer must not pass off receipts, or messages about the caller's session, as answers.
         return !["receipt", "credit", "ready", "goaway", "bye", "pong"].contains(purpose.command)
     }
 

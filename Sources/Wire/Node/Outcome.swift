@@ -2,7 +2,7 @@
 public enum Outcome: String, Sendable, CaseIterable {
     /// Stored; not yet handed to APNs.
     case accepted
-    /// APNs answered 200; nobody can know more.
+    /// APNs answered 200. It does not report whether devices received the event.
     case apnsAccepted = "apns_accepted"
     /// A newer event of its key took its place before it was sent.
     case superseded

@@ -10,9 +10,9 @@ public struct Ready: Hashable, Sendable, HeaderCoded {
     public var software: String
     /// The cluster's UUID; empty when the node has none yet.
     public var cluster: String
-    /// Who the node takes the sender for: the name in its certificate; empty without CURVE.
+    /// The authenticated name from the client's certificate; empty without CURVE.
     public var producer: String
-    /// `producer`, `admin` or `node`.
+    /// The role of the client's certificate, such as `producer`, `reader` or `admin`.
     public var role: String
     /// How many publishes may be unanswered, 0…65535.
     public var credit: Int

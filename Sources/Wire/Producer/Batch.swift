@@ -65,7 +65,7 @@ public struct Batch: Hashable, Sendable {
         return header.bytes
     }
 
-    /// The frames of the items that can be written: all that this side made.
+    /// The frames of the valid items. In a locally built batch, all items are valid.
     var itemFrames: [[UInt8]] {
         var frames: [[UInt8]] = []
         for case .success(let message) in items { frames += message.frames().dropFirst() }

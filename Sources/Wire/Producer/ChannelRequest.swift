@@ -14,7 +14,7 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
         case show
         /// Lists where APNs and the catalogue differ; changes nothing. Admin.
         case reconcile
-        /// Deletes a channel that APNs has and no name, by its ID. Admin.
+        /// Deletes, by ID, a channel that exists at APNs but has no name in the catalogue. Admin.
         case discard
         /// Gives a name a channel that it had before, by its ID. Admin.
         case restore
@@ -87,7 +87,7 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
         limit = try header.integer("limit", in: 1...Int64(ProducerProtocol.channelsPerAnswerMax)).map { Int($0) }
     }
 
-    /// APNs takes no other ID, however often it is asked.
+    /// APNs only accepts base64 IDs, so retrying with any other ID would be futile.
     private static func isBase64(_ text: String) -> Bool {
         var digits: [UInt8] = Array(text.utf8)
         guard digits.count % 4 == 0 else { return false }

@@ -6,7 +6,7 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
     public enum Subject: Hashable, Sendable {
         /// How the node is, and what it knows of its cluster.
         case status
-        /// Who owns and keeps which shard; with a key also where that one lies.
+        /// The owner and replicas of each shard and, if a target is given, which shard it belongs to.
         case shards(of: Target?)
         /// What the node remembers of an event's way.
         case trace(EventID)
@@ -14,10 +14,10 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
         case keys(of: String)
         /// The names whose devices have lacked their newest state for longest, and what each waits for.
         case waiting
-        /// Names that hold a text. A node looks at some at a time: `after` is where it stopped.
+        /// The names that contain a text. The node scans in pages; `after` is where the previous page ended.
         case names(holding: String, after: Int64)
-        /// Everything about a name that may be seen, and what its devices showed `at` a time in milliseconds since
-        /// 1970. Its owner answers, whoever is asked.
+        /// The visible details of a name, and what its devices showed `at` a time in milliseconds since 1970. The
+        /// request is forwarded to the name's owner.
         case name(Target, at: Int64? = nil)
         /// What is known of a token, a user or a device.
         case phone(String)
@@ -33,7 +33,7 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
     public var subject: Subject
     /// The name of the node that is to answer; nil: the one that is asked.
     public var node: String?
-    /// Whether what phones show is wanted too. Nodes drop it for callers that may not see it.
+    /// Whether to include payloads. Nodes ignore this for callers that may not see them.
     public var wantsPayloads = false
 
     /// Makes the message.

@@ -7,7 +7,7 @@ public struct MemberRemoval: Hashable, Sendable, HeaderCoded {
     public var sequence: Int64
     /// Name of the member.
     public var node: String
-    /// Whether it may have had the only copies of something.
+    /// Whether to remove the member even if it may hold the only copies of some data.
     public var acceptsLoss: Bool
 
     /// Makes the message; `CarillonProducer` sets the number itself.

@@ -28,9 +28,9 @@ public enum ProducerMessage: Hashable, Sendable {
     case bye(sequence: Int64)
     /// Reader or admin: asks for a document about the node: its status, its shards, an event's way.
     case nodeStatus(DocumentQuery)
-    /// Admin: accepts that what the missing copies of stuck shards had is lost.
+    /// Admin: accepts the loss of the data in stuck shards' missing copies.
     case recover(ShardRecovery)
-    /// Admin: says that a member does not come back.
+    /// Admin: removes a member that will never return.
     case remove(MemberRemoval)
     /// Admin: asks the node to read its configuration again.
     case reload(Reload)

@@ -28,7 +28,7 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
     public var user: String
     /// For a `start`: the device on which the activity starts; empty: every device of the user.
     public var device: String
-    /// For a `start`: where no activity can be had, its alert goes to the device's ordinary token.
+    /// For a `start`: if no activity can be started, the alert is sent to the device's ordinary token.
     public var fallback: Bool
     /// Whether receipts are wanted for this event.
     public var receipts: Bool
@@ -77,7 +77,7 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         expiresAtMilliseconds = try header.integer("expires_at_ms", in: 0...Int64.max)
         receipts = try header.flag("receipts")
         begin = try header.flag("begin")
-        // Looked for only where they mean something: most events start nothing.
+        // These members only apply to starts, so other events skip the look-ups.
         user = ""
         device = ""
         fallback = false

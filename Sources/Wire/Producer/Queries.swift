@@ -82,7 +82,7 @@ public struct ActivityQuery: Hashable, Sendable, HeaderCoded {
     }
 }
 
-/// `forget`: everything known of a name goes, answered by `registered`.
+/// `forget`: deletes everything known about a name; answered by `registered`.
 public struct Forget: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "forget"
 

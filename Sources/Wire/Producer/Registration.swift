@@ -32,8 +32,8 @@ public struct Registration: Hashable, Sendable {
     public var attributesType: String
     /// The caller's name for the user; empty when not told.
     public var user: String
-    /// The caller's name for the device; a new token of the same user and device replaces the old one. Empty when not
-    /// told, which only an update token may.
+    /// The caller's name for the device; a new token of the same user and device replaces the old one. It may be empty
+    /// only for an update token.
     public var device: String
     /// For `unregister` of an update token: why; nil when not told.
     public var reason: Reason?

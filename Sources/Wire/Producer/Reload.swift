@@ -5,7 +5,7 @@ public struct Reload: Hashable, Sendable, HeaderCoded {
 
     /// Echoed by the answer.
     public var sequence: Int64
-    /// Only say what would come of it.
+    /// Report what the reload would do, without applying it.
     public var isTrial: Bool
 
     /// Makes the message; `CarillonProducer` sets the number itself.

@@ -1,19 +1,19 @@
-/// What a request asks of its sender. Each request asks for exactly one, and each role has some: the whole of who may
-/// send what. Which apps and names are a producer's, the configuration says.
+/// The permission that a request needs. Each request needs exactly one, and each role has a set of them. The
+/// configuration separately limits which apps and names a producer may use.
 public enum Right: Hashable, Sendable, CaseIterable {
     /// To have a session. The requests of a batch are judged one by one.
     case speak
-    /// To see how the cluster is and what waits. Nothing that it gives is a whole token, payloads need a right of their
-    /// own, and it changes nothing.
+    /// To read the cluster's status and queues. This changes nothing and reveals no complete token; payloads need a
+    /// separate permission.
     case look
     /// To publish, register and ask, and to make and delete channels.
     case publish
-    /// To decide for everybody: about lost data, members, and channels that have no name.
+    /// To make cluster-wide decisions about lost data, members, and channels that have no name.
     case administer
 }
 
 extension ProducerMessage {
-    /// What a sender needs for it.
+    /// The right needed to send this message.
     public var right: Right {
         switch self {
         case .hello, .batch, .ping, .bye: .speak

@@ -1,5 +1,5 @@
-/// `shard-recover`: an admin accepts that what the missing copies of stuck shards had is lost; answered by
-/// `node-status` with a document that says which shards it counts for.
+/// `shard-recover`: an admin accepts the loss of the data in stuck shards' missing copies. It is answered by
+/// `node-status` with a document that lists the affected shards.
 public struct ShardRecovery: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "shard-recover"
 
@@ -17,7 +17,7 @@ public struct ShardRecovery: Hashable, Sendable, HeaderCoded {
     init(_ header: inout HeaderReader) throws(WireFault) {
         sequence = try header.requireSequence()
         shard = try header.integer("shard", in: 0...Int64(Shard.registry)).map { UInt16($0) }
-        // Said in so many words, so that no other request becomes this one by an unknown member.
+        // Unknown members are ignored, so require explicit consent: no request may accept a loss by accident.
         guard try header.flag("accept_loss") else { throw header.fault("accept_loss", "must be true") }
     }
 

@@ -1,3 +1,4 @@
+/// The mesh encoding of the charter.
 extension Charter {
     /// Most voters.
     public static let votersMax = 15

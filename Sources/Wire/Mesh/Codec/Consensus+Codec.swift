@@ -1,3 +1,4 @@
+/// The mesh encoding of Raft messages.
 extension ConsensusMessage {
     /// Most entries of one message.
     public static let entriesMax = 4096

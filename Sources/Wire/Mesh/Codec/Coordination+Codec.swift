@@ -1,3 +1,4 @@
+/// The mesh encoding of messages between members and the coordinator.
 extension Progress: MeshCoded {
     /// Most entries of each list: all shards, the registry among them.
     public static let shardsMax = Int(Shard.count) + 1

@@ -1,3 +1,4 @@
+/// The mesh encoding of replicated changes and their refusals.
 extension CopySection: MeshCoded {
     /// Most rows of a section.
     public static let rowsMax = 65_536

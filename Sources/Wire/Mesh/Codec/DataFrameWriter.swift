@@ -2,8 +2,8 @@
 ///
 /// Keeps its memory from frame to frame; each message is counted, then written once into the frame.
 public struct DataFrameWriter: Sendable {
-    /// A frame with so many bytes is full: it is encrypted while others wait. A single message may be larger. Two of
-    /// the pieces in which sockets carry it (`MeshPort`).
+    /// The size at which a frame is full, kept small because encrypting it delays other traffic. It equals two of
+    /// `MeshPort`'s ZeroMQ frames. A single message may be larger.
     public static let bytesWanted = 2 * 65_280
 
     /// What became of a message.

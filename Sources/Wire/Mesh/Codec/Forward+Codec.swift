@@ -1,3 +1,4 @@
+/// The mesh encoding of forwarded requests and their answers.
 extension Forward: MeshCoded {
     /// Longest name of a caller in bytes.
     public static let userBytesMax = 255

@@ -1,11 +1,12 @@
 import LiveActivity
 
+/// The mesh encoding of a forwarded event.
 extension InspectedPublish: MeshCoded {
     init(_ reader: inout MeshReader) throws(MeshProblem) {
         let sequence = try reader.signed()
         let target = try reader.target()
         let activity = try reader.flag() ? try reader.target() : nil
-        // What a session refuses no other node may bring: the second name is an activity's.
+        // Apply the producer protocol's rule to peers too: two names must be a channel and then an activity.
         guard activity == nil || target.name.kind == .channel && activity?.name.kind == .activity else {
             throw .outOfRange
         }
@@ -30,7 +31,7 @@ extension InspectedPublish: MeshCoded {
             stampOffset: try reader.short(), stampLength: try reader.short(), stampInsertion: try reader.choice(),
             alertOffset: try reader.short(), alertLength: try reader.short())
         publish.payload = try reader.longString(limit: ProducerProtocol.payloadBytesMax)
-        // Whoever puts the stamp in trusts the layout.
+        // The code that inserts the stamp trusts these offsets.
         guard layout.fits(payloadBytes: publish.payload.count) else { throw .outOfRange }
         self.publish = publish
     }

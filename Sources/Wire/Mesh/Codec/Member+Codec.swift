@@ -1,3 +1,4 @@
+/// The mesh encoding of members and of gossip about them.
 extension Incarnation: MeshCoded {
     init(_ reader: inout MeshReader) throws(MeshProblem) {
         self.init(generation: try reader.long(), counter: try reader.word())
@@ -9,7 +10,7 @@ extension Incarnation: MeshCoded {
     }
 }
 
-/// Members stand behind their length, since what a node says of itself is what grows first.
+/// A member is length-prefixed, because it is the structure most likely to gain fields in later versions.
 extension Member: MeshCoded {
     init(_ reader: inout MeshReader) throws(MeshProblem) {
         self = try reader.nested { (reader) throws(MeshProblem) in try Member(fields: &reader) }

@@ -1,3 +1,4 @@
+/// The mesh encoding of SWIM messages.
 extension MembershipMessage {
     /// Most rows of an exchange.
     public static let rowsMax = 4096

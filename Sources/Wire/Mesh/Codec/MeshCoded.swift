@@ -1,6 +1,6 @@
 import Codes
 
-/// A value that stands in mesh messages.
+/// A value that can be encoded in mesh messages.
 protocol MeshCoded {
     /// Reads what `write` has written.
     init(_ reader: inout MeshReader) throws(MeshProblem)
@@ -16,7 +16,7 @@ extension MeshCoded {
         return size.count
     }
 
-    /// The bytes of `write`, behind `form`.
+    /// The format number `form`, followed by the bytes of `write`.
     func encoded(form: UInt8) -> [UInt8] {
         let size = 1 + byteCount
         return [UInt8](unsafeUninitializedCapacity: size) { memory, count in
@@ -27,7 +27,7 @@ extension MeshCoded {
         }
     }
 
-    /// Reads the bytes of `encoded`, all of them.
+    /// Decodes the output of `encoded`. Trailing bytes are an error.
     static func decode(_ bytes: [UInt8], form: UInt8, field: StaticString) -> Result<Self, WireFault> {
         bytes.withUnsafeBytes { bytes in
             var reader = MeshReader(bytes, skipsRest: false)

@@ -1,5 +1,6 @@
 import Codes
 
+/// The mesh encoding of the frame header.
 extension MeshHeader {
     /// The first bytes of every mesh frame.
     static let magic: [UInt8] = Array("CRM".utf8)

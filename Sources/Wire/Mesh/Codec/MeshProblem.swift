@@ -8,12 +8,12 @@ enum MeshProblem: Error {
     case trailing
     /// A count or length is above its bound.
     case tooLong
-    /// A number that names nothing.
+    /// A value outside its valid range.
     case outOfRange
     /// Text that is no UTF-8.
     case badText
 
-    /// The same for people; `field` is the kind of the message.
+    /// The problem as a readable fault; `field` is the kind of the message.
     func fault(in field: StaticString) -> WireFault {
         switch self {
         case .short: WireFault(.malformed, "ends early", field: field.description)

@@ -60,7 +60,7 @@ struct MeshReader {
 
     // MARK: Bytes and text
 
-    /// The next `count` bytes, uncopied; only for use before the reader's bytes go.
+    /// The next `count` bytes without a copy, valid as long as the reader's buffer.
     mutating func raw(_ count: Int) throws(MeshProblem) -> UnsafeRawBufferPointer {
         let place = try advance(count)
         return UnsafeRawBufferPointer(rebasing: bytes[place..<place + count])
@@ -110,7 +110,7 @@ struct MeshReader {
         return elements
     }
 
-    /// Fields behind a two-byte length, to which a later version may append.
+    /// Length-prefixed fields (two-byte length), to which a later version may append.
     mutating func nested<Value>(
         _ body: (inout MeshReader) throws(MeshProblem) -> Value
     ) throws(MeshProblem) -> Value {

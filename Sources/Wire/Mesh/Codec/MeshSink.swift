@@ -18,7 +18,7 @@ extension MeshSink {
         long(value.low)
     }
 
-    /// A string with a two-byte length; what is longer is cut, and its sender is at fault.
+    /// Writes a string with a two-byte length. Callers must keep it within 65,535 bytes, or it is truncated.
     mutating func string(_ value: [UInt8]) {
         let count = min(value.count, Int(UInt16.max))
         short(UInt16(count))
@@ -40,14 +40,14 @@ extension MeshSink {
         }
     }
 
-    /// A list with a two-byte count; elements beyond 65,535 are left out, and the sender is at fault.
+    /// Writes a list with a two-byte count. Callers must keep it within 65,535 elements, or it is truncated.
     mutating func list<Element>(_ elements: [Element], _ body: (Element, inout Self) -> Void) {
         let count = min(elements.count, Int(UInt16.max))
         short(UInt16(count))
         for element in elements.prefix(count) { body(element, &self) }
     }
 
-    /// Fields behind a two-byte length, to which a later version may append.
+    /// Length-prefixed fields (two-byte length), to which a later version may append.
     mutating func nested(_ count: (inout ByteCount) -> Void, _ body: (inout Self) -> Void) {
         var size = ByteCount()
         count(&size)

@@ -1,4 +1,4 @@
-/// The messages of a plane are those of its families; a kind says which.
+/// Dispatches the coding of a plane's messages to the message family that their kind belongs to.
 extension ControlMessage: MeshMessage {
     var kind: MeshKind {
         switch self {

@@ -1,10 +1,11 @@
+/// The mesh encoding of replication messages.
 extension ReplicationMessage {
     /// Most sections, refusals, requests, answers or digests of one message: twice the shards.
     public static let sectionsMax = 2 * (Int(Shard.count) + 1)
     /// Begin a new `copies` message when the sections of one have reached so many bytes: a frame is encrypted at one
     /// go, and everything else waits for that.
     public static let copiesBytesWanted = 262_144
-    /// Most bytes that make a question about a link larger.
+    /// Most padding bytes in a link probe.
     public static let paddingMax = 16_384
 }
 

@@ -1,3 +1,4 @@
+/// The mesh encoding of shard rows and versions.
 extension ShardRow {
     /// Longest key in bytes.
     public static let keyBytesMax = 65_535
@@ -23,7 +24,7 @@ extension MeshReader {
         return shard
     }
 
-    /// Rows behind a four-byte count, all of `version` or each with its own.
+    /// Reads a four-byte count and the rows. If `version` is nil, each row carries its own.
     mutating func rows(limit: Int, version: ShardVersion?) throws(MeshProblem) -> [ShardRow] {
         let count = Int(try word())
         guard count <= limit else { throw .tooLong }

@@ -1,3 +1,4 @@
+/// The mesh encoding of promises, row transfers and digests.
 extension PromiseRequest: MeshCoded {
     init(_ reader: inout MeshReader) throws(MeshProblem) {
         self.init(shard: try reader.shard(), epoch: try reader.long())

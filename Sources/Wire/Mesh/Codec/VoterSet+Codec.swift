@@ -1,3 +1,4 @@
+/// The mesh encoding of the voter set.
 extension VoterSet {
     /// Most voters.
     public static let votersMax = Charter.votersMax
