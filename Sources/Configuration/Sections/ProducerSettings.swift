@@ -103,7 +103,7 @@ public struct ProducerLimits: Sendable, Hashable {
     /// Most HTTP requests under way and open event streams.
     public var httpRequests = 256
     /// Connections made in a minute over a long time.
-    public var connectionsPerMinute = 120
+    public var connectionsPerMinute = 60
     /// Requests in a second.
     public var requestsPerSecond = 50_000
     /// Most bytes that have come and were not read.
@@ -119,6 +119,13 @@ public struct ProducerLimits: Sendable, Hashable {
 
     /// With every default.
     public init() {}
+
+    /// For admins, readers and nodes. Each command of an operator's script makes a connection, so they may make more.
+    public static let operators: ProducerLimits = {
+        var limits = ProducerLimits()
+        limits.connectionsPerMinute = 120
+        return limits
+    }()
 
     /// For those who have no name, where there are no certificates.
     public static let unlimited: ProducerLimits = {

@@ -106,11 +106,11 @@ struct ProducerBook {
         }
     }
 
-    func limits(of name: String) -> ProducerLimits { settings[name] ?? ProducerLimits() }
+    func limits(of name: String) -> ProducerLimits { settings[name] ?? .operators }
 
     private mutating func with<Result>(_ name: String, _ body: (inout Account) -> Result) -> Result {
         let settings = settings
-        return body(&accounts[name, default: Account(settings[name] ?? ProducerLimits())])
+        return body(&accounts[name, default: Account(settings[name] ?? .operators)])
     }
 
     // MARK: Connections

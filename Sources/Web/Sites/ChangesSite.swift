@@ -110,6 +110,7 @@ final class ChangesSite {
     /// Polls every followed name. `isStill` says whether a follower is still authorized. With `isPulse`, streams send a
     /// keep-alive so that both sides notice a lost connection.
     func look(now: Int64, isPulse: Bool, _ isStill: (TokenTable.Owner, HTTPExchange) -> Bool) {
+        if isPulse { questions = questions.filter { all[$0.value] != nil } }
         for (subject, followed) in all {
             for follower in followed.followers {
                 guard let stream = follower.stream else { continue }

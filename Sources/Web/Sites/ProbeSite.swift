@@ -78,8 +78,9 @@ final class ProbeSite: HTTPHandler {
     /// The core has written its status.
     func take(_ number: Int64, _ bytes: [UInt8]) {
         if statusNumber == number { statusNumber = nil }
+        // If the document cannot be read the probes stay, and `look` fails them.
+        guard let document = try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 16 << 20)) else { return }
         let waiting = questions.removeValue(forKey: number) ?? []
-        guard let document = try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 1 << 20)) else { return }
         status = (document, Clock.bootMilliseconds())
         for question in waiting { question.exchange.answer(answer(question.probe, document)) }
     }
