@@ -179,7 +179,7 @@ let benchmarks: [Target] =
     Context.environment["CARILLON_BENCHMARKS"] == nil
     ? []
     : [
-        .target(name: "CBaseline", path: "Benchmarks/CBaseline"),
+        .target(name: "CBaseline", path: "Tests/Benchmarks/CBaseline"),
         .executableTarget(
             name: "carillon-bench",
             dependencies: [
@@ -187,7 +187,7 @@ let benchmarks: [Target] =
                 "Messaging", "HTTP2", "Storage", "APNs", "SimulatedAPNs", "APNsSimulator", "CarillonClient",
                 "LocalCluster", "Web", "CLinux", "COpenSSL", "CBaseline",
             ],
-            path: "Benchmarks/carillon-bench", swiftSettings: strict),
+            path: "Tests/Benchmarks/carillon-bench", swiftSettings: strict),
     ]
 
 let package = Package(

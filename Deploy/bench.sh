@@ -1,12 +1,15 @@
 #!/usr/bin/env bash
 # Installs what is missing, builds Carillon and its benchmarks and runs them. Arguments go to
-# `carillon-bench`, for example `acks --rounds 9` or `delivery -o json`; without arguments the closing figures
-# are measured, in about half an hour.
+# `carillon-bench`, for example `goals`, `goals memory --scale 10` or `delivery -o json`. Without arguments all
+# benchmarks run, which takes more than half an hour, and the table of goals comes last.
 source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
 
 stage "packages"
 need_swift
 need_packages "${build_packages[@]}" "${bench_packages[@]}"
+if [ "${1:-goals}" = goals ]; then
+    need_packages "${goal_packages[@]}" || echo "not installed: the comparisons with Redis will be skipped"
+fi
 
 stage "release build"
 export CARILLON_BENCHMARKS=1
@@ -30,6 +33,7 @@ stage "storage"
 directory="$(mktemp -d)"
 "$bench" storage "$directory" || failed+=(storage)
 rmdir "$directory"
+measure goals
 stage "done"
 if [ ${#failed[@]} -gt 0 ]; then
     echo "goals missed or not run: ${failed[*]}" >&2

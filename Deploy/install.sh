@@ -14,6 +14,8 @@ test_packages=(python3 python3-venv sqlite3 curl nghttp2-client nghttp2-server i
 python_packages=('pyzmq>=26,<28' 'aioapns>=4,<5' 'h2>=4.1,<5')
 # what the benchmarks compare with
 bench_packages=(nghttp2-client rapidjson-dev)
+# Redis and a worker in Go, which `carillon-bench goals` compares with; it skips those comparisons without them
+goal_packages=(redis-server golang-go golang-golang-x-net-dev golang-github-gomodule-redigo-dev)
 # containers and network namespaces; crun does not run on machines with both versions of cgroups, runc does
 container_packages=(podman runc netavark aardvark-dns nftables iptables conmon catatonit iproute2 mmdebstrap
     python3-venv)
@@ -93,6 +95,19 @@ swift_build() { # ARGUMENT...: the compiler spends a tenth of its time in malloc
 
 build_tests() { # builds everything with its tests, and nothing for debuggers
     CARILLON_FAST_TESTS=1 swift_build --build-tests -debug-info-format none
+}
+
+check_benchmarks() { # checks their types against the modules of the debug build, which takes seconds and no rapidjson
+    local flags=() name
+    for name in Sources/* .build/debug/CToml.build Tests/Benchmarks/CBaseline/include; do
+        if [ -f "$name/module.modulemap" ]; then flags+=(-Xcc "-fmodule-map-file=$PWD/$name/module.modulemap"); fi
+    done
+    for name in ExistentialAny MemberImportVisibility InternalImportsByDefault; do
+        flags+=(-enable-upcoming-feature "$name")
+    done
+    find Tests/Benchmarks -name '*.swift' -exec swiftc -typecheck -wmo -swift-version 6 -parse-as-library \
+        -warnings-as-errors -module-name carillon_bench -I .build/debug/Modules "${flags[@]}" {} +
+    cc -fsyntax-only -Wall -Werror -I Tests/Benchmarks/CBaseline/include Tests/Benchmarks/*/*.c
 }
 
 build_optimised() { # PRODUCT. Tables of lines are all that backtraces and addr2line need

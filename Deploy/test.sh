@@ -10,7 +10,7 @@ need_python
 need_promtool
 
 stage "format"
-swift format lint --strict --recursive Package.swift Sources Tests Benchmarks
+swift format lint --strict --recursive Package.swift Sources Tests
 echo "format: $(git ls-files '*.swift' | wc -l) Swift files"
 
 stage "alerts"
@@ -18,6 +18,9 @@ promtool test rules Deploy/monitoring/alerts-test.yaml
 
 stage "debug build"
 build_tests
+
+stage "benchmarks: types"
+check_benchmarks
 
 stage "release build"
 build_release

@@ -93,7 +93,7 @@ extension Check {
             file.text.hasSuffix("\n") && !file.text.hasSuffix("\n\n")
                 ? [] : [Violation(file, "does not end with one line break")]
         },
-        bad: [SourceFile("Docs/A.md", "x"), SourceFile("Docs/A.md", "x\n\n")],
+        bad: [SourceFile("Tests/Benchmarks/a.c", "x"), SourceFile("Docs/A.md", "x"), SourceFile("Docs/A.md", "x\n\n")],
         good: [SourceFile("Docs/A.md", "x\n")])
 }
 

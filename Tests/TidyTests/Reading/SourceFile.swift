@@ -22,9 +22,11 @@ struct SourceFile: Sendable {
 
     var isSwift: Bool { path.hasSuffix(".swift") }
     var isSource: Bool { isSwift && path.hasPrefix("Sources/") }
-    var isTest: Bool { isSwift && path.hasPrefix("Tests/") }
+    /// Benchmarks may wait for time to pass, and their C and Go files are code, not fixtures.
+    var isBenchmark: Bool { path.hasPrefix("Tests/Benchmarks/") }
+    var isTest: Bool { isSwift && path.hasPrefix("Tests/") && !isBenchmark }
     /// Fixtures, golden files and regressions are data: bytes that must stay as they are.
-    var isFixture: Bool { path.hasPrefix("Tests/") && !isSwift }
+    var isFixture: Bool { path.hasPrefix("Tests/") && !isSwift && !isBenchmark }
 
     private static func split(_ text: String) -> [String] {
         text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)

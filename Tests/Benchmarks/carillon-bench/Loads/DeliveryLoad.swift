@@ -4,7 +4,7 @@ import LocalCluster
 import Loops
 import Wire
 
-/// Publishes for channels at a fixed rate, whatever the node does, and takes the receipts.
+/// Publishes for channels or activities at a fixed rate, whatever the node does, and takes the receipts.
 ///
 /// Latencies count from the moment at which an event was due, so that a stall shows in every event that it held up.
 final class DeliveryLoad: Sendable {
@@ -44,10 +44,15 @@ final class DeliveryLoad: Sendable {
     private let number = Lock(1)
 
     /// Makes the channels and connects.
-    init(_ settings: ProducerSettings, admin: ProducerSettings, channels: Int) throws(Fault) {
+    convenience init(_ settings: ProducerSettings, admin: ProducerSettings, channels: Int) throws(Fault) {
         let names = (0..<channels).map { "match/\($0)" }
         try Self.create(names, admin)
-        targets = names.compactMap { Target(app: "cricket", kind: .channel, name: $0) }
+        try self.init(settings, targets: names.compactMap { Target(app: "cricket", kind: .channel, name: $0) })
+    }
+
+    /// Connects. The targets must have their channels or tokens already.
+    init(_ settings: ProducerSettings, targets: [Target]) throws(Fault) {
+        self.targets = targets
         payloads = (0..<1000).map { NodeBench.payload($0) }
         let (state, changed) = (state, changed)
         var settings = settings

@@ -14,10 +14,12 @@ final class ClusterBench {
     /// Starts the nodes, lets them make a cluster, reads where keys lie, and waits until every shard has its copies.
     /// `places`: where nodes run, by name.
     init(
-        nodes: Int = 3, insecure: Bool, keysMax: Int, places: [String: LocalCluster.Place] = [:]
+        nodes: Int = 3, insecure: Bool, keysMax: Int, places: [String: LocalCluster.Place] = [:],
+        variables: [String: String] = [:]
     ) throws(Fault) {
         cluster = try NodeBench.cluster(
-            nodes: nodes, insecure: insecure, places: places, ["CARILLON_LIMITS_KEYS": "\(max(keysMax, 200_000))"])
+            nodes: nodes, insecure: insecure, places: places,
+            variables.merging(["CARILLON_LIMITS_KEYS": "\(max(keysMax, 200_000))"]) { own, _ in own })
         _ = try cluster.startSimulator()
         try cluster.startNodes()
         let first = cluster.nodes[0].name

@@ -70,7 +70,7 @@ enum TransportBenchmark {
         var p99 = 0.0
     }
 
-    static func h2load(_ shape: RequestShape, _ directory: String, _ load: Load) -> Sample? {
+    static func h2load(_ shape: RequestShape, _ directory: String, _ load: Load, on core: Int32 = 0) -> Sample? {
         var words = [
             "h2load", "-n", "\(load.requests)", "-c", "\(load.connections)", "-m", "\(load.streams)", "-t", "1",
             "-i", directory + "/uris", "-d", directory + "/body",
@@ -79,7 +79,7 @@ enum TransportBenchmark {
         var input: Int32 = -1
         var output: Int32 = -1
         let start = Clock.monotonicNanoseconds()
-        let process = withArguments(words) { crl_spawn($0, 0, &input, &output) }
+        let process = withArguments(words) { crl_spawn($0, core, &input, &output) }
         guard process >= 0 else { return nil }
         close(input)
         let text = readAll(output)
@@ -95,7 +95,7 @@ enum TransportBenchmark {
         return text.indices.contains { text[$0...].starts(with: wanted) }
     }
 
-    private static func readAll(_ descriptor: Int32) -> [UInt8] {
+    static func readAll(_ descriptor: Int32) -> [UInt8] {
         var all: [UInt8] = []
         var buffer = [UInt8](repeating: 0, count: 4_096)
         while true {

@@ -169,7 +169,7 @@ final class MeshSide {
             try Authenticator(context: context, domains: [.init(MeshSettings.Security.domain, list, roles: [.node])])
         }
         var settings = MeshSettings(
-            control: "tcp://127.0.0.1:*", data: "tcp://127.0.0.1:*", identity: Array(name.utf8),
+            control: "tcp://127.0.0.1:*", data: "tcp://127.0.0.1:*",
             security: list.map { MeshSettings.Security(certificate: certificate, allowList: $0) })
         if ioThreads > 1 { settings.ioThreads = (control: 0, data: 1) }
         port = try MeshPort(context: context, settings: settings)

@@ -3,6 +3,7 @@
 #endif
 #include "NeutralServer.h"
 
+#include <fcntl.h>
 #include <sched.h>
 #include <stddef.h>
 #include <sys/resource.h>
@@ -18,15 +19,15 @@ int32_t crl_pin(int32_t cpu) {
 
 int32_t crl_spawn(const char *const *arguments, int32_t cpu, int32_t *to_stdin, int32_t *from_stdout) {
     int input[2], output[2];
-    if (pipe2(input, 0) != 0) return -1;
-    if (pipe2(output, 0) != 0) {
+    if (pipe2(input, O_CLOEXEC) != 0) return -1;
+    if (pipe2(output, O_CLOEXEC) != 0) {
         close(input[0]);
         close(input[1]);
         return -1;
     }
     pid_t child = fork();
     if (child == 0) {
-        crl_pin(cpu);
+        if (cpu >= 0) crl_pin(cpu);
         dup2(input[0], 0);
         dup2(output[1], 1);
         close(input[0]);

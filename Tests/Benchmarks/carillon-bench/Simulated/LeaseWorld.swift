@@ -95,7 +95,7 @@ struct LeaseWorld {
                 ? $0.key.key.lexicographicallyPrecedes($1.key.key)
                 : ($0.key.kind, $0.key.key.count) < ($1.key.kind, $1.key.key.count)
         }
-        for (place, value) in rows { _ = core.restore(kind: place.kind, key: place.key, value: value) }
+        for (place, value) in rows { core.restore(kind: place.kind, key: place.key, value: value) }
         let random = (0..<64).map { _ in UInt8(truncatingIfNeeded: dice.next()) }
         _ = core.finishRestore(randomBytes: random, now: moment, into: &effects)
         nodes[index].core = core
@@ -179,6 +179,9 @@ struct LeaseWorld {
             case .sendReplication(let message, let member):
                 post(index, member.name) { .replication(message, $0.header(to: member)) }
             case .clusterNotice(.coordinator(.some, let term)): watch.terms.insert(term)
+            case .sendControl(_, .twin), .directoryIsOld, .runIsOver:
+                // No node of this world is cloned or started from an old copy of its disk.
+                break
             case .reply, .receipt, .offer, .withdraw, .lease, .manage, .notice, .clusterNotice, .stage, .drained:
                 break
             }

@@ -3,31 +3,39 @@ import CLinux
 import Codes
 import HTTP2
 
-/// The C server of the transport benchmarks as a child process pinned to the other core.
+/// The C server that stands in for APNs, as a child process.
 final class NeutralServer {
     let port: UInt16
     let authority: [UInt8]
     private let process: Int32
     private let input: Int32
+    private let output: Int32
     private let directory: String
 
-    /// Starts it on CPU `cpu` with a fresh certificate for 127.0.0.1.
-    init(cpu: Int32) throws(Fault) {
+    /// The file that holds `authority`.
+    var authorityFile: String { directory + "/ca.pem" }
+
+    /// Starts it on CPU `cpu`, or on any for -1, with a fresh certificate for 127.0.0.1.
+    init(cpu: Int32, delayMilliseconds: Int = 0) throws(Fault) {
         let authority = try CertificateAuthority()
         let issued = try authority.issue(names: ["127.0.0.1", "localhost"])
         self.authority = authority.certificatePEM
         directory = makeDirectory()
         writeFile(directory + "/server.pem", issued.certificatePEM)
         writeFile(directory + "/server.key", issued.keyPEM)
+        writeFile(directory + "/ca.pem", authority.certificatePEM)
         var toInput: Int32 = -1
         var output: Int32 = -1
         process = withArguments(
-            ["/proc/self/exe", "neutral-server", directory + "/server.pem", directory + "/server.key"]
+            [
+                "/proc/self/exe", "neutral-server", directory + "/server.pem", directory + "/server.key",
+                "\(delayMilliseconds)",
+            ]
         ) { crl_spawn($0, cpu, &toInput, &output) }
         input = toInput
         var text = [UInt8](repeating: 0, count: 16)
         let count = read(output, &text, text.count)
-        close(output)
+        self.output = output
         guard let number = UInt16(String(decoding: text.prefix(max(0, count - 1)), as: UTF8.self)) else {
             throw Fault(.listenFailed, "the neutral server did not start")
         }
@@ -36,23 +44,35 @@ final class NeutralServer {
 
     deinit {
         close(input)
+        close(output)
         var cpu = 0.0
         _ = crl_wait(process, &cpu)
-        for name in ["server.pem", "server.key"] { unlink(directory + "/" + name) }
+        for name in ["ca.pem", "server.pem", "server.key"] { unlink(directory + "/" + name) }
         rmdir(directory)
     }
 
-    /// `carillon-bench neutral-server CERTIFICATE KEY`.
+    /// How many requests it has answered so far.
+    func answers() throws(Fault) -> Int {
+        var count: UInt64 = 0
+        guard write(input, "?", 1) == 1, read(output, &count, 8) == 8 else {
+            throw Fault(.noAnswer, "the neutral server has ended")
+        }
+        return Int(count)
+    }
+
+    /// `carillon-bench neutral-server CERTIFICATE KEY DELAY_MS`.
     @Sendable
     static func run(_ arguments: [String]) -> Int32 {
-        guard arguments.count == 2 else { return 64 }
-        return crl_neutral_server(arguments[0], arguments[1])
+        guard arguments.count == 3, let delay = Int32(arguments[2]) else { return 64 }
+        return crl_neutral_server(arguments[0], arguments[1], delay)
     }
 }
 
 /// A fresh directory under the system's temporary one.
 func makeDirectory() -> String {
-    var path = Array("/tmp/carillon-bench-XXXXXX".utf8CString)
+    // The nodes follow TMPDIR too, and Redis has to write to the same disk as they do.
+    let base = getenv("TMPDIR").map { String(cString: $0) } ?? "/tmp"
+    var path = Array((base + "/carillon-bench-XXXXXX").utf8CString)
     precondition(mkdtemp(&path) != nil, "no temporary directory")
     return String(decoding: path.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
 }

@@ -4,7 +4,7 @@ import LocalCluster
 import Loops
 
 /// Makes the disks of nodes slow while they run: a library of ours stands between them and the C library and lets
-/// every flush take longer (Benchmarks/SlowFlush). Compiled with `cc` when it is needed.
+/// every flush take longer (Tests/Benchmarks/SlowFlush). Compiled with `cc` when it is needed.
 final class SlowFlush {
     private let directory = makeDirectory()
     private let names: [String]
@@ -13,7 +13,7 @@ final class SlowFlush {
     /// Builds the library for nodes of these names.
     init(_ names: [String]) throws(Fault) {
         self.names = names
-        let source = #filePath.split(separator: "/").dropLast(2).map { "/" + $0 }.joined() + "/SlowFlush/slow_flush.c"
+        let source = Bench.sources + "/SlowFlush/slow_flush.c"
         let compiler = "/usr/bin/cc"
         do {
             let run = try ChildProcess(

@@ -45,7 +45,7 @@ enum ReplicatedBenchmark {
         table.show(json: arguments.json)
     }
 
-    private static func load(_ bench: ClusterBench, _ keys: Int, toOwners: Bool) throws(Fault) -> AckLoad {
+    static func load(_ bench: ClusterBench, _ keys: Int, toOwners: Bool) throws(Fault) -> AckLoad {
         let names = bench.cluster.nodes.map(\.name)
         let settings = try names.map { name throws(Fault) in try bench.cluster.clientSettings(nodes: [name]) }
         guard toOwners else { return try AckLoad(settings, keys: keys) }
@@ -82,7 +82,7 @@ enum ReplicatedBenchmark {
         }
     }
 
-    private static func run(
+    static func run(
         _ bench: ClusterBench, _ load: AckLoad, _ window: Int, _ milliseconds: Int64
     ) throws(Fault) -> AckSample {
         let cpu = bench.cpuMicroseconds

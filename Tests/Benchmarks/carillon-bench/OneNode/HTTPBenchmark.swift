@@ -7,8 +7,8 @@ import Web
 
 /// The two doors of a node side by side: acks a second and CPU over HTTP and over ZeroMQ, with the same number in
 /// flight, in turn on the same node; its memory when it is idle, and with 1,000 open event streams. The goals are
-/// half the rate of ZeroMQ, and 30 MiB for an idle node. Callers have a token or CURVE and the default limits; only
-/// the streams have a node of their own with higher ones.
+/// half the rate of ZeroMQ, and 30 MiB for an idle node. Callers have a token or CURVE, and no limit on their rate.
+/// The streams have a node of their own that allows more connections.
 ///
 /// `carillon-bench http [-o json] [--rounds N] [--milliseconds N] [--streams N]`.
 enum HTTPBenchmark {

@@ -12,6 +12,7 @@ enum Bench {
         "batch": BatchBenchmark.run,
         "delivery": DeliveryBenchmark.run,
         "failover": FailoverBenchmark.run,
+        "goals": GoalsBenchmark.run,
         "http": HTTPBenchmark.run,
         "latency": LatencyBenchmark.run,
         "leases": LeaseBenchmark.run,
@@ -26,6 +27,9 @@ enum Bench {
         "storage": StorageBenchmark.run,
         "transport": TransportBenchmark.run,
     ]
+
+    /// The directory Tests/Benchmarks, for the C and Go sources that are compiled when they are needed.
+    static let sources = #filePath.split(separator: "/").dropLast(2).map { "/" + $0 }.joined()
 
     static func main() {
         let arguments = CommandLine.arguments.dropFirst()

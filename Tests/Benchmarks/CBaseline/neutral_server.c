@@ -9,14 +9,16 @@
 #include <netinet/tcp.h>
 #include <nghttp2/nghttp2.h>
 #include <openssl/ssl.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
+#include <time.h>
 #include <unistd.h>
 
-enum { READ_SIZE = 16384, WRITE_SIZE = 16384 };
+enum { READ_SIZE = 16384, WRITE_SIZE = 16384, DELAYED_MAX = 65536 };
 
 typedef struct {
     int fd;
@@ -28,6 +30,22 @@ typedef struct {
 } connection;
 
 static uint64_t counter = 1;
+static uint64_t answers;
+
+// A ring of the requests whose answers are held back. All wait equally long, so the oldest is due first.
+static struct {
+    connection *c;  // NULL when the connection has ended
+    int32_t stream;
+    int64_t due;
+} delayed[DELAYED_MAX];
+static size_t first, last;
+static int64_t delay_ns, now_ns;
+
+static void read_clock(void) {
+    struct timespec time;
+    clock_gettime(CLOCK_MONOTONIC, &time);
+    now_ns = time.tv_sec * 1000000000ll + time.tv_nsec;
+}
 
 // An apns-id cannot be predicted, so it is different each time and never compresses.
 static void make_id(char *target) {
@@ -43,17 +61,29 @@ static void make_id(char *target) {
     }
 }
 
-static int on_frame(nghttp2_session *session, const nghttp2_frame *frame, void *data) {
-    (void)data;
-    if (frame->hd.type != NGHTTP2_DATA && frame->hd.type != NGHTTP2_HEADERS) return 0;
-    if (!(frame->hd.flags & NGHTTP2_FLAG_END_STREAM)) return 0;
+static void answer(nghttp2_session *session, int32_t stream) {
     char id[36];
     make_id(id);
     nghttp2_nv fields[2] = {
         {(uint8_t *)":status", (uint8_t *)"200", 7, 3, NGHTTP2_NV_FLAG_NONE},
         {(uint8_t *)"apns-id", (uint8_t *)id, 7, 36, NGHTTP2_NV_FLAG_NO_INDEX},
     };
-    nghttp2_submit_response(session, frame->hd.stream_id, fields, 2, NULL);
+    nghttp2_submit_response(session, stream, fields, 2, NULL);
+    answers++;
+}
+
+static int on_frame(nghttp2_session *session, const nghttp2_frame *frame, void *data) {
+    if (frame->hd.type != NGHTTP2_DATA && frame->hd.type != NGHTTP2_HEADERS) return 0;
+    if (!(frame->hd.flags & NGHTTP2_FLAG_END_STREAM)) return 0;
+    if (delay_ns == 0) {
+        answer(session, frame->hd.stream_id);
+        return 0;
+    }
+    if (last - first == DELAYED_MAX) return NGHTTP2_ERR_CALLBACK_FAILURE;
+    size_t place = last++ % DELAYED_MAX;
+    delayed[place].c = data;
+    delayed[place].stream = frame->hd.stream_id;
+    delayed[place].due = now_ns + delay_ns;
     return 0;
 }
 
@@ -137,6 +167,7 @@ static int serve(connection *c) {
             if (SSL_get_error(c->ssl, count) != SSL_ERROR_WANT_READ) return -1;
             break;
         }
+        if (delay_ns > 0) read_clock();
         if (nghttp2_session_mem_recv(c->session, buffer, (size_t)count) < 0) return -1;
     }
     if (flush(c) < 0) return -1;
@@ -144,11 +175,29 @@ static int serve(connection *c) {
 }
 
 static void end(int epoll, connection *c) {
+    for (size_t i = first; i < last; i++)
+        if (delayed[i % DELAYED_MAX].c == c) delayed[i % DELAYED_MAX].c = NULL;
     epoll_ctl(epoll, EPOLL_CTL_DEL, c->fd, NULL);
     if (c->session) nghttp2_session_del(c->session);
     SSL_free(c->ssl);
     close(c->fd);
     free(c);
+}
+
+static int is_due(void) { return first < last && delayed[first % DELAYED_MAX].due <= now_ns; }
+
+// Sends the answers that are due. Returns `wait` with the time until the next one, or NULL when none is held back.
+static struct timespec *answer_due(int epoll, struct timespec *wait) {
+    for (read_clock(); is_due(); read_clock()) {
+        connection *c = delayed[first % DELAYED_MAX].c;
+        for (; is_due() && delayed[first % DELAYED_MAX].c == c; first++)
+            if (c) answer(c->session, delayed[first % DELAYED_MAX].stream);
+        if (c && flush(c) < 0) end(epoll, c);
+    }
+    if (first == last) return NULL;
+    int64_t left = delayed[first % DELAYED_MAX].due - now_ns;
+    *wait = (struct timespec){left / 1000000000, left % 1000000000};
+    return wait;
 }
 
 static void take(int epoll, int listener, SSL_CTX *context) {
@@ -178,7 +227,9 @@ static SSL_CTX *make_context(const char *certificate_file, const char *key_file)
     return context;
 }
 
-int32_t crl_neutral_server(const char *certificate_file, const char *key_file) {
+int32_t crl_neutral_server(const char *certificate_file, const char *key_file, int32_t delay_ms) {
+    delay_ns = delay_ms * 1000000ll;
+    signal(SIGPIPE, SIG_IGN);  // some benchmarks kill the client
     SSL_CTX *context = make_context(certificate_file, key_file);
     int listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0), epoll = epoll_create1(EPOLL_CLOEXEC);
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
@@ -195,10 +246,13 @@ int32_t crl_neutral_server(const char *certificate_file, const char *key_file) {
     }
     for (;;) {
         struct epoll_event events[64];
-        int count = epoll_wait(epoll, events, 64, -1);
+        struct timespec wait;
+        int count = epoll_pwait2(epoll, events, 64, answer_due(epoll, &wait), NULL);
         for (int i = 0; i < count; i++) {
-            if (events[i].data.ptr == &roots[1]) return 0;
-            if (events[i].data.ptr == &roots[0])
+            if (events[i].data.ptr == &roots[1]) {
+                char question;
+                if (read(0, &question, 1) != 1 || write(1, &answers, sizeof answers) < 0) return 0;
+            } else if (events[i].data.ptr == &roots[0])
                 take(epoll, listener, context);
             else if (serve(events[i].data.ptr) != 0)
                 end(epoll, events[i].data.ptr);

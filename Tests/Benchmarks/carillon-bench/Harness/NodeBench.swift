@@ -8,14 +8,20 @@ import Wire
 /// What the benchmarks of a whole node share: arguments, where the program lies, clusters with wide budgets, waiting
 /// for async calls.
 enum NodeBench {
-    /// Arguments `[-o json] [--NAME NUMBER]…`.
+    /// Arguments `[WORD…] [-o json] [--NAME NUMBER]…`.
     struct Arguments {
         private(set) var json = false
+        /// The words that are neither an option nor its value.
+        private(set) var operands: [String] = []
         private var numbers: [String: Int] = [:]
 
         init(_ words: [String]) {
             var words = words[...]
             while let word = words.popFirst() {
+                guard word.hasPrefix("-") else {
+                    operands.append(word)
+                    continue
+                }
                 guard let value = words.popFirst() else { break }
                 if word == "-o" { json = value == "json" } else { numbers[word] = Int(value) }
             }
@@ -43,7 +49,7 @@ enum NodeBench {
         return own.split(separator: "/").dropLast().map { "/" + $0 }.joined() + "/carillon"
     }
 
-    /// A cluster whose budgets never hold anything up.
+    /// A cluster whose budgets and producer limits never hold anything up.
     static func cluster(
         nodes: Int = 1, insecure: Bool = false, places: [String: LocalCluster.Place] = [:],
         _ variables: [String: String] = [:]
@@ -56,7 +62,11 @@ enum NodeBench {
             "CARILLON_BUDGET_APP_PER_SECOND": "1000000", "CARILLON_BUDGET_APP_BURST": "1000000",
             "CARILLON_BUDGET_CHANNEL_STORED_PER_SECOND": "1000", "CARILLON_BUDGET_CHANNEL_STORED_BURST": "1000",
             "CARILLON_BUDGET_CHANNEL_UNSTORED_PER_SECOND": "1000", "CARILLON_BUDGET_CHANNEL_UNSTORED_BURST": "1000",
-            "CARILLON_PRODUCER_SCORES_PREFIXES": "", "CARILLON_LIMITS_KEYS": "200000",
+            "CARILLON_PRODUCER_SCORES_PREFIXES": "", "CARILLON_LIMITS_KEYS": "10000000",
+            "CARILLON_LIMITS_TOKENS_PER_ACTIVITY": "1000000", "CARILLON_LIMITS_UPDATE_TOKENS": "10000000",
+            "CARILLON_PRODUCER_SCORES_REQUESTS_PER_SECOND": "10000000", "CARILLON_PRODUCER_SCORES_NAMES": "10000000",
+            "CARILLON_PRODUCER_SCORES_UPDATE_TOKENS": "10000000", "CARILLON_PRODUCER_SCORES_CHANNELS": "1000000",
+            "CARILLON_PRODUCER_SCORES_CONNECTIONS": "500", "CARILLON_PRODUCER_SCORES_CONNECTIONS_PER_MINUTE": "100000",
         ].merging(variables) { _, own in own }
         return try LocalCluster(options)
     }

@@ -1,1 +1,0 @@
-../../Tests/ClusterTests/World/Agenda.swift

@@ -1,1 +1,0 @@
-../../Tests/ClusterTests/Membership/MembershipWorld.swift

@@ -1,0 +1,124 @@
+// What a team would build instead of Carillon: a Redis stream, and a worker that sends its entries to APNs.
+// `carillon-bench goals` builds and runs this program. One run is one round on fresh Redis servers, and prints
+// events per second, microseconds of CPU per event, and p50 and p99 in milliseconds.
+package main
+
+import (
+	"bufio"
+	"flag"
+	"fmt"
+	"log"
+	"os"
+	"sort"
+	"time"
+
+	"github.com/gomodule/redigo/redis"
+)
+
+var (
+	directory = flag.String("directory", "", "where Redis keeps its files")
+	servers   = flag.Int("servers", 3, "1: appendfsync everysec; more: appendfsync always and WAIT 1")
+	seconds   = flag.Int("seconds", 2, "how long to measure")
+	payload   = flag.String("payload", "{}", "the body of every event")
+	window    = flag.Int("window", 1, "acks: events in a batch")
+	rate      = flag.Int("rate", 1000, "push: events per second")
+	apns      = flag.String("apns", "", "push: HOST:PORT of the stand-in for APNs")
+	authority = flag.String("authority", "", "push: file with its certificate authority")
+	primary   = flag.String("primary", "", "worker: HOST:PORT of Redis")
+)
+
+func main() {
+	flag.Parse()
+	time.AfterFunc(time.Duration(*seconds+60)*time.Second, func() { log.Fatal("the round did not end in time") })
+	defer stopChildren()
+	switch flag.Arg(0) {
+	case "acks":
+		acks(startRedis())
+	case "push":
+		push(startRedis())
+	case "worker":
+		work()
+	default:
+		log.Fatal("usage: redis-baseline [options] acks|push")
+	}
+}
+
+func check(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}
+
+func must[T any](value T, err error) T {
+	check(err)
+	return value
+}
+
+// add queues an event on the connection, and commit waits until all queued events are acknowledged.
+func add(c redis.Conn, number int, due time.Time) {
+	check(c.Send("XADD", "events", "MAXLEN", "~", 100000, "*",
+		"token", fmt.Sprintf("%064x", number%10000), "due", due.UnixNano(), "payload", *payload))
+}
+
+func commit(c redis.Conn) {
+	if *servers > 1 {
+		check(c.Send("WAIT", 1, 0))
+	}
+	for _, reply := range must(redis.Values(c.Do(""))) {
+		if refusal, refused := reply.(redis.Error); refused {
+			log.Fatal(refusal)
+		}
+	}
+}
+
+func percentiles(times []time.Duration) string {
+	sort.Slice(times, func(a, b int) bool { return times[a] < times[b] })
+	return fmt.Sprint(times[len(times)/2].Seconds()*1000, times[len(times)*99/100].Seconds()*1000)
+}
+
+// acks sends one batch after the other, because WAIT blocks its connection.
+func acks(c redis.Conn) {
+	var times []time.Duration
+	count, cpu, start := 0, childrenCPU(), time.Now()
+	for time.Since(start).Seconds() < float64(*seconds) {
+		begun := time.Now()
+		for end := count + *window; count < end; count++ {
+			add(c, count, begun)
+		}
+		commit(c)
+		times = append(times, time.Since(begun))
+	}
+	fmt.Println(float64(count)/time.Since(start).Seconds(), (childrenCPU()-cpu)/float64(count), percentiles(times))
+}
+
+// push publishes at a fixed rate. The worker is another process, so that the producer's CPU is not counted.
+func push(c redis.Conn) {
+	must(c.Do("XGROUP", "CREATE", "events", "workers", "$", "MKSTREAM"))
+	options := append([]string{"-primary", *primary}, os.Args[1:len(os.Args)-1]...)
+	worker := child(must(os.Executable()), append(options, "worker")...)
+	reports := bufio.NewReader(must(worker.StdoutPipe()))
+	check(worker.Start())
+	var figures string
+	for _, count := range phases() {
+		cpu, start := childrenCPU(), time.Now()
+		due := func(number int) time.Time {
+			return start.Add(time.Duration(number) * time.Second / time.Duration(*rate))
+		}
+		for sent := 0; sent < count; {
+			if time.Now().Before(due(sent)) {
+				time.Sleep(time.Millisecond)
+				continue
+			}
+			for now := time.Now(); sent < count && !now.Before(due(sent)); sent++ {
+				add(c, sent, due(sent))
+			}
+			commit(c)
+		}
+		latencies := must(reports.ReadString('\n'))
+		figures = fmt.Sprint(float64(count)/time.Since(start).Seconds(), (childrenCPU()-cpu)/float64(count), " ", latencies)
+	}
+	fmt.Print(figures)
+}
+
+// phases gives the number of events of the warm-up and of the measurement.
+func phases() []int { return []int{*rate / 2, *rate * *seconds} }

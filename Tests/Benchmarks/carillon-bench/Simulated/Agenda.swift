@@ -1,0 +1,1 @@
+../../../ClusterTests/World/Agenda.swift

@@ -1,0 +1,1 @@
+../../../ClusterTests/Membership/MembershipWorld.swift
