@@ -18,6 +18,8 @@ final class StoreFile {
         lock = try DirectoryLock(directory: directory)
         if let name { try DirectoryName.claim(directory, for: name) }
         let path = directory + "/node.sqlite"
+        // SQLite discards a write-ahead log that it finds without its database, so that case is refused before.
+        if !settings.acceptsLoss, (try? FilePlace(path)) == nil { try CommitNote.check(directory, newest: 0) }
         try DirectoryLock.makePrivateFile(path)
         let database = try Database(path: path)
         self.database = database

@@ -92,7 +92,9 @@ import Testing
         settings.acceptsLoss = true
         try Store.open(directory: killed.data, settings: settings).stop()
         unlink(killed.data + "/node.sqlite")
+        Scratch.write([1, 2, 3], to: killed.data + "/node.sqlite-wal")
         #expect(fault(killed.data)?.code == .storageShort)
+        #expect(Scratch.read(killed.data + "/node.sqlite-wal") == [1, 2, 3], "the database may be put back")
         try Store.putAside(directory: killed.data)
         #expect(fault(killed.data) == nil)
         unlink(killed.data + "/node.old.sqlite")

@@ -14,6 +14,8 @@ struct DirectoryCheck: Sendable {
     private static let aloneMilliseconds: Int64 = 3_000
     /// A witness that has been silent for this long is assumed to have stopped.
     private static let witnessMilliseconds: Int64 = 3_000
+    /// How long after the first answer the other live voters are waited for. They may have to connect again first.
+    private static let othersMilliseconds: Int64 = 1_500
 
     private var kept: Incarnation
     private let isRestored: Bool
@@ -21,9 +23,11 @@ struct DirectoryCheck: Sendable {
     /// a majority of the voters together with this node.
     private let wordsNeeded: Int
     private var giveUpAt: Int64
-    private var words: Set<NodeID> = []
     /// When each witness spoke last, in milliseconds since boot.
     private var witnessedAt: [NodeID: Int64] = [:]
+    /// The last answer of each peer, and when the first of all came, in milliseconds since boot.
+    private var answers: [NodeID: DirectoryStanding] = [:]
+    private var firstAnswerAt: Int64?
     private var askAt = Int64.min
     /// The directory is accepted: it is the newest, or no peer is available to check it.
     private(set) var isDone: Bool
@@ -73,16 +77,32 @@ struct DirectoryCheck: Sendable {
     /// Makes the next request due at once, because a member has become reachable.
     mutating func hurry() { askAt = .min }
 
+    /// Notes an answer, and says whether answers may be acted on by now. Only a peer that runs on an old copy can tell
+    /// that histories have diverged, so all `living` voters are heard first, and none may be saying so.
+    mutating func mayDecide(after standing: DirectoryStanding, from node: NodeID, living: [NodeID], now: Int64) -> Bool
+    {
+        answers[node] = standing
+        let first = firstAnswerAt ?? now
+        firstAnswerAt = first
+        guard !answers.values.contains(.diverged) else { return false }
+        return living.allSatisfy { answers[$0] != nil } || now - first >= Self.othersMilliseconds
+    }
+
+    /// Whether a peer's mark proves that this directory is old, whatever other peers may answer.
+    func isOutdated(by known: Incarnation, _ standing: DirectoryStanding) -> Bool {
+        // Backups are taken at different times, so a restored peer may know a newer mark than this node's backup has.
+        known > kept && (isRestored ? standing != .restored : kept.generation != 0)
+    }
+
     /// Handles the mark that a peer's log has for this node. Returns true if it shows that this directory is old.
     mutating func hear(_ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID) -> Bool {
         guard !isDone else { return false }
         // A distrusted directory is given up only for a running cluster, whatever the mark, and never for peers that
         // are still waiting themselves.
         if kept.generation == 0, !isRestored { return standing != .unconfirmed }
-        // Backups are taken at different times, so a restored peer may know a newer mark than this node's backup has.
-        if known > kept, !(isRestored && standing == .restored) { return true }
-        words.insert(node)
-        isDone = standing != .unconfirmed || words.count >= wordsNeeded
+        if isOutdated(by: known, standing) { return true }
+        answers[node] = standing
+        isDone = answers.values.contains { $0 != .unconfirmed } || answers.count >= wordsNeeded
         return false
     }
 

@@ -121,7 +121,10 @@ extension NodeCore {
         guard knowsDirectories(node, now: now.bootMilliseconds) else { return counters.unheard += 1 }
         // Store the distrust: the peers forget the divergence when they restart, and this node's rows must never be
         // merged with theirs.
-        guard standing != .diverged else { return distrustDirectory() }
+        if standing == .diverged { distrustDirectory() }
+        let living = voters.filter { $0 != record?.id && member($0)?.state == .alive }
+        let mayDecide = directory.mayDecide(after: standing, from: node, living: living, now: now.bootMilliseconds)
+        guard mayDecide || directory.isOutdated(by: known, standing) else { return }
         let isOld = directory.hear(known, standing, from: node)
         if isOld, settings.mutant == .oldDirectoryTrusted { directory = DirectoryCheck() }
         if directory.isDone { return keepDirectory(now: now.bootMilliseconds) }

@@ -135,6 +135,9 @@ extension MeshPort {
     private func dial(_ link: MeshLink, _ way: MeshLink.Way, _ now: Int64) throws(Fault) {
         var options = Self.options(link.plane, settings)
         options.isWriteOnly = true
+        // libzmq aborts if a connection fails in the very moment in which it drops a half-sent message. Links are
+        // often closed because the peer is going away, so the two moments are kept apart.
+        options.lingerMilliseconds = 100
         if let security = settings.security, let key = way.key {
             options.security = .client(certificate: security.certificate, serverKey: key)
         }

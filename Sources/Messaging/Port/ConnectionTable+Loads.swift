@@ -1,5 +1,10 @@
 /// Estimates the bytes that libzmq buffers per connection: those the kernel has received, less those we have read.
 extension ConnectionTable {
+    /// The connections whose peers have not yet acknowledged all that was sent to them.
+    var backedUp: [Int32] {
+        open.filter { $0.value.sentBytes > Descriptor.bytes($0.key)?.confirmed ?? .max }.map(\.key)
+    }
+
     /// Returns the buffered bytes of every open connection, at one or two system calls each. `isEmpty` says that the
     /// socket has just been drained; `messages` is the total number read from it.
     mutating func loads(isEmpty: Bool, messages: UInt64) -> [ProducerPort.Load] {

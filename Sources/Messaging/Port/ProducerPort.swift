@@ -202,9 +202,28 @@ public final class ProducerPort {
         }
     }
 
-    /// Closes the port. Queued messages may still be sent during the linger period.
+    /// Closes the port, after giving producers half a second to take their answers.
+    ///
+    /// Those who do not are cut first. libzmq stops reading a connection that lingers, and aborts the process if that
+    /// one's peer goes away before a heartbeat.
     public func close() {
+        guard socket.isOpen else { return }
+        wait(milliseconds: 500) { connections.backedUp.isEmpty }
+        let slow = connections.backedUp
+        for descriptor in slow { cut(descriptor) }
+        wait(milliseconds: 500) { slow.allSatisfy { connections.open[$0] == nil } }
         monitor.stop()
         socket.close()
+    }
+
+    private func wait(milliseconds: Int64, until isOver: () -> Bool) {
+        let poll = SocketPoll()
+        _ = monitor.add(to: poll)
+        let deadline = Clock.bootMilliseconds() + milliseconds
+        readMonitor()
+        while !isOver(), Clock.bootMilliseconds() < deadline {
+            poll.wait(milliseconds: 5)
+            readMonitor()
+        }
     }
 }

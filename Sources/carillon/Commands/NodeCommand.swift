@@ -104,12 +104,13 @@ enum NodeCommand {
         CarillonNode.hideMemory()
         let (log, writer) = program.log(settings.log)
         defer { writer.stop() }
-        // What was put aside is not there any more, so nothing is restored then.
+        // Only the first start finds the backup.
+        var isRestored = invocation.flag("restored")
         var hasBegunAnew = false
         while true {
             let keepsDirectory = Lock<Bool?>(nil)
             let node = try CarillonNode.start(
-                settings, name: name, log: log, isRestored: invocation.flag("restored") && !hasBegunAnew,
+                settings, name: name, log: log, isRestored: isRestored,
                 hasBegunAnew: hasBegunAnew, readSettings: program.loader
             ) { keeps in
                 keepsDirectory.withLock { $0 = keeps }
@@ -128,6 +129,7 @@ enum NodeCommand {
                 return hasEnded ? .success : .internalError
             }
             node.abandon()
+            isRestored = false
             if keepsDirectory.withLock({ $0 }) == false {
                 try CarillonNode.putAside(settings, name: name)
                 hasBegunAnew = true

@@ -94,6 +94,24 @@ import Wire
         #expect(net.until(10_000) { $0.begunAnew == 1 }, "its history is put aside, and never mixed into theirs")
     }
 
+    /// Either peer may be the first to answer the late node.
+    @Test(arguments: [("n1", "n2"), ("n2", "n1")])
+    func aPeerThatIsMerelyBehindDoesNotOverruleOneThatKnowsOfTwoHistories(restored: String, behind: String) throws {
+        var net = whole()
+        net.kill(behind)
+        let old = net.nodes[restored]!.disk
+        net.advance(8_000)
+        for name in net.up { net.kill(name) }
+        net.start(restored, from: old)
+        net.start(behind)
+        #expect(net.until(30_000) { $0.maySend("n1") && $0.maySend("n2") })
+        net.start("n3")
+        net.advance(5_000)
+        let witnesses = net.nodes[restored]!.core.witnessesOfOldDirectory(now: net.now)
+        let takesPart = net.nodes["n3"]!.core.takesPart
+        #expect(witnesses.count == 1 && !takesPart && net.begunAnew == 0)
+    }
+
     @Test func aCopyFromBeforeTheNodeJoinedIsOldToo() throws {
         var net = NodeNet(["n1", "n2", "n3"], markMilliseconds: 1_000)
         let old = net.nodes["n2"]!.disk

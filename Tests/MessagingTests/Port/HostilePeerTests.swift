@@ -202,6 +202,20 @@ import Testing
             })
     }
 
+    @Test func aProducerThatTakesNoAnswersIsCutBeforeThePortCloses() throws {
+        let world = try World()
+        var options = SocketOptions()
+        options.receiveHighWater = 1
+        let client = try Socket(.dealer, context: world.context, options: options)
+        try client.connect(world.port.endpoint)
+        #expect(wait { client.send([bytes("x")]) == .sent })
+        var identity: [UInt8] = []
+        #expect(wait { world.port.receive(budget: 1) { identity = $0.identity } == 1 })
+        for _ in 0..<500 { world.port.send([[UInt8](repeating: 0x41, count: 60_000)], to: identity) }
+        world.port.close()
+        withExtendedLifetime(client) { #expect(world.port.statistics.cut == 1) }
+    }
+
     @Test func answersToThoseWhoAreGoneAreCounted() throws {
         let world = try World()
         #expect(world.port.send([bytes("x")], to: bytes("nobody")) == .unreachable)
