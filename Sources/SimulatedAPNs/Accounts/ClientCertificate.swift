@@ -8,14 +8,14 @@ public struct ClientCertificate: Hashable, Sendable {
     /// Topics it lists, which are all it can send to.
     public var topics: [String]
 
-    /// Joins what was found out.
+    /// Describes a checked certificate.
     public init(isValid: Bool, environments: [Environment], topics: [String]) {
         self.isValid = isValid
         self.environments = environments
         self.topics = topics
     }
 
-    /// What is wrong with it for an APNs of `environment`; nil: nothing.
+    /// Why APNs rejects the certificate in `environment`; nil if it is accepted.
     func trouble(in environment: Environment) -> Reason? {
         guard isValid else { return .badCertificate }
         return environments.contains(environment) ? nil : .badCertificateEnvironment

@@ -1,5 +1,5 @@
-/// The APNs environment that one simulator stands for. Tokens, channels and scoped keys of the other one are strangers
-/// (Docs/APNs.md 1.1).
+/// The APNs environment that a simulator imitates. It rejects the tokens, channels and scoped keys of the other
+/// environment (Docs/APNs.md 1.1).
 public enum Environment: String, Hashable, Sendable, CaseIterable {
     /// `api.push.apple.com`.
     case production

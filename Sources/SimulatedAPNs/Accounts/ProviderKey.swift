@@ -1,4 +1,4 @@
-/// A signing key of the developer account; its public half is with the shell, which checks signatures (Docs/APNs.md
+/// A signing key of the developer account. The server shell holds the public key and checks signatures (Docs/APNs.md
 /// 2.2).
 public struct ProviderKey: Hashable, Sendable {
     /// What a key may be used for.

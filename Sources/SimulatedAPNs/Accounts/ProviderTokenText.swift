@@ -1,6 +1,6 @@
 internal import LiveActivity
 
-/// A provider token taken apart: everything but the check of its signature (Docs/APNs.md 2.1, RFC 7515).
+/// A parsed provider token whose signature has not been checked (Docs/APNs.md 2.1, RFC 7515).
 public struct ProviderTokenText: Hashable, Sendable {
     /// `kid`.
     public let keyID: String

@@ -1,7 +1,7 @@
 /// What APNs remembers of one connection (Docs/APNs.md 1.3, 1.4, 2.1, 2.2).
 struct Connection: Sendable {
     let listener: ListenerKind
-    /// Shown in the handshake; then provider tokens are not looked at.
+    /// The client certificate from the handshake. If there is one, provider tokens are ignored.
     let certificate: ClientCertificate?
     /// Serial of the provider token in use.
     var tokenSerial: UInt64?
@@ -11,9 +11,9 @@ struct Connection: Sendable {
     /// Streams the client may have open.
     var streams: Int
     var requests = 0
-    /// What its last request met.
+    /// The injected fault that affected the last request, if any.
     var illness: Illness?
-    /// Errors brought about, less the faultless requests since.
+    /// The number of errors that the client caused, reduced by its later valid requests.
     var errors = 0
     var lastRequestMilliseconds: Int64
     var phase = Phase.open

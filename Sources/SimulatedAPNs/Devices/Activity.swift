@@ -4,7 +4,7 @@ public import LiveActivity
 public struct Activity: Sendable {
     /// How messages reach it.
     public enum Way: Hashable, Sendable {
-        /// Index of its update token among the world's tokens.
+        /// The activity's update token.
         case token(String)
         /// Channel ID.
         case channel(String)
@@ -18,7 +18,7 @@ public struct Activity: Sendable {
         public var atMilliseconds: Int64
         /// Identity of the content.
         public var stateHash: UInt64
-        /// What it did.
+        /// Whether the message was a start, an update or an end.
         public var event: EventKind
     }
 
@@ -42,7 +42,7 @@ public struct Activity: Sendable {
     public private(set) var monotone: Double?
     /// Alerts that lit up the device.
     public private(set) var rings = 0
-    /// Times it rang again for the same.
+    /// Times it rang again for the same alert and content.
     public private(set) var rangTwice = 0
     /// Times it showed something older than before.
     public private(set) var wentBack = 0
@@ -147,7 +147,7 @@ public struct Activity: Sendable {
         }
     }
 
-    /// Forgets what it counted, not what it shows.
+    /// Resets the counters and keeps the shown state.
     mutating func resetCounters() {
         rings = 0
         rangTwice = 0

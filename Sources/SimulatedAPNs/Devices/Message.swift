@@ -4,7 +4,7 @@ public import LiveActivity
 public final class Message: Sendable {
     /// Position among all accepted messages of the world; orders what was accepted.
     public let sequence: UInt64
-    /// `aps.event`, nil when there is none a device knows.
+    /// `aps.event`; nil if it is absent or unknown to devices.
     public let event: EventKind?
     /// `aps.timestamp` in whole seconds, nil when absent or no number.
     public let stampSeconds: Int64?
@@ -16,10 +16,10 @@ public final class Message: Sendable {
     public let ring: UInt64?
     /// When APNs accepted it, milliseconds since 1970.
     public let acceptedAtMilliseconds: Int64
-    /// How far it decodes, for every schema that its receivers use.
+    /// Whether the content state decodes, for each schema that the receivers use.
     let verdicts: [Verdict]
 
-    /// What one schema says of the content state.
+    /// The result of decoding the content state with one schema.
     struct Verdict: Sendable {
         let schema: Int
         let decodes: Bool
@@ -41,7 +41,7 @@ public final class Message: Sendable {
         self.verdicts = verdicts
     }
 
-    /// The same message with what a further schema says of it.
+    /// A copy of the message with the verdict of one more schema.
     func judged(by verdict: Verdict) -> Message {
         Message(
             sequence: sequence, event: event, stampSeconds: stampSeconds, state: state, ring: ring,
@@ -58,7 +58,7 @@ public final class Message: Sendable {
     }
 }
 
-/// FNV-1a over bytes: an identity for content, not a defence.
+/// An FNV-1a hash that identifies content. It is not cryptographically secure.
 func contentHash(_ bytes: some Sequence<UInt8>, from start: UInt64 = 0xCBF2_9CE4_8422_2325) -> UInt64 {
     var hash = start
     for byte in bytes { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01B3 }

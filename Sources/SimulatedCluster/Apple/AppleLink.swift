@@ -4,12 +4,12 @@ internal import Delivery
 struct AppleLink: Sendable {
     var node: Int
     var run: Int
-    /// The node's number of it.
+    /// The connection's ID in the node's pool.
     var connection: ConnectionID
-    /// It is gone on the node's side: answers find nobody.
+    /// Whether the node has closed its end of the connection.
     var isClosed = false
     private var lastStream: Int32 = -1
-    /// When the last request arrives: TCP keeps the next one behind it.
+    /// Arrival time of the latest request. As on TCP, later requests cannot overtake it.
     var lastArrival: Int64 = 0
     /// Requests by stream, oldest first.
     private(set) var flights: [(stream: Int32, id: SendID)] = []

@@ -20,7 +20,7 @@ enum AppleEffect: Sendable {
     case goAway(connection: UInt64, lastStream: Int32, reason: String?)
 }
 
-/// APNs with its devices, in words that do not collide with those of the cluster.
+/// Wraps `SimulatedAPNs` and its devices, so that its type names do not collide with the cluster's.
 struct AppleSide: Sendable {
     private static let bundles = Seat.apps.map { "com.example." + $0 }
     private static func bundle(_ app: UInt16) -> String { bundles[Int(app)] }
@@ -32,7 +32,7 @@ struct AppleSide: Sendable {
     /// The connection of another system that manages channels in the same bundle; 0: none yet.
     private var foreignConnection: UInt64 = 0
     private var foreignRequests: Int32 = 0
-    /// How many tokens of started activities were looked at.
+    /// APNs' count of started activities at the last call of `takeStarted`.
     private var startsTaken = 0
     private var tokensSeen = 0
     private var effects: [Effect] = []
@@ -59,14 +59,14 @@ struct AppleSide: Sendable {
     var shown: Int { apns.counters.shown }
     var rings: Int { apns.counters.rings }
 
-    /// How late deliveries may be, and how often a connection is told to go.
+    /// Sets the longest delay of a delivery, and the number of requests after which a connection gets GOAWAY.
     mutating func setFaults(reorderMilliseconds: Int64, goAwayAfter: Int) {
         apns.faults.reorderMilliseconds = reorderMilliseconds
         apns.faults.goAwayAfter = goAwayAfter
         apns.faults.goAwayLag = 0
     }
 
-    /// The next requests are refused for now.
+    /// Makes APNs answer the next `count` requests with 429 if `overloaded`, otherwise with 503.
     mutating func refuse(next count: Int, overloaded: Bool) {
         apns.faults.burstRemaining = count
         apns.faults.burstReason = overloaded ? .tooManyRequests : .serviceUnavailable
@@ -98,7 +98,7 @@ struct AppleSide: Sendable {
         return (device, Array(token.utf8))
     }
 
-    /// The activities that were started since this was asked last.
+    /// The activities started since the last call.
     mutating func takeStarted() -> [(device: Int, activity: Int, token: [UInt8])] {
         guard apns.counters.started > startsTaken else { return [] }
         startsTaken = apns.counters.started
@@ -139,7 +139,7 @@ struct AppleSide: Sendable {
         return (report.state, report.hasEnded, report.stampSeconds, detail)
     }
 
-    /// The first activity for which something was counted, for the text of a violation.
+    /// The first activity that rang twice (if `rang`) or went back to an older state, for the text of a violation.
     func culprit(among activities: [Int], rang: Bool) -> Int? {
         activities.first { index in
             guard let report = apns.report(ofActivity: index) else { return false }

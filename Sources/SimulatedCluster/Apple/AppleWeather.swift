@@ -1,4 +1,4 @@
-/// How bad APNs and the way to it are while faults are on.
+/// The delays and faults of APNs and of the network path to it.
 struct AppleWeather: Sendable {
     /// How long a node waits for an answer, in milliseconds.
     static let timeOutMilliseconds: Int64 = 10_000
@@ -12,14 +12,13 @@ struct AppleWeather: Sendable {
     var lostAnswersPerMille: Int64 = 0
     /// Requests after which the connection is lost.
     var cutsPerMille: Int64 = 0
-    /// Every stream is reset before, whether its request was carried out or not.
+    /// Until this time APNs resets every stream, whether or not it has processed the request.
     var resetsUntil: Int64 = 0
-    /// Nobody can reach it before.
+    /// Until this time no node can reach APNs.
     var outageUntil: Int64 = 0
-    /// Single nodes cannot reach it before.
+    /// Until when each single node cannot reach APNs, by node index.
     var outageOfNodeUntil: [Int: Int64] = [:]
 
-    /// Whether what a node sends gets there.
     func isReached(by node: Int, at time: Int64) -> Bool {
         outageUntil <= time && outageOfNodeUntil[node] ?? 0 <= time
     }

@@ -1,5 +1,6 @@
-/// I5 for the catalogue: a channel that was answered is one channel for ever, and nobody else's. I20: what another
-/// system has made in the same bundle is left alone.
+/// Checks I5 for the channel catalogue: once a name has been given a channel ID, it keeps the ID and shares it with no
+/// other name. Also records the channels that another system made in the same bundle, which the cluster must not touch
+/// (I20).
 struct ChannelChecks: Sendable {
     private var channels: [Int: [UInt8]] = [:]
     private var foreign: Set<[UInt8]> = []

@@ -1,7 +1,7 @@
-/// Whether nodes keep each other talking: two that answer each other's answers never stop, and each message that comes
-/// from elsewhere adds another round.
+/// Checks for message storms (I25). Two nodes that reply to each other's replies never stop, and every further message
+/// starts another such loop.
 struct ChatterChecks {
-    /// Messages about membership and coordination that a node has reason to send in a second, by far.
+    /// Far more control messages than a correct node sends in a second.
     private static let perSecondMax = 5_000
 
     private var second: Int64 = 0

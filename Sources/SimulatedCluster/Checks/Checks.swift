@@ -2,8 +2,8 @@ internal import Cluster
 internal import Delivery
 internal import Wire
 
-/// All promises that are watched while a world runs. Most see what nodes say to each other and to APNs; `log` and
-/// `copies` see what is true of all nodes.
+/// The invariant checks that run throughout a simulation. Most observe the messages that nodes send to each other and
+/// to APNs; `log` and `copies` inspect the nodes' state directly.
 struct Checks: Sendable {
     typealias Problem = (Violation.Invariant, String)
 
@@ -21,7 +21,7 @@ struct Checks: Sendable {
     var copies: CopyChecks
     var placement: PlacementChecks
 
-    /// `watched`: shards with something in them; `placed`: all that are given to anybody.
+    /// `watched` lists the shards whose copies are checked, `placed` all shards that the coordinator assigns to nodes.
     init(nodes: Int, watched: [UInt16], placed: [UInt16], rebalanceAfterMilliseconds: Int64) {
         self.nodes = nodes
         log = LogChecks(nodes: nodes)
@@ -51,7 +51,7 @@ struct Checks: Sendable {
         return nil
     }
 
-    /// A node sends a message about copies.
+    /// A node sends a replication message.
     mutating func sent(_ message: ReplicationMessage, _ header: MeshHeader, by node: Int) -> Problem? {
         shards.sent(message, header)
     }
@@ -67,6 +67,6 @@ struct Checks: Sendable {
         deliveries.written(mark, item, wallMilliseconds: wallMilliseconds)
     }
 
-    /// A request is at APNs; whether it is the newest of its destination.
+    /// Records that a request reached APNs. Returns true if no newer stamp arrived for its destination before.
     mutating func arrived(_ item: PushItem, at place: Destination) -> Bool { deliveries.arrived(item, at: place) }
 }

@@ -1,6 +1,7 @@
 internal import Wire
 
-/// I1, I2 and I3 on the wire, across restarts.
+/// Checks the Raft messages that nodes send, across restarts: one leader per term (I1), one vote per term (I2) and
+/// matching logs (I3).
 struct ConsensusChecks: Sendable {
     private struct Vote: Hashable, Sendable {
         var voter: NodeID

@@ -1,8 +1,8 @@
 internal import Cluster
 internal import Wire
 
-/// I13, I14 and I18 by what is true of all nodes: who serves a shard, from which change on, and what every copy of it
-/// is at the same change.
+/// Checks I13, I14 and I18 by inspecting every node: which node serves a shard, which version its epoch builds on, and
+/// whether all copies have the same rows at the same version.
 struct CopyChecks: Sendable {
     private struct Moment: Hashable, Sendable {
         var shard: UInt16
@@ -14,7 +14,7 @@ struct CopyChecks: Sendable {
         var hash: UInt64
     }
 
-    /// What one node has of one shard.
+    /// The last observed state of one shard on one node.
     private struct Place: Sendable {
         var watermark = ShardVersion.zero
         var openedEpoch: UInt64 = 0
@@ -51,15 +51,15 @@ struct CopyChecks: Sendable {
         return places[node][at].leftAt
     }
 
-    /// What was committed of a shard may be lost.
+    /// Forgets a shard's committed version after the operator has accepted data loss.
     mutating func forget(_ shard: UInt16) {
         guard let at = watched.firstIndex(of: shard) else { return }
         committed[at] = .zero
         openings[at] = []
     }
 
-    /// A core has ended a turn. `begun`: shards that it serves from now on; `purged`: those of which it forgets deleted
-    /// rows.
+    /// Checks a core after its turn. Appends to `begun` the shards that it has started to serve, and to `purged` the
+    /// served shards whose tombstones it has purged.
     mutating func turned(
         _ core: borrowing NodeCore, on node: Int, at time: Int64, begun: inout [UInt16], purged: inout [UInt16]
     ) -> Checks.Problem? {
@@ -98,7 +98,7 @@ struct CopyChecks: Sendable {
         return commits(at, shard, core.committed(of: shard))
     }
 
-    /// Copies that are complete up to the same change have the same rows.
+    /// Checks that copies with the same watermark have the same rows.
     private mutating func isSame(_ core: borrowing NodeCore, _ shard: UInt16) -> Checks.Problem? {
         guard let digest = core.digest(of: shard), digest.watermark != .zero else { return nil }
         let content = Content(count: digest.count, hash: digest.hash)
@@ -126,7 +126,7 @@ struct CopyChecks: Sendable {
         )
     }
 
-    /// Nothing is committed that a later epoch which has begun does not have.
+    /// Checks that no version is committed which a later, already opened epoch lacks.
     private mutating func commits(_ at: Int, _ shard: UInt16, _ version: ShardVersion) -> Checks.Problem? {
         guard version > committed[at] else { return lateCommit(at, shard, version) }
         committed[at] = version

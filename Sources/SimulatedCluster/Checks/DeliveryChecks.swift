@@ -1,8 +1,8 @@
 internal import Delivery
 internal import LiveActivity
 
-/// I16 and the end of I15 at the place where bytes leave: for every name stamps grow with versions, a version is one
-/// event with one stamp for ever, stamps do not lead the clock by more than 30 s, and nothing newer follows an end.
+/// Checks I16 and part of I15 on requests written to APNs. For every name, stamps grow with versions, a version always
+/// has the same event and stamp, stamps are at most 30 s ahead of the clock, and nothing newer follows an end.
 struct DeliveryChecks: Sendable {
     private struct Version: Sendable {
         var sequence: UInt64
@@ -24,7 +24,7 @@ struct DeliveryChecks: Sendable {
     private var newest: [Destination: Int64] = [:]
     private(set) var leadMax: Int64 = 0
 
-    /// What the cluster knew of a name may be lost: its versions count from the beginning.
+    /// Forgets a name's versions after accepted data loss, since the cluster may number them from the beginning again.
     mutating func forget(producer: Int) {
         versions = versions.filter { $0.key.producer != producer }
     }
@@ -72,7 +72,7 @@ struct DeliveryChecks: Sendable {
         return nil
     }
 
-    /// A request is at APNs; whether nothing newer was there before.
+    /// Records that a request reached APNs. Returns true if no newer stamp arrived for its destination before.
     mutating func arrived(_ item: PushItem, at place: Destination) -> Bool {
         guard let before = newest[place], before > item.stampSeconds else {
             newest[place] = item.stampSeconds

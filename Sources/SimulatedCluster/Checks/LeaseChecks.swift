@@ -1,10 +1,10 @@
 internal import Wire
 
-/// I23 from the outside: what leases were granted to whom, counted generously in the world's time.
+/// Checks I23 from messages alone: computes an upper bound, in world time, for the end of each node's lease.
 struct LeaseChecks: Sendable {
-    /// The rate of clocks, twice over, in thousandths.
+    /// Allowance for the drift of two clocks, in thousandths.
     private static let slackPerMille: Int64 = 25
-    /// A leader may grant itself leases for so long after it last heard of a majority, in milliseconds.
+    /// How long a leader may still grant itself leases after its last reply from a majority, in milliseconds.
     private static let quorumMilliseconds: Int64 = 1_500
 
     private let nodes: Int
@@ -37,10 +37,10 @@ struct LeaseChecks: Sendable {
         asked[node][request] = max(asked[node][request] ?? time, time)
     }
 
-    /// Whether the request is one of the run that lives.
+    /// Whether the node's current run sent this lease request.
     func hasAsked(_ node: Int, _ request: UInt64) -> Bool { asked[node][request] != nil }
 
-    /// Whether a request of `other` has reached a node since then.
+    /// Whether a lease request from `other` has reached `node` since `time`.
     func asked(_ node: Int, by other: Int, since time: Int64) -> Bool { askedBy[node][other] >= time }
 
     mutating func arrived(_ message: ControlMessage, from: Int, to node: Int, at time: Int64) {
@@ -59,11 +59,11 @@ struct LeaseChecks: Sendable {
         milliseconds + milliseconds * Self.slackPerMille / 1000 + 2
     }
 
-    /// By how much a node exceeds every lease that it can have; nil: it does not. `voters`: how many there are as the
-    /// node knows it; who leaves for good votes no more.
+    /// Milliseconds since the latest possible end of a node's lease; nil if it may still hold one. `voters` is the
+    /// number of voters known to the node, which falls when a voter leaves for good.
     func excess(_ node: Int, voters: Int, at time: Int64) -> Int64? {
         guard nodes > 1, voters != 1, time > granted[node] else { return nil }
-        // As a leader: itself and enough followers.
+        // A leader grants its own lease, which needs recent replies from enough followers to form a majority.
         let recent = heard[node].sorted(by: >)
         let quorum = recent[max(0, min(nodes, voters) / 2 - 1)]
         let own = quorum + stretched(Self.quorumMilliseconds + longest)

@@ -1,7 +1,7 @@
 internal import Cluster
 internal import Wire
 
-/// I1, I3, I4 and I5 by what is true of all nodes: their logs in memory and on disk.
+/// Checks I1, I3, I4 and I5 by inspecting the Raft log of every node, in memory and on disk.
 struct LogChecks: Sendable {
     private struct Place: Hashable, Sendable {
         var index: UInt64
@@ -16,7 +16,7 @@ struct LogChecks: Sendable {
     /// The term of the entry before each entry: two logs that have an entry in common have all before it in common.
     private var termsBefore: [Place: UInt64] = [:]
     private var committed: [UInt64: Committed] = [:]
-    /// The newest entry that anybody took for committed, and the term of who did so first.
+    /// The newest entry that any node considers committed. `by` is the term of the first node that did so.
     private(set) var newest: (index: UInt64, term: UInt64, by: UInt64) = (0, 0, 0)
     /// Index of the newest committed set of voters.
     private(set) var votersIndex: UInt64 = 0
@@ -27,14 +27,14 @@ struct LogChecks: Sendable {
 
     mutating func started(_ node: Int, at index: UInt64) { seen[node] = index }
 
-    /// Whether this is the first time that somebody sends the entry.
+    /// Returns true the first time that any node sends this entry.
     mutating func isNew(_ entry: LogEntry) -> Bool {
         proposed.insert(Place(index: entry.index, term: entry.term)).inserted
     }
 
     // MARK: On disk
 
-    /// Entries were written to a disk: with their neighbours they are part of the one log.
+    /// Checks that entries just written to a disk, and their successors, follow the same terms as on all other disks.
     mutating func stored(_ disk: SimulatedDisk, _ indices: [UInt64]) -> Checks.Problem? {
         for index in indices {
             for second in [index, index + 1] where second > 1 {
@@ -62,7 +62,7 @@ struct LogChecks: Sendable {
 
     // MARK: Committed
 
-    /// A core has ended a turn; whether it is the first that takes something for committed.
+    /// Checks the entries that a core applied in its turn. `isFirst` is true if no node has applied that far before.
     mutating func turned(_ core: borrowing NodeCore, on node: Int) -> (isFirst: Bool, problem: Checks.Problem?) {
         let upTo = core.stateIndex
         guard upTo > seen[node] else { return (false, nil) }
@@ -90,7 +90,7 @@ struct LogChecks: Sendable {
         return (true, nil)
     }
 
-    /// A node leads: it must have everything that was committed in earlier terms.
+    /// Checks that a leader has every entry committed in earlier terms.
     func elected(_ core: borrowing NodeCore) -> Checks.Problem? {
         guard core.isLeader, newest.by < core.term, newest.index > core.stateIndex else { return nil }
         let term = core.logTerm(at: newest.index)
@@ -111,7 +111,7 @@ struct LogChecks: Sendable {
 
     // MARK: Voters
 
-    /// Any two sets of voters that can decide something have a majority in common.
+    /// Checks that the majorities of any two voter sets that may be in effect always share a voter.
     func overlap(_ nodes: [SimulatedNode]) -> Checks.Problem? {
         var sets: [[NodeID]] = []
         for node in nodes

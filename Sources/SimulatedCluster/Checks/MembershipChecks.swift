@@ -1,6 +1,7 @@
 internal import Wire
 
-/// I8 on the wire: a node's incarnation grows, and nobody knows a higher one than the node itself has said.
+/// Checks I8 on membership messages: a node's incarnation grows, and no other node reports a higher one than the node
+/// itself has announced.
 struct MembershipChecks: Sendable {
     private var own: [NodeID: Incarnation] = [:]
 

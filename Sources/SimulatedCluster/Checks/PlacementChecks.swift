@@ -1,11 +1,11 @@
 internal import Cluster
 internal import Wire
 
-/// I12: copies move for a reason. What the log says about who has what is followed change by change; every copy that
-/// begins somewhere makes up for one that is lost, mends a set with two replicas in a zone, or belongs to the share of
-/// a member that has come.
+/// Checks I12, that copies move only for a reason, by following the placement changes in the log. Every new copy must
+/// replace a lost one, separate two replicas in the same zone, or belong to the share of a member that has joined.
 struct PlacementChecks: Sendable {
-    /// A copy may begin for a member that is back again: the decision was made shortly before, in milliseconds.
+    /// How long after a member's return its copies may still be replaced, because the coordinator may have decided that
+    /// just before. In milliseconds.
     private static let graceMilliseconds: Int64 = 5_000
 
     private let shards: [UInt16]
@@ -15,15 +15,15 @@ struct PlacementChecks: Sendable {
     private var version: UInt64 = 0
     private var entries: [ShardEntry]
     private var term: UInt64 = 0
-    /// Since when the coordinator has held members for dead.
+    /// Since when the coordinator has considered each member dead.
     private var deadSince: [NodeID: Int64] = [:]
-    /// Members that were dead for so long that their copies are made elsewhere, until they are counted on again; and
-    /// when that was.
+    /// Members that were dead long enough for their copies to be replaced, with the time at which they became placement
+    /// candidates again (`.max` until then).
     private var gone: [NodeID: Int64] = [:]
-    /// Members whose share has been granted.
+    /// Members whose share has been added to `granted`.
     private var known: Set<NodeID> = []
     private var candidates: [NodeID] = []
-    /// Copies that may move because members came, and those that have.
+    /// How many copies may move because members joined. `moved` counts those that did.
     private var granted = 0
     private(set) var moved = 0
 
@@ -53,7 +53,7 @@ struct PlacementChecks: Sendable {
         for member in core.present {
             let id = member.member.id
             let state = core.member(id)?.state
-            // Who leaves gives its share away; if it starts again before it is gone, it is counted on anew.
+            // A leaving member gives up its share. If it restarts before it is removed, it gets a new one.
             if !member.takesShards { known.remove(id) }
             guard id != me, state != .alive, state != .suspect else {
                 deadSince[id] = nil
@@ -69,12 +69,12 @@ struct PlacementChecks: Sendable {
         let counted = core.placementCandidates
         guard !counted.isEmpty, counted != candidates else { return }
         candidates = counted
-        // A plan for all shards makes up for what is left over by one copy of a member.
+        // When all shards are placed, a new plan may move one more copy per member to even out remainders.
         if placesEveryShard, !known.isEmpty { granted += counted.count }
         for id in counted where deadSince[id] == nil { grant(id, at: time) }
     }
 
-    /// A member is counted on: from now on it may get its share.
+    /// Adds the share of a new placement candidate to the number of copies that may move.
     private mutating func grant(_ id: NodeID, at time: Int64) {
         if gone[id] == .max { gone[id] = time }
         guard known.insert(id).inserted, entries.contains(where: { $0.epoch > 0 }) else { return }
@@ -118,9 +118,9 @@ struct PlacementChecks: Sendable {
         return nil
     }
 
-    /// How many members get copies of a shard that had none.
+    /// How many members that had no copy of the shard are given one.
     private func begun(_ shard: UInt16, _ before: ShardEntry, _ now: ShardEntry) -> Int {
-        // All listen to the registry.
+        // Every node follows the registry, so its learners do not count as moves.
         let holders = shard == Shard.registry ? now.replicas : now.replicas + now.learners
         return holders.count {
             !before.replicas.contains($0) && !before.learners.contains($0) && !before.former.contains($0)
@@ -129,6 +129,5 @@ struct PlacementChecks: Sendable {
 }
 
 extension ClusterState {
-    /// The zones in which some members are.
     func zones(of nodes: [NodeID]) -> Set<String> { Set(nodes.compactMap { members[$0]?.member.zone }) }
 }

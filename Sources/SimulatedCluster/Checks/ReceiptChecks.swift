@@ -7,7 +7,7 @@ struct ReceiptChecks: Sendable {
         var mark: EventMark
         /// When its acknowledgement arrived.
         var at: Int64
-        /// The node that took it in, and the connection.
+        /// The node that the producer sent the event to, and the connection it used.
         var entry: Int
         var line: UInt64
         /// The node that acknowledged it, its run, and the epoch of the shard.
@@ -37,14 +37,14 @@ struct ReceiptChecks: Sendable {
         unanswered[line, default: 0] += 1
     }
 
-    /// An answer leaves; how many events of its connection were unanswered until now.
+    /// Records an answer. Returns how many events of the connection were unanswered just before it.
     mutating func answered(_ sequence: Int64, over line: UInt64) -> Int {
         let before = unanswered[line] ?? 0
         if asked.remove(sequence) != nil { unanswered[line] = before - 1 }
         return before
     }
 
-    /// Whether a producer wants receipts of an event: of every third.
+    /// Producers ask for receipts for every third event.
     static func areWanted(_ mark: EventMark) -> Bool { mark.number % 3 == 0 }
 
     /// APNs has answered 200.
@@ -66,7 +66,7 @@ struct ReceiptChecks: Sendable {
 
     func isTold(_ mark: EventMark) -> Bool { outcomes[mark] != nil }
 
-    /// A receipt reaches its producer. `newest`: the last event that he has made.
+    /// Checks a receipt as it reaches its producer. `newest` is the producer's latest event.
     mutating func told(_ mark: EventMark, _ report: EventReport, newest: EventMark) -> Checks.Problem? {
         guard Self.areWanted(mark) else { return (.answersAreTrue, "nobody wanted a receipt of \(mark)") }
         guard report.outcome.isFinal else { return nil }
@@ -80,7 +80,7 @@ struct ReceiptChecks: Sendable {
             switch report.outcome {
             case .apnsAccepted: taken.contains(mark)
             case .superseded: newest > mark
-            // Nothing expires here.
+            // No event expires during a simulation.
             case .expired: false
             case .failed, .unknown, .accepted, .deferred: true
             }

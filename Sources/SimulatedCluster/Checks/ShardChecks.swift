@@ -1,6 +1,6 @@
 internal import Wire
 
-/// I11 and I13 on the wire: one owner per shard and epoch, and a version is one content for ever.
+/// Checks replication messages: a shard has one owner per epoch (I11), and a version always has the same content (I13).
 struct ShardChecks: Sendable {
     private struct Change: Hashable, Sendable {
         var shard: UInt16
@@ -21,7 +21,7 @@ struct ShardChecks: Sendable {
     private var owners = [Owner](repeating: Owner(), count: Int(Shard.count) + 1)
     private var changes: [Change: (node: NodeID, hash: UInt64)] = [:]
     private var rows: [RowPlace: UInt64] = [:]
-    /// Shards whose owner changed, for the figures.
+    /// How often a shard changed its owner, for the report.
     private(set) var changesOfOwner = 0
 
     mutating func sent(_ message: ReplicationMessage, _ header: MeshHeader) -> Checks.Problem? {
@@ -64,7 +64,7 @@ struct ShardChecks: Sendable {
             hash.mix(row.value.map { UInt64($0.count) } ?? UInt64.max)
             if let value = row.value { hash.mix(value) }
         }
-        // A row that a turn writes twice counts as it was written last.
+        // If a turn writes a row twice, only the last write counts.
         for (at, row) in section.rows.enumerated()
         where !section.rows[(at + 1)...].contains(where: { $0.kind == row.kind && $0.key == row.key }) {
             if let problem = holds(row, section.shard) { return problem }

@@ -3,7 +3,8 @@ internal import LiveActivity
 
 /// I27: how much a run of a node has released for each app and channel, to compare with what their budgets allow.
 struct Spending: Sendable {
-    /// A channel while one epoch of its shard lasts: who takes a shard over knows nothing of what was sent before.
+    /// A channel during one epoch of its shard. Counts are per epoch because a new owner does not know what the
+    /// previous one sent.
     private struct Channel: Hashable, Sendable {
         var place: Destination
         var epoch: UInt64
@@ -22,12 +23,13 @@ struct Spending: Sendable {
         (self.from, self.budgets) = (from, budgets)
     }
 
-    /// Requests are released. What is released later than it was debited only makes the sum smaller.
+    /// Counts released requests and checks them against the budgets. A delay between debit and release only lowers the
+    /// sum, so it causes no false alarm.
     mutating func released(
         _ item: PushItem, to places: [Destination], epoch: UInt64, at bootMilliseconds: Int64
     ) -> Checks.Problem? {
         guard let place = places.first else { return nil }
-        // A user's devices are counted when it is the start's turn.
+        // A start counts as one request here, because the user's devices are only counted when its turn comes.
         apps[place.app, default: 0] += item.event == .start ? 1 : places.count
         let sum = apps[place.app] ?? 0
         let isNamed = budgets.apps.indices.contains(Int(place.app))

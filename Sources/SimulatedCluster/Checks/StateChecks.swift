@@ -1,11 +1,11 @@
 internal import Cluster
 internal import Wire
 
-/// I4 and part of I22: what the log has built is the same on all nodes at the same place of the log, and what a core
-/// holds back is bounded.
+/// Checks that all nodes have the same cluster state at the same log index (I4), and that the number of effects waiting
+/// for the disk is bounded (part of I22).
 struct StateChecks: Sendable {
     private static let heldBackMax = 100_000
-    /// Every so many places of the log are compared.
+    /// States are compared at log indices that are multiples of this.
     private static let every: UInt64 = 4
 
     private var seen: [Int: UInt64] = [:]

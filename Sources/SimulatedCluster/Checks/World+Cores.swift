@@ -11,7 +11,7 @@ extension World {
         for shard in shards where violation == nil { checkShard(shard) }
     }
 
-    /// I6: one coordinator, and everybody has applied what it has.
+    /// I6: all nodes know the same coordinator and have applied the same entries.
     private mutating func checkCoordinator() {
         let first = nodes[0]
         for node in nodes.indices {
@@ -39,7 +39,7 @@ extension World {
         return left.placement.entries != right.placement.entries ? "shards" : "counts"
     }
 
-    /// I7, I9 and I10: everybody lives in everybody's eyes, in the generation that runs, and is a member.
+    /// I7, I9 and I10: every node sees every node as a live member with its current generation.
     private mutating func checkViews() {
         for node in nodes.indices {
             for other in nodes.indices {
@@ -58,7 +58,7 @@ extension World {
         }
     }
 
-    /// I11: when nothing moves any more no two replicas of a shard are in one zone, where there are zones enough.
+    /// I11: once placement has settled, a shard's replicas are in different zones, provided there are enough zones.
     private mutating func checkZones() {
         guard let leader, nodes[leader].core.isPlacementAtRest else { return }
         let state = nodes[leader].core.state
@@ -101,7 +101,7 @@ extension World {
 
     // MARK: Disks that are lost for good
 
-    /// A disk is lost for good: only one at a time, and only when everything that was lost before was made up for.
+    /// Destroys a node's disk, but only once the cluster has fully recovered from earlier losses.
     mutating func loseDisk(_ node: Int) {
         guard nodes.count >= 3, nemesis.disksToLose > 0 else { return }
         guard isWhole else {

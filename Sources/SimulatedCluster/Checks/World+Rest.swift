@@ -1,17 +1,17 @@
 internal import Cluster
 
-/// What must hold when everything has come to rest, and what an acknowledgement claims.
+/// Checks at the end of a run, and the check that acknowledged events are durable.
 extension World {
-    /// I14: an acknowledged event, or a newer one of its name, lies on as many disks as it takes.
+    /// I14: an acknowledged event, or a newer one of its name, is stored on the required number of disks.
     mutating func checkCopies(of mark: EventMark, claimed: Int, epoch: UInt64, _ node: Int) {
         let shard = shardNumber(ofProducer: mark.producer)
         let isLost = scheme.lostShards.contains(shard)
-        // A shard of which too little was left begins with one copy. The log may have got further than its owner, who
-        // still serves that epoch.
+        // A shard that lost too many copies restarts with a single one. The placement in the log may already have a
+        // later epoch than the one that the owner still serves.
         let entry = nodes[node].core.state.placement[shard]
         let needed = !isLost ? min(2, nodes.count) : entry.epoch > epoch ? 1 : entry.copiesNeeded
         let newest = nodes.map { $0.disk.newest(mark.producer) }
-        // A disk that has just been lost held what this acknowledgement counts on: nobody can know yet.
+        // A recently lost disk still counts as a copy, because the owner cannot know of the loss yet.
         let lost = nodes.count {
             mayCountOn(diskLostAt: $0.lostAt, node) && $0.lostEvents[mark.producer].map { $0 >= mark } ?? false
         }

@@ -2,13 +2,13 @@ internal import Cluster
 internal import Delivery
 internal import Wire
 
-/// What is checked after every turn by looking at all nodes at once.
+/// Checks that compare the state of all nodes while the simulation runs, mostly after each turn of a core.
 extension World {
-    /// A disk that was lost so short a time ago may have held what somebody counts on, in milliseconds.
+    /// How long after the loss of a disk other nodes may still rely on its contents, in milliseconds.
     private static var lossIsForgottenAfter: Int64 { 5_000 }
 
-    /// Whether a node may still count on what was on a lost disk: it cannot have heard of the loss, perhaps because it
-    /// has stood still and works off what was said to it before.
+    /// Whether a node may still rely on a lost disk because it cannot know of the loss yet. A node that was paused gets
+    /// more time, since it is still processing older messages.
     func mayCountOn(diskLostAt lostAt: Int64, _ node: Int) -> Bool {
         let home = nodes[node]
         let stoodStill = home.coreStillUntil > time - Self.lossIsForgottenAfter
@@ -42,7 +42,7 @@ extension World {
         if let problem = checks.log.overlap(nodes) { fail(problem.0, node, problem.1) }
     }
 
-    /// I5: what is committed lies on the disks of a majority of the voters.
+    /// I5: a committed entry is on the disks of a majority of the voters.
     private mutating func checkDurable(_ core: borrowing NodeCore, _ node: Int) {
         let (index, term, _) = checks.log.newest
         let sets = core.possibleVoters.map(\.voters)
@@ -64,8 +64,8 @@ extension World {
 
     // MARK: Shards
 
-    /// A coordinator takes a shard away from its owner: that one has let go of it, or its lease is over by its own
-    /// clock.
+    /// Checks the placement changes and removals that a coordinator proposes. It may take a shard from its owner only
+    /// if the owner has stopped serving it, or the owner's lease has expired by the owner's clock.
     mutating func checkPlacing(_ entries: [LogEntry], by coordinator: Int) {
         for entry in entries where entry.kind == .command && checks.log.isNew(entry) {
             for command in ClusterCommand.decode(entry.payload) ?? [] {
@@ -79,7 +79,7 @@ extension World {
         }
     }
 
-    /// I7: only who has lost its disk or has left is removed.
+    /// I7: a node is removed only if it has lost its disk or has left.
     private mutating func checkRemoval(_ id: NodeID, by coordinator: Int) {
         guard lostIdentities[id] == nil, let node = nodeIndex(of: id), !nodes[node].leaves else { return }
         fail(.healthyStay, coordinator, "removes \(Seat.name(node)), which has neither left nor lost its disk")
@@ -103,7 +103,8 @@ extension World {
                 + " \(rest) ms to run")
     }
 
-    /// Who becomes a replica has a copy. Where only one of two is left the place is filled first.
+    /// Checks that a new replica already has a copy. Sets of up to two replicas are exempt: their vacancy is filled
+    /// before the copy is made.
     private mutating func checkNewcomers(_ item: PlacedShard, by coordinator: Int) {
         let former = nodes[coordinator].core.state.placement[item.shard]
         guard former.replicas.count > 2, !scheme.lostShards.contains(item.shard) else { return }
@@ -117,7 +118,7 @@ extension World {
         }
     }
 
-    /// A node serves a shard from now on: the epoch lies on W replicas.
+    /// Checks that a shard's epoch is open on W replicas when a node starts to serve it.
     private mutating func serves(_ node: Int, _ shard: UInt16) {
         guard let opened = nodes[node].core.opened(shard) else { return }
         let entry = nodes[node].core.state.placement[shard]
@@ -135,7 +136,7 @@ extension World {
                 + " copies")
     }
 
-    /// I13: of the nodes that serve a shard one at most has a lease by its own clock, whatever they have heard.
+    /// I13: at most one of the nodes that serve a shard has a lease by its own clock, however outdated their state is.
     private mutating func checkSole(_ node: Int) {
         guard mayServe(node) else { return }
         for shard in checks.copies.watched where nodes[node].core.role(of: shard) == .owner(.active) {
@@ -152,8 +153,8 @@ extension World {
         nodes[node].isUp && nodes[node].core.hasLease(now: nodes[node].now(time))
     }
 
-    /// I19: a deleted row is forgotten only when every replica has passed its deletion; the life of tombstones is
-    /// longer than a world.
+    /// I19: a tombstone is purged only after every replica has applied the deletion. A simulation is too short for
+    /// tombstones to expire by age.
     private mutating func checkPurge(_ node: Int, _ shard: UInt16) {
         let purge = nodes[node].core.purged(of: shard)
         for replica in nodes[node].core.state.placement[shard].replicas {
@@ -177,18 +178,19 @@ extension World {
 
     // MARK: Restarts
 
-    /// In which time everybody hears of a restart, in milliseconds, and what clocks of the wrong rate may add.
+    /// The time within which all nodes must learn of a restart, in milliseconds, including an allowance for clock
+    /// drift.
     static var seenMilliseconds: Int64 { 2_040 }
 
-    /// I10: when nothing was in the way since a node came back, all others know by now that it runs, and as which run.
-    /// Those that started at the same time had the same time for it.
+    /// I10: if there was no fault since a node restarted, all other nodes now see it alive with its new generation.
+    /// This includes nodes that started at the same moment, since they had just as much time.
     mutating func checkSeen(_ node: Int) {
         guard network.weather.isCalm, disturbedUntil <= nodes[node].startedAt,
             nodes.allSatisfy({ $0.isUp && $0.startedAt <= nodes[node].startedAt })
         else { return }
         report.restartsSeen += 1
         let me = nodes[node].core.member
-        // Who is no member any more, or not yet, is not spoken to.
+        // Skip nodes that were removed or have not joined yet, since members do not contact them.
         guard nodes[node].core.state.members[me.id]?.isRemoved == false else { return }
         for other in nodes.indices where other != node {
             guard let id = nodes[other].core.record?.id, nodes[node].core.state.members[id]?.isRemoved == false,
@@ -208,7 +210,7 @@ extension World {
 
     // MARK: Lanes
 
-    /// I23: nothing is chosen any more of a shard that has gone to another node, once the sending loop has heard so.
+    /// I23: once the sending loop has read that a shard has moved away, it chooses no more items of that shard.
     mutating func checkPlace(_ node: Int, _ producer: Int) {
         guard let leftAt = checks.copies.leftAt(node, shardNumber(ofProducer: producer)) else { return }
         guard nodes[node].mailReadBeforeChoice > leftAt else { return }
@@ -219,10 +221,11 @@ extension World {
 
     // MARK: Leases
 
-    /// I10: a lease is for a run of a node that the log knows, because with it the epochs of its shards have grown.
+    /// I10: a node gets a lease only after its current run is in the log, because that entry raises the epochs of its
+    /// shards.
     mutating func checkGrant(_ request: UInt64, to node: Int, by coordinator: Int) {
         checkClock(of: node, grantedBy: coordinator)
-        // What the run before has asked for means nothing to this one.
+        // A node ignores a lease that its previous run requested.
         if checks.leases.hasAsked(node, request) { checkDirectory(of: node, grantedBy: coordinator) }
         guard checks.leases.hasAsked(node, request), let record = nodes[node].core.record,
             let known = nodes[coordinator].core.state.members[record.id]?.generation, known < record.generation
@@ -230,12 +233,13 @@ extension World {
         fail(.restartIsSeen, coordinator, "gives a lease to a run of \(Seat.name(node)) that the log does not know")
     }
 
-    /// I23: a node gets no lease when more of those whom the coordinator hears agree on another time.
+    /// I23: a node gets no lease if more of the nodes in contact with the coordinator agree on another time than on the
+    /// node's.
     private mutating func checkClock(of node: Int, grantedBy coordinator: Int) {
         guard scheme.clockSetAt < time - Self.clockMemoryMilliseconds else { return }
         let mine = nodes[node].now(time).wallMilliseconds
         let others = nodes.indices.filter { $0 != node && nodes[$0].isUp }
-        // Whom the log does not name yet has no say.
+        // The clock of a node that is not yet a member in the log does not count.
         let members = nodes[coordinator].core.state.members
         let heard = others.filter { other in
             other == coordinator
@@ -245,16 +249,16 @@ extension World {
         let walls = heard.map { nodes[$0].now(time).wallMilliseconds }
         let far = walls.filter { abs($0 - mine) > Self.clockOffMilliseconds }
         let most = far.map { wall in far.count { abs($0 - wall) < Self.clockAgreesMilliseconds } }.max() ?? 0
-        // Those who asked some time ago may still count for it.
+        // Assume that all remaining nodes agree with this one, since their older lease requests may still count.
         guard most > nodes.count - far.count else { return }
         fail(
             .leaseBeforeWrite, coordinator,
             "gives a lease to \(Seat.name(node)), and \(most) nodes agree on a time that is far off its own")
     }
 
-    /// Clocks that are surely one time for the coordinator.
+    /// The coordinator is certain to treat clocks that differ by less than this as agreeing.
     private static var clockAgreesMilliseconds: Int64 { 1_500 }
-    /// Beyond the rule's 2 s and what a request may be late.
+    /// A clock difference that exceeds the permitted 2 s plus the possible delay of a request.
     private static var clockOffMilliseconds: Int64 { 5_000 }
     /// A lease may answer a request that was sent before a clock was set.
     private static var clockMemoryMilliseconds: Int64 { 4_000 }

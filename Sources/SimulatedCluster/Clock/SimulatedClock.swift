@@ -1,13 +1,13 @@
 internal import Delivery
 
-/// The two clocks of one machine in terms of the world's time, which only the world knows. Both run at the same rate,
-/// which may be wrong; the wall clock is off besides and may be stepped. The boot clock never jumps, but it may stand
-/// still while the machine is paused.
+/// The wall clock and boot clock of one machine, as functions of world time (the true time, which nodes cannot see).
+/// Both run at the same, possibly wrong, rate. The wall clock also has an offset and may be stepped. The boot clock
+/// never jumps, but may stop while the machine is paused.
 struct SimulatedClock: Sendable {
     /// Start of every world, in milliseconds since 1970.
     static let start: Int64 = 1_800_000_000_000
 
-    /// How the clocks go from a time of the world on.
+    /// The readings and rate of both clocks from world time `since` onwards.
     private struct Course: Sendable {
         var since: Int64
         /// What the boot clock shows then.
@@ -21,11 +21,11 @@ struct SimulatedClock: Sendable {
     }
 
     private var course: Course
-    /// How they went before they were set, for what is asked about the past.
+    /// The course before the last adjustment, used for earlier times.
     private var former: Course?
 
-    /// `skewMilliseconds`: what the wall clock shows beyond the truth; `bootOffset`: what the boot clock showed when
-    /// the world began.
+    /// `skewMilliseconds` is how far the wall clock is ahead of the true time. `bootOffset` is the boot clock's reading
+    /// at world time 0.
     init(skewMilliseconds: Int64, ratePPM: Int64, bootOffset: Int64) {
         course = Course(since: 0, boot: bootOffset, wall: Self.start + skewMilliseconds, ratePPM: ratePPM)
     }
@@ -37,7 +37,7 @@ struct SimulatedClock: Sendable {
         return Moment(wallMilliseconds: course.wall + elapsed, bootMilliseconds: course.boot + elapsed)
     }
 
-    /// The first time of the world, from when the clocks were set last, at which the boot clock shows `boot` or more.
+    /// The earliest world time, not before the last adjustment, at which the boot clock shows at least `boot`.
     func time(ofBoot boot: Int64) -> Int64 {
         guard boot > course.boot else { return course.since }
         let wanted = boot - course.boot
@@ -47,7 +47,7 @@ struct SimulatedClock: Sendable {
         return time
     }
 
-    /// Somebody sets the wall clock forward, or with a negative number back.
+    /// Steps the wall clock forward, or back if `step` is negative.
     mutating func step(at time: Int64, byMilliseconds step: Int64) {
         let now = moment(at: time)
         former = course
@@ -55,7 +55,7 @@ struct SimulatedClock: Sendable {
             since: time, boot: now.bootMilliseconds, wall: now.wallMilliseconds + step, ratePPM: course.ratePPM)
     }
 
-    /// The machine is paused until then, and its boot clock with it; the wall clock is right when it goes on.
+    /// Stops the boot clock until `end`. The wall clock loses no time.
     mutating func pause(from time: Int64, until end: Int64) {
         let boot = moment(at: time).bootMilliseconds
         former = course
@@ -66,13 +66,12 @@ struct SimulatedClock: Sendable {
     /// Whether the machine is paused.
     func isPaused(at time: Int64) -> Bool { time < course.since }
 
-    /// The machine goes on before the pause is over, as if its boot clock had not stood still.
+    /// Ends a pause early, as if the boot clock had never stopped.
     mutating func wake(at time: Int64) {
         if isPaused(at: time), let former { course = former }
     }
 
-    /// Somebody sets the clocks: the wall clock steps, both run at another rate from now on, and the boot clock goes on
-    /// from what it shows.
+    /// Gives the wall clock a new offset and both clocks a new rate. The boot clock continues without a jump.
     mutating func set(at time: Int64, skewMilliseconds: Int64, ratePPM: Int64) {
         let boot = moment(at: time).bootMilliseconds
         former = course

@@ -3,7 +3,7 @@ internal import Cluster
 /// A node's disk and the thread that writes it: batches become durable in order and each as a whole, several at a time;
 /// what was not durable is lost in a crash. It may be slow and it may fail for a while.
 struct SimulatedDisk: Sendable {
-    /// A row's place.
+    /// Identifies a row.
     struct Place: Hashable, Sendable {
         var kind: UInt8
         var key: [UInt8]
@@ -27,15 +27,15 @@ struct SimulatedDisk: Sendable {
     }
 
     private(set) var rows: [Place: [UInt8]] = [:]
-    /// Newest event of each producer that lies here, read from the payloads of records.
+    /// The event in each stored record row, read from its payload.
     private(set) var events: [Place: EventMark] = [:]
-    /// Terms of the entries of the coordinator's log that lie here.
+    /// The terms of the stored Raft log entries, by index.
     private var logTerms: [UInt64: UInt64] = [:]
     private var snapshot: (index: UInt64, term: UInt64) = (0, 0)
     private var logWrites: [UInt64] = []
     private var queue: [Batch] = []
     private var underWay = 0
-    /// A batch failed: nothing is written until one comes that is a retry.
+    /// Set when a batch fails. All later batches fail too, until a retry arrives.
     private var isBroken = false
 
     /// Whether a commit has begun and not ended.
@@ -53,7 +53,7 @@ struct SimulatedDisk: Sendable {
         return true
     }
 
-    /// The commit that was under way ends, well or not; true when the next one has begun.
+    /// Completes or fails the commit in progress. Returns true if another commit has begun.
     mutating func commit(fails: Bool, into outcomes: inout [Outcome]) -> Bool {
         var stored: UInt64?
         for batch in queue.prefix(underWay) {
@@ -97,15 +97,15 @@ struct SimulatedDisk: Sendable {
 
     // MARK: The log
 
-    /// The last entry that the snapshot here stands for; 0: there is none.
+    /// The index of the last entry that the stored snapshot covers; 0 without a snapshot.
     var snapshotIndex: UInt64 { snapshot.index }
 
-    /// The term of an entry, or of the last one that the snapshot stands for; nil when it is not here.
+    /// The term of a stored entry or of the snapshot's last entry; nil for any other index.
     func logTerm(at index: UInt64) -> UInt64? {
         logTerms[index] ?? (index == snapshot.index && index > 0 ? snapshot.term : nil)
     }
 
-    /// The entries that were written since this was asked last.
+    /// The indices of the entries written since the last call.
     mutating func takeLogWrites() -> [UInt64] {
         defer { logWrites.removeAll(keepingCapacity: true) }
         return logWrites
@@ -118,14 +118,14 @@ struct SimulatedDisk: Sendable {
         isBroken = false
     }
 
-    /// What a backup of it has: all that is durable.
+    /// A backup of the disk, which contains only durable writes.
     var copy: SimulatedDisk {
         var copy = self
         copy.crash()
         return copy
     }
 
-    /// The newest event of a producer that lies here.
+    /// The newest event of a producer on this disk.
     func newest(_ producer: Int) -> EventMark? {
         var newest: EventMark?
         for mark in events.values where mark.producer == producer {

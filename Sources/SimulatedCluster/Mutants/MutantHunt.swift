@@ -1,20 +1,20 @@
 public import Cluster
 
-/// How a known fault is looked for: in which world, and which promises would notice it.
+/// How to detect a mutant (a deliberately planted bug): the simulation to run and the invariants that should fail.
 public struct MutantHunt: Sendable {
-    /// The fault.
+    /// The planted bug.
     public let mutant: Mutant
-    /// Nodes of the world.
+    /// The number of nodes.
     public let nodes: Int
-    /// What the world has in mind.
+    /// The fault scenario to run.
     public let plan: NemesisPlan
-    /// The faults that there are besides; nil: each seed chooses.
+    /// The random faults in addition to the plan; nil lets each seed choose.
     public let faults: FaultKinds?
-    /// The promises whose breach shows the fault. A breach of another one, or a trap, shows nothing.
+    /// The invariants whose violation counts as detecting the mutant. Any other violation, or a trap, does not count.
     public let fitting: [Violation.Invariant]
-    /// A seed that has shown it; a change of anything may shift it.
+    /// A seed that has detected the mutant. Any code change may make a different seed necessary.
     public let hint: UInt64
-    /// Why nobody could notice it; nil: it has to be found.
+    /// Why the mutant has no observable effect; nil if it must be detected.
     public let equivalent: String?
 
     init(
@@ -30,7 +30,7 @@ public struct MutantHunt: Sendable {
         self.equivalent = equivalent
     }
 
-    /// What a seed's world is told.
+    /// The simulation options for this hunt.
     public var options: SimulationOptions {
         var options = SimulationOptions()
         options.nodes = nodes
@@ -43,7 +43,7 @@ public struct MutantHunt: Sendable {
     /// The seeds to try, the hint first.
     public func seeds(of range: ClosedRange<UInt64>) -> [UInt64] { [hint] + range.filter { $0 != hint } }
 
-    /// What the program is told to live through a seed.
+    /// The command-line arguments that run this hunt with one seed.
     public func arguments(seed: UInt64) -> [String] {
         let faults = self.faults.map { ["--faults", $0.words.joined(separator: ",")] } ?? []
         return ["simulate", "--mutant", mutant.rawValue, "--plan", plan.rawValue, "--nodes", "\(nodes)"] + faults
@@ -79,7 +79,7 @@ public struct MutantHunt: Sendable {
         MutantHunt(.noLeaseWaitAfterElection, .none, [.versionsAreUnique], hint: 1),
         MutantHunt(.leaseNotBoundToGeneration, .none, [.restartIsSeen], hint: 1),
         MutantHunt(.reassignWithoutLeaseEnd, .none, [.versionsAreUnique], hint: 1),
-        // Liveness, as I6 and I10 are.
+        // This mutant breaks liveness, which I6 and I10 check.
         MutantHunt(.edgeTriggered, .none, [.coordinatorReturns, .restartIsSeen], hint: 15),
         MutantHunt(.formerNotKept, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 5),
         MutantHunt(.swapInUnsyncedLearner, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 2),
@@ -113,7 +113,7 @@ public struct MutantHunt: Sendable {
         MutantHunt(.sickDiskHidden, .disks, [.sickNodesAreRelieved], hint: 20),
         MutantHunt(.strandingHidden, .links, faults: [.offline], [.strandedNodesAreRelieved], hint: 1),
         MutantHunt(.sendWithoutLease, .none, [.leaseBeforeWrite, .versionsAreUnique], hint: 1),
-        // Liveness, as I17 is.
+        // This mutant breaks liveness, which I17 checks.
         MutantHunt(.noReassertion, .none, [.lastStateArrives], hint: 1),
         MutantHunt(.timesForgotten, .times, [.nothingIsEarly], hint: 1),
         MutantHunt(.reassertionRings, .none, [.ringsOnce], hint: 1),

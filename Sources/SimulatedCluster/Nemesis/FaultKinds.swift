@@ -1,6 +1,6 @@
-/// The faults that a world may do. Every seed has some of them, so that rare mixtures come up.
+/// The kinds of fault that a simulation may inject. Each seed enables a subset, so that rare combinations occur.
 public struct FaultKinds: OptionSet, Hashable, Sendable {
-    /// One bit for each.
+    /// One bit per kind.
     public let rawValue: UInt32
 
     /// Makes a set.
@@ -18,15 +18,15 @@ public struct FaultKinds: OptionSet, Hashable, Sendable {
     public static let crashes = FaultKinds(rawValue: 1 << 4)
     /// Nodes crash and come back at once.
     public static let restarts = FaultKinds(rawValue: 1 << 5)
-    /// Whole nodes stand still.
+    /// Whole nodes are paused.
     public static let pauses = FaultKinds(rawValue: 1 << 6)
-    /// Only the core or only the sending loop stands still.
+    /// Only the core or only the sending loop is paused.
     public static let stalls = FaultKinds(rawValue: 1 << 7)
     /// Disks are slow.
     public static let slowDisks = FaultKinds(rawValue: 1 << 8)
     /// Disks fail for a while.
     public static let failingDisks = FaultKinds(rawValue: 1 << 9)
-    /// Disks are lost for good, one at a time and only after the last was made up for.
+    /// Disks are lost for good, each only after the cluster has recovered from the previous loss.
     public static let lostDisks = FaultKinds(rawValue: 1 << 10)
     /// Clocks are off by up to 2 s and run at the wrong rate.
     public static let clocks = FaultKinds(rawValue: 1 << 11)
@@ -44,7 +44,7 @@ public struct FaultKinds: OptionSet, Hashable, Sendable {
     /// Data planes alone are cut, in one or both directions, or only small messages get through.
     public static let links = FaultKinds(rawValue: 1 << 17)
 
-    /// Those that keep others from taking over what a node owns.
+    /// The faults that can prevent other nodes from taking over a node's shards.
     static let hindering: FaultKinds = [
         .cuts, .crashes, .restarts, .pauses, .stalls, .failingDisks, .lostDisks, .wrongClock, .outages, .aimed, .links,
     ]
@@ -60,7 +60,7 @@ public struct FaultKinds: OptionSet, Hashable, Sendable {
     /// All of them.
     public static let all = FaultKinds(names.map(\.0))
 
-    /// What they are called on the command line; nil when a word is none of them.
+    /// Parses the names used on the command line; nil if one is unknown.
     public init?(words: [String]) {
         var set: FaultKinds = []
         for word in words {
@@ -70,10 +70,10 @@ public struct FaultKinds: OptionSet, Hashable, Sendable {
         self = set
     }
 
-    /// The words, in their order.
+    /// The command-line names of these faults, in declaration order.
     public var words: [String] { Self.names.filter { contains($0.0) }.map(\.1) }
 
-    /// Each with even chance, aimed ones in most seeds.
+    /// Enables each kind with a chance of 50 %, except `aimed` (80 %) and `wrongClock` (5 %).
     static func drawn(_ dice: inout Dice) -> FaultKinds {
         var set: FaultKinds = []
         for (kind, _) in names where dice.chance(perMille: kind == .aimed ? 800 : 500) { set.insert(kind) }

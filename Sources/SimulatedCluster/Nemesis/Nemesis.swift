@@ -10,10 +10,10 @@ struct Nemesis: Sendable {
     private(set) var takeOvers = 0
     /// Disks that may still be lost for good.
     var disksToLose = 2
-    /// It strikes no more often than the cluster can bear.
+    /// No aimed strike happens before this time, so that the cluster can recover in between.
     var restsUntil: Int64 = 0
 
-    /// A node says that it coordinates; true when that is new.
+    /// Records that a node has become coordinator. Returns true if the term is new.
     mutating func elected(_ node: Int, _ term: UInt64, at time: Int64) -> Bool {
         guard term > leaderTerm else { return false }
         leader = node
@@ -33,7 +33,7 @@ struct Nemesis: Sendable {
         acknowledgedAt = time
     }
 
-    /// Whether a sending loop stands still just now, between the check of its lease and the write.
+    /// Decides whether to pause a sending loop between its lease check and its write.
     func pausesBetweenCheckAndWrite(_ dice: inout Dice, aimed: Bool) -> Bool {
         aimed && dice.chance(perMille: 4)
     }

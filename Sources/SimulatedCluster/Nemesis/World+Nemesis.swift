@@ -1,6 +1,6 @@
-/// Aimed faults.
+/// Faults aimed at nodes that have just been elected, taken over shards or acknowledged an event.
 extension World {
-    /// Looks around every so often whether there is something worth hitting.
+    /// Runs at random intervals, and sometimes picks a node for a fault.
     mutating func lookAround() {
         guard !isHealed else { return }
         plan(.nemesis, after: dice.between(200, 1_500))
@@ -16,7 +16,7 @@ extension World {
         }
     }
 
-    /// One of the faults that this seed may do, to one node, within some milliseconds.
+    /// Schedules one of this seed's enabled faults for `node`, at most `milliseconds` from now.
     mutating func strike(_ node: Int, within milliseconds: Int64) {
         guard time >= nemesis.restsUntil else { return }
         nemesis.restsUntil = time + dice.between(300, 3_000)

@@ -16,7 +16,7 @@ struct Parcel: Sendable {
 
     var from: Int
     var to: Int
-    /// Which run of the receiver the connection led to: a later one gets nothing of it.
+    /// The run of the receiver when the message was sent. If the receiver restarts, the message is dropped.
     var toRun: Int
     /// Which connection of the data plane carries it.
     var connection = 0

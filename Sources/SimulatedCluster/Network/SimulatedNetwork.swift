@@ -1,13 +1,13 @@
-/// The two planes between the nodes of one cluster.
+/// The control plane and the data plane between the nodes of one cluster.
 ///
-/// Control messages are alone: each is lost, doubled or late by itself. Data messages keep the order of their
-/// connection, as on a ZeroMQ socket. A cut direction loses control messages and holds data messages, as TCP does; a
-/// cut longer than the sockets' heartbeat breaks the connection, with everything that it held. What was under way when
-/// a cut began comes behind what was sent after it, as when a connection takes over from another. Nothing is kept for a
-/// peer without a connection (`ZMQ_IMMEDIATE`).
+/// Control messages are lost, duplicated or delayed independently of each other. Data messages keep their order within
+/// a connection, as on a ZeroMQ socket. A cut direction drops control messages and buffers data messages, as TCP does.
+/// A cut longer than the sockets' heartbeat breaks the connection and drops the buffer. Messages in flight when a cut
+/// begins may arrive after later ones, as when one connection replaces another. Nothing is queued for a peer without a
+/// connection (`ZMQ_IMMEDIATE`).
 ///
-/// The data plane has faults of its own: it alone is cut, or a message that is too large for the way holds up its
-/// connection until that breaks.
+/// The data plane can also fail alone: it is cut, or a message too large for the path blocks its connection until the
+/// connection breaks.
 struct SimulatedNetwork: Sendable {
     /// A cut of this length breaks the data connection, in milliseconds.
     static let breaksAfterMilliseconds: Int64 = 6_000
@@ -16,18 +16,18 @@ struct SimulatedNetwork: Sendable {
         var cutSince: Int64?
         /// The data plane alone is cut.
         var dataCutSince: Int64?
-        /// Data messages of more bytes do not get through.
+        /// Data messages larger than this do not get through.
         var bytesMax: Int?
-        /// When such a one was sent on the present connection.
+        /// When a message larger than `bytesMax` blocked the current connection.
         var stuckSince: Int64?
         var connection = 0
-        /// No data leaves before, while it connects again.
+        /// When reconnecting completes. Data messages sent earlier are dropped.
         var connectsAt: Int64 = 0
         /// When the last data message arrives: the next one does not overtake it.
         var lastArrival: Int64 = 0
-        /// What a cut holds, in order.
+        /// The data messages buffered during a cut, in order.
         var held: [Parcel] = []
-        /// Both planes take so much longer: a slow peer.
+        /// Extra delay on both planes, to simulate a slow peer.
         var extraMilliseconds: Int64 = 0
 
         var isDataCut: Bool { cutSince != nil || dataCutSince != nil }
@@ -55,7 +55,7 @@ struct SimulatedNetwork: Sendable {
 
     // MARK: Sending
 
-    /// Puts a message on its way: appends when it arrives, once, twice or never.
+    /// Sends a message and appends its arrival times to `arrivals`: none, one or two.
     mutating func send(
         _ parcel: inout Parcel, now: Int64, dice: inout Dice, arrivals: inout [Int64]
     ) {
@@ -113,8 +113,8 @@ struct SimulatedNetwork: Sendable {
         if dice.chance(perMille: weather.resetPerMille) { reset(parcel.from, parcel.to, now: now, dice: &dice) }
     }
 
-    /// Whether a message that is due arrives: a cut loses or holds what was under way, and of what a broken connection
-    /// carried some arrives and some does not.
+    /// Whether a message that is due is delivered now. A cut drops or buffers messages in flight. Those of a broken
+    /// connection are delivered or dropped at random.
     mutating func arrives(_ parcel: Parcel, dice: inout Dice) -> Bool {
         let direction = at(parcel.from, parcel.to)
         switch parcel.plane {
@@ -147,12 +147,12 @@ struct SimulatedNetwork: Sendable {
         directions[at(from, to)].dataCutSince = now
     }
 
-    /// Only data messages of so many bytes get from one node to another from now on.
+    /// Blocks data messages larger than `bytesMax` in one direction.
     mutating func narrow(_ from: Int, _ to: Int, bytesMax: Int) {
         if from != to { directions[at(from, to)].bytesMax = bytesMax }
     }
 
-    /// Mends a cut; returns what it held and when that arrives.
+    /// Ends a cut. Returns the buffered messages with their arrival times.
     mutating func mend(_ from: Int, _ to: Int, now: Int64, dice: inout Dice) -> [(Int64, Parcel)] {
         let direction = at(from, to)
         directions[direction].bytesMax = nil
@@ -186,10 +186,10 @@ struct SimulatedNetwork: Sendable {
         directions[direction].held = []
     }
 
-    /// The data connection breaks and is there again at once; what is on it arrives or not.
+    /// Breaks the data connection and reconnects at once. Messages in flight may be lost.
     mutating func sever(_ from: Int, _ to: Int) { directions[at(from, to)].connection += 1 }
 
-    /// One end of all connections of a node died.
+    /// Breaks all data connections to and from a crashed node.
     mutating func resetAll(of node: Int, now: Int64, dice: inout Dice) {
         for other in 0..<nodes where other != node {
             for (from, to) in [(node, other), (other, node)] {

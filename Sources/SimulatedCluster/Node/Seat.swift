@@ -4,7 +4,7 @@ internal import Gateway
 internal import LiveActivity
 internal import Wire
 
-/// What a node's configuration says.
+/// The configuration of one simulated node, from which its core and gateway are built.
 struct Seat: Sendable {
     var index: Int
     var nodes: Int
@@ -16,10 +16,11 @@ struct Seat: Sendable {
 
     /// The apps by index; only the plan `budgets` has more than one.
     static let apps = ["shop", "store"]
-    /// Publishes that a producer may have unanswered at a node. He asks again for what takes long, so he may have more.
+    /// How many publishes a producer may have unanswered at a node. This exceeds `Producer.unansweredMax` because a
+    /// producer repeats requests that time out.
     static let credit = 4 * Producer.unansweredMax
 
-    /// What a producer's certificate calls him.
+    /// The name in a producer's certificate.
     static func user(_ producer: Int) -> String { "p\(producer)" }
     static func name(_ index: Int) -> String { "n\(index + 1)" }
     static func control(_ index: Int) -> String { "tcp://n\(index + 1):1" }
@@ -31,7 +32,7 @@ struct Seat: Sendable {
     /// How long a member is dead before its copies are made elsewhere.
     static func rebalanceMilliseconds(_ plan: NemesisPlan) -> Int64 { plan == .moves ? 1_500 : 20_000 }
 
-    /// Where nodes drain, one of five takes no shards.
+    /// In the plan `drains` with five or more nodes, the last node takes no shards.
     static func weight(_ index: Int, of nodes: Int, _ plan: NemesisPlan) -> UInt16 {
         plan == .drains && nodes > 4 && index == nodes - 1 ? 0 : 100
     }
@@ -64,7 +65,7 @@ struct Seat: Sendable {
         return settings
     }
 
-    /// Settings that give a plan more occasions.
+    /// Adjusts the settings so that the situations which the plan targets occur more often.
     private func suit(_ settings: inout NodeCoreSettings) {
         switch plan {
         case .tails:
@@ -80,7 +81,7 @@ struct Seat: Sendable {
         }
     }
 
-    /// How often data directories are marked where some come back from a backup.
+    /// How often data directories are marked in the plan `disks`, which restores backups.
     static var markMilliseconds: Int64 { 1_000 }
 
     /// The node's core, before its rows are restored.
@@ -88,7 +89,7 @@ struct Seat: Sendable {
         NodeCore(settings: settings, description: description, random: random)
     }
 
-    /// The node's gateway without sessions. Every one of `producers` may use his own name.
+    /// A new gateway for the node, which allows each producer to publish to its own name.
     func makeGateway(producers: [Producer]) -> Gateway {
         let grants = producers.map { producer in
             let user = String(decoding: StartDevice.user(producer.index), as: UTF8.self)
@@ -110,7 +111,7 @@ struct Seat: Sendable {
 }
 
 extension NodeCore {
-    /// The header of a frame to a member, or to an address of which no more is known.
+    /// The header of a frame to a member. `target` is nil if only the receiver's address is known.
     func header(to target: Member?) -> MeshHeader {
         MeshHeader(
             cluster: charter?.cluster ?? .none, sender: record?.id ?? .none, generation: record?.generation ?? 0,

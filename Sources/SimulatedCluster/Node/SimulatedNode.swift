@@ -3,23 +3,23 @@ internal import Delivery
 internal import Gateway
 internal import Wire
 
-/// What lies in the mailbox of a node's core thread.
+/// A message in the mailbox of a simulated node's core thread.
 enum CoreMail: Sendable {
     /// For the core itself.
     case input(NodeInput)
     /// A producer's request that came in here.
     case client(UInt64)
-    /// A request that another node hands on.
+    /// A request forwarded by another node.
     case forward(Forward, MeshHeader)
-    /// The answer to a request that was handed on from here, or a receipt.
+    /// The answer to a request that this node forwarded, or a receipt.
     case forwarded(Forwarded, MeshHeader)
 }
 
-/// One machine: its core, store and sending threads with the mailboxes between them, its disk and its clocks. A class,
-/// because copies of it would be dear; it belongs to one world.
+/// One machine: its core, store and sending threads with their mailboxes, its disk and its clocks. It is a class
+/// because copying it would be expensive; it belongs to a single world.
 final class SimulatedNode {
     let index: Int
-    /// Counts the starts; what belongs to an earlier one finds nobody.
+    /// Counts the node's starts. Anything scheduled for an earlier run is dropped.
     var run = 0
     var isUp = false
     var core: NodeCore
@@ -34,50 +34,49 @@ final class SimulatedNode {
     /// When the next turn of each thread is planned.
     var turnAt = Int64.max
     var loopAt = Int64.max
-    /// The thread stands still before; it hears everything afterwards.
+    /// The core thread is paused until this time, and then processes its whole mailbox.
     var coreStillUntil: Int64 = 0
-    /// When the core last began to stand still.
+    /// When the core's latest pause began.
     var coreStillSince: Int64 = 0
     var loopStillUntil: Int64 = 0
-    /// All threads stand still before.
+    /// All threads are paused until this time.
     var frozenUntil: Int64 = 0
-    /// The disk is slow before.
+    /// The disk is slow until this time.
     var diskSlowUntil: Int64 = 0
-    /// The disk fails before, and why.
+    /// Writes fail until this time, with `diskState` as the reason.
     var diskFailsUntil: Int64 = 0
     var diskState = DiskState.failing
-    /// The disk answers no write before.
+    /// Writes hang until this time.
     var diskHangsUntil: Int64 = 0
-    /// How many commits go well before one fails; nil: none has to.
+    /// How many commits succeed before one is made to fail; nil if no failure is planned.
     var commitsBeforeFailure: Int?
     /// A copy of the data directory, and when it was made.
     var backup: (disk: SimulatedDisk, madeAt: Int64)?
-    /// Who it was when it got an old copy of its directory back.
+    /// The ID that the node had when its data directory was replaced by an old backup.
     var outdated: NodeID?
     /// When the disk was last lost for good, and the newest events that it held.
     var lostAt = Int64.min / 2
     var lostEvents: [Int: EventMark] = [:]
-    /// APNs' numbers of this run's connections, by the pool's.
+    /// Maps the pool's connection IDs to APNs' connection numbers, for this run.
     var connections: [UInt64: UInt64] = [:]
-    /// What the core was told last of whether APNs is in reach.
+    /// Whether APNs is reachable, as last reported to the core.
     var reach = Reach.idle
     /// The connection for managing channels.
     var managing: UInt64 = 0
     var managed: Int32 = 1
-    /// What the core said last about its lease, and when it said so in the world's time.
+    /// The lease that the core last announced, and the world time of that announcement.
     var lease = SendingLease(untilBootMilliseconds: .min)
     var leaseSaidAt: Int64 = 0
     /// What this run has released, against its budgets.
     var spending = Spending()
-    /// It was told to leave for good.
+    /// Whether the node was told to leave the cluster for good.
     var leaves = false
     /// When this run began.
     var startedAt: Int64 = 0
-    /// When the sending loop last looked into its mailbox, and when it had done so before it chose the first of what it
-    /// is about to write.
+    /// When the sending loop last read its mailbox. `mailReadBeforeChoice` is the value this had at `choseAt`.
     var mailReadAt = Int64.min
     var mailReadBeforeChoice = Int64.min
-    /// When it chose the first of what it is about to write.
+    /// When the sending loop chose the first item of its next flush.
     var choseAt: Int64 = 0
 
     init(index: Int, core: consuming NodeCore, gateway: Gateway, loop: SendingLoop, clock: SimulatedClock) {
@@ -88,10 +87,10 @@ final class SimulatedNode {
         self.clock = clock
     }
 
-    /// No write ends before.
+    /// The earliest time at which a commit can complete.
     var commitsFrom: Int64 { max(frozenUntil, diskHangsUntil) }
 
-    /// Whether the commit that ends is the one that has to fail.
+    /// Counts a commit, and returns true if it is the one planned to fail.
     func stumbles() -> Bool {
         guard let left = commitsBeforeFailure else { return false }
         commitsBeforeFailure = left > 0 ? left - 1 : nil

@@ -1,48 +1,48 @@
-/// What a world has in mind besides its faults: a sequence of blows that waits for its moment. Chance alone would
-/// hardly ever bring such a sequence about. About half of the seeds have one.
+/// A scripted scenario that runs in addition to the random faults. It waits for particular moments to inject a sequence
+/// of faults that would hardly ever occur by chance. About half of the seeds have a plan.
 public enum NemesisPlan: String, CaseIterable, Sendable {
-    /// No more than the faults.
+    /// Random faults only.
     case none
-    /// A voter that has just given its vote crashes, the candidate is cut off, and others stand in the same term.
+    /// A voter crashes right after voting, the candidate is cut off, and other nodes campaign in the same term.
     case votes
     /// A coordinator is cut off with entries that nobody else has; snapshots come often.
     case tails
     /// Voters lose their disks, and all disks fail while voters change.
     case voters
-    /// A replica that has just promised a new epoch hears its old owner again and nobody else.
+    /// A replica that has just promised a new epoch is reconnected to the old owner and cut off from all other nodes.
     case fence
-    /// Copies move all the time, and an owner is cut off with the replica that goes when the set changes.
+    /// Copies keep moving. When a replica set changes, the owner is cut off together with the outgoing replica.
     case moves
-    /// Rows that bring a replica in step are lost.
+    /// Rows sent to a replica during catch-up are lost.
     case gaps
     /// Nodes are told to stop or to leave for good, and come back.
     case drains
     /// A clock is far off, the others run at different rates; clocks are set forward and back, and machines paused
     /// while their boot clock stands still.
     case clocks
-    /// More disks are lost than the copies can bear; an operator accepts it in the end.
+    /// More disks are lost than replication tolerates, and an operator eventually accepts the data loss.
     case losses
     /// Disks take no writes for a long time, and data directories come back from a backup.
     case disks
-    /// The data port of a node is not reached, or reaches nobody, or takes only small messages, for a long time.
+    /// For a long time a node cannot receive or cannot send data messages, or only small ones get through.
     case links
-    /// Apps take the tokens of their activities off, and some register them again.
+    /// Apps unregister the tokens of their activities, and some register them again.
     case tokens
-    /// Names of two apps, one of which may send far less than its producers make.
+    /// There are two apps, and the budget of one is far below what its producers publish.
     case budgets
-    /// Some events are not to be sent before a time.
+    /// Some events have a `not_before_ms`.
     case times
 
-    /// The plan of a seed for so many nodes.
+    /// Chooses a seed's plan from those possible with this number of nodes.
     static func drawn(seed: UInt64, nodes: Int) -> NemesisPlan {
-        // Its own dice: seeds without a plan are what they would be if there were none.
+        // A separate generator keeps this choice from changing the runs of seeds that get no plan.
         var dice = Dice(seed: seed ^ 0x5851_f42d_4c95_7f2d)
         guard dice.chance(perMille: 500) else { return .none }
         let possible = allCases.filter { $0 != .none && nodes >= $0.nodesMin }
         return possible.isEmpty ? .none : possible[dice.below(possible.count)]
     }
 
-    /// Faults that would mostly spoil the plan; half of its seeds go without.
+    /// Random faults that would usually disrupt the plan. They are disabled in half of its seeds.
     var disturbing: FaultKinds {
         switch self {
         case .none, .clocks, .gaps, .tokens, .budgets, .times: []
@@ -51,6 +51,6 @@ public enum NemesisPlan: String, CaseIterable, Sendable {
         }
     }
 
-    /// With three voters there is no coordinator without two disks.
+    /// The smallest cluster for this plan. Three voters cannot elect a coordinator after losing two disks.
     var nodesMin: Int { self == .moves || self == .losses ? 5 : 3 }
 }

@@ -1,20 +1,20 @@
 internal import Wire
 
-/// How far a plan has come.
+/// The progress of the running `NemesisPlan`.
 struct Scheme: Sendable {
-    /// A candidate, and the one voter that hears it.
+    /// A candidate, and the only voter that receives its vote request.
     struct Candidacy: Sendable {
         var candidate: Int
         var confidant: Int
         var term: UInt64
     }
 
-    /// An owner that is cut off from all but one replica, which only hears it.
+    /// An owner that is cut off, and the replica that will be reconnected to it after promising a new epoch.
     struct Siege: Sendable {
         var owner: Int
         var replica: Int
         var until: Int64
-        /// Who has got the replica's promise.
+        /// The new owner, to which the replica has sent its promise.
         var heir: Int?
     }
 
@@ -24,35 +24,35 @@ struct Scheme: Sendable {
         var run: Int
         var since: Int64
         var until: Int64
-        /// Nothing else was in the way when it began.
+        /// Whether the cluster was otherwise healthy when this fault began.
         var isAlone: Bool
     }
 
     let plan: NemesisPlan
     var dice: Dice
-    /// Nothing new begins before.
+    /// The plan starts no new fault before this time.
     var restsUntil: Int64 = 0
     var candidacy: Candidacy?
     var siege: Siege?
     var sickness: Sickness?
-    /// Entries of the log and changes of the placement that were struck at.
+    /// The log indices of the voter changes and placement changes that the plan has already seen.
     var voterEntries: Set<UInt64> = []
     var placed: Set<UInt64> = []
-    /// Coordinators that are still to be cut off as soon as they are elected, and the one that was last.
+    /// How many more coordinators to cut off right after their election. `cutOff` is the latest one.
     var chain = 0
     var cutOff: Int?
-    /// Shards of which more copies were lost than they can bear.
+    /// Shards that lost more copies than replication tolerates.
     var lostShards: Set<UInt16> = []
     /// Those that were stuck when the operator last looked.
     var stuckShards: Set<UInt16> = []
-    /// Whether all clocks may be set at the same time: then nobody can know what is right.
+    /// Whether all clocks may be stepped together, in which case the cluster cannot know the true time.
     var setsAllClocks = false
-    /// How far the clocks that nodes had leases with were ahead of the truth, and behind it, in milliseconds.
+    /// The most that a lease's agreed time was ahead of, and behind, the true time, in milliseconds.
     var clocksAheadMost: Int64 = 0
     var clocksBehindMost: Int64 = 0
     /// When a clock was last set.
     var clockSetAt = Int64.min / 2
-    /// Channels made by nobody in particular, to fill the log.
+    /// Counts the channel requests made only to grow the log.
     var channels = 0
 
     init(plan: NemesisPlan, seed: UInt64) {

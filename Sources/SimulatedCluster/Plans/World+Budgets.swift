@@ -1,8 +1,8 @@
 internal import Cluster
 internal import Delivery
 
-/// Names of two apps. The first may send far less than its producers make; the second has enough for what it has, and
-/// must not notice.
+/// The plan `budgets`, with two apps. The first app's budget is far below what its producers publish. The second has
+/// enough and must not be affected.
 extension World {
     mutating func spend(_ node: Int, _ item: PushItem, _ places: [Destination], _ now: Moment) {
         let shard = EventMark(in: item.payload).map { shardNumber(ofProducer: $0.producer) }
@@ -12,7 +12,7 @@ extension World {
         if let problem { fail(problem.0, node, problem.1) }
     }
 
-    /// Whether a name may have to wait for its turn longer than events and starts usually take.
+    /// Whether a tight budget may delay this producer's events and starts beyond the usual time limits.
     func isHeldUp(_ producer: Int) -> Bool { scheme.plan == .budgets && producers[producer].app == 0 }
 }
 

@@ -1,12 +1,12 @@
 internal import Cluster
 internal import Delivery
 
-/// Plans against clocks.
+/// The plan `clocks`, which steps wall clocks and suspends machines.
 extension World {
     private static var steps: [Int64] { [1_000, 2_000, 20_000, 3_600_000, 25 * 3_600_000] }
 
-    /// One machine at a time: its clock is set and, after a while, put right, or it is paused. In some seeds all clocks
-    /// are set within a second or two.
+    /// Either steps one machine's clock and corrects it later, or suspends the machine. Some seeds also step all clocks
+    /// within 1.5 s of each other.
     mutating func plotClocks() {
         guard time >= scheme.restsUntil else { return }
         let length = scheme.dice.between(50, 6_000)
@@ -24,8 +24,8 @@ extension World {
         }
     }
 
-    /// A node reckons with this time from now on, and stamps follow it. It is wrong where most clocks are, and where
-    /// two differ and no third one is known: nobody can know then.
+    /// Records how far a lease's agreed time, on which stamps are based, is from the true time. The cluster cannot
+    /// avoid an error when most clocks are wrong, or when it knows only two clocks and they differ.
     mutating func noteClock(of node: Int, _ lease: SendingLease) {
         let boot = nodes[node].now(time).bootMilliseconds
         guard scheme.plan == .clocks || faults.contains(.wrongClock), lease.untilBootMilliseconds > boot,
@@ -41,7 +41,7 @@ extension World {
         plan(.fault(.setClock(node, byMilliseconds: -step)), after: length)
     }
 
-    /// A paused machine is set when it goes on.
+    /// Steps a node's wall clock. If the machine is suspended, this waits until it resumes.
     mutating func setClock(_ node: Int, by step: Int64) {
         guard !nodes[node].clock.isPaused(at: time) else {
             return plan(.fault(.setClock(node, byMilliseconds: step)), after: 100)

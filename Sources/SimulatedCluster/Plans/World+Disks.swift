@@ -1,9 +1,10 @@
 internal import Cluster
 internal import Wire
 
-/// Disks that take no writes for so long that others have to take over, and data directories from a backup.
+/// The plan `disks`: a disk accepts no writes for so long that other nodes must take over, or a data directory is
+/// restored from a backup.
 extension World {
-    /// Enough for others to own what the node owned: a write that does not come back is noticed after 5 s.
+    /// Long enough for other nodes to take over the node's shards, given that a hanging write is detected after 5 s.
     private static var sickMilliseconds: ClosedRange<Int64> { 14_000...18_000 }
 
     mutating func plotDisks() {
@@ -22,12 +23,12 @@ extension World {
         let length = scheme.dice.between(Self.sickMilliseconds.lowerBound, Self.sickMilliseconds.upperBound)
         guard time + length < options.chaosMilliseconds else { return }
         let states = DiskState.allCases.filter { $0 != .well }
-        // Where copies are still missing, from a fault before, the sick disk may have one that nobody can do without.
+        // If an earlier fault has left copies missing, this disk may hold a copy that a take-over needs.
         scheme.sickness = Scheme.Sickness(
             node: node, run: nodes[node].run, since: time, until: time + length,
             isAlone: disturbedUntil <= time && isWhole)
         befall(.sickenDisk(node, states[scheme.dice.below(states.count)], milliseconds: length - 200))
-        // Now and then all of them: then nothing can move, and everything has to go on by itself afterwards.
+        // Sometimes all disks fail. No shard can move then, and the cluster must recover by itself afterwards.
         guard scheme.dice.chance(perMille: 200) else { return }
         scheme.sickness?.isAlone = false
         for other in nodes.indices where other != node {
@@ -35,14 +36,15 @@ extension World {
         }
     }
 
-    /// A write has failed: before it is written again the disk may lack it, which only the next run sees.
+    /// Sometimes crashes a node just after a failed write. Until the retry the disk may lack those rows, which only a
+    /// restart reveals.
     mutating func crashSoon(_ node: Int) {
         guard scheme.dice.chance(perMille: 500) else { return }
         let crash = Fate.crash(node, downMilliseconds: scheme.dice.between(0, 60))
         plan(.fault(crash), after: scheme.dice.between(0, 150))
     }
 
-    /// I24 and I28: who cannot serve owns nothing any more, unless something else was in the way.
+    /// I24 and I28: a node that cannot serve owns no shards by now, unless another fault hindered the take-over.
     mutating func checkRelieved(_ sickness: Scheme.Sickness, _ promise: Violation.Invariant, _ text: String) {
         let node = sickness.node
         guard sickness.isAlone, faults.isDisjoint(with: FaultKinds.hindering), isCurrent(node, sickness.run),
@@ -64,8 +66,8 @@ extension World {
         }
     }
 
-    /// The machine comes back with an older copy of its directory. Only where its disk might be lost as well, and when
-    /// the log has a later mark than the copy.
+    /// Restarts a node with an older copy of its data directory. This requires that the cluster could tolerate losing
+    /// the disk, and that the log has a later mark than the copy.
     private mutating func restoreBackup(_ node: Int) {
         guard nodes.count >= 3, isWhole, nemesis.disksToLose > 0, let backup = nodes[node].backup,
             let id = nodes[node].core.record?.id, lostIdentities[id] == nil, let kept = Self.mark(on: backup.disk),
@@ -83,7 +85,7 @@ extension World {
         disk.rows.first { $0.key.kind == StoredKind.node.rawValue }.flatMap { NodeRecord(row: $0.value)?.kept }
     }
 
-    /// I14: nobody acts for the cluster with an old directory, which counts for what it does not have.
+    /// I14: a node with an outdated data directory gets no lease, since it would count as holding data that it lacks.
     mutating func checkDirectory(of node: Int, grantedBy coordinator: Int) {
         guard let id = nodes[node].core.record?.id, id == nodes[node].outdated else { return }
         fail(
@@ -91,7 +93,7 @@ extension World {
             "gives a lease to \(Seat.name(node)), whose data directory is an old copy")
     }
 
-    /// It is told that its directory is old, or only its run.
+    /// Restarts a node that has learned that its data directory is outdated, or only its run (`keepsDisk`).
     mutating func beginAnew(_ node: Int, keepsDisk: Bool) {
         crash(node, downMilliseconds: dice.between(50, 500))
         if !keepsDisk { nodes[node].disk = SimulatedDisk() }

@@ -1,7 +1,7 @@
 internal import Cluster
 internal import Wire
 
-/// Nodes that stop in good order.
+/// The plan `drains`, in which nodes shut down gracefully or leave the cluster.
 extension World {
     mutating func plotDrains() {
         guard mayBegin(restMilliseconds: scheme.dice.between(4_000, 9_000)) else { return }
@@ -12,8 +12,8 @@ extension World {
         post(.input(.drain(isFinal: nodes[node].leaves)), to: node)
     }
 
-    /// The process ends. Who has left for good comes back with an empty disk, as somebody else; if its copies are still
-    /// counted on, it must come back as it was.
+    /// Stops a drained node. If it has left for good, it restarts with an empty disk and a new identity. It keeps its
+    /// disk if the placement still relies on its copies.
     mutating func endDrained(_ node: Int) {
         let hasLeft = nodes[node].leaves && !isCountedOn(node)
         if hasLeft, let id = nodes[node].core.record?.id { lostIdentities[id] = time }
@@ -23,7 +23,7 @@ extension World {
         nodes[node].leaves = false
     }
 
-    /// It has left, and crashed before it knew; whoever started it again takes it away.
+    /// A leaving node may crash before it learns of its removal. Once it does learn of it, it is shut down.
     mutating func hearsOfRemoval(_ node: Int) {
         if nodes[node].leaves { plan(.drained(node, run: nodes[node].run), after: 0) }
     }

@@ -1,11 +1,11 @@
 internal import Cluster
 internal import Wire
 
-/// Plans against the coordinator's log.
+/// The plans `votes`, `tails` and `voters`, which attack Raft's elections and log.
 extension World {
     // MARK: Votes
 
-    /// Makes elections: the coordinator restarts, or is cut off for a while.
+    /// Forces an election by restarting the coordinator or cutting it off for a while.
     mutating func plotVotes() {
         guard mayBegin(restMilliseconds: 2_500), let leader else { return }
         if scheme.dice.chance(perMille: 700) {
@@ -15,8 +15,8 @@ extension World {
         }
     }
 
-    /// A candidate is heard by one voter only. As soon as that one has given its vote it crashes, and the candidate is
-    /// gone: who stands next stands in the same term.
+    /// Lets a candidate reach only one voter. As soon as that voter has voted, it crashes and the candidate is
+    /// isolated, so the next candidate campaigns in the same term.
     mutating func overhearVotes(_ message: ConsensusMessage, from node: Int, to target: Int) {
         switch message {
         case .voteRequest(let term, _, _, isTrial: false, _):
@@ -38,8 +38,8 @@ extension World {
 
     // MARK: Tails
 
-    /// The log grows all the time; now and then the coordinator is cut off in the middle of it, alone or with one
-    /// other.
+    /// Keeps the log growing, and sometimes cuts the coordinator off from all other nodes, or all but one, while it has
+    /// uncommitted entries.
     mutating func plotTails() {
         for node in nodes.indices where nodes[node].isUp && nodes[node].core.isLeader {
             churnChannels(node, scheme.dice.below(3))
@@ -58,7 +58,7 @@ extension World {
         plan(.fault(.crash(leader, downMilliseconds: scheme.dice.between(0, 60))), after: scheme.dice.between(20, 800))
     }
 
-    /// Who has just been elected is cut off in turn, with entries of its own, and who was before is back.
+    /// The links to cut in order to isolate a node.
     func cutPairs(_ node: Int) -> [(Int, Int)] { links(node, Array(nodes.indices)) }
 
     mutating func chainElections(_ node: Int) {
@@ -70,8 +70,8 @@ extension World {
         churnChannels(node, 1 + scheme.dice.below(2))
     }
 
-    /// An entry of an earlier term was committed before any of the term that is: its leader is cut off before it can
-    /// make one, and who was cut off before is back.
+    /// Called when a leader commits an entry of an earlier term before any of its own term. Isolates this leader before
+    /// it can commit one, and reconnects the previously isolated leader.
     mutating func overhearEarlierTerm(_ node: Int) {
         guard hasPlan, scheme.plan == .tails else { return }
         trace(nil, "plan: entries of an earlier term are committed")
@@ -88,7 +88,7 @@ extension World {
         plan(.fault(.loseDisk(scheme.dice.below(nodes.count))), after: 0)
     }
 
-    /// While voters change nothing can be committed.
+    /// Fails all disks when a voter change is proposed, so that nothing can be committed for a while.
     mutating func overhearVoters(_ message: ConsensusMessage, from node: Int) {
         guard case .append(_, _, _, let entries, _, _) = message else { return }
         for entry in entries where entry.kind == .voters && scheme.voterEntries.insert(entry.index).inserted {

@@ -1,8 +1,9 @@
 internal import Cluster
 
-/// Ways to a node's data port that are bad for so long that others have to take over, while everybody hears it.
+/// The plan `links`: a node's data plane fails for so long that other nodes must take over, while its control plane
+/// keeps working.
 extension World {
-    /// Every copy of an event is larger, and every question whether small messages get through is smaller.
+    /// A size limit that blocks every copy of an event but lets the small link probes through.
     private static let narrowBytes = 200
 
     mutating func plotLinks() {
@@ -15,7 +16,7 @@ extension World {
         let node = scheme.dice.below(nodes.count)
         let length = scheme.dice.between(14_000, 18_000)
         guard time + length < options.chaosMilliseconds else { return }
-        // Now and then all links: then nothing can move, and everything has to go on by itself afterwards.
+        // Sometimes all links fail. No shard can move then, and the cluster must recover by itself afterwards.
         let isEverywhere = scheme.dice.chance(perMille: 200)
         scheme.sickness = Scheme.Sickness(
             node: node, run: nodes[node].run, since: time, until: time + length,
@@ -30,7 +31,7 @@ extension World {
         }
     }
 
-    /// Whether no node still doubts a link from a fault before: then others could not take over.
+    /// Whether no node still reports link trouble from an earlier fault, which could prevent a take-over.
     private var areLinksWell: Bool {
         nodes.allSatisfy { node in
             nodes.allSatisfy { other in

@@ -1,17 +1,17 @@
 internal import Cluster
 internal import Wire
 
-/// More disks are lost for good than the copies can bear, and an operator says that what they had is lost.
+/// The plan `losses`: more disks are destroyed than replication tolerates, and an operator accepts the data loss.
 extension World {
-    /// How long after everything works again the operator looks for the first time and how often then; he gives up
-    /// early enough for the copies to grow before the end. In milliseconds.
+    /// The operator's timing in milliseconds: the wait after healing, the interval between checks, and how long before
+    /// the end the checks stop, so that copies can still be rebuilt.
     private static var operatorWaits: Int64 { 8_000 }
     private static var operatorLooks: Int64 { 2_000 }
     private static var operatorRests: Int64 { 20_000 }
-    /// His requests have no producer who waits.
+    /// An origin for the operator's requests that matches no producer's request.
     private static var operatorOrigin: UInt64 { 1 << 62 }
 
-    /// Once: two of the three replicas of a shard with something in it lose their disks at the same moment.
+    /// Once per run, destroys the disks of two of the three replicas of a non-empty shard at the same moment.
     mutating func plotLosses() {
         guard scheme.lostShards.isEmpty, time < options.chaosMilliseconds - 8_000, isWhole, let leader,
             mayBegin(restMilliseconds: scheme.dice.between(3_000, 12_000))
@@ -44,8 +44,9 @@ extension World {
         nodes[node].disk = SimulatedDisk()
     }
 
-    /// The operator gives his word for what is stuck because of those disks, and for nothing else. In every other seed
-    /// he does so while faults go on and producers publish; what was stuck when he last looked still has to be.
+    /// The operator accepts data loss for exactly those shards that are stuck because of the destroyed disks. In half
+    /// of the seeds this begins while faults continue and producers publish. Until healing, the shards must also have
+    /// been stuck at the previous check.
     mutating func operatorLooks() {
         guard time < options.chaosMilliseconds + options.restMilliseconds - Self.operatorRests else { return }
         plan(.operatorLooks, after: Self.operatorLooks)
@@ -60,8 +61,8 @@ extension World {
         post(.input(.acceptLoss(origin: Self.operatorOrigin, of: Set(stuck))), to: leader)
     }
 
-    /// What was acknowledged there may be lost. Its producers know: they repeat nothing that is older than what devices
-    /// may show, and apps register their tokens again. That devices do not go back is still promised.
+    /// Allows for the loss of a shard's acknowledged data. Its producers stop retrying events that may be older than
+    /// what devices show, and apps register their tokens again. Devices still must not go back to an older state.
     private mutating func giveUp(_ shard: UInt16) {
         checks.copies.forget(shard)
         for index in producers.indices where shardNumber(ofProducer: index) == shard {

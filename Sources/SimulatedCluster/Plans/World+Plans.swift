@@ -2,9 +2,9 @@ internal import Cluster
 internal import LiveActivity
 internal import Wire
 
-/// What all plans have in common.
+/// Runs the current `NemesisPlan`, and provides the helpers that all plans share.
 extension World {
-    /// How often a plan looks around, in milliseconds.
+    /// The interval between two steps of a plan, in milliseconds.
     private static var planMilliseconds: Int64 { 200 }
 
     var hasPlan: Bool { scheme.plan != .none && !isHealed }
@@ -14,7 +14,7 @@ extension World {
         agenda.plan(.scheme, at: 5_000)
     }
 
-    /// Time to think.
+    /// Runs one step of the plan and schedules the next.
     mutating func plot() {
         guard hasPlan else { return }
         plan(.scheme, after: Self.planMilliseconds)
@@ -46,7 +46,7 @@ extension World {
         }
     }
 
-    /// A message about copies is about to leave; false when it gets lost.
+    /// Shows the plan a replication message that is about to be sent. Returns false if the plan drops it.
     mutating func overhear(_ message: ReplicationMessage, from node: Int, to target: Int) -> Bool {
         guard hasPlan else { return true }
         switch scheme.plan {
@@ -62,7 +62,7 @@ extension World {
         if hasPlan, scheme.plan == .tails { chainElections(node) }
     }
 
-    // MARK: Means
+    // MARK: Helpers
 
     /// The node that leads the newest term.
     var leader: Int? {
@@ -77,14 +77,14 @@ extension World {
         others.filter { $0 != node }.flatMap { [(node, $0), ($0, node)] }
     }
 
-    /// Whether a plan may begin something new; then it rests for a while.
+    /// Whether the plan may start a new fault. If so, further ones are blocked for `restMilliseconds`.
     mutating func mayBegin(restMilliseconds: Int64) -> Bool {
         guard time >= scheme.restsUntil, nodes.allSatisfy(\.isUp), leader != nil else { return false }
         scheme.restsUntil = time + restMilliseconds
         return true
     }
 
-    /// Somebody makes channels at this node, and removes some again.
+    /// Sends `count` requests to create or delete channels to a node, to grow the log.
     mutating func churnChannels(_ node: Int, _ count: Int) {
         for _ in 0..<count {
             scheme.channels += 1

@@ -1,12 +1,11 @@
 internal import Cluster
 internal import Wire
 
-/// Plans against shards.
+/// The plans `fence`, `moves` and `gaps`, which attack shard replication.
 extension World {
     // MARK: Fence
 
-    /// An owner that does not coordinate is cut off with copies on their way to one replica, which does not get them
-    /// yet.
+    /// Isolates an owner other than the coordinator, and picks a replica that will receive its buffered copies later.
     mutating func plotFence() {
         if let siege = scheme.siege, time > siege.until { scheme.siege = nil }
         guard scheme.siege == nil, mayBegin(restMilliseconds: 9_000), let leader else { return }
@@ -20,13 +19,13 @@ extension World {
             guard !others.isEmpty else { continue }
             scheme.siege = Scheme.Siege(
                 owner: owner, replica: others[scheme.dice.below(others.count)], until: time + 5_500)
-            // Not yet: what has not arrived by then is what counts.
+            // The chosen replica is cut off from the owner too: the plan needs copies that arrive after its promise.
             return befall(.cut(links(owner, Array(nodes.indices)), milliseconds: 8_000))
         }
     }
 
-    /// The replica has promised, and its new owner is about to go on from there: from now on the replica is connected
-    /// to its old owner and to nobody else.
+    /// Waits until the replica has promised the new epoch and the new owner sends it copies. Then connects the replica
+    /// to the old owner only.
     mutating func overhearFence(_ message: ReplicationMessage, from node: Int, to target: Int) {
         guard var siege = scheme.siege, node != siege.owner else { return }
         switch message {
@@ -47,14 +46,14 @@ extension World {
 
     // MARK: Moves
 
-    /// Nodes are gone for so long that their copies are made elsewhere, and come back.
+    /// Keeps a node down long enough for its copies to be rebuilt elsewhere.
     mutating func plotMoves() {
         guard mayBegin(restMilliseconds: scheme.dice.between(12_000, 15_000)) else { return }
         befall(.crash(scheme.dice.below(nodes.count), downMilliseconds: scheme.dice.between(6_500, 8_500)))
     }
 
-    /// The set of a shard's replicas is about to change: its owner is cut off with the replica that goes, or that one
-    /// is heard by everybody but the next owner.
+    /// When a replica set is about to change, leaves the owner connected only to the outgoing replica. That replica is
+    /// cut off either from all other nodes or only from the rest of the new set, which includes the next owner.
     mutating func overhearMoves(_ message: ConsensusMessage, from node: Int) {
         guard case .append(_, _, _, let entries, _, _) = message else { return }
         for entry in entries where entry.kind == .command && scheme.placed.insert(entry.index).inserted {
@@ -69,7 +68,7 @@ extension World {
         }
     }
 
-    /// A shard whose owner stays and one of whose other replicas goes although it lives.
+    /// Finds a shard that keeps its owner but loses a replica whose node is still running.
     private func changedSet(_ payload: [UInt8], by coordinator: Int) -> (owner: Int, leaver: Int, set: [Int])? {
         for command in ClusterCommand.decode(payload) ?? [] {
             guard case .place(let list) = command else { continue }
@@ -93,7 +92,7 @@ extension World {
         befall(.crash(scheme.dice.below(nodes.count), downMilliseconds: scheme.dice.between(200, 2_000)))
     }
 
-    /// A connection breaks with rows on it and is there again at once.
+    /// Sometimes drops a catch-up message by breaking its connection, which reconnects at once. Returns false if so.
     mutating func overhearGaps(_ message: ReplicationMessage, from node: Int, to target: Int) -> Bool {
         guard case .rows = message, scheme.dice.chance(perMille: 400) else { return true }
         network.sever(node, target)

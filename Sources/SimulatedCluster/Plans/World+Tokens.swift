@@ -2,7 +2,7 @@ internal import Cluster
 internal import Delivery
 internal import Wire
 
-/// Apps whose activities are over on their device before their producer ends them, and apps that come back.
+/// The plan `tokens`: apps unregister their tokens before the producer ends the activity, and some register again.
 extension World {
     mutating func plotTokens() {
         guard time >= scheme.restsUntil else { return }
@@ -22,7 +22,7 @@ extension World {
         attempt(.unregister(phone: phone))
     }
 
-    /// A request about a phone's token leaves.
+    /// Counts a request to register or unregister a token.
     mutating func noteRequest(_ wish: Attempt.Wish) {
         switch wish {
         case .register(let phone):
@@ -34,14 +34,14 @@ extension World {
         }
     }
 
-    /// A request about a phone's token is answered. One that was repeated may arrive once more at any time, which
-    /// nobody can tell from a new one: such a phone changes its mind no more.
+    /// Records the answer to a request about a phone's token. If the request was retried, a duplicate may arrive at any
+    /// time and look like a new request, so the phone makes no further changes.
     mutating func settle(_ phone: Int) {
         phones[phone].isSettled = phones[phone].requests == 1
         phones[phone].requests = 0
     }
 
-    /// A phone's token has been taken off.
+    /// Records that a phone's token was unregistered, and sometimes schedules a new registration.
     mutating func left(_ phone: Int) {
         phones[phone].isRegistered = false
         phones[phone].leftAfter = producers[phones[phone].producer].number
@@ -71,7 +71,7 @@ extension World {
         startDevices[device].requests = 0
     }
 
-    /// I19: where nothing is in the way nothing begins on a device that has taken its token off some seconds before.
+    /// I19: after healing, no start is sent to a device that unregistered its token several seconds earlier.
     private mutating func checkStart(_ node: Int, _ place: Destination, _ mark: EventMark) {
         guard let device = startDevices.first(where: { $0.token == place.address }), let leftAt = device.leftAt,
             let madeAt = producers[mark.producer].startedAt[mark.instance],
@@ -80,7 +80,7 @@ extension World {
         fail(.deletedStaysDeleted, node, "starts \(mark) on a device whose token was taken off at \(leftAt) ms")
     }
 
-    /// I19: whoever has taken its token off gets nothing that is made afterwards, whatever became of the owner since.
+    /// I19: a token gets no event that was made after it was unregistered, even if the owner has restarted or changed.
     mutating func checkFollows(_ node: Int, _ place: Destination, _ mark: EventMark) {
         guard scheme.plan == .tokens else { return }
         if place.kind == .startToken { return checkStart(node, place, mark) }

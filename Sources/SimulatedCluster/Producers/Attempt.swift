@@ -1,15 +1,15 @@
-/// One try of a producer to get something done, under way to a node.
+/// A single request from a producer to a node. Each retry is a new attempt.
 struct Attempt: Sendable {
     /// What it asks for.
     enum Wish: Sendable, Hashable {
         case publish(EventMark)
         case register(phone: Int)
-        /// A phone's token is taken off.
+        /// Unregisters a phone's token.
         case unregister(phone: Int)
         case channel(producer: Int)
-        /// A push-to-start token is registered.
+        /// Registers a push-to-start token.
         case device(Int)
-        /// A push-to-start token is taken off.
+        /// Unregisters a push-to-start token.
         case deviceLeaves(Int)
     }
 

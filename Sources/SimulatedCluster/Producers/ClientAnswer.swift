@@ -1,7 +1,7 @@
 internal import Codes
 internal import Wire
 
-/// What a producer hears, in the end.
+/// A node's answer to a request, reduced to what the simulated producer needs.
 enum ClientAnswer: Sendable {
     /// The event is stored.
     case acknowledged(copies: Int, isRepeated: Bool)
@@ -9,12 +9,12 @@ enum ClientAnswer: Sendable {
     case registered
     /// The channel exists.
     case channel(id: [UInt8]?)
-    /// Not now, perhaps later.
+    /// Refused, but a retry may succeed.
     case later(String)
-    /// Never.
+    /// Refused permanently.
     case never(String)
 
-    /// Nil for what answers no wish.
+    /// Returns nil if the message does not answer an `Attempt.Wish`.
     init?(_ message: NodeMessage) {
         switch message {
         case .ack(let ack): self = .acknowledged(copies: ack.copies, isRepeated: ack.repeated)

@@ -1,11 +1,11 @@
-/// What identifies an event of the simulation: it stands in the content state of its payload, so that it is recognised
-/// wherever the bytes turn up.
+/// Identifies a simulated event. The mark is embedded in the payload's content state, so that checks can recognise the
+/// event on disks, in requests and on devices.
 struct EventMark: Hashable, Comparable, Sendable {
     /// Which producer, and so which name.
     var producer: Int
     /// Instance of the name.
     var instance: Int
-    /// The producer's count.
+    /// The event's number among those of its producer.
     var number: Int
 
     private static let opening = Array("\"content-state\":{\"k\":".utf8)
@@ -49,7 +49,7 @@ struct EventMark: Hashable, Comparable, Sendable {
         guard bytes.count > count else { return nil }
         return bytes.withUnsafeBufferPointer { bytes in
             var at = bytes.count - count
-            // Backwards: the payload stands near the end of a record's row.
+            // Search backwards, since the payload is near the end of a record's row.
             while at >= 0 {
                 var same = 0
                 while same < count, bytes[at + same] == opening[same] { same += 1 }

@@ -13,21 +13,21 @@ struct Phone: Sendable {
     /// What the app calls the device, where the activity was started by push.
     var name: DeviceName?
     var isRegistered = false
-    /// Requests about its token since one was answered. When there were several, one may still be on its way.
+    /// Requests about the token since the last answer. If there were several, one may still be in flight.
     var requests = 0
     /// No request about its token is on its way.
     var isSettled = false
-    /// The newest event of its producer when its token had been taken off; nil while it follows.
+    /// The number of the producer's newest event when the token was unregistered; nil while the phone follows the name.
     var leftAfter: Int?
-    /// What the app says of its activity when it takes the token off; nil: nothing, and it may come back.
+    /// The reason that the app gives when it unregisters the token. Only without one may it register again.
     var reason: Registration.Reason?
-    /// It registered when its instance was over.
+    /// Whether the token was registered after its instance had ended.
     var isLate = false
     var isOnline = true
     /// APNs was told that the token is dead.
     var isDead = false
-    /// APNs may hold an older message for it than the newest that it was given, or none at all: a stated limit, until
-    /// the next message arrives.
+    /// APNs may have stored an older message for this phone than the newest, or none. This known limitation exempts the
+    /// phone from I17 until its next message arrives.
     var mayBeBehind = false
     /// When APNs got the newest message for it.
     var lastArrival: Int64 = .min

@@ -4,9 +4,9 @@ internal import Wire
 /// The producer of one name: numbers its events, repeats what is not answered, and goes on with a next instance after
 /// an end.
 struct Producer: Sendable {
-    /// Most events without an answer; a producer without credit makes no new ones.
+    /// The producer makes no new events while this many are unanswered.
     static let unansweredMax = 12
-    /// Most instances that are started by push: a device is given no more in an hour, and has no room for more.
+    /// The most instances started by push, to stay within a device's limits on starts per hour and on activities.
     static let startsMax = 6
 
     let index: Int
@@ -17,11 +17,11 @@ struct Producer: Sendable {
     let periodMilliseconds: Int64
     /// Makes no events from then on.
     let stopsAt: Int64
-    /// Ends in so many of 1000 events.
+    /// How many of 1000 events are ends.
     let endsPerMille: Int64
-    /// Its instances begin on devices because it says so.
+    /// Whether its instances are started by push-to-start.
     var startsByPush = false
-    /// Some of its events are not to be sent before a time.
+    /// Whether some of its events have a `not_before_ms`.
     var namesTimes = false
     /// Those times, by event.
     private(set) var times: [EventMark: Int64] = [:]
@@ -33,7 +33,7 @@ struct Producer: Sendable {
     var acknowledged: [Int: Int] = [:]
     var ended: Set<Int> = []
     var waitsForEnd = false
-    /// Starts that it has made, by instance, and when; nothing follows one before it is answered.
+    /// When the start of each instance was made. No further event is made until the start is answered.
     var startedAt: [Int: Int64] = [:]
     var waitsForStart = false
     /// When it made the end of each instance.
@@ -80,8 +80,8 @@ struct Producer: Sendable {
         if let event = event(mark) { settle(event) }
     }
 
-    /// What was acknowledged may be lost: nothing that is not answered is repeated, because a newer event may have been
-    /// shown. In the middle of a start or an end nobody knows how it stands, so it goes no further.
+    /// Stops all retries after data loss, because devices may already show a newer event. If a start or an end is
+    /// unanswered, the activity's state is unknown and the producer stops for good.
     mutating func loseAnswers() {
         isDone = isDone || waitsForEnd || waitsForStart
         unanswered = []

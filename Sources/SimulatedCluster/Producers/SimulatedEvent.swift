@@ -7,7 +7,7 @@ struct SimulatedEvent: Sendable {
     var kind: EventKind
     var important: Bool
     var hasAlert: Bool
-    /// Not to be sent before, in milliseconds of the world.
+    /// The earliest world time at which the event may be sent, in milliseconds.
     var notBefore: Int64?
 
     private static let opening = "{\"aps\":{"

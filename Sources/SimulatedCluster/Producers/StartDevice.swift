@@ -1,6 +1,6 @@
 internal import Cluster
 
-/// A device on which activities are started by push: it has a push-to-start token and no activity of its own accord.
+/// A device with a push-to-start token, whose activities are all started by push.
 struct StartDevice: Sendable {
     var producer: Int
     /// APNs' index of the device.
@@ -8,19 +8,19 @@ struct StartDevice: Sendable {
     var name: DeviceName
     /// The push-to-start token.
     var token: [UInt8]
-    /// When the cluster said that it has the token; nil: not yet.
+    /// When the cluster confirmed the token's registration; nil while it is not registered.
     var registeredAt: Int64?
-    /// Requests about its token since one was answered, and whether none is on its way, as for a phone.
+    /// See `Phone.requests` and `Phone.isSettled`.
     var requests = 0
     var isSettled = false
-    /// When the cluster said that it has taken the token off; nil: never, or it was registered again.
+    /// When the cluster confirmed that the token was unregistered; nil if it never was, or has been registered again.
     var leftAt: Int64?
     /// APNs was told that the token is dead.
     var isDead = false
     /// The phone that each instance's start has made, by instance.
     var phones: [Int: Int] = [:]
 
-    /// What the activities are called at APNs and in the app.
+    /// The `attributes-type` of the started activities.
     static let attributesType = Array("Score".utf8)
 
     /// The user whose devices a producer's starts are for.

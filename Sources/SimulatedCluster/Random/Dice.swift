@@ -1,6 +1,6 @@
 internal import Delivery
 
-/// All chance of one simulation: a small seeded generator, so that a seed says everything.
+/// The simulation's random number generator. It is seeded, so that the seed determines the whole run.
 struct Dice: Sendable {
     private var random: SplitMix64
 

@@ -22,14 +22,14 @@ struct SendingLoop: Sendable {
 
     private(set) var lanes: LaneTable
     private(set) var pool: ConnectionPool
-    /// As far as this loop knows.
+    /// The last lease received from the core.
     private var lease = SendingLease(untilBootMilliseconds: .min)
     private var flights: [UInt64: Flight] = [:]
     /// Chosen, not yet flushed, in order.
     private var outbox: [UInt64] = []
-    /// Whether the lease is not looked at: a fault.
+    /// Set for the mutant `sendWithoutLease`.
     private let ignoresLease: Bool
-    /// Lost answers by version, for another fault; nil without it.
+    /// Counts lost answers by version for the mutant `lostAnswersGivenUp`; otherwise nil.
     private var losses: [Version: Int]?
     private var laneEffects: [LaneEffect] = []
     private var poolEffects: [PoolEffect] = []
@@ -73,7 +73,7 @@ struct SendingLoop: Sendable {
         settle(now, &effects)
     }
 
-    /// Time has passed, or there is mail: wakes what is due and chooses what there is room for.
+    /// Fires the timers that are due, and chooses as many items as the pool has room for.
     mutating func run(now: Moment, into effects: inout [SendingEffect]) {
         if let due = lanes.nextDeadline, due <= now.bootMilliseconds {
             lanes.tick(now: corrected(now), into: &laneEffects)
@@ -125,7 +125,7 @@ struct SendingLoop: Sendable {
         }
     }
 
-    // MARK: What APNs says
+    // MARK: Input from APNs
 
     mutating func opened(_ id: ConnectionID, limit: Int, now: Moment, into effects: inout [SendingEffect]) {
         pool.opened(id, limit: limit, now: now, into: &poolEffects)
@@ -153,7 +153,7 @@ struct SendingLoop: Sendable {
         case timedOut
         /// REFUSED_STREAM: it was certainly not carried out.
         case refused
-        /// Reset with another code: nobody knows.
+        /// Reset with another code, so APNs may or may not have processed the request.
         case reset
     }
 
@@ -175,7 +175,7 @@ struct SendingLoop: Sendable {
         settle(now, &effects)
     }
 
-    /// A fault: whether so many answers of a version were lost that it is given up.
+    /// For the mutant `lostAnswersGivenUp`: counts a lost answer, and returns true if the version is to be given up.
     private mutating func givesUp(_ flight: Flight) -> Bool {
         guard losses != nil else { return false }
         let version = Version(destination: flight.destination, sequence: flight.item.sequence)
@@ -206,7 +206,7 @@ struct SendingLoop: Sendable {
 
     // MARK: Effects
 
-    /// Works off what lanes and pool want, until they want nothing more.
+    /// Carries out the effects of the lanes and the pool until none are left.
     private mutating func settle(_ now: Moment, _ effects: inout [SendingEffect]) {
         var reports: [LaneReport] = []
         while !laneEffects.isEmpty {

@@ -1,6 +1,6 @@
 internal import Delivery
 
-/// What a node's core tells its sending loop, in the order in which it is to be heard.
+/// A message from a node's core to its sending loop. Messages are processed in order.
 enum SendingMail: Sendable {
     case offer(PushItem, [Destination])
     case withdraw([UInt64])

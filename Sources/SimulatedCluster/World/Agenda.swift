@@ -1,5 +1,5 @@
-/// Things to happen, by time and then in the order in which they were planned. Items lie still in a slab; the heap
-/// moves small nodes only.
+/// The simulation's event queue, ordered by time and then by insertion. Items stay in place in a slab, so that the heap
+/// only moves small nodes.
 struct Agenda<Item: Sendable>: Sendable {
     private struct Node: Sendable {
         var time: Int64
@@ -32,7 +32,7 @@ struct Agenda<Item: Sendable>: Sendable {
         rise()
     }
 
-    /// The next thing before `limit`, taken out.
+    /// Removes and returns the earliest item if it is due before `limit`.
     mutating func next(before limit: Int64) -> (time: Int64, item: Item)? {
         guard let first = nodes.first, first.time < limit else { return nil }
         let last = nodes.removeLast()

@@ -39,7 +39,7 @@ enum Happening: Sendable {
     case retry(Attempt.Wish)
     /// A request reaches the node it was sent to.
     case client(UInt64)
-    /// A producer waits no longer.
+    /// A producer's request times out.
     case timeOut(UInt64)
     /// An answer reaches its producer.
     case answer(UInt64, ClientAnswer)
@@ -51,19 +51,19 @@ enum Happening: Sendable {
     // MARK: Faults
 
     case fault(Fate)
-    /// Looks around whether something is worth a fault.
+    /// The nemesis considers injecting an aimed fault.
     case nemesis
     /// Time for the plan to go on.
     case scheme
-    /// Everything has worked again for some seconds.
+    /// Healing was some seconds ago, so there must be a coordinator.
     case calm
-    /// Everybody had time to hear of a restart.
+    /// All nodes must know of this restart by now.
     case seen(Int, run: Int)
     /// An operator looks for shards that are stuck.
     case operatorLooks
-    /// A node puts its old directory aside and starts with an empty one.
+    /// A node restarts, with an empty data directory unless `keepsDisk` is set.
     case beginAnew(Int, run: Int, keepsDisk: Bool)
-    /// A node has handed over what it had and ends.
+    /// A node has handed over its shards and exits.
     case drained(Int, run: Int)
 }
 
@@ -103,7 +103,7 @@ struct ManagementUnderWay: Sendable {
     var losesAnswer: Bool
 }
 
-/// What a node's sending loop hears of APNs.
+/// An event on a connection to APNs, delivered to a node's sending loop.
 enum AppleNews: Sendable {
     case opened(ConnectionID)
     case failedToOpen(ConnectionID)
@@ -130,7 +130,7 @@ enum Fate: Sendable {
     case cut([(Int, Int)], milliseconds: Int64)
     /// No data gets through; control messages do.
     case cutData([(Int, Int)], milliseconds: Int64)
-    /// Only data messages of so many bytes get through.
+    /// Only data messages of at most `bytesMax` bytes get through.
     case narrow([(Int, Int)], bytesMax: Int, milliseconds: Int64)
     case mend([(Int, Int)])
     case slow(Int, extra: Int64, milliseconds: Int64)
@@ -149,7 +149,7 @@ enum Fate: Sendable {
 }
 
 extension Fate {
-    /// For how long it keeps nodes from hearing each other, in milliseconds from when it happens.
+    /// How long the fault disturbs communication between nodes, in milliseconds.
     var deafMilliseconds: Int64 {
         switch self {
         case .pause(_, let length), .suspend(_, let length), .stallCore(_, let length), .cut(_, let length),

@@ -1,8 +1,8 @@
-/// Whole clusters in virtual time: network, disks, clocks, APNs, devices, producers and faults from one seed, and the
-/// promises watched all along.
+/// Simulates a whole cluster in virtual time, with network, disks, clocks, APNs, devices, producers and faults, and
+/// checks its promises throughout.
 ///
-/// A seed says everything: the same seed and options give the same run, event by event. Threads: none; several runs may
-/// be made on several threads.
+/// The same seed and options give the same run, event by event. A run starts no threads, and separate runs may execute
+/// in parallel.
 public enum Simulation {
     /// Makes one run. It ends at the first promise that does not hold.
     public static func run(seed: UInt64, options: SimulationOptions = SimulationOptions()) -> SimulationReport {

@@ -1,6 +1,6 @@
 public import Cluster
 
-/// What a run is told besides its seed.
+/// The parameters of a run other than its seed.
 public struct SimulationOptions: Sendable {
     /// Nodes of the cluster, 1 to 9.
     public var nodes = 5
@@ -10,11 +10,11 @@ public struct SimulationOptions: Sendable {
     public var restMilliseconds: Int64 = 60_000
     /// Names that are published to.
     public var names = 12
-    /// A known fault of the cluster, to see whether it is found; nil: none.
+    /// A bug to plant in the cluster, to test that the checks detect it; nil for none.
     public var mutant: Mutant?
     /// Which faults the world may do; nil: a subset chosen by the seed.
     public var faults: FaultKinds?
-    /// What the world has in mind besides its faults; nil: what the seed says.
+    /// The scripted fault scenario; nil lets the seed choose.
     public var plan: NemesisPlan?
     /// Gets a line for everything that happens; nil: none is made.
     public var trace: (@Sendable (String) -> Void)?

@@ -1,4 +1,4 @@
-/// What came of one run.
+/// The result and statistics of one run.
 public struct SimulationReport: Sendable {
     /// The run's seed.
     public var seed: UInt64
@@ -12,17 +12,17 @@ public struct SimulationReport: Sendable {
     public var failovers = 0
     /// Times that another node became coordinator.
     public var elections = 0
-    /// Restarts that nothing disturbed, so that everybody had to know of them in time.
+    /// Undisturbed restarts, which all nodes were required to notice in time.
     public var restartsSeen = 0
-    /// Copies that moved to members that came.
+    /// Copies that moved to members that had joined.
     public var copiesMoved = 0
     /// One when the run ended with shards at rest in more than one zone.
     public var zonesAtRest = 0
     /// Activities that began by push.
     public var starts = 0
-    /// Times that a start had to arrive at a device, because nothing was in its way.
+    /// Starts that were required to reach a device, because no fault interfered.
     public var startsOwed = 0
-    /// Events of which a receipt had to come, because nothing was in its way.
+    /// Events for which a receipt was required, because no fault interfered.
     public var receiptsOwed = 0
     /// Shards whose loss an operator accepted.
     public var shardsRecovered = 0
@@ -30,7 +30,8 @@ public struct SimulationReport: Sendable {
     public var crashes = 0
     /// Disks lost for good.
     public var disksLost = 0
-    /// Times that a node with a sick disk or data port had to own nothing, because nothing else was in the way.
+    /// Times that a node with a failing disk or data port was required to have given up all its shards, because no
+    /// other fault interfered.
     public var nodesRelieved = 0
     /// Pauses of nodes or loops.
     public var pauses = 0
@@ -47,6 +48,6 @@ public struct SimulationReport: Sendable {
     /// Fingerprint of everything that happened.
     public var traceHash: UInt64 = 0
 
-    /// Nothing happened yet.
+    /// Makes an empty report.
     public init(seed: UInt64) { self.seed = seed }
 }

@@ -6,9 +6,9 @@ public struct Violation: Hashable, Sendable {
         case oneLeaderPerTerm = "I1"
         /// Terms and votes never go back: one vote per node and term.
         case oneVotePerTerm = "I2"
-        /// The same place of the log holds the same entry.
+        /// Log entries with the same index and term are identical.
         case logMatching = "I3"
-        /// The same place of the log was applied as the same change.
+        /// All nodes apply the same change at the same log index.
         case stateMachineSafety = "I4"
         /// What was accepted by the coordinator survives.
         case acceptedSurvives = "I5"
@@ -16,9 +16,9 @@ public struct Violation: Hashable, Sendable {
         case coordinatorReturns = "I6"
         /// No healthy node is removed.
         case healthyStay = "I7"
-        /// A node's incarnation grows, and only by itself.
+        /// A node's incarnation grows, and only the node itself raises it.
         case incarnationIsOwn = "I8"
-        /// All living nodes agree on who lives.
+        /// All running nodes agree on which nodes are alive.
         case viewsAgree = "I9"
         /// A restarted node is alive under its new generation.
         case restartIsSeen = "I10"
@@ -46,11 +46,11 @@ public struct Violation: Hashable, Sendable {
         case queuesAreBounded = "I22"
         /// Nothing is written to APNs without a lease.
         case leaseBeforeWrite = "I23"
-        /// A node whose disk takes no writes owns nothing while others can.
+        /// A node whose disk accepts no writes gives up its shards if other nodes can take them.
         case sickNodesAreRelieved = "I24"
-        /// A node whose changes get no second copy owns nothing while others can.
+        /// A node that cannot replicate its changes gives up its shards if other nodes can take them.
         case strandedNodesAreRelieved = "I28"
-        /// Nodes do not keep each other talking.
+        /// Nodes do not reply to each other in an endless loop.
         case nodesFallSilent = "I25"
         /// Every answer fits its request, and an event has one final outcome that is true.
         case answersAreTrue = "I26"
@@ -70,7 +70,7 @@ public struct Violation: Hashable, Sendable {
     public var seed: UInt64
     /// Nodes of the run.
     public var nodes: Int
-    /// What the world had in mind.
+    /// The run's scripted fault scenario.
     public var plan: NemesisPlan
     /// When, in milliseconds of the world.
     public var atMilliseconds: Int64

@@ -1,7 +1,7 @@
 internal import Cluster
 internal import Delivery
 
-/// APNs and its devices.
+/// Passes requests to the simulated APNs, returns its answers to the nodes, and checks what devices show.
 extension World {
     private var wall: Int64 { SimulatedClock.start + time }
 
@@ -59,7 +59,7 @@ extension World {
         }
     }
 
-    /// The connection breaks: the node notices at once, what has left is on its way.
+    /// Breaks a connection. The node notices almost at once; requests already written still reach APNs.
     mutating func cutApple(_ node: Int, _ number: UInt64) {
         guard let link = links[number], !link.isClosed, nodes[node].run == link.run else { return }
         close(node, link.connection)
@@ -207,7 +207,7 @@ extension World {
         planDelivery()
     }
 
-    /// What devices show may have changed.
+    /// Checks that no device has gone back to an older state or rung twice.
     private mutating func afterDelivery(_ node: Int?) {
         takeStarted()
         if apple.wentBack > 0 {
@@ -226,7 +226,8 @@ extension World {
         return "a device of name \(phone.producer)#\(phone.instance), which shows \(state),"
     }
 
-    /// An older message than one before may be what APNs keeps for a device that is offline, or be all that it gets.
+    /// Updates `mayBeBehind`. If requests arrive out of order, the older one may be all that APNs stores for an offline
+    /// device.
     private mutating func noteArrival(_ push: PushUnderWay) {
         let isNewest = checks.arrived(push.item, at: push.destination)
         for phone in audience[push.destination] ?? [] {

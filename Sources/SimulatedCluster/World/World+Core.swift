@@ -5,7 +5,7 @@ internal import Wire
 
 /// The core's thread of every node: its mailbox, its turns, and what its effects lead to.
 extension World {
-    /// Puts something into a core's mailbox; it is heard within a few milliseconds, together with what else lies there.
+    /// Adds a message to a core's mailbox. The core processes the whole mailbox within a few milliseconds.
     mutating func post(_ mail: CoreMail, to node: Int) {
         nodes[node].inbox.append(mail)
         wakeCore(node, at: time + dice.below(3))

@@ -1,6 +1,6 @@
 internal import Wire
 
-/// Faults: which weather a seed has, what befalls the nodes, and how everything heals.
+/// Chooses a seed's random faults, injects them, and ends them all when the world heals.
 extension World {
     var isAimed: Bool { faults.contains(.aimed) && !isHealed }
 
@@ -70,7 +70,7 @@ extension World {
         }
     }
 
-    /// Around one node: everything, one direction, or all but one peer.
+    /// Chooses links of a node to cut: all, the outgoing ones, the incoming ones, or all except those with one peer.
     mutating func someCut(_ node: Int) -> [(Int, Int)] {
         let others = (0..<nodes.count).filter { $0 != node }
         switch dice.below(4) {
@@ -83,7 +83,7 @@ extension World {
         }
     }
 
-    // MARK: What befalls
+    // MARK: Injecting faults
 
     mutating func befall(_ fate: Fate) {
         switch fate {
@@ -142,7 +142,7 @@ extension World {
     private mutating func failDisk(_ node: Int, _ state: DiskState, _ milliseconds: Int64) {
         guard state != .hanging else {
             nodes[node].diskHangsUntil = time + milliseconds
-            // What hung comes back, and what has waited behind it fails.
+            // The hanging commit succeeds in the end, and the one queued behind it fails.
             nodes[node].commitsBeforeFailure = 1
             return
         }
@@ -192,7 +192,7 @@ extension World {
             nodes[node].coreStillUntil = min(nodes[node].coreStillUntil, time)
             nodes[node].loopStillUntil = min(nodes[node].loopStillUntil, time)
             nodes[node].clock.wake(at: time)
-            // What was planned by the old clock is planned again below, when everybody wakes.
+            // Wake-ups that were scheduled by the old clock are rescheduled below.
             nodes[node].clock.set(
                 at: time, skewMilliseconds: dice.between(-50, 50), ratePPM: dice.between(-100, 100))
             start(node)
@@ -200,7 +200,7 @@ extension World {
             nodes[node].loopAt = .max
             wakeCore(node, at: time)
             wakeLoop(node, at: time)
-            // It may have been planned for the end of a pause that is over now.
+            // The commit may be scheduled for the end of a pause that has just been cut short.
             if nodes[node].disk.isBusy { planCommit(node) }
         }
         for phone in phones.indices { setOnline(phone, true) }

@@ -5,10 +5,10 @@ internal import Gateway
 internal import LiveActivity
 internal import Wire
 
-/// The doors of the nodes: producers speak the bytes of the producer protocol over connections of their own, and the
-/// gateway of a node answers, asks its core or hands on, as it does in the product.
+/// Connects producers to the nodes' gateways. Each producer sends encoded protocol frames over its own connection, and
+/// the gateway answers them, passes them to its core or forwards them, as in a real node.
 extension World {
-    /// The requests of a producer to a node go over one connection, which says `hello` first.
+    /// Passes a request to a node's gateway. A producer has one connection per node, which begins with `hello`.
     mutating func ask(_ origin: UInt64, _ node: Int, _ now: Moment) {
         guard let attempt = attempts[origin], let request = message(Int64(origin), attempt.wish) else { return }
         let producer = producer(of: attempt.wish)
@@ -113,7 +113,7 @@ extension World {
         }
     }
 
-    /// Sends a request or an answer to another node, in the bytes of the mesh.
+    /// Sends a request or an answer to another node, and checks that it survives encoding as a mesh frame.
     private mutating func hand(_ message: DataMessage, to member: Member, _ node: Int) {
         let isUp = places[member.data].map { nodes[$0].isUp } ?? false
         if case .forward(let forward) = message, !isUp, dice.chance(perMille: 500) {
@@ -126,7 +126,7 @@ extension World {
         sendData(same, member, node)
     }
 
-    // MARK: What producers hear
+    // MARK: Answers and receipts
 
     private mutating func hearAnswer(_ frames: [[UInt8]], _ connection: Connection, _ node: Int) {
         guard case .success(let message) = NodeMessage.decode(frames) else {
@@ -138,7 +138,7 @@ extension World {
             return fail(.answersAreTrue, node, "a producer with \(unanswered) unanswered events has no credit")
         }
         let origin = UInt64(sequence)
-        // Who has waited too long has asked again.
+        // If the attempt is gone, it has timed out and the producer has retried.
         guard let attempt = attempts[origin] else { return }
         guard attempt.line == connection.number, !attempt.isAnswered else {
             return fail(
@@ -164,7 +164,7 @@ extension World {
         if let problem = checks.receipts.told(mark, report, newest: newest) { fail(problem.0, node, problem.1) }
     }
 
-    /// A core answers: what it claims must be so already.
+    /// Checks that the copies which an acknowledgement claims are already durable.
     mutating func replied(_ node: Int, _ reply: Reply) {
         guard case .acknowledged(let ack) = reply, let mark = EventMark(eventID: ack.eventID) else { return }
         checkCopies(of: mark, claimed: ack.copies, epoch: ack.version.epoch, node)
@@ -177,8 +177,8 @@ extension World {
 
     // MARK: At rest
 
-    /// Every request has been answered. Every event that was acknowledged, and for which receipts were wanted, has a
-    /// final outcome where nobody and nothing on its way has changed since.
+    /// Checks that every request was answered, and that every event acknowledged after healing got its final receipt if
+    /// it asked for one. An event is exempt if its connection, its owner's run or its epoch has changed.
     mutating func checkReceipts() {
         for node in nodes.indices where nodes[node].isUp && nodes[node].gateway.requestCount > 0 {
             return fail(.answersAreTrue, node, "\(nodes[node].gateway.requestCount) requests are never answered")
@@ -198,10 +198,10 @@ extension World {
         }
     }
 
-    /// How long the way of an event may take when nothing is in it.
+    /// How long a final receipt may take without faults.
     private static var receiptMilliseconds: Int64 { 10_000 }
 
-    /// Without anybody who follows it an event waits for the first who does.
+    /// An event without followers waits for the first one, so no final receipt is due.
     private func hasFollowers(_ mark: EventMark) -> Bool {
         phones.contains {
             $0.producer == mark.producer && $0.instance == mark.instance && $0.isRegistered && !$0.isDead

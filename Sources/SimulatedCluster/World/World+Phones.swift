@@ -47,7 +47,8 @@ extension World {
     mutating func registered(_ phone: Int) {
         phones[phone].isRegistered = true
         settle(phone)
-        // A next instance has begun: the end of this one is sent to a newcomer once, and not again after a crash.
+        // After the next instance has begun, a new token is sent the old instance's end only once, with no replay after
+        // a crash.
         if producers[phones[phone].producer].instance > phones[phone].instance { phones[phone].isLate = true }
     }
 
@@ -61,7 +62,7 @@ extension World {
     mutating func setOnline(_ phone: Int, _ isOnline: Bool) {
         guard isOnline || !isHealed, phones[phone].isOnline != isOnline else { return }
         phones[phone].isOnline = isOnline
-        // What was under way to it is lost, which no sender can know.
+        // Messages in flight to the device are lost, and the sender cannot know that.
         if !isOnline, phones[phone].lastArrival > time - 4_000 { phones[phone].mayBeBehind = true }
         apple.setOnline(isOnline, device: phones[phone].device, now: wall)
         planDelivery()

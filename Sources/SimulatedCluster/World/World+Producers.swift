@@ -7,10 +7,11 @@ internal import Wire
 extension World {
     static var waitsMilliseconds: Int64 { 2_500 }
 
-    /// Half channels, half activities; some hot, most cold; some stop early, so that nothing covers up what was lost.
+    /// Makes producers for channels and activities in equal parts, a few fast and most slow. Some stop early, so that
+    /// later events cannot hide a lost one.
     mutating func makeProducers() {
         let names = max(options.names, 1)
-        // Shards that were lost have something to do when they are back.
+        // Keep publishing longer, so that lost shards get events after their recovery.
         let later = scheme.plan == .losses ? options.restMilliseconds / 2 : 0
         for index in 0..<names {
             let isChannel = index % 2 == 0
@@ -33,8 +34,8 @@ extension World {
         for index in producers.indices { producers[index].namesTimes = scheme.plan == .times }
     }
 
-    /// It goes on for a while when everything works again, so that some of its starts have nothing in their way. Every
-    /// other one is slow: for a while its start is the newest that there is.
+    /// Makes a producer that uses push-to-start. It continues after healing, so that some starts meet no faults. Every
+    /// second one is slow, so that its start remains the newest record for a while.
     private mutating func makeStarter(_ index: Int, of names: Int) {
         guard let key = Self.key(index, of: names, scheme.plan) else { return }
         let isSlow = index % 2 == 0

@@ -52,7 +52,7 @@ extension World {
         wakeLoop(node, at: max(nodes[node].clock.time(ofBoot: next), time + 1))
     }
 
-    /// The core hears of it some time later.
+    /// Tells the core, through its mailbox, when the reachability of APNs changes.
     private mutating func noteReach(_ node: Int) {
         let reach = nodes[node].loop.pool.reach
         guard reach != nodes[node].reach else { return }
@@ -120,10 +120,10 @@ extension World {
         if dice.chance(perMille: appleWeather.cutsPerMille) { cutApple(node, number) }
     }
 
-    /// What a node may write is what the coordinator has granted it, counted generously.
+    /// I23: a node writes to APNs only within the lease that the coordinator granted, with some tolerance.
     private mutating func checkLease(_ node: Int) {
         let now = nodes[node].now(time)
-        // The loop hears of a lease that was taken back a few milliseconds later than the core said so.
+        // The sending loop learns of a revoked lease a few milliseconds after the core announces it.
         guard !nodes[node].lease.isHeld(at: now), time > nodes[node].leaseSaidAt + 5,
             options.mutant != .sendWithoutLease
         else { return checkGrant(node) }
@@ -131,14 +131,15 @@ extension World {
         fail(.leaseBeforeWrite, node, "writes to APNs without a lease, \(over) ms after its end")
     }
 
-    /// Rule S2: an item is chosen with a stamp of at most 10 s by the node's own clock.
+    /// Rule S2: when an item is chosen, its stamp is at most 10 s old, plus an allowance for clock error.
     private mutating func checkAge(_ node: Int, _ item: PushItem) {
         let age = (SimulatedClock.start + nodes[node].choseAt) / 1000 - item.stampSeconds
         guard age > 13 + scheme.clocksBehindMost / 1000 else { return }
         fail(.stampsGrow, node, "chooses a version whose stamp is \(age) s old")
     }
 
-    /// I29: nothing leaves before its time, as far as clocks agree. The next instance brings an end forward.
+    /// I29: no event is sent before its `not_before_ms`, allowing for clock error. An end may be sent early once the
+    /// next instance has begun.
     private mutating func checkTime(_ node: Int, _ mark: EventMark) {
         let producer = producers[mark.producer]
         guard scheme.plan == .times, let due = producer.times[mark], mark.instance == producer.instance else { return }

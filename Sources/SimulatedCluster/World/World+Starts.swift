@@ -2,10 +2,10 @@ internal import Cluster
 internal import Delivery
 internal import Wire
 
-/// Activities that are started by push: tokens of devices, and what starts make on them.
+/// Push-to-start: registers the tokens of devices, tracks the activities that start on them, and checks both.
 extension World {
-    /// How long a start is in any case on its way to its device when nothing is in the way, in milliseconds; and how
-    /// long a device's token may take to be known on all nodes.
+    /// The time allowed, without faults, for a start to reach its device or for a device's token to reach all nodes. In
+    /// milliseconds.
     static var startMilliseconds: Int64 { 5_000 }
 
     /// The devices of a producer's user; one of them registers late.
@@ -21,7 +21,7 @@ extension World {
         }
     }
 
-    /// Starts have reached devices: there are activities, whose tokens the app registers after a while.
+    /// Adds a phone for each newly started activity, and schedules the registration of its update token.
     mutating func takeStarted() {
         for start in apple.takeStarted() {
             guard let index = startDevices.firstIndex(where: { $0.device == start.device }),
@@ -45,8 +45,8 @@ extension World {
 
     // MARK: Checks
 
-    /// What the cluster said that it has of devices is there, on all nodes that own something, because any of them may
-    /// have to start.
+    /// Checks that every node that owns a shard knows the registered push-to-start tokens and none of the unregistered
+    /// ones, since any owner may have to send a start.
     mutating func checkDeviceTokens() {
         for device in startDevices where device.registeredAt == nil && device.leftAt != nil {
             for node in nodes.indices where owns(node) {
@@ -78,16 +78,16 @@ extension World {
         return shards.contains { nodes[node].core.state.placement.owner(of: $0) == id }
     }
 
-    /// Where nothing is in the way an acknowledged start arrives at every device whose token was registered before.
+    /// Checks that an acknowledged start made after healing reached every device whose token was registered in time.
     mutating func checkStarts() {
-        // Thousands of shards go on moving for long.
+        // With thousands of shards, rebalancing continues long after healing.
         guard !placesEveryShard else { return }
         for producer in producers where producer.startsByPush && !isHeldUp(producer.index) {
             for (instance, at) in producer.startedAt.sorted(by: { $0.key < $1.key }) {
                 guard at >= options.chaosMilliseconds + Self.startMilliseconds, time >= at + Self.startMilliseconds,
                     producer.acknowledged[instance] != nil
                 else { continue }
-                // What ends before it has begun is not started.
+                // An activity that ends before its start is sent is never started.
                 if let end = producer.endedAt[instance], end < at + Self.startMilliseconds { continue }
                 for device in startDevices where device.producer == producer.index && !device.isDead {
                     guard let since = device.registeredAt, since + Self.startMilliseconds <= at else { continue }

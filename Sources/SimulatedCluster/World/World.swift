@@ -5,8 +5,8 @@ internal import Wire
 
 /// A whole cluster with its network, disks, clocks, APNs, devices and producers in virtual time, from one seed.
 ///
-/// Everything that can be late, lost or out of order is, until the world heals; then it has to come to rest with every
-/// promise kept. Threads: none; a world is a value that one thread runs.
+/// Faults delay, drop and reorder things until the world "heals", which ends all faults. The cluster must then settle
+/// with every promise kept. A world runs on one thread and starts no others.
 struct World {
     let seed: UInt64
     let options: SimulationOptions
@@ -48,9 +48,9 @@ struct World {
 
     var nemesis = Nemesis()
     var scheme: Scheme
-    /// The last time at which something kept nodes from hearing each other, or will have kept them.
+    /// When the latest disturbance of communication between nodes ended or will end.
     var disturbedUntil: Int64 = 0
-    /// When nodes lost the disks that made them who they were.
+    /// When each node ID was lost together with the disk that stored it.
     var lostIdentities: [NodeID: Int64] = [:]
     /// Reused for the effects of one call.
     var effects: [NodeEffect] = []
@@ -122,17 +122,17 @@ struct World {
 
     /// Two seeds of five have all nodes in one zone, two have three zones, one has two.
     private static func zones(of nodes: Int, seed: UInt64) -> [String] {
-        // Dice of their own, as for plans.
+        // A separate generator keeps this choice from changing the other random numbers.
         var dice = Dice(seed: seed ^ 0x2545_f491_4f6c_dd1d)
         let count = [1, 1, 3, 3, 2][dice.below(5)]
         return (0..<nodes).map { count == 1 ? "" : "zone\($0 % count + 1)" }
     }
 
-    /// Names beside those of the options, of activities that are started by push.
+    /// The number of push-to-start names, in addition to `options.names`.
     static let startersCount = 2
 
-    /// What every name is called. Starters come behind the others, of which half are channels. Where there are two apps
-    /// every second pair of names is the second one's, and called like the pair before.
+    /// The key of a producer's name. Half of the first `names` keys are channels, and the push-to-start names follow.
+    /// With two apps, every second pair belongs to the second app and reuses the names of the pair before.
     static func key(_ index: Int, of names: Int, _ plan: NemesisPlan) -> Key? {
         let isChannel = index < names && index % 2 == 0
         let app = plan == .budgets ? index < names ? index / 2 % 2 : index % 2 : 0
@@ -157,7 +157,7 @@ struct World {
 
     // MARK: Running
 
-    /// Lives through faults, heals, comes to rest, and is checked.
+    /// Runs with faults, heals, lets the cluster settle, and makes the final checks.
     mutating func live() -> SimulationReport {
         advance(to: options.chaosMilliseconds)
         if violation == nil { heal() }
