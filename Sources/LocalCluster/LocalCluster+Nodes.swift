@@ -2,7 +2,7 @@ internal import CLinux
 public import Codes
 public import Loops
 
-/// What can be done to nodes. Where no name is given the first node is meant.
+/// Starts, stops, pauses and clones node processes. Methods default to the first node.
 extension LocalCluster {
     /// Starts a node; it is ready when a client gets an answer.
     public func startNode(_ name: String = node) throws(Fault) {
@@ -32,7 +32,7 @@ extension LocalCluster {
         for name in names { killNode(name) }
     }
 
-    /// Ends a node with SIGTERM, after 20 s with SIGKILL; how it ended.
+    /// Sends a node SIGTERM, and SIGKILL after 20 s. Returns how the process ended.
     @discardableResult
     public func endNode(_ name: String = node) -> ChildProcess.Ending? {
         let index = index(name)
@@ -48,7 +48,7 @@ extension LocalCluster {
         return ending
     }
 
-    /// Freezes a node with SIGSTOP: its sockets stay open and nobody answers.
+    /// Freezes a node with SIGSTOP. Its sockets stay open, but it does not answer.
     public func pauseNode(_ name: String = node) { node(name).process?.kill(SIGSTOP) }
 
     /// Lets a frozen node go on.
@@ -84,8 +84,8 @@ extension LocalCluster {
         clones = []
     }
 
-    /// Asks a node to leave the cluster for good (SIGUSR1) and waits until it has; how it ended, nil when it does not
-    /// end within a minute.
+    /// Asks a node to leave the cluster for good (SIGUSR1) and waits for it to exit. Returns how the process ended, or
+    /// nil if it still runs after a minute.
     public func leaveNode(_ name: String) -> ChildProcess.Ending? {
         node(name).process?.kill(SIGUSR1)
         let deadline = Clock.bootMilliseconds() + 60_000
@@ -102,7 +102,7 @@ extension LocalCluster {
         TemporaryDirectory.remove(node(name).dataDirectory)
     }
 
-    /// The first node's process, while it was started and not waited for.
+    /// The first node's process ID; nil before it is started and after it is reaped.
     public var nodeProcess: Int32? { nodes[0].processID }
     /// Path of the first node's log.
     public var nodeLog: String { nodes[0].log }

@@ -10,14 +10,14 @@ internal import Messaging
 ///
 /// Children end with their parent. Threads: one owner at a time.
 public final class LocalCluster {
-    /// Name of the first node, which is meant where none is named.
+    /// The name of the first node, which is the default for methods that take a node name.
     public static let node = "n1"
     /// Name of the app.
     public static let app = "cricket"
     /// Bundle ID of the app.
     public static let bundleID = "com.example.cricket"
 
-    /// Where everything lies: configuration, keys, data, logs.
+    /// The directory with the configuration, keys, data and logs.
     public let directory: String
     /// The nodes of the configuration, running or not.
     public internal(set) var nodes: [Node]
@@ -28,7 +28,7 @@ public final class LocalCluster {
     let options: Options
     private let environment: [String: String]
     private var simulator: ChildProcess?
-    /// Second processes of nodes.
+    /// The processes started by `cloneNode`.
     var clones: [Node] = []
 
     /// Makes directory, configuration and keys; nothing runs yet.
@@ -83,7 +83,7 @@ public final class LocalCluster {
 
     /// Path of the configuration file.
     public var configuration: String { directory + "/cluster.toml" }
-    /// What the environment of every child says besides the configuration file: `CARILLON_SECTION_KEY=value`.
+    /// The configuration overrides in every child's environment, as `CARILLON_SECTION_KEY=value`.
     public var variables: [String] { environment.map { "\($0.key)=\($0.value)" }.sorted() }
     /// The simulator's credentials.
     public var simulatorCredentials: SimulatorCredentials {
@@ -91,7 +91,7 @@ public final class LocalCluster {
     }
     /// Path of the simulator's log.
     public var simulatorLog: String { directory + "/simulator.log" }
-    /// The simulator's process, while it was started.
+    /// The simulator's process ID; nil before it is started and after `stop`.
     public var simulatorProcess: Int32? { simulator?.processID }
 
     /// The node of this name; the names are those of `nodes`.
@@ -106,7 +106,7 @@ public final class LocalCluster {
 
     // MARK: The simulator
 
-    /// Starts the simulator and waits until it can be asked.
+    /// Starts the simulator and waits until its control socket accepts a connection.
     public func startSimulator() throws(Fault) -> SimulatorControl {
         var arguments = ["apns-simulator", "--config", configuration, "--end-with-parent"]
         if let schemas = options.schemas {
@@ -139,7 +139,7 @@ public final class LocalCluster {
     /// Removes the directory; call `stop` before.
     public func remove() { Self.remove(directory) }
 
-    /// The same when the process is about to end, and its children with it.
+    /// Removes a cluster's directory without `stop`, for a process that is about to exit and take its children with it.
     public static func remove(_ directory: String) { TemporaryDirectory.remove(directory) }
 
     func start(

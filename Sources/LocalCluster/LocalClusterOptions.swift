@@ -3,8 +3,8 @@ extension LocalCluster {
     public struct Place: Sendable {
         /// Address that it binds and is reached at.
         public var host: String
-        /// Program and arguments before its own, which must end in becoming it, for example
-        /// `["/usr/bin/nsenter", "--net=/run/netns/h1"]`.
+        /// A wrapper command put before the program, for example `["/usr/bin/nsenter", "--net=/run/netns/h1"]`. It must
+        /// `exec` the program.
         public var prefix: [String]
         /// `CARILLON_SECTION_KEY` variables for this process only.
         public var variables: [String: String]

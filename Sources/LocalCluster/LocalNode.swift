@@ -1,7 +1,7 @@
 internal import Loops
 
 extension LocalCluster {
-    /// One node: where it is reached, where its files lie, and its process while it runs.
+    /// One node of a local cluster: its addresses, its files, and its process while it runs.
     public struct Node {
         /// What the configuration calls it.
         public let name: String
@@ -13,16 +13,16 @@ extension LocalCluster {
         public let data: String
         /// Where callers connect over HTTP, on loopback only.
         public let http: String
-        /// Where its probes are asked, on loopback only.
+        /// The address of its health probes, on loopback only.
         public let probes: String
-        /// Its database; losing it makes it another node.
+        /// The directory of its database. A node that loses it gets a new identity.
         public let dataDirectory: String
         /// Path of its log.
         public let log: String
         let place: Place
         var process: ChildProcess?
 
-        /// The process while it was started and not waited for.
+        /// The process ID; nil before the node is started and after it is reaped.
         public var processID: Int32? { process?.processID }
 
         init(_ number: Int, _ place: Place, ports: ArraySlice<UInt16>, directory: String) {
@@ -34,12 +34,12 @@ extension LocalCluster {
             http = "tcp://127.0.0.1:\(ports[3])"
             probes = "tcp://127.0.0.1:\(ports[4])"
             dataDirectory = "\(directory)/data/n\(number)"
-            // The first node's log keeps the name that a single node's has.
+            // The first node's log has the same name as in a single-node cluster.
             log = number == 1 ? directory + "/node.log" : "\(directory)/node-n\(number).log"
             self.place = place
         }
 
-        /// What all processes must know of it.
+        /// The environment variables that give this node's addresses to all processes.
         var variables: [String: String] {
             let prefix = "CARILLON_NODE_\(name.uppercased())_"
             return [

@@ -13,7 +13,7 @@ enum ControlCommand {
     /// Which devices go on or off the network.
     enum Selection {
         case range(Range<Int>)
-        /// The first `count` devices of a channel that are not yet as wanted.
+        /// The first `count` devices of a channel whose online state differs from `online`.
         case ofChannel(String, count: Int, online: Bool)
     }
 

@@ -150,10 +150,10 @@ enum ControlReport {
 }
 
 extension JSONValue {
-    /// An answer that says yes, with its particulars.
+    /// A successful answer with these further members.
     static func success(_ members: [Member]) -> JSONValue { .object([Member("ok", .bool(true))] + members) }
 
-    /// An answer that says no.
+    /// An error answer.
     static func failure(_ fault: Fault) -> JSONValue {
         .object([
             Member("ok", .bool(false)), Member("code", .string(fault.code.id)),

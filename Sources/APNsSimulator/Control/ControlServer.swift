@@ -79,7 +79,8 @@ struct ControlServer {
         return Array(client.input[..<end])
     }
 
-    /// Queues an answer and sends what goes; false when the client has gone or reads nothing.
+    /// Queues an answer and sends as much as possible. Returns false if the client has disconnected or left too much
+    /// unread.
     mutating func answer(_ number: UInt64, _ value: JSONValue) -> Bool {
         var writer = JSONWriter()
         writer.value(value)
@@ -88,7 +89,7 @@ struct ControlServer {
         return flush(number) && clients[number]?.output.count ?? 0 <= Self.outputBytesMax
     }
 
-    /// Sends what goes without blocking; false when the client has gone.
+    /// Sends as much as possible without blocking. Returns false if the client has disconnected.
     mutating func flush(_ number: UInt64) -> Bool {
         guard let client = clients[number] else { return false }
         var sent = 0

@@ -3,29 +3,31 @@ public import SimulatedAPNs
 
 /// One fault to be switched by `SimulatorControl.setFaults`.
 public enum FaultSetting: Sendable, Hashable {
-    /// Everything off, answers at once; put it first.
+    /// Disables all faults and the answer delay. Put it first in the list.
     case clear
     /// One request in so many is carried out but never answered; 0: none.
     case unansweredOneIn(Int)
     /// One request in so many is reset with REFUSED_STREAM and not carried out; 0: none.
     case refusedOneIn(Int)
-    /// Connections are cut without a word after so many requests; 0: never.
+    /// Connections are closed without GOAWAY after this many requests; 0 disables the fault.
     case cutAfter(Int)
     /// Every connection with an accepted token may have so many streams from now on.
     case streams(Int)
-    /// GOAWAY after so many requests of a connection, when `lag` more have come, which are not carried out; 0: none.
+    /// A connection processes `after` requests, ignores `lag` more, and then gets GOAWAY. An `after` of 0 disables the
+    /// fault.
     case goAway(after: Int, lag: Int = 0, reason: Reason? = nil)
     /// The next `count` requests are refused.
     case burst(Int, Reason = .tooManyRequests, retryAfterSeconds: Int? = nil)
-    /// Answers take so long.
+    /// Delays every answer by this time.
     case delayMilliseconds(Int)
-    /// Deliveries take up to so long and overtake each other.
+    /// Delays each delivery randomly by up to this time, so that deliveries overtake each other.
     case reorderMilliseconds(Int)
     /// One delivery in so many is lost; 0: none.
     case lostOneIn(Int)
-    /// APNs denies to know any token, or with `ChannelNotRegistered` any channel; nil: it knows what there is.
+    /// Rejects every device token with this reason, or every channel if it is `ChannelNotRegistered`; nil disables the
+    /// fault.
     case denial(Reason?)
-    /// Connections that live and are of no use, while others are well; nil: none.
+    /// Some connections stay open but fail their requests; nil for none.
     case sick(SickConnections?)
     /// Misbehaviour that a checker has to notice; nil: none.
     case sabotage(Faults.Sabotage?)

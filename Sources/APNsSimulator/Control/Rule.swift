@@ -40,7 +40,7 @@ public enum CountRule: String, Sendable, Hashable, CaseIterable {
     }
 }
 
-/// A rule that holds or not (Docs/Simulator.md).
+/// A rule that is switched on or off (Docs/Simulator.md).
 public enum SwitchRule: String, Sendable, Hashable, CaseIterable {
     case idleIsAnswered = "idle_is_answered"
     case acceptsUnknownTokens = "accepts_unknown_tokens"
@@ -71,7 +71,7 @@ public enum SwitchRule: String, Sendable, Hashable, CaseIterable {
 
 /// One rule to be changed by `SimulatorControl.setRules`.
 public enum RuleSetting: Sendable, Hashable {
-    /// Everything as the simulator was started; put it first.
+    /// Restores the rules that the simulator started with. Put it first in the list.
     case clear
     /// A number, 0 to 10^9.
     case count(CountRule, Int)

@@ -62,7 +62,7 @@ public final class SimulatorControl {
         try send("device", [JSONValue.Member("token", .string(token))])
     }
 
-    /// What new devices have.
+    /// The activity or token that each new device gets.
     public enum Way: Sendable, Hashable {
         /// An activity on this channel.
         case channel(String)
@@ -76,7 +76,7 @@ public final class SimulatorControl {
         case ordinaryTokens
     }
 
-    /// Adds devices; returns their indices and, where the way has tokens, one token each in the same order.
+    /// Adds devices. Returns their indices and, if `way` creates tokens, one token per device in the same order.
     @discardableResult
     public func addDevices(
         _ count: Int, app bundleID: String, _ way: Way, online: Bool = true, schema: String? = nil
@@ -180,7 +180,8 @@ public final class SimulatorControl {
         (try send("tokens")["tokens"]?.array ?? []).compactMap(\.string)
     }
 
-    /// Blocks until a condition is met. Throws `simulator-wait` with how far it came.
+    /// Blocks until a condition is met. On time-out, throws `simulator-wait` with the number of activities that meet
+    /// it.
     public func wait(_ condition: Condition, timeoutMilliseconds timeout: Int64) throws(Fault) {
         var members = [
             JSONValue.Member("timeout_ms", .integer(timeout)),

@@ -1,6 +1,6 @@
 public import LiveActivity
 
-/// What `SimulatorControl.state` tells.
+/// A snapshot of the simulator, returned by `SimulatorControl.state`.
 public struct SimulatorState: Sendable, Hashable {
     /// What the activities of a channel or of an app's tokens show.
     public struct Shown: Sendable, Hashable {
@@ -8,7 +8,7 @@ public struct SimulatorState: Sendable, Hashable {
         public struct Group: Sendable, Hashable {
             /// Their stamp; nil: they show nothing.
             public let stampSeconds: Int64?
-            /// Of them on devices that are online.
+            /// How many of the activities are on online devices.
             public let online: Int
             /// Offline.
             public let offline: Int
@@ -62,7 +62,7 @@ public struct SimulatorState: Sendable, Hashable {
 
     /// Devices.
     public let devices: Int
-    /// Of them online.
+    /// Devices that are online.
     public let devicesOnline: Int
     /// Activities.
     public let activities: Int

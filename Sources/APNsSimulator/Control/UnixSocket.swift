@@ -37,7 +37,7 @@ private func unreachable(_ path: String) -> Fault {
     Fault(.simulatorUnreachable, String(cString: strerror(crl_errno())), at: path)
 }
 
-/// Listens at `path` for its owner only; a socket that nobody serves any more is replaced. Throws `simulator-socket`.
+/// Listens at `path` with access for the current user only, replacing a stale socket file. Throws `simulator-socket`.
 func listenUnixSocket(_ path: String) throws(Fault) -> Int32 {
     if let other = try? connectUnixSocket(path) {
         close(other)

@@ -21,7 +21,7 @@ struct CertificateVerifier: ~Copyable {
 
     deinit { X509_free(authority) }
 
-    /// What a certificate in DER is worth.
+    /// Verifies a DER certificate and reads its environments and topics.
     func judge(_ bytes: [UInt8]) -> ClientCertificate {
         defer { ERR_clear_error() }
         var place: UnsafePointer<UInt8>?

@@ -19,7 +19,8 @@ func readFile(_ path: String) throws(Fault) -> [UInt8] {
     throw Fault(.simulatorCredentials, "larger than \(bytesMax) bytes", at: path)
 }
 
-/// Writes a file anew with these permissions, whatever it had before. It appears as a whole: nodes wait for it.
+/// Creates or replaces a file with these permissions. The file appears only when complete, because nodes are waiting to
+/// read it.
 func writeFile(_ path: String, _ contents: [UInt8], mode: mode_t) throws(Fault) {
     let temporary = path + ".new"
     unlink(temporary)

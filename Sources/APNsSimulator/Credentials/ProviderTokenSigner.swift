@@ -3,7 +3,7 @@ public import Codes
 internal import Loops
 internal import SimulatedAPNs
 
-/// Signs provider tokens with a `.p8` key, for the command line and for clients of others (Docs/APNs.md 2.1).
+/// Signs provider tokens with a `.p8` key, for the command line and for third-party clients (Docs/APNs.md 2.1).
 ///
 /// Threads: one at a time.
 public final class ProviderTokenSigner {
@@ -58,7 +58,7 @@ public final class ProviderTokenSigner {
         defer { ECDSA_SIG_free(read) }
         var bytes = [UInt8](repeating: 0, count: 64)
         let isWhole = bytes.withUnsafeMutableBufferPointer { output in
-            // 64 bytes, so the base address is there.
+            // The buffer has 64 bytes, so its base address is never nil.
             let half = output.baseAddress.map { $0 + 32 }
             return BN_bn2binpad(ECDSA_SIG_get0_r(read), output.baseAddress, 32) == 32
                 && BN_bn2binpad(ECDSA_SIG_get0_s(read), half, 32) == 32

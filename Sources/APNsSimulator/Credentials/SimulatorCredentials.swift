@@ -3,7 +3,8 @@ public import Codes
 public import HTTP2
 public import SimulatedAPNs
 
-/// The files that make a simulator trusted and its clients believed. They are made when they are missing.
+/// The certificates and keys with which the simulator and its clients authenticate each other. Missing files are
+/// created.
 public struct SimulatorCredentials: Sendable, Hashable {
     /// Directory of the files, mode 0700 when it is made here.
     public let directory: String
@@ -47,7 +48,8 @@ public struct SimulatorCredentials: Sendable, Hashable {
         }
     }
 
-    /// A client certificate with the marks of Apple's own: what it may send to and where (Docs/APNs.md 2.3).
+    /// Issues a client certificate with Apple's extensions for the permitted topics and environments (Docs/APNs.md
+    /// 2.3).
     ///
     /// Valid from `startsInDays` for `lifetimeDays` days. Throws `simulator-credentials` when there is no authority
     /// yet, or `issue-failed`.
@@ -105,7 +107,7 @@ public struct SimulatorCredentials: Sendable, Hashable {
     }
 }
 
-/// Without it OpenSSL would ask on the terminal.
+/// A password callback that always fails. Without it OpenSSL would prompt on the terminal.
 func refusePassword(
     _ buffer: UnsafeMutablePointer<CChar>?, _ size: Int32, _ writing: Int32, _ argument: UnsafeMutableRawPointer?
 ) -> Int32 { -1 }

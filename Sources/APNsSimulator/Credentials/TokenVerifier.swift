@@ -2,8 +2,8 @@ internal import COpenSSL
 internal import Codes
 internal import SimulatedAPNs
 
-/// Judges provider tokens: takes them apart, checks their ES256 signatures, and remembers the verdicts by SHA-256 of
-/// the token, so that looking one up tells nothing about others.
+/// Parses provider tokens and checks their ES256 signatures. Verdicts are cached by the token's SHA-256, so that a
+/// look-up reveals nothing about other tokens.
 ///
 /// Threads: the loop thread only.
 struct TokenVerifier: ~Copyable {
@@ -38,7 +38,7 @@ struct TokenVerifier: ~Copyable {
         }
     }
 
-    /// What an `authorization` field is worth.
+    /// Parses and verifies an `authorization` field.
     mutating func judge(_ authorization: String) -> Credential {
         var digest = [UInt8](repeating: 0, count: 32)
         var authorization = authorization
@@ -52,7 +52,7 @@ struct TokenVerifier: ~Copyable {
             ProviderToken(
                 serial: serial, keyID: text.keyID, teamID: text.teamID, issuedAtSeconds: text.issuedAtSeconds,
                 verdict: verdict(text)))
-        // All at once: an attacker's tokens must not outlive the good ones by being many.
+        // Clear the whole cache, so that a flood of an attacker's tokens cannot keep valid ones out of it.
         if verdicts.count >= Self.remembered { verdicts.removeAll(keepingCapacity: true) }
         verdicts[digest] = credential
         return credential

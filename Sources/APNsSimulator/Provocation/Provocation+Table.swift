@@ -1,7 +1,7 @@
 internal import LiveActivity
 internal import SimulatedAPNs
 
-/// The table. An app `com.example.match` of team `SIMTEAM001` is there, in the sandbox.
+/// The list of all provocations. They assume a sandbox with the app `com.example.match` of team `SIMTEAM001`.
 extension Provocation {
     static let bundle = "com.example.match"
     static let team = "SIMTEAM001"

@@ -1,9 +1,10 @@
 internal import LiveActivity
 internal import SimulatedAPNs
 
-/// A way to provoke a reason. The table in Docs/Simulator.md is written from it, and the tests do what it says.
+/// A recipe that makes the simulator return a particular error reason. The table in Docs/Simulator.md is generated from
+/// these recipes, and the tests execute them.
 struct Provocation: Sendable {
-    /// How the reason comes.
+    /// Where the client receives the reason.
     enum Arrival: Sendable {
         /// In the answer to the request.
         case answer
@@ -43,7 +44,7 @@ extension Provocation {
         case bundle(String)
         /// Another device token in the path.
         case token(String)
-        /// Something behind the path.
+        /// A suffix appended to the path.
         case appending(String)
         case set(String, String)
         /// A value of so many bytes.
@@ -57,11 +58,11 @@ extension Provocation {
     enum Signing: Sendable {
         case nothing
         case malformed
-        /// By a key that is not the one it names.
+        /// Signed by a different key than its `kid` names.
         case forged
         case unknownKey
         case otherTeam
-        /// Issued so long ago; negative: in the future. Another age is another token.
+        /// Issued this long ago, or in the future if negative. Different ages give different tokens.
         case age(seconds: Int64)
         /// By a key that was added.
         case key(String)

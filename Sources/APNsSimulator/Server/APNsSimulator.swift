@@ -4,8 +4,8 @@ internal import HTTP2
 internal import Loops
 internal import SimulatedAPNs
 
-/// An APNs simulator on real ports: HTTP/2 over TLS for requests, one for sending and one for channel management, and
-/// a Unix socket by which it is told what to do and asked what it sees.
+/// An APNs simulator on real ports. It serves HTTP/2 over TLS on one port for sending and one for channel management,
+/// and is controlled and inspected through a Unix socket.
 ///
 /// Threads: one loop thread inside; everything here may be called from any thread.
 public final class APNsSimulator: Sendable {
@@ -47,7 +47,7 @@ public final class APNsSimulator: Sendable {
         }
     }
 
-    /// Ends the loop: connections are told to go and closed. Returns when the thread has ended. May be called again.
+    /// Sends GOAWAY, closes all connections and waits for the loop thread to end. May be called again.
     public func stop() {
         loop.requestStop()
         thread.join()

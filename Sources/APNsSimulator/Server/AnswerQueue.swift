@@ -1,11 +1,11 @@
 internal import SimulatedAPNs
 
-/// Answers that wait for their time, earliest first, and what must not overtake them. As the delay seldom changes, a
-/// new one usually goes to the end.
+/// Delayed answers, and stream limits that must not overtake them, ordered by due time. The delay seldom changes, so a
+/// new item usually goes to the end.
 struct AnswerQueue {
     enum Item {
         case answer(RequestID, Answer)
-        /// New streams for a connection: said when its answers are out.
+        /// A new stream limit, announced after the connection's waiting answers.
         case streams(connection: UInt64, Int)
     }
 

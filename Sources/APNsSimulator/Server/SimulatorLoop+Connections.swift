@@ -10,16 +10,16 @@ extension SimulatorLoop {
         let http: ServerConnection
         let listener: ListenerKind
         let openedAt: Int64
-        /// The last `authorization` field and what it was worth.
+        /// The last `authorization` field and the result of verifying it.
         var authorization: [UInt8] = []
         var credential = Credential.missing
-        /// Answers that wait for their time.
+        /// How many answers of this connection are in the `AnswerQueue`.
         var pending = 0
-        /// When the last answer of a connection that crawls is out, in milliseconds since boot.
+        /// With the illness `crawl`, when the last queued answer is due, in milliseconds since boot.
         var busyUntil: Int64 = 0
         /// When GOAWAY was sent; nil: not yet.
         var leavingSince: Int64?
-        /// When the world began to owe a GOAWAY, in milliseconds since boot, plus the time it may owe it.
+        /// The deadline for sending a postponed GOAWAY, in milliseconds since boot.
         var owesSince = Int64.max
         var wantsWrite = false
     }
@@ -29,7 +29,7 @@ extension SimulatorLoop {
     private static let lingerMilliseconds: Int64 = 5_000
     private static let owingMilliseconds: Int64 = 100
 
-    /// As seen at Apple (Docs/APNs.md 1.3); bodies a little over the largest limit.
+    /// The limits observed at Apple (Docs/APNs.md 1.3). The body limit is somewhat above the largest valid payload.
     private var options: ServerOptions {
         var options = ServerOptions()
         options.maxConcurrentStreams = world.rules.streamsAtFirst
@@ -49,12 +49,12 @@ extension SimulatorLoop {
                 lastConnection += 1
                 connections[lastConnection] = Connection(
                     http: http, listener: kind, openedAt: Clock.bootMilliseconds())
-                // The sweep ends a handshake that nobody carries on.
+                // An ignored connection is never polled; `sweepConnections` closes it when its handshake times out.
                 guard !world.ignores(connection: lastConnection, on: kind) else { continue }
                 poller.add(http.descriptor, tag: Tag.connection(lastConnection))
             }
         } catch {
-            // Out of descriptors: the waiting client is taken after the next sweep, when others may have gone.
+            // Out of descriptors. Stop accepting until the next sweep, by which time other connections may have closed.
             poller.remove(listener.descriptor)
             pausedListeners.insert(kind)
         }
@@ -111,8 +111,7 @@ extension SimulatorLoop {
         isChanged = true
     }
 
-    /// Most requests of a connection carry the token of the one before; comparing takes the same time wherever they
-    /// differ.
+    /// Reuses the previous verdict if the token is unchanged, as it usually is. The comparison takes constant time.
     private func credential(_ authorization: String?, _ number: UInt64) -> Credential {
         guard let authorization else { return .missing }
         let bytes = Array(authorization.utf8)
@@ -183,7 +182,7 @@ extension SimulatorLoop {
         return due
     }
 
-    /// What waited may go.
+    /// Sends a delayed answer or stream limit that is now due.
     func release(_ item: AnswerQueue.Item) {
         switch item {
         case .answer(let id, let answer): respond(answer, to: id)
@@ -197,8 +196,8 @@ extension SimulatorLoop {
         touched.insert(number)
     }
 
-    /// nghttp2 sends SETTINGS and GOAWAY before any answer that waits. Some clients take no answer after a GOAWAY, and
-    /// SETTINGS with more streams follow the first answer (Docs/APNs.md 1.3).
+    /// Flushes queued answers, because nghttp2 would send SETTINGS and GOAWAY ahead of them. Some clients ignore
+    /// answers after a GOAWAY, and APNs raises the stream limit only after the first answer (Docs/APNs.md 1.3).
     private func letAnswersOut(_ number: UInt64) {
         guard let http = connections[number]?.http else { return }
         http.flush(into: &events)
@@ -212,7 +211,7 @@ extension SimulatorLoop {
         }
         var headers = HeaderBlock()
         for field in answer.fields { append(field, to: &headers) }
-        // False when the client has given the stream up: then nobody waits for this answer.
+        // The result is ignored: false only means that the client has cancelled the stream.
         http.respond(stream: id.stream, status: answer.status, headers: headers, body: answer.body)
         touched.insert(id.connection)
     }
@@ -252,7 +251,8 @@ extension SimulatorLoop {
         world.close(connection: number)
     }
 
-    /// Closes what never finished its handshake and what had its GOAWAY and lingers.
+    /// Closes connections whose handshake has timed out or that linger after GOAWAY, and sets the deadline of postponed
+    /// GOAWAYs.
     func sweepConnections(_ boot: Int64) {
         let owing = Set(world.connectionsOwingGoAway)
         for (number, connection) in connections {

@@ -27,12 +27,12 @@ actor SimulatorLoop {
     var verifier: TokenVerifier
     let certificates: CertificateVerifier
     let credentials: SimulatorCredentials
-    /// As the settings said.
+    /// The rules from the settings, which a `rules` command with `clear` restores.
     let initialRules: Rules
     var answers = AnswerQueue()
     var answerDelayMilliseconds: Int64
     var control: ControlServer?
-    /// Something happened for which a waiting control client may have waited.
+    /// Whether the conditions of waiting control clients need to be evaluated again.
     var isChanged = false
     /// Listeners that wait for free descriptors.
     var pausedListeners: Set<ListenerKind> = []
@@ -66,7 +66,7 @@ actor SimulatorLoop {
             schemas: settings.schemas, seed: settings.seed)
         for group in settings.devices { try Self.populate(&world, group) }
         for channel in settings.channels {
-            // One of an app that is gone from the configuration is nobody's.
+            // Skip a channel whose app is no longer in the configuration.
             _ = try? world.addChannel(
                 id: channel.id, bundleID: channel.bundleID, policy: channel.policy,
                 nowMilliseconds: Clock.wallMilliseconds())
@@ -136,7 +136,7 @@ actor SimulatorLoop {
         }
     }
 
-    /// What is due, once per turn.
+    /// Handles due answers, deliveries and sweeps, once per iteration of the loop.
     private func turn() {
         let boot = Clock.bootMilliseconds()
         while let waiting = answers.next(dueBy: boot) { release(waiting.item) }
@@ -152,7 +152,7 @@ actor SimulatorLoop {
         flush()
     }
 
-    /// How long nothing will be due.
+    /// How long the poller may block before something is due.
     private func waitMilliseconds() -> Int32 {
         var wait: Int64 = connections.isEmpty && control?.hasWaits != true ? 1000 : sweepInterval
         if let due = answers.nextDue { wait = min(wait, due - Clock.bootMilliseconds()) }
@@ -197,7 +197,7 @@ enum Tag {
     static func number(_ tag: UInt64) -> UInt64 { tag & ~(controlBit | connectionBit) }
 }
 
-/// The same trouble in the words of a person.
+/// Converts a `PopulationFault` to a `Fault` that can be shown to the user.
 func fault(_ error: PopulationFault, _ place: String) -> Fault {
     switch error {
     case .unknownApp: Fault(.simulatorUnknown, "no such app", at: place)

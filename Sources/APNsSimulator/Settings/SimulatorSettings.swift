@@ -29,8 +29,8 @@ public struct SimulatorSettings: Sendable {
     public var channels: [KnownChannel] = []
     /// How APNs behaves.
     public var rules = Rules()
-    /// Seed of everything that happens by chance: IDs, tokens, losses, latencies. Another one each time unless it is
-    /// set: a simulator that starts again must not give IDs that a cluster still has from the one before.
+    /// The seed for IDs, tokens, losses and latencies. It is random by default, so that a restarted simulator does not
+    /// reissue IDs that a cluster still holds.
     public var seed = UInt64.random(in: .min ... .max)
     /// How long an answer takes, in milliseconds from 0; may be changed while it runs.
     public var answerDelayMilliseconds: Int64 = 0
@@ -47,7 +47,7 @@ public struct SimulatorSettings: Sendable {
     }
 }
 
-/// A channel that is there before anybody asks for one.
+/// A channel that exists from the simulator's start.
 public struct KnownChannel: Sendable, Hashable {
     /// Channel ID.
     public var id: String

@@ -1,4 +1,4 @@
-/// What a device token is good for and whether it still lives.
+/// A device token as APNs knows it: what it addresses and whether it is still valid.
 struct PushToken: Sendable {
     enum Kind: Sendable, Hashable {
         /// Updates one activity.
@@ -27,7 +27,7 @@ struct PushToken: Sendable {
     var accepted = 0
 }
 
-/// Pushes in a row that one destination takes.
+/// A token bucket that limits the request rate of one destination or app.
 struct Bucket: Sendable {
     private var spent = 0
     private var sinceMilliseconds: Int64 = 0

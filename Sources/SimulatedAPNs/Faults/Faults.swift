@@ -1,9 +1,9 @@
-/// What goes wrong on purpose; switched while the world runs.
+/// The faults to inject into the simulated APNs. They can be changed while it runs.
 public struct Faults: Hashable, Sendable {
-    /// A device that does wrong, so that a checker can prove that it would notice.
+    /// Deliberately wrong delivery, used to prove that a checker detects it.
     public enum Sabotage: String, Hashable, Sendable, CaseIterable {
-        /// Every message is answered 200 but delivered only when one comes that says something else: the last one never
-        /// is, however often a new owner sends it again.
+        /// Every message is answered 200 but held back until one with different content arrives. The final state is
+        /// never delivered, however often a new owner resends it.
         case dropLast = "drop-last"
         /// Devices get every second message after its successor and obey no stamp rule.
         case reorder
@@ -15,15 +15,15 @@ public struct Faults: Hashable, Sendable {
     public var unansweredOneIn: Int
     /// One request in so many is reset with REFUSED_STREAM and not carried out (RFC 9113 8.7); 0: none.
     public var refusedOneIn: Int
-    /// A connection that has had so many requests is cut without a word, the last one carried out and unanswered; 0:
-    /// none.
+    /// After this many requests a connection is closed without GOAWAY. The last request is processed but not answered.
+    /// 0 disables the fault.
     public var cutAfter: Int
-    /// Streams that every connection is allowed from now on, 0 too; nil: as the rules say.
+    /// Overrides the stream limit of every connection, and may be 0; nil uses the limit in `Rules`.
     public var streams: Int?
     /// A connection that has had so many requests gets GOAWAY; 0: none.
     public var goAwayAfter: Int
-    /// So many further requests come in before that GOAWAY leaves. They lie above its last stream and are not carried
-    /// out.
+    /// How many more requests arrive before that GOAWAY is sent. Their stream IDs are above its last stream, and they
+    /// are not processed.
     public var goAwayLag: Int
     /// The reason in the debug data of that GOAWAY (Docs/APNs.md 1.4); nil: empty debug data.
     public var goAwayReason: Reason?
@@ -33,18 +33,19 @@ public struct Faults: Hashable, Sendable {
     public var burstReason: Reason
     /// `retry-after` in seconds on the answers of a burst; nil: none, as Apple documents none.
     public var burstRetryAfterSeconds: Int?
-    /// Deliveries take up to so long, by chance, so that they overtake each other; 0: at once.
+    /// The longest random delay of a delivery, which lets deliveries overtake each other; 0 delivers at once.
     public var reorderMilliseconds: Int64
     /// One delivery in so many is lost; 0: none.
     public var lostOneIn: Int
-    /// APNs denies to know any token, or with `ChannelNotRegistered` any channel; nil: it knows what there is.
+    /// Rejects every device token with this reason, or every channel if it is `ChannelNotRegistered`; nil disables the
+    /// fault.
     public var denial: Reason?
-    /// Connections that live and are of no use; nil: none.
+    /// Connections that stay open but fail their requests; nil for none.
     public var sick: SickConnections?
     /// Deliberate misbehaviour of delivery and devices.
     public var sabotage: Sabotage?
 
-    /// Nothing wrong unless said otherwise.
+    /// Makes a set of faults, all disabled by default.
     public init(
         unansweredOneIn: Int = 0, refusedOneIn: Int = 0, cutAfter: Int = 0, streams: Int? = nil, goAwayAfter: Int = 0,
         goAwayLag: Int = 0, goAwayReason: Reason? = nil,

@@ -1,4 +1,4 @@
-/// What a connection does that lives, answers every PING, and is of no use.
+/// The ways in which a connection can fail its requests while it stays open and answers every PING.
 public enum Illness: String, Hashable, Sendable, CaseIterable {
     /// Every request is answered `InternalServerError`.
     case errors
@@ -6,7 +6,7 @@ public enum Illness: String, Hashable, Sendable, CaseIterable {
     case unavailable
     /// Every request is answered `InvalidProviderToken`, however good its token.
     case distrust
-    /// Every request is refused with 400 and a reason that no page of Apple's names.
+    /// Every request is refused with 400 and a reason that Apple does not document.
     case strange
     /// Every request is carried out, and its stream reset with INTERNAL_ERROR in the place of an answer.
     case reset
@@ -18,24 +18,25 @@ public enum Illness: String, Hashable, Sendable, CaseIterable {
     case silent
     /// Requests are carried out, and their answers come at about 100 bytes a second.
     case crawl
-    /// No stream is allowed after the request that brought the illness out.
+    /// The stream limit drops to 0 after the first affected request.
     case noStreams = "no-streams"
-    /// It is accepted, and its TLS handshake never ends.
+    /// The TCP connection is accepted, but its TLS handshake never completes.
     case deaf
 }
 
-/// Some connections that are sick while all others are well.
+/// Selects connections that have an `Illness`, while all others work normally.
 public struct SickConnections: Hashable, Sendable {
-    /// What they do.
+    /// How the connections fail.
     public var illness: Illness
-    /// How many: the first that have a request (or, when deaf, are opened) after this was ordered; 0: all.
+    /// How many connections are affected; 0 means all. They are the first to get a request (for `deaf`, to be opened)
+    /// after the fault is set.
     public var count: Int
-    /// How many requests each of them carries out before.
+    /// How many requests each connection handles normally before it starts to fail.
     public var after: Int
-    /// Where they were opened.
+    /// The port whose connections are affected.
     public var listener: ListenerKind
 
-    /// The first connection for sending, from its first request on, unless said otherwise.
+    /// By default, affects the first connection of the send port from its first request on.
     public init(_ illness: Illness, count: Int = 1, after: Int = 0, listener: ListenerKind = .send) {
         self.illness = illness
         self.count = count
@@ -44,12 +45,13 @@ public struct SickConnections: Hashable, Sendable {
     }
 }
 
-/// Which connections have fallen ill.
+/// Tracks which connections the current `SickConnections` setting affects.
 struct Ward: Sendable {
     private var order: SickConnections?
     private var patients: Set<UInt64> = []
 
-    /// What a connection suffers from, if the order of the day makes it one of the sick.
+    /// A connection's illness under the setting `now`; nil if it is unaffected. A changed setting restarts the
+    /// selection.
     mutating func illness(
         of connection: UInt64, on listener: ListenerKind, requests: Int, _ now: SickConnections?
     ) -> Illness? {
@@ -67,18 +69,19 @@ struct Ward: Sendable {
 }
 
 extension SimulatedAPNs {
-    /// Whether a new connection is accepted and then never heard. Ask once, before its handshake.
+    /// Whether the server should accept a new connection and never read from it. Call this once, before the handshake.
     public mutating func ignores(connection: UInt64, on listener: ListenerKind) -> Bool {
         guard faults.sick?.illness == .deaf else { return false }
         return ward.illness(of: connection, on: listener, requests: .max, faults.sick) == .deaf
     }
 
-    /// How much longer an answer of so many bytes is on its way than the one before it.
+    /// The time that an answer of this size takes on a connection with the illness `crawl`; 0 on other connections.
     public func crawlMilliseconds(connection: UInt64, bytes: Int) -> Int64 {
         connections[connection]?.illness == .crawl ? Int64(bytes) * 10 : 0
     }
 
-    /// Does to a request what its sick connection does to all; false: nothing, it is to be judged like any other.
+    /// Applies the connection's illness to a request. Returns false if the request still has to be checked and
+    /// answered.
     mutating func suffer(_ request: Request, _ effects: inout [Effect]) -> Bool {
         let number = request.id.connection
         guard let connection = connections[number] else { return false }
@@ -99,7 +102,7 @@ extension SimulatedAPNs {
         return true
     }
 
-    /// What a sick connection answers to a request that may have been faultless.
+    /// Throws the error that the connection's illness gives to every request, valid or not.
     func checkHealth(_ inquiry: Inquiry) throws(Refusal) {
         switch connections[inquiry.request.id.connection]?.illness {
         case .errors: throw Refusal(.internalServerError, isOrdered: true)

@@ -2,7 +2,7 @@ public import LiveActivity
 
 /// Something that may become true of what devices show; a test or a demo waits for it.
 public struct Condition: Hashable, Sendable {
-    /// Whose activities have to fulfil it; only those on devices that are online count.
+    /// Which activities must fulfil the condition. Only those on online devices count.
     public enum Scope: Hashable, Sendable {
         /// Followers of one channel.
         case channel(String)
@@ -26,9 +26,9 @@ public struct Condition: Hashable, Sendable {
         case rings(Int)
     }
 
-    /// Whose.
+    /// The activities to examine.
     public var scope: Scope
-    /// What.
+    /// What each of them must show.
     public var demand: Demand
     /// Least number of activities in the scope; below it the condition is not met.
     public var activitiesMin: Int
@@ -52,7 +52,7 @@ public struct ConditionState: Hashable, Sendable {
 }
 
 extension SimulatedAPNs {
-    /// Looks how far a condition is met; goes over the activities of its scope.
+    /// Evaluates a condition by visiting every activity in its scope.
     public func state(of condition: Condition) -> ConditionState {
         let indices: [Int] =
             switch condition.scope {

@@ -114,9 +114,10 @@ extension SimulatedAPNs {
     }
 }
 
+/// Reports on what the simulated devices show, by channel, app and activity.
 extension SimulatedAPNs {
-    /// The first `count` devices that follow a channel and are not online (`online` true) or not offline (false); nil
-    /// when there is no such channel.
+    /// Up to `count` devices that follow a channel and whose online state differs from `online`; nil if there is no
+    /// such channel.
     public func devices(ofChannel id: String, online: Bool, count: Int) -> [Int]? {
         guard let channel = channels[id] else { return nil }
         return Array(

@@ -1,6 +1,6 @@
-/// How the activities of a channel or of an app's tokens stand.
+/// A summary of what the activities of one channel, or of one app's tokens, show.
 public struct ShownStates: Hashable, Sendable {
-    /// Activities that show the same.
+    /// Activities that show the same stamp and content.
     public struct Group: Hashable, Sendable {
         /// Their stamp; nil: they show nothing yet.
         public var stampSeconds: Int64?
@@ -14,7 +14,7 @@ public struct ShownStates: Hashable, Sendable {
         public var ended: Int
     }
 
-    /// Most groups kept apart; the oldest are summed up in `others`.
+    /// The most groups listed. The activities of older groups are counted in `others`.
     public static let groupsMax = 16
 
     /// Activities on devices that are online.
@@ -69,7 +69,7 @@ public struct TokensReport: Hashable, Sendable {
 public struct StateReport: Hashable, Sendable {
     /// Devices.
     public var devices: Int
-    /// Of them online.
+    /// Devices that are online.
     public var devicesOnline: Int
     /// Activities on all devices.
     public var activities: Int
@@ -95,7 +95,7 @@ public struct ActivityReport: Hashable, Sendable {
     public var index: Int
     /// Device it is on.
     public var device: Int
-    /// Whether that is online.
+    /// Whether the device is online.
     public var isOnline: Bool
     /// App.
     public var bundleID: String
@@ -111,9 +111,9 @@ public struct ActivityReport: Hashable, Sendable {
     public var state: [UInt8]
     /// Alerts that rang.
     public var rings: Int
-    /// Rings for something that had rung.
+    /// Times it rang again for the same alert and content.
     public var rangTwice: Int
-    /// Steps back.
+    /// Times it showed an older state than before.
     public var wentBack: Int
     /// Messages that did not decode.
     public var decodeFailures: Int

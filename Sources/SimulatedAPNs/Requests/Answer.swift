@@ -42,12 +42,12 @@ public struct Answer: Hashable, Sendable {
     }
 }
 
-/// Why a request is refused, with the time a dead token carries.
+/// Why a request is refused and, for a dead token, since when it has been invalid.
 struct Refusal: Error, Hashable, Sendable {
     var reason: Reason
     var sinceMilliseconds: Int64?
     var retryAfterSeconds: Int?
-    /// A fault ordered it; the request may have been faultless.
+    /// Whether an injected fault caused the refusal, in which case the request may have been valid.
     var isOrdered: Bool
 
     /// Whether APNs counts it against the connection: 410 does not (Docs/APNs.md 1.3).

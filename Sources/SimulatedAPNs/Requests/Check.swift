@@ -1,8 +1,7 @@
-/// One check of a request. Apple does not document the order (Docs/APNs.md 3.4); this is ours, and it agrees with what
-/// was seen: on the send host the method is judged before the credentials. The first check that fails gives the
-/// reason.
+/// One check of a request. Apple does not document the order of checks (Docs/APNs.md 3.4). Ours matches the observed
+/// behaviour that the send host checks the method before the credentials. The first check that fails gives the reason.
 ///
-/// The cases stand in the order in which they are made, whatever is asked for.
+/// The cases are declared in the order in which they run, for every kind of request.
 public enum Check: String, Hashable, Sendable, CaseIterable {
     case idle, path, method, duplicateHeaders, certificate, providerToken, keyScope, tokenAge, tokenUpdates
     case burst, messageID, deviceTokenPresent, bundleID, broadcastFeature, operationRate, pushType, topic
@@ -50,7 +49,7 @@ public enum Check: String, Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// Reasons it can give, with a word where a reason has several checks.
+    /// The reasons that this check can give, with a note where several checks give the same reason.
     public var reasons: [(reason: Reason, note: String)] {
         switch self {
         case .idle: [(.idleTimeout, "where `idle_is_answered` is set")]

@@ -13,7 +13,7 @@ struct Inquiry {
     var pushType = PushType.liveactivity
     /// Device token in lower case.
     var token = ""
-    /// Milliseconds since 1970; 0: one attempt; nil: not said.
+    /// Milliseconds since 1970; 0 means a single attempt, nil that the header is absent.
     var expirationMilliseconds: Int64?
     var policy = StoragePolicy.none
 
@@ -25,7 +25,7 @@ struct Inquiry {
 
     var fields: RequestFields { request.fields }
 
-    /// The provider token, where one counts.
+    /// The provider token; nil if there is none or the client has a certificate.
     var providerToken: ProviderToken? {
         guard certificate == nil, case .token(let token) = request.credential else { return nil }
         return token

@@ -59,7 +59,7 @@ extension SimulatedAPNs {
         }
     }
 
-    /// A burst of refusals, as long as it lasts.
+    /// Refuses the request while an injected burst of errors lasts.
     private mutating func checkBurst() throws(Refusal) {
         guard faults.burstRemaining > 0 else { return }
         faults.burstRemaining -= 1

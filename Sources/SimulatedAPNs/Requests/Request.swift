@@ -6,7 +6,7 @@ public enum ListenerKind: String, Hashable, Sendable, CaseIterable {
     case manage
 }
 
-/// One request among all: the connection's number and the stream on it.
+/// Identifies a request by its connection and stream.
 public struct RequestID: Hashable, Sendable {
     /// The number the shell gave the connection; never used again.
     public var connection: UInt64

@@ -10,8 +10,8 @@ extension SimulatedAPNs {
         if case .device(let token) = inquiry.route, token.isEmpty { throw Refusal(.missingDeviceToken) }
     }
 
-    /// Missing on a device push: taken from the topic. Broadcasts know `liveactivity` only, in any case of letters, as
-    /// Apple's own texts spell it three ways (Docs/APNs.md 3.2).
+    /// A device push without a push type takes it from the topic. Broadcasts accept only `liveactivity`, ignoring case,
+    /// because Apple's own texts spell it in three ways (Docs/APNs.md 3.2).
     func checkPushType(_ inquiry: inout Inquiry) throws(Refusal) {
         if inquiry.isDevicePush {
             guard let name = inquiry.fields.pushType else {
@@ -28,7 +28,7 @@ extension SimulatedAPNs {
     }
 
     func checkTopic(_ inquiry: inout Inquiry) throws(Refusal) {
-        // Only a certificate can leave no choice.
+        // The topic may be omitted only with a certificate that lists exactly one.
         let onlyTopic = inquiry.certificate.flatMap { $0.topics.count == 1 ? $0.topics.first : nil }
         guard let topic = inquiry.fields.topic ?? onlyTopic else { throw Refusal(.missingTopic) }
         guard !topic.isEmpty, topic.utf8.allSatisfy(isTopicByte) else { throw Refusal(.badTopic) }

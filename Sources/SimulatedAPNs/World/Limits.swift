@@ -1,4 +1,4 @@
-/// How much a simulated world holds; what is beyond is refused by name or counted, never grown into.
+/// Size limits of the simulated APNs. Anything beyond a limit is refused with an error, or dropped and counted.
 public enum Limits {
     /// Apps of the account.
     public static let apps = 10_000
@@ -20,7 +20,7 @@ public enum Limits {
     public static let deliveriesUnderWay = 2_000_000
     /// Shown states that a device remembers.
     public static let historyPerActivity = 16
-    /// Alerts by which a device recognises that it rings twice for the same thing.
+    /// Recent alerts that an activity remembers in order to detect ringing twice.
     public static let ringsRemembered = 64
     /// Latest accepted `apns-id`s among which a repetition is noticed.
     public static let messageIDsRemembered = 1 << 18

@@ -1,5 +1,5 @@
-/// Where Apple's text leaves open what happens, the reading that the simulator follows. Each says what the
-/// alternatives are and where the question is written down.
+/// How the simulator interprets points that Apple's documentation leaves open. Each property names the alternatives and
+/// the section of Docs/APNs.md that discusses them.
 public struct Readings: Hashable, Sendable {
     /// When a device shows a message (Docs/APNs.md 4.3).
     public var stamps: StampReading
@@ -19,7 +19,7 @@ public struct Readings: Hashable, Sendable {
     /// every request is answered 403 (1.4).
     public var certificateTroubleIsGoAway: Bool
 
-    /// The usual readings, each open to change.
+    /// Makes a set of readings; the defaults are the usual ones.
     public init(
         stamps: StampReading = StampReading(), refusesIncompleteBroadcasts: Bool = true,
         lateJoinersGetStoredMessage: Bool = false, refusesUnreadableBodies: Bool = false,

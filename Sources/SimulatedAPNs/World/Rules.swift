@@ -1,10 +1,11 @@
 /// How a simulated APNs behaves when nothing goes wrong on purpose.
 public struct Rules: Hashable, Sendable {
-    /// The environment it stands for.
+    /// The environment to imitate.
     public var environment: Environment
     /// Answers to what Apple leaves open.
     public var readings: Readings
-    /// Streams on a connection once a valid token was accepted; before that one (Docs/APNs.md 1.3).
+    /// The stream limit of a connection after a valid token was accepted (Docs/APNs.md 1.3). Until then
+    /// `streamsAtFirst` applies.
     public var streamsMax: Int
     /// Streams on a connection before a valid token was accepted: one at Apple. Load generators that open many at once
     /// need more.
@@ -19,14 +20,14 @@ public struct Rules: Hashable, Sendable {
     public var manageBurst: Int?
     /// A connection without requests for so long gets GOAWAY with `IdleTimeout`; nil: never.
     public var idleMilliseconds: Int64?
-    /// Instead, the next request of such a connection is answered 400 `IdleTimeout`, and then comes the GOAWAY.
+    /// Whether an idle connection gets its GOAWAY only after its next request has been answered 400 `IdleTimeout`.
     public var idleIsAnswered: Bool
-    /// Errors that a connection may bring about before it gets GOAWAY (Docs/APNs.md 1.3); a faultless request takes
-    /// one off again, `BadDeviceToken` counts as `deadTokenErrors`; nil: any number.
+    /// The error count at which a connection gets GOAWAY (Docs/APNs.md 1.3); nil for no limit. A valid request lowers
+    /// the count by one, and `BadDeviceToken` raises it by `deadTokenErrors`.
     public var errorsMax: Int?
     /// See `errorsMax`; Apple says that such errors close a connection sooner, but no number.
     public static let deadTokenErrors = 10
-    /// Whether a well-formed token that is not registered is answered 200 and leads nowhere, for load generators.
+    /// Whether a push to a well-formed but unknown token is answered 200 and discarded, for load generators.
     public var acceptsUnknownTokens: Bool
 
     /// Apple's behaviour as far as known unless said otherwise.

@@ -1,7 +1,7 @@
 internal import LiveActivity
 
 extension SimulatedAPNs {
-    /// Does what a faultless request asks for and says so.
+    /// Carries out a valid request and returns its answer.
     mutating func carryOut(_ inquiry: inout Inquiry) throws(Refusal) -> Answer {
         let fields = identity(of: &inquiry)
         switch inquiry.route {
@@ -129,8 +129,9 @@ extension SimulatedAPNs {
         }
     }
 
-    /// What sabotage lets through now that `message` was accepted. Static, because a method would have to see all
-    /// activities as they are while one changes: they would be copied for every push.
+    /// The messages to deliver, under the current sabotage, now that `message` has been accepted. This is static
+    /// because an instance method would read `self` while an activity is modified, which would copy all activities on
+    /// every push.
     private static func releases(
         _ message: Message, _ sabotage: Faults.Sabotage?, holding held: inout Message?
     ) -> [Message] {

@@ -1,6 +1,6 @@
 extension SimulatedAPNs {
-    /// To every follower of a channel: on its way to those online; those offline get what the channel stores, or
-    /// nothing.
+    /// Sends a message to a channel's online followers. Offline followers later get the stored message, if there is
+    /// one.
     mutating func fanOut(_ message: Message, _ channel: Channel, _ now: Int64) {
         var missed = 0
         let isDirect = faults.reorderMilliseconds == 0 && faults.lostOneIn == 0
@@ -19,7 +19,8 @@ extension SimulatedAPNs {
         if channel.policy == .none || channel.stored !== message { counters.missedOffline += missed }
     }
 
-    /// To one device: on its way, or stored until the device is back (Docs/APNs.md section 6, one per bundle ID).
+    /// Sends a delivery to a device, or stores it while the device is offline (one per bundle ID, Docs/APNs.md section
+    /// 6).
     mutating func send(_ delivery: Delivery, to device: Int, _ inquiry: Inquiry) {
         guard !devices[device].isOnline else { return dispatch(delivery, inquiry.now) }
         let limit = inquiry.now + Limits.pushStoredMilliseconds
@@ -40,7 +41,7 @@ extension SimulatedAPNs {
         }
     }
 
-    /// Puts a delivery on its way: at once, late, or nowhere.
+    /// Delivers at once, unless a fault delays or drops the delivery.
     mutating func dispatch(_ delivery: Delivery, _ now: Int64) {
         if faults.lostOneIn > 0, random.below(Int64(faults.lostOneIn)) == 0 {
             counters.lost += 1

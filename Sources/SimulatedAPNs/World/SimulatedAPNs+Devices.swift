@@ -73,7 +73,7 @@ extension SimulatedAPNs {
         standing.append(StandingFollowers(bundleID: bundleID, devices: range, schema: try schemaIndex(orNil: schema)))
     }
 
-    /// A channel was created: those who wait for one follow it.
+    /// Subscribes the devices registered with `followNewChannels` to a channel that has just been created.
     mutating func followAtOnce(_ id: String, _ bundleID: String, _ now: Int64) {
         for group in standing where group.bundleID == bundleID {
             for device in group.devices {
@@ -124,7 +124,7 @@ extension SimulatedAPNs {
         case otherEnvironment
     }
 
-    /// Changes the life of a token.
+    /// Changes how APNs answers pushes to a token.
     public mutating func setFate(
         _ fate: TokenFate, ofToken token: String, nowMilliseconds: Int64
     ) throws(PopulationFault) {

@@ -58,9 +58,9 @@ extension SimulatedAPNs {
         }
     }
 
-    /// What an answer means for its connection: errors cost streams and in the end the connection, a success gives the
-    /// streams back (Docs/APNs.md 1.3). It comes after the answer: until a request with a valid token has been
-    /// answered there is one stream.
+    /// Updates a connection after an answer: client errors lower its stream limit and eventually close it, and a
+    /// success restores the limit (Docs/APNs.md 1.3). This must follow the answer, because the limit is one stream
+    /// until a request with a valid token has been answered.
     private mutating func settle(_ id: RequestID, _ refusal: Refusal?, _ effects: inout [Effect]) {
         let number = id.connection
         guard let refusal else {
@@ -86,9 +86,9 @@ extension SimulatedAPNs {
         sendGoAway(number, lastStream: id.stream, reason: nil, into: &effects)
     }
 
-    /// The field that names the request in its answer: `apns-id` for device pushes, `apns-request-id` for the others.
-    /// What the client chose comes back as it is (aioapns, in wide use, finds its requests by that); what APNs chose
-    /// was seen in upper case.
+    /// The field that identifies the request in its answer: `apns-id` for device pushes, otherwise `apns-request-id`. A
+    /// client's own ID is returned unchanged, since the widely used aioapns matches answers by it. Generated IDs are in
+    /// upper case, as observed at APNs.
     mutating func identity(of inquiry: inout Inquiry) -> [Answer.Field] {
         let fields = inquiry.request.fields
         if inquiry.isDevicePush {
@@ -135,7 +135,8 @@ extension SimulatedAPNs {
         }
     }
 
-    /// Requests above the last stream are dropped unseen; the GOAWAY leaves when enough of them came.
+    /// Drops a request above the GOAWAY's last stream, and sends the GOAWAY once `goAwayLag` such requests have
+    /// arrived.
     private mutating func refuseAfterGoAway(
         _ request: Request, _ phase: Connection.Phase, _ effects: inout [Effect]
     ) {
@@ -169,7 +170,7 @@ extension SimulatedAPNs {
         effects.append(.goAway(connection: number, lastStream: lastStream, debugData: debugData))
     }
 
-    /// Tells every connection to leave in an orderly way (`Shutdown`).
+    /// Sends GOAWAY with the reason `Shutdown` on every open connection.
     public mutating func shutDown(into effects: inout [Effect]) {
         for number in connections.keys.sorted() where connections[number]?.phase == .open {
             sendGoAway(number, lastStream: .max, reason: .shutdown, into: &effects)

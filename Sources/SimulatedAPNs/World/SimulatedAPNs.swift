@@ -75,7 +75,7 @@ public struct SimulatedAPNs: Sendable {
         connections[connection] = nil
     }
 
-    /// Lets time pass: what is under way arrives, idle connections are told to go.
+    /// Advances time: completes the deliveries that are due and sends GOAWAY on idle connections.
     public mutating func advance(toMilliseconds now: Int64, into effects: inout [Effect]) {
         while let delivery = underWay.pop(dueBy: now) { arrive(delivery, now) }
         guard let limit = rules.idleMilliseconds, !rules.idleIsAnswered else { return }
@@ -88,7 +88,7 @@ public struct SimulatedAPNs: Sendable {
     /// When the next delivery arrives, milliseconds since 1970; nil when nothing is under way.
     public var nextArrivalMilliseconds: Int64? { underWay.nextDue }
 
-    /// Starts counting anew; what devices show and remember to have rung stays.
+    /// Resets the counters. Devices keep their shown states and their memory of past alerts.
     public mutating func resetCounters() {
         counters = Counters()
         for index in activities.indices { activities[index].resetCounters() }

@@ -61,6 +61,7 @@ extension World {
     /// The links to cut in order to isolate a node.
     func cutPairs(_ node: Int) -> [(Int, Int)] { links(node, Array(nodes.indices)) }
 
+    /// Isolates a newly elected leader with uncommitted entries of its own, and reconnects the previous one.
     mutating func chainElections(_ node: Int) {
         guard scheme.chain > 0 else { return }
         scheme.chain -= 1
