@@ -4,6 +4,7 @@ internal import HTTP2
 internal import Loops
 internal import SimulatedAPNs
 
+/// Serves the HTTP/2 connections: passes their requests to `SimulatedAPNs` and carries out its effects.
 extension SimulatorLoop {
     /// One client.
     struct Connection {

@@ -4,6 +4,7 @@ internal import LiveActivity
 internal import Loops
 internal import SimulatedAPNs
 
+/// Serves the control socket and executes its commands.
 extension SimulatorLoop {
     func acceptControlClients() {
         while let (number, descriptor) = control?.accept() {

@@ -1,3 +1,4 @@
+/// Reports on what the simulated devices show, by channel, app and activity.
 extension SimulatedAPNs {
     /// Describes the world; goes over all activities of at most `channelsMax` channels and all tokens.
     public func report(channelsMax: Int = 100) -> StateReport {
@@ -114,7 +115,6 @@ extension SimulatedAPNs {
     }
 }
 
-/// Reports on what the simulated devices show, by channel, app and activity.
 extension SimulatedAPNs {
     /// Up to `count` devices that follow a channel and whose online state differs from `online`; nil if there is no
     /// such channel.

@@ -1,3 +1,4 @@
+/// Checks of a connection's idle time, its client certificate and a request's provider token.
 extension SimulatedAPNs {
     private static let tokenAgeSecondsMax: Int64 = 3600
 

@@ -1,3 +1,4 @@
+/// Runs the checks that apply to a request; see `Check` for their order.
 extension SimulatedAPNs {
     /// Goes through the checks in their order.
     mutating func judge(_ inquiry: inout Inquiry) throws(Refusal) {

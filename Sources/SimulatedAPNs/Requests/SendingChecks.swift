@@ -1,5 +1,6 @@
 internal import LiveActivity
 
+/// Checks of a request's header fields, payload, device token and rate.
 extension SimulatedAPNs {
     func checkMessageID(_ inquiry: Inquiry) throws(Refusal) {
         if let id = inquiry.fields.messageID, UUIDBits(id) == nil { throw Refusal(.badMessageID) }

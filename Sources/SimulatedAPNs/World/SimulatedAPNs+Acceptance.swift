@@ -1,5 +1,6 @@
 internal import LiveActivity
 
+/// Carries out the pushes, broadcasts and channel requests that have passed all checks.
 extension SimulatedAPNs {
     /// Carries out a valid request and returns its answer.
     mutating func carryOut(_ inquiry: inout Inquiry) throws(Refusal) -> Answer {

@@ -1,3 +1,4 @@
+/// Delivers accepted messages to devices, or stores them for devices that are offline.
 extension SimulatedAPNs {
     /// Sends a message to a channel's online followers. Offline followers later get the stored message, if there is
     /// one.

@@ -14,6 +14,7 @@ public enum PopulationFault: Error, Hashable, Sendable {
     case full
 }
 
+/// Adds apps, keys, channels, devices and tokens to the simulation, and changes their state.
 extension SimulatedAPNs {
     /// Adds an app to the account, or changes it.
     public mutating func add(_ app: SimulatedApp) throws(PopulationFault) {

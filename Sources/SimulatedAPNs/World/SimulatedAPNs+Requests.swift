@@ -1,3 +1,4 @@
+/// The entry point for requests: injects faults, answers, and updates the connection's stream limit.
 extension SimulatedAPNs {
     /// Judges a request, carries it out when nothing is wrong with it, and answers.
     public mutating func handle(_ request: Request, nowMilliseconds now: Int64, into effects: inout [Effect]) {
