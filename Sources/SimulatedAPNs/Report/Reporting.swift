@@ -1,3 +1,4 @@
+/// Reports on what the simulated devices show, by channel, app and activity.
 extension SimulatedAPNs {
     /// Describes the world; goes over all activities of at most `channelsMax` channels and all tokens.
     public func report(channelsMax: Int = 100) -> StateReport {
@@ -115,8 +116,8 @@ extension SimulatedAPNs {
 }
 
 extension SimulatedAPNs {
-    /// The first `count` devices that follow a channel and are not online (`online` true) or not offline (false); nil
-    /// when there is no such channel.
+    /// Up to `count` devices that follow a channel and whose online state differs from `online`; nil if there is no
+    /// such channel.
     public func devices(ofChannel id: String, online: Bool, count: Int) -> [Int]? {
         guard let channel = channels[id] else { return nil }
         return Array(

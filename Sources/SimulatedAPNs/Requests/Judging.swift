@@ -1,3 +1,4 @@
+/// Runs the checks that apply to a request; see `Check` for their order.
 extension SimulatedAPNs {
     /// Goes through the checks in their order.
     mutating func judge(_ inquiry: inout Inquiry) throws(Refusal) {
@@ -59,7 +60,7 @@ extension SimulatedAPNs {
         }
     }
 
-    /// A burst of refusals, as long as it lasts.
+    /// Refuses the request while an injected burst of errors lasts.
     private mutating func checkBurst() throws(Refusal) {
         guard faults.burstRemaining > 0 else { return }
         faults.burstRemaining -= 1
