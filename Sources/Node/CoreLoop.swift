@@ -11,17 +11,17 @@ internal import Storage
 internal import Telemetry
 internal import Wire
 
-/// The thread that owns every ZeroMQ socket and `NodeCore`. It takes messages, commits and reports in turns, and never
-/// waits for anything but the next of them. What it does in a turn stands in Pipeline.swift.
+/// The thread that owns every ZeroMQ socket and `NodeCore`. It handles messages, store commits and lane reports in
+/// turns, and blocks only to wait for more of them. Pipeline.swift shows one turn.
 actor CoreLoop {
     /// What the loop is doing.
     enum Phase {
         case running
-        /// What the node owns is handed to others; events are taken all the while.
+        /// The node hands its shards over to other nodes and still accepts events.
         case handing
-        /// New events are refused; what is under way goes on.
+        /// New events are refused; accepted ones are still delivered.
         case draining
-        /// Only what was handed to the disk is awaited.
+        /// The loop only waits for pending store batches to become durable.
         case finishing
         case stopped
 
@@ -29,7 +29,7 @@ actor CoreLoop {
         var takesEvents: Bool { self == .running || self == .handing }
     }
 
-    /// What other threads need to hand things in.
+    /// The mailboxes through which the store and the APNs loops report to this loop.
     struct Mailboxes: Sendable {
         let commits: Mailbox<Commit>
         let reports: Mailbox<[LaneReport]>
@@ -38,7 +38,7 @@ actor CoreLoop {
     nonisolated let thread: LoopThread
     nonisolated var unownedExecutor: UnownedSerialExecutor { thread.asUnownedSerialExecutor() }
 
-    /// As the node was started, and of what was read since then that which counts at once.
+    /// The settings from start-up, plus the reloaded ones that need no restart.
     private(set) var settings: Settings
     /// Reads the configuration again.
     let readSettings: ReadSettings
@@ -48,16 +48,16 @@ actor CoreLoop {
     let log: Logger
     let audit: AuditLog
     let port: ProducerPort
-    /// Nil when nothing is reached over HTTP.
+    /// Nil when the node has no HTTP listener.
     let web: WebEnd?
     /// Nil in a cluster of one.
     let mesh: MeshPort?
     let allowList: AllowList?
-    /// Who the node is and which nodes it knows; nil without certificates.
+    /// This node's public key and the allow-list of other nodes; nil without certificates.
     let identity: (own: PublicKey, nodes: AllowList?)?
-    /// What each producer has of this node.
+    /// Each producer's resource use and limits on this node.
     let book: Lock<ProducerBook>
-    /// What each other node was refused.
+    /// The same accounting for other nodes' mesh connections.
     let members: Lock<ProducerBook>
     let store: Store
     let apns: APNsService
@@ -71,25 +71,24 @@ actor CoreLoop {
     let channelAnswers: Mailbox<ChannelResult>
 
     var core: NodeCore
-    /// Who is asking, and who answers him.
+    /// Keeps the callers' sessions, checks their requests and routes them to the owner.
     var gateway: Gateway
-    /// What it goes by, for who judges payloads besides it.
+    /// The gateway's settings, shared with the web thread, which also lints payloads.
     private let rules: Lock<GatewaySettings>
-    /// What it wants done; the memory is used again.
+    /// A reused buffer for the gateway's effects.
     var gatewayEffects: [GatewayEffect] = []
-    /// The allow-list by which the gateway's sessions were judged last.
+    /// The generation of the allow-list that the gateway's sessions were last checked against.
     var judgedGeneration: UInt64 = 0
     var connectionsLookedAt: Int64 = 0
     var outbox = MeshOutbox()
     var peers: MeshPeers
     var pingTimes = PingTimes()
     var meshSweepAt: Int64 = 0
-    /// How long questions were answered in the turn that began then.
     var counters = LoopCounters()
-    /// What the core was told last.
+    /// The reachability of APNs as last reported to the core.
     private var reach = Reach.idle
     var troubleWatch = TroubleWatch()
-    /// The trouble of the database's housekeeping that the log tells of.
+    /// The last logged fault of the database's housekeeping, kept so that it is logged only once.
     var housekeepingTold: Code?
     var trace = EventTrace()
     var shelf = DocumentShelf()
@@ -97,22 +96,22 @@ actor CoreLoop {
     var answerNanoseconds = LatencyHistogram()
     var effects: [NodeEffect] = []
     var released = OfferQueue()
-    /// The piece of it that is handed over next.
+    /// The next piece of `released` to hand to the APNs loops.
     var offers: [LaneOffer] = []
-    /// Tickets that the lanes could not be told to forget yet.
+    /// Withdrawn tickets that could not be passed to the APNs loops yet.
     var withdrawn: [UInt64] = []
-    /// The run before this one put an older data directory aside.
+    /// Whether an earlier run in this process moved an outdated data directory aside.
     let hasBegunAnew: Bool
-    /// Called when the node has to begin anew, with its data directory or without.
+    /// Called when the node must restart; the argument says whether it keeps its data directory.
     private let whenOver: CarillonNode.WhenOver
-    /// Everything is handed over, or cannot be.
+    /// Signalled when the hand-over of shards is complete or impossible.
     nonisolated let handedOver = Wakeup()
-    /// The loop has ended.
+    /// Signalled when the loop has ended.
     nonisolated let ended = Wakeup()
     var commitBatch: [Commit] = []
     var reportBatch: [[LaneReport]] = []
     var channelBatch: [ChannelResult] = []
-    /// Whether callers are heard.
+    /// Whether the loop has begun to read callers' requests; see `opens(now:)`.
     var isOpen = false
     var phase = Phase.running
     var lastBatch: UInt64 = 0
@@ -124,9 +123,10 @@ actor CoreLoop {
     private var finishBy: Int64 = 0
     /// In milliseconds since boot.
     let startedAtMilliseconds = Clock.bootMilliseconds()
-    /// When this node made a cluster although it is an old one, in milliseconds since boot.
+    /// When this node founded a cluster although its key is old, which suggests a lost disk. In milliseconds since
+    /// boot.
     var refoundedAt: Int64?
-    /// What was found on disk, once this node serves some of it.
+    /// What was restored from disk; nil until this node serves some of it.
     var recovery: RecoveryReport?
 
     init(_ parts: consuming sending Parts) {
@@ -192,7 +192,7 @@ actor CoreLoop {
         let whenOver: CarillonNode.WhenOver
     }
 
-    /// Takes what counts at once of a configuration that was read again, with its files.
+    /// Applies reloaded settings, schemas and provider keys.
     func use(_ settings: Settings, _ schemas: AppSchemas, _ keys: APNsService.Keys) {
         self.settings = settings
         let new = GatewaySettings(settings, node: nodeName, schemas)
@@ -203,7 +203,7 @@ actor CoreLoop {
         apns.use(keys)
     }
 
-    /// Runs until the loop is stopped; on the thread.
+    /// Starts the thread, which runs turns until the loop is stopped.
     nonisolated func start() {
         thread.start { [self] in
             assumeIsolated { loop in
@@ -214,7 +214,7 @@ actor CoreLoop {
 
     private func run() {
         while phase != .stopped {
-            // What came in before it was told to end is found by a whole turn after that.
+            // Run one full turn after `finish` is called, so that input that was already queued is handled.
             let wasFinishing = phase == .finishing
             turn()
             thread.runJobs()
@@ -225,13 +225,13 @@ actor CoreLoop {
         ended.signal()
     }
 
-    /// Sleeps until something may be done.
+    /// Sleeps until there is input or the next deadline is due.
     func wait() {
         poll.wait(milliseconds: sleepMilliseconds(now: moment()))
         if poll.isReadable(woken) { thread.wakeup.clear() }
     }
 
-    /// Where the last wait found messages; nothing else is asked, since each question is a call of the kernel.
+    /// Which sockets the last `wait` found readable. The others are skipped, because each read is a system call.
     var producersWait: Bool { poll.isReadable(produced) }
     var controlWaits: Bool { meshed.map { poll.isReadable($0.control) } ?? false }
     var dataWaits: Bool { meshed.map { poll.isReadable($0.data) } ?? false }
@@ -240,7 +240,8 @@ actor CoreLoop {
         Moment(wallMilliseconds: Clock.wallMilliseconds(), bootMilliseconds: Clock.bootMilliseconds())
     }
 
-    /// Tells the core when the way to APNs is lost or found again. Turns are never far apart: leases are renewed.
+    /// Tells the core when APNs becomes unreachable or reachable. Checking once a turn is enough, because lease
+    /// renewals keep turns frequent.
     func watchReach(now: Moment) {
         let current = apns.reach
         guard current != reach else { return }
@@ -254,7 +255,7 @@ actor CoreLoop {
         whenOver(false)
     }
 
-    /// Another process was this node for a while, and is gone.
+    /// Restarts the node after another process has run under its identity, so that peers accept it again.
     func beginNextRun() {
         log.error(
             "overtaken",
@@ -267,8 +268,9 @@ actor CoreLoop {
 
     // MARK: From other threads
 
-    /// Tells producers where else to go and hands over what the node owns; `handedOver` says when that is done, or
-    /// cannot be. New events are taken all the while, and find their new owners. `isFinal`: the node leaves for good.
+    /// Redirects producers and hands this node's shards to other nodes; `handedOver` is signalled when that is complete
+    /// or impossible. Events are still accepted and routed to their new owners. With `isFinal` the node leaves the
+    /// cluster permanently.
     func handOver(isFinal: Bool) {
         guard phase == .running else { return }
         phase = .handing
@@ -305,12 +307,12 @@ struct LoopCounters {
     var dispatchFull: UInt64 = 0
     /// Mesh messages that could not be read.
     var meshUndecodable: UInt64 = 0
-    /// Mesh messages that named another sender than their certificate.
+    /// Mesh messages whose claimed sender did not match their certificate.
     var impostors: UInt64 = 0
     /// Control messages that could not be sent.
     var controlUnsent: UInt64 = 0
-    /// Messages for a member whose name another one has by now.
+    /// Messages for a member whose name now belongs to a different member.
     var namesakes: UInt64 = 0
-    /// Withdrawals that a sending loop could not be told at once.
+    /// Withdrawals that had to be retried because an APNs loop could not take them.
     var withdrawalsRepeated: UInt64 = 0
 }

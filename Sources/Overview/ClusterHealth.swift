@@ -1,39 +1,39 @@
 public import Codes
 public import LiveActivity
 
-/// Whether a cluster is well, judged by what all its nodes say.
+/// Judges the health of a cluster from the status documents of all its nodes.
 ///
-/// Well means: every node of the configuration answers, every shard is served and has all its copies in step, the
-/// voters are whole, and no device misses its newest state for a reason that is not its own. From three nodes on the
-/// next loss of one is survived. One cause is told once, whoever sees it, and without what only follows from it.
+/// Healthy means: every configured node answers, every shard is served and has all its copies in step, no voter is
+/// missing, and no device lacks its newest state unless the device itself is the cause. A healthy cluster of three or
+/// more nodes survives the loss of one. Each cause is reported once, and its mere consequences are left out.
 public struct ClusterHealth: Sendable {
-    /// Everything that is wrong, warnings among it.
+    /// All troubles, including warnings.
     public private(set) var troubles: [Trouble] = []
     /// Which nodes may be stopped now.
     public let stops: SafeStops
 
     /// What makes the cluster unhealthy, a sentence each; empty when it is well.
     public var reasons: [String] { troubles.filter(\.code.isUnhealthy).map(\.text) }
-    /// What an operator should know all the same.
+    /// Troubles that do not make the cluster unhealthy, a sentence each.
     public var warnings: [String] { troubles.filter { !$0.code.isUnhealthy }.map(\.text) }
-    /// Whether nothing is wrong but what only warns.
+    /// Whether there are no troubles other than warnings.
     public var isHealthy: Bool { reasons.isEmpty }
 
     /// Troubles that mostly follow from another one of the same node.
     private static let consequences: [Code] = [
         .nodeSilent, .nodeUnheard, .nodeUnasked, .leaseMissing, .votersMissing, .shardsUnserved, .nodeFlapping,
     ]
-    /// What is about two nodes.
+    /// Troubles of the link between two nodes.
     private static let betweenTwo: [Code] = [.linkMissing, .linkSick, .linkSlow]
-    /// Those that they follow from, when the command itself has seen them or the node says so.
+    /// Root causes, which hide the `consequences` for the same node.
     private static let causes: [Code] = [
         .nodeDoubled, .namesUnknown, .nodeStopping, .nodeRemoved, .clusterUnmade, .directoryGone, .diskFailing,
         .clockWrong, .historiesDiffer,
     ]
-    /// While one of these is told, what the shards lack follows from it.
+    /// Troubles that already explain unserved shards and missing copies.
     private static let beforeShards: [Code] = [.clusterUnmade, .nodeDoubled, .namesUnknown]
 
-    /// Judges what all nodes said.
+    /// Judges the nodes' status documents.
     public init(_ answers: [NodeAnswer]) {
         stops = SafeStops(answers)
         if answers.isEmpty { add(Trouble(.nodeSilent, about: "", "nobody was asked yet")) }
@@ -53,7 +53,7 @@ public struct ClusterHealth: Sendable {
         checkNextLoss(answers)
     }
 
-    /// What it means that a node gave no answer: what the others know of it, and what it said instead.
+    /// Classifies a node that did not answer: not a member, silent, or running but not answering this caller.
     private static func silence(of name: String, _ fault: Fault, among answers: [NodeAnswer]) -> Trouble {
         let text = "\(name) does not answer (\(fault.code.slug))"
         let admitted = answers.compactMap { $0.document?["cluster"]?["admitted"]?.array }.filter { !$0.isEmpty }
@@ -90,11 +90,11 @@ public struct ClusterHealth: Sendable {
             } else if code == .nodeSilent, answers.contains(where: { $0.name == about && $0.document != nil }) {
                 add(Trouble(.nodeUnheard, about: about, "\(about) runs, and \(name) does not hear it"))
             } else if code == .coordinatorMissing, let other = Self.coordinator(in: answers) {
-                // What one node misses is not what the cluster lacks.
+                // The cluster has a coordinator; only this node cannot reach it.
                 add(Trouble(.leaseMissing, about: name, "\(name) does not hear the coordinator, \(other)"))
             } else if code == .shardsStuck, !about.isEmpty, Self.ends(of: found).allSatisfy({ Self.runs($0, answers) })
             {
-                // Nobody is to give up copies of nodes that have just answered.
+                // These nodes have just answered, so do not advise the operator to accept the loss of their copies.
                 let text = "shards wait for copies on \(about), which \(name) does not hear and which live"
                 add(Trouble(.shardsUnread, about: about, text))
             } else {
@@ -107,7 +107,8 @@ public struct ClusterHealth: Sendable {
         answers.contains { $0.name == name && $0.document != nil }
     }
 
-    /// Each node has its own way to APNs and its own key file: what only some of them meet is theirs.
+    /// Adds node names to an APNs trouble that only some nodes report. Each node has its own network path and key file,
+    /// so the cause is probably on those nodes.
     private mutating func nameTellers(_ answers: [NodeAnswer]) {
         let documents = answers.compactMap { answer in answer.document.map { (answer.name, $0) } }
         for (index, trouble) in troubles.enumerated() where trouble.code == .apnsServesNothing {
@@ -120,7 +121,7 @@ public struct ClusterHealth: Sendable {
         }
     }
 
-    /// What one node finds wrong.
+    /// The troubles listed in one node's status document.
     public static func troubles(toldBy document: JSONValue) -> [Trouble] {
         (document["cluster"]?["troubles"]?.array ?? []).map { found in
             // A newer node may know troubles that this program does not.
@@ -129,12 +130,12 @@ public struct ClusterHealth: Sendable {
         }
     }
 
-    /// The coordinator that says itself that it is one.
+    /// The node that reports itself as coordinator.
     private static func coordinator(in answers: [NodeAnswer]) -> String? {
         answers.first { $0.document?["cluster"]?["coordinator"]?.string == $0.name }?.name
     }
 
-    /// All must mean the same cluster and the same coordinator.
+    /// Checks that all nodes name the same cluster and the same coordinator.
     private mutating func checkAgreement(_ answers: [NodeAnswer]) {
         let coordinators = Set(answers.compactMap { $0.document?["cluster"]?["coordinator"]?.string }).sorted()
         if coordinators.count > 1 {
@@ -145,7 +146,8 @@ public struct ClusterHealth: Sendable {
         if clusters.count > 1 { add(Trouble(.clustersDiffer, about: "", MetCluster.advice(clusters))) }
     }
 
-    /// Each node may come to own any name, and then judges its events by its own file.
+    /// Checks that the nodes' configurations agree. Any node may come to own any name, and then checks that name's
+    /// events against its own file.
     private mutating func checkConfigurations(_ answers: [NodeAnswer]) {
         let said = answers.compactMap { answer -> (name: String, sections: [String: String])? in
             guard let sections = answer.document?["configuration"]?["sections"]?.object else { return nil }
@@ -156,7 +158,7 @@ public struct ClusterHealth: Sendable {
         for section in sections {
             let marks = said.map { $0.sections[section] ?? "" }
             guard Set(marks).count > 1 else { continue }
-            // Most are right, and of as many the first.
+            // Take the most common hash as the right one; in a tie, the first.
             let counts = marks.map { mark in marks.count { $0 == mark } }
             let usual = marks[counts.firstIndex(of: counts.max() ?? 0) ?? 0]
             let others = zip(said, marks).filter { $0.1 != usual }.map(\.0.name).joined(separator: ", ")
@@ -165,7 +167,7 @@ public struct ClusterHealth: Sendable {
         }
         guard let first = differences.first else { return }
         let more = differences.count > 1 ? ", and others: \(differences.count - 1)" : ""
-        // Somebody who changes one node after the other waits for a healthy cluster in between.
+        // A recent difference is only a warning, because a rolling change waits for a healthy cluster between nodes.
         let isNew = answers.contains { answer in
             guard let since = answer.document?["configuration"]?["since_ms"]?.integer,
                 let now = answer.document?["time_ms"]?.integer
@@ -188,12 +190,13 @@ public struct ClusterHealth: Sendable {
         }
     }
 
-    /// The two nodes that do not reach each other.
+    /// The node names in the trouble's `about`, such as "n1 and n2".
     private static func ends(of trouble: Trouble) -> [String] {
         trouble.about.split(separator: " ").map(String.init).filter { $0 != "and" }
     }
 
-    /// Every shard is served and has all its copies. Who does not answer has neither, and that is told already.
+    /// Checks that every shard is served and has all its copies. Gaps that a silent node explains are not reported
+    /// again.
     private mutating func checkShards(_ answers: [NodeAnswer], _ silent: [String]) {
         var (owned, total, short, wanted): (Int64, Int64, Int64, Int64) = (0, 0, 0, 0)
         var explained: Int64 = 0
@@ -238,7 +241,8 @@ public struct ClusterHealth: Sendable {
         return living.subtracting(answers.map(\.name)).sorted()
     }
 
-    /// From three nodes on any one may be lost, unless one alone is to vote.
+    /// Checks that a cluster of three or more nodes survives the loss of any one. Votes are checked only when there are
+    /// at least three voters.
     private mutating func checkNextLoss(_ answers: [NodeAnswer]) {
         guard isHealthy, answers.count > 2 else { return }
         let wanted = answers.compactMap { $0.document?["copies"]?["wanted"]?.integer }.max() ?? 0

@@ -1,16 +1,16 @@
 import LiveActivity
 
-/// One of several clusters that the nodes of a configuration belong to: a node that lost its disk may have made a new
-/// one. Whoever brings them together has to know which directories hold something.
+/// One of the clusters that the configured nodes belong to. There can be several if a node lost its disk and founded a
+/// new one. To reunite them, the operator must know which data directories hold the data.
 struct MetCluster {
     let identity: String
     var nodes: [String] = []
     /// The most rows that one of its nodes has.
     var rows: Int64 = 0
-    /// Entries of its coordinator's log: some with each minute that it lives.
+    /// The length of the coordinator's log. It grows every minute, so it indicates the cluster's age.
     var entries: Int64 = 0
 
-    /// The clusters that the answers tell of, those with the most rows first.
+    /// The clusters named in the answers, those with the most rows first.
     static func all(_ answers: [NodeAnswer]) -> [MetCluster] {
         var found: [MetCluster] = []
         for answer in answers {

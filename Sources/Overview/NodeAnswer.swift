@@ -1,7 +1,7 @@
 public import Codes
 public import LiveActivity
 
-/// What one node said when all were asked.
+/// One node's answer to a query that was sent to all nodes.
 public struct NodeAnswer: Sendable {
     /// The node's name in the configuration.
     public let name: String
@@ -24,8 +24,8 @@ public struct NodeAnswer: Sendable {
 }
 
 extension JSONValue {
-    /// The same with numbers that can be added and multiplied without care: another node wrote them, and this one may
-    /// not end because of it. They leave room for times in milliseconds since 1970.
+    /// This value with its numbers clamped, so that figures from another node cannot overflow and crash this one. Times
+    /// in milliseconds since 1970 still fit.
     fileprivate var bounded: JSONValue {
         switch self {
         case .integer(let number): .integer(min(max(number, -1 << 43), 1 << 43))

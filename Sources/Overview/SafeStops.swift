@@ -1,19 +1,18 @@
 internal import Codes
 public import LiveActivity
 
-/// Which nodes may be stopped, or lost with their disks, without anything else being lost or standing still; one at a
-/// time.
+/// Works out which nodes can be stopped, or lost with their disks, one at a time, without data loss or an outage.
 public struct SafeStops: Sendable {
     /// Why a node is needed.
     public enum Why: Equatable, Sendable {
-        /// So many shards would have too few copies.
+        /// This many shards would have too few copies.
         case copies(Int64)
-        /// No coordinator could be elected; so many vote.
+        /// No coordinator could be elected; the value is the number of voters.
         case votes(Int)
-        /// Not all is known that it depends on.
+        /// There is no coordinator, some shards are not served, or the node is the only one.
         case unknown
 
-        /// For people.
+        /// The reason in words.
         public var text: String {
             switch self {
             case .copies(let shards): "\(shards) shards would have too few copies"
@@ -23,12 +22,12 @@ public struct SafeStops: Sendable {
         }
     }
 
-    /// In the order of the configuration.
+    /// The nodes that can be stopped, in the order of the configuration.
     public private(set) var safe: [String] = []
-    /// Those that are needed, and why.
+    /// The nodes that must keep running, and why.
     public private(set) var notSafe: [(node: String, why: Why)] = []
 
-    /// Judges what all nodes said.
+    /// Judges the nodes' status documents.
     public init(_ answers: [NodeAnswer]) {
         let documents = answers.compactMap(\.document)
         let names = answers.filter { $0.document != nil }.map(\.name)
@@ -41,7 +40,7 @@ public struct SafeStops: Sendable {
         let voters = leader["voters"]?.array?.compactMap(\.string) ?? []
         let owned = documents.reduce(Int64(0)) { $0 + ($1["shards"]?["active"]?.integer ?? 0) }
         let total = documents.compactMap { $0["shards"]?["total"]?.integer }.max() ?? 0
-        // These nodes answer, and would give no vote.
+        // These nodes answer but cannot vote.
         let mute = documents.flatMap(ClusterHealth.troubles(toldBy:)).filter { Self.withoutVote.contains($0.code) }
         let able = Set(names).subtracting(mute.map(\.about))
         for name in names {
@@ -61,14 +60,14 @@ public struct SafeStops: Sendable {
 
     private static let withoutVote: [Code] = [.voteDamaged, .historiesDiffer, .diskFailing, .directoryGone]
 
-    /// Shards that could not go on without a node, as their owners say.
+    /// The number of shards that cannot be served without this node, according to their owners.
     private static func needed(_ name: String, _ documents: [JSONValue]) -> Int64 {
         documents.flatMap { $0["copies"]?["needed"]?.array ?? [] }.reduce(0) { sum, row in
             row["node"]?.string == name && row["is_removed"]?.bool != true ? sum + (row["shards"]?.integer ?? 0) : sum
         }
     }
 
-    /// For people, in one line.
+    /// The result as one line of text.
     public var text: String {
         let first = safe.isEmpty ? "none" : safe.joined(separator: ", ") + (safe.count > 1 ? ", one at a time" : "")
         var reasons: [(why: String, nodes: [String])] = []
@@ -83,7 +82,7 @@ public struct SafeStops: Sendable {
             .joined(separator: "; ")
     }
 
-    /// For programs.
+    /// The result as JSON.
     public var json: JSONValue {
         [
             "nodes": .array(safe.map { .string($0) }),

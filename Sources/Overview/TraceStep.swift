@@ -6,7 +6,7 @@ public struct TraceStep: Equatable, Sendable {
 
     /// The stage, as `Ingest`.
     public let stage: String
-    /// The node on which it was.
+    /// The node that ran the stage.
     public let node: String
     /// By the clock of that node, in milliseconds since 1970.
     public let atMilliseconds: Int64
@@ -18,7 +18,7 @@ public struct TraceStep: Equatable, Sendable {
         (self.stage, self.node, self.atMilliseconds, self.text) = (stage, node, atMilliseconds, text)
     }
 
-    /// The stages of all nodes in order of time; clocks of nodes differ, so at the same time the stage decides.
+    /// The steps of all nodes, sorted by time and then by stage. Each time is from that node's own clock.
     public static func all(_ answers: [NodeAnswer]) -> [TraceStep] {
         let steps = answers.flatMap { answer -> [TraceStep] in
             let node = answer.document?["node"]?.string ?? answer.name
@@ -36,7 +36,7 @@ public struct TraceStep: Equatable, Sendable {
 
     private var rank: Int { Self.order.firstIndex(of: stage) ?? Self.order.count }
 
-    /// For programs.
+    /// The step as JSON.
     public var json: JSONValue {
         ["stage": .string(stage), "node": .string(node), "at_ms": .integer(atMilliseconds), "text": .string(text)]
     }

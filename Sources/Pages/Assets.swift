@@ -1,6 +1,6 @@
 public import API
 
-/// The console's own files, which lie in the program.
+/// The console's static files, which are embedded in the executable.
 public enum Asset {
     /// A file by its address; nil when there is none of that name.
     public static func answer(_ target: String) -> HTTPAnswer? {
@@ -15,7 +15,7 @@ public enum Asset {
     }
 
     private static func file(_ bytes: [UInt8], _ type: String) -> HTTPAnswer {
-        // Not for long: another version of the node has other files under the same names.
+        // Cache only briefly: an upgraded node serves different files under the same names.
         HTTPAnswer(200, bytes, contentType: type, header: Frame.protection + [.init("Cache-Control", "max-age=60")])
     }
 }

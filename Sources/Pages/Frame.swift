@@ -2,7 +2,7 @@ public import API
 public import Codes
 internal import LiveActivity
 
-/// What all pages have around them.
+/// The layout that all pages share: head, navigation and footer.
 struct Frame {
     enum Place: String, CaseIterable {
         case now, names, why, apns, cluster, publish
@@ -24,7 +24,7 @@ struct Frame {
     let known: Knowledge?
     let place: Place?
     let title: String
-    /// What says the same in a terminal.
+    /// The command line that shows the same information.
     let command: String
     /// Whether the page is to be kept up to date.
     let isLive: Bool
@@ -89,8 +89,8 @@ struct Frame {
         return "<footer>\(terminal)\(seen)</footer>"
     }
 
-    /// Nothing but the console's own files is loaded, nobody may show it in a frame, and other pages learn nothing of
-    /// what it shows: a browser would send the reader's token along for them.
+    /// Security headers: load only the console's own files, and forbid framing and cross-origin reads. Browsers attach
+    /// the reader's token even to requests that other sites trigger.
     static let protection: [HTTPAnswer.Field] = [
         .init(
             "Content-Security-Policy",
@@ -102,7 +102,7 @@ struct Frame {
 }
 
 extension HTTPAnswer {
-    /// A page that says why there is none.
+    /// An error page for the fault.
     public init(page fault: Fault) {
         let status = fault.code.httpStatus
         let text = fault.detail.isEmpty ? "" : fault.detail
@@ -116,7 +116,7 @@ extension HTTPAnswer {
             """
         self = Frame(nil, nil, title: "Not shown", command: "carillon errors \(fault.code.slug)", isLive: false)
             .answer(body, status: status)
-        // Browsers ask for a name and a password then; the token is the password.
+        // This makes the browser ask for a name and a password; the token is the password.
         if status == 401 { header.append(.init("WWW-Authenticate", "Basic realm=\"Carillon\", charset=\"UTF-8\"")) }
     }
 }

@@ -3,12 +3,12 @@ internal import Codes
 internal import LiveActivity
 internal import Wire
 
-/// A page of the console: what its address says, what it has to know, and how it is written.
+/// A page of the console: parses its address, lists the documents it needs, and renders it.
 public struct Page: Sendable {
     enum View: Sendable, Hashable {
         case now
         case names(text: String, after: [String: Int64])
-        /// `at`: what its phones showed then.
+        /// With `at`, the page shows what the name's phones displayed at that time.
         case name(Target, at: Int64?)
         case why(String)
         case event(EventID)
@@ -17,7 +17,7 @@ public struct Page: Sendable {
         case publish
     }
 
-    /// What pages need of the console's own files.
+    /// The path of the first page; all other pages and the assets are under `root`.
     static let home = "/"
     static let root = "/console/"
 
@@ -59,7 +59,7 @@ public struct Page: Sendable {
         }
     }
 
-    /// Reads where each node has stopped looking: `n1:400,n2:20`.
+    /// Parses each node's paging cursor: `n1:400,n2:20`.
     private static func places(_ text: String) -> [String: Int64] {
         var places: [String: Int64] = [:]
         for part in text.split(separator: ",").prefix(64) {
@@ -71,12 +71,12 @@ public struct Page: Sendable {
         return places
     }
 
-    /// What it has to know, when these nodes answer.
+    /// The questions to ask before rendering, given the nodes that answer.
     public func questions(_ nodes: [String]) -> [Question] {
         switch view {
         case .now: nodes.map { Question(.waiting, of: $0) }
         case .names(let text, let after):
-            // Once there are places, nodes that are not named have been looked through.
+            // After the first page, a node without a cursor has no more names.
             nodes.filter { after.isEmpty || after[$0] != nil }.map {
                 Question(.names(holding: text, after: after[$0] ?? 0), of: $0)
             }
@@ -88,7 +88,7 @@ public struct Page: Sendable {
         }
     }
 
-    /// Writes it.
+    /// Renders the page.
     public func answer(_ known: Knowledge) -> HTTPAnswer {
         switch view {
         case .now:
@@ -122,6 +122,6 @@ public struct Page: Sendable {
 }
 
 extension Target {
-    /// Its own page.
+    /// The link to this name's page.
     var link: Link { Link("/console/name", ("app", name.app), (name.kind.name, name.name)) }
 }

@@ -15,8 +15,8 @@ public struct Endpoint: Sendable, Hashable, CustomStringConvertible {
         (self.host, self.port) = (host, port)
     }
 
-    /// Whether it stands for every interface of the machine, so that nobody else can connect to it as it is written.
-    /// 0.0.0.0 and :: have many spellings.
+    /// Whether the host means "all interfaces", which can be bound but not connected to. Covers the many spellings of
+    /// 0.0.0.0 and ::.
     public var isWildcard: Bool { host == "*" || host.utf8.allSatisfy { "0.:[]".utf8.contains($0) } }
 
     /// Whether only this machine can connect to it.
@@ -35,6 +35,6 @@ public struct Endpoint: Sendable, Hashable, CustomStringConvertible {
         return endpoint
     }
 
-    /// As it is written.
+    /// The endpoint as `tcp://HOST:PORT`.
     public var description: String { "tcp://\(host):\(port)" }
 }

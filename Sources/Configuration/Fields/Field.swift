@@ -1,4 +1,4 @@
-/// One key of a section: what it takes, what it means, and where its value goes.
+/// One key of a section: its type, its documentation, and the property that holds its value.
 struct Field<Section>: Sendable {
     let name: String
     let type: FieldType
@@ -44,7 +44,7 @@ struct Field<Section>: Sendable {
         }
     }
 
-    /// Text of a form.
+    /// Text that must match a `TextForm`.
     static func text(
         _ name: String, _ path: any WritableKeyPath<Section, String> & Sendable, _ form: TextForm, _ meaning: String,
         required: Bool = false

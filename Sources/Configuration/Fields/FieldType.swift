@@ -9,16 +9,16 @@ enum FieldValue: Sendable, Equatable {
     case list([String])
 }
 
-/// What a setting takes; the same table checks files and variables and writes the reference.
+/// The type and range of a setting; used to check files and environment variables and to generate the reference.
 enum FieldType: Sendable {
     case integer(ClosedRange<Int64>)
     case number(ClosedRange<Double>)
     case boolean
     case text(TextForm)
     case word([String])
-    /// A file or directory; relative to the directory of the configuration file. Empty when `optional`.
+    /// A file or directory, relative to the directory of the configuration file. May be empty when `optional`.
     case path(optional: Bool)
-    /// Texts; may have none when `optional`.
+    /// A list of strings; may be empty when `optional`.
     case list(of: TextForm, optional: Bool)
 
     /// How the reference and messages name it.
@@ -34,7 +34,7 @@ enum FieldType: Sendable {
         }
     }
 
-    /// Checks a value of the file. The failure has no place yet.
+    /// Checks a value from the file. The caller adds the position to a fault.
     func check(_ node: TomlNode) -> Result<FieldValue, Fault> {
         switch (self, node.value) {
         case (.integer, .integer(let number)): check(.integer(number))
@@ -63,7 +63,7 @@ enum FieldType: Sendable {
         case .list(_, let optional):
             let words = text.split(separator: ",", omittingEmptySubsequences: false).map(trimmed)
             if optional, words == [""] { return check(.list([])) }
-            // The empty word has to be quoted where an empty text is an empty list.
+            // An empty element is written as "", because an empty variable can mean an empty list.
             return check(.list(words.map { $0 == "\"\"" ? "" : $0 }))
         }
     }

@@ -1,13 +1,13 @@
-/// A form that text must have.
+/// A validation rule for a text setting.
 struct TextForm: Sendable {
     /// How messages and the reference call it, after "is not" and in "list of": `a host name or address`.
     let description: String
     let accepts: @Sendable (String) -> Bool
 
-    /// Any text, also none.
+    /// Any text, including the empty one.
     static let any = TextForm(description: "text") { _ in true }
 
-    /// A name of our own: what logs, metrics, files and variables are named after.
+    /// A name that is safe to use in logs, metrics, file names and environment variables.
     static let name = TextForm(description: "a name of a-z, 0-9, - and _, at most 32, beginning with a letter") {
         isName($0)
     }
@@ -25,7 +25,7 @@ struct TextForm: Sendable {
     /// The name of an app, or a star for all.
     static let appName = TextForm(description: "app names, or \"*\" for all") { $0 == "*" || isName($0) }
 
-    /// The beginning of an event name.
+    /// A prefix of channel names, activity names or user IDs.
     static let prefix = TextForm(description: "beginnings of names; \"\" allows all") {
         $0.utf8.count <= 128 && $0.utf8.allSatisfy { $0 > 0x20 && $0 != 0x7F }
     }

@@ -3,7 +3,7 @@ public import Codes
 
 /// Reads the file's bytes.
 enum ConfigurationFile {
-    /// Larger files are no configuration.
+    /// Larger files are refused.
     static let bytesMax = 1_048_576
 
     static func read(_ path: String) -> Result<[UInt8], Fault> {

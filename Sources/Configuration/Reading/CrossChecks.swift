@@ -1,6 +1,6 @@
 internal import Codes
 
-/// What must hold between keys; each problem is reported at the key that is easiest to change.
+/// Checks that involve several keys; each problem is reported at the key that is easiest to change.
 struct CrossChecks {
     let settings: Settings
 

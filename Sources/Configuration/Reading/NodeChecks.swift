@@ -1,6 +1,6 @@
 internal import Codes
 
-/// What must hold between the nodes of the file, and between the times of the cluster.
+/// Checks the nodes' endpoints, the voters and seeds, and the cluster's timing settings against each other.
 struct NodeChecks {
     /// More would only make the coordinator's log slower.
     static let votersMax = 9
@@ -22,7 +22,7 @@ struct NodeChecks {
 
     // MARK: One node
 
-    /// Others must be able to reach it.
+    /// Checks that other nodes can reach this node's control and data endpoints.
     private func checkMesh(_ node: NodeSettings, _ reader: inout SettingsReader) {
         for (name, bound, advertised) in [
             ("control", node.control, node.advertisedControl), ("data", node.data, node.advertisedData),
@@ -46,7 +46,7 @@ struct NodeChecks {
         }
     }
 
-    /// Without certificates everybody who can connect is an admin and a node.
+    /// Keeps `insecure` to loopback by default: without certificates, anyone who connects is an admin and a node.
     private func checkInsecure(_ node: NodeSettings, _ reader: inout SettingsReader) {
         guard settings.cluster.insecure, !settings.cluster.insecureForEveryone else { return }
         let all = [
@@ -61,7 +61,7 @@ struct NodeChecks {
         }
     }
 
-    /// Tokens must not be read on the way.
+    /// Requires TLS outside loopback by default, so that access tokens are not sent in the clear.
     private func checkHTTP(_ node: NodeSettings, _ reader: inout SettingsReader) {
         let section = "node.\(node.name)"
         let files = [
@@ -80,7 +80,7 @@ struct NodeChecks {
                 + "and http_key_file, or say http_unencrypted_for_everyone = true", at: "\(section).http")
     }
 
-    /// Its sockets need a port each.
+    /// Checks that each of the node's sockets has its own port.
     private func checkPorts(_ node: NodeSettings, _ reader: inout SettingsReader) {
         let sockets = Self.sockets(of: node)
         for (index, socket) in sockets.enumerated() {
@@ -97,7 +97,7 @@ struct NodeChecks {
     private struct BoundSocket {
         let key: String
         let bound: Endpoint
-        /// Where it is reached: two nodes on two machines may both bind every interface.
+        /// The advertised endpoint. Nodes are compared by it, because two machines may bind the same wildcard.
         let place: Endpoint
     }
 

@@ -1,26 +1,27 @@
 public import Codes
 
-/// What was read, with what was doubtful about it.
+/// A valid configuration with its warnings.
 public struct LoadedSettings: Sendable {
     /// The settings.
     public var settings: Settings
-    /// To be shown at every start; nothing is wrong enough to refuse.
+    /// Problems that do not prevent a start; they are shown at every start.
     public var warnings: [Fault]
 
-    /// Takes both.
+    /// Pairs settings with their warnings.
     public init(settings: Settings, warnings: [Fault] = []) {
         self.settings = settings
         self.warnings = warnings
     }
 }
 
-/// Everything that is wrong with a configuration, by place.
+/// All errors in a configuration, sorted by position.
 public struct SettingsProblems: Error, Sendable, CustomStringConvertible {
     /// At least one.
     public var faults: [Fault]
-    /// What was doubtful besides.
+    /// The warnings found along with the errors.
     public var warnings: [Fault] = []
-    /// What could be read all the same, with defaults in place of what is wrong; nil when the file says nothing.
+    /// The settings with defaults in place of invalid values; nil when the file is unreadable, is not TOML or has the
+    /// wrong version.
     public var readable: Settings?
 
     /// One problem a line.
@@ -64,7 +65,7 @@ extension Settings {
         }
     }
 
-    /// A file of another version would only give misleading problems: nothing else is looked at then.
+    /// Checks `config_version` first, because all other errors in a file of another version would be misleading.
     private static func checkVersion(_ entries: [TomlEntry], _ reader: inout SettingsReader) -> Bool {
         guard let entry = entries.first(where: { $0.key == "config_version" }) else {
             reader.report(.configurationVersion, "config_version is missing", SourcePosition(line: 1, column: 1))

@@ -1,21 +1,21 @@
-/// What a running node takes of a configuration that was read anew. A plain value.
+/// Splits a reloaded configuration into changes that apply at once and changes that need a restart.
 ///
-/// Rights, schemas and provider keys count at once. Everything else decides how threads, sockets and disks were set up,
-/// so it waits for the next start.
+/// Rights, schemas and provider keys apply at once. Everything else determines how threads, sockets and storage are set
+/// up, so it waits for the next start.
 public struct SettingsChange: Sendable, Hashable {
-    /// What holds from now on: the settings with which the node was started, and of the new ones what counts at once.
+    /// The settings now in effect: the old ones plus the changes that apply at once.
     public let settings: Settings
-    /// Keys and sections that changed and count at once, for example `producer.scores.prefixes`.
+    /// Changed keys and sections that apply at once, for example `producer.scores.prefixes`.
     public let changed: [String]
-    /// Those that changed and wait for the next start of the node.
+    /// Changed keys and sections that need a restart.
     public let waiting: [String]
 
-    /// Keys of `[app.NAME]` that count at once.
+    /// Keys of `[app.NAME]` that apply without a restart.
     private static let liveAppKeys: Set<String> = [
         "schema_file", "attributes_types", "key_file", "key_id", "team_id",
     ]
 
-    /// Compares the settings that hold in the node `node` with those that were read.
+    /// Compares the settings in effect on `node` with the reloaded ones.
     public init(from old: Settings, to new: Settings, node: String) {
         var settings = old
         (settings.producers, settings.admins, settings.readers) = (new.producers, new.admins, new.readers)
@@ -39,8 +39,8 @@ public struct SettingsChange: Sendable, Hashable {
         waiting = apps.filter { !isLive($0) } + Self.fixed(old, new, node)
     }
 
-    /// Differences that need a restart, apps aside. Other nodes are found by what they say of themselves, so their
-    /// sections count only where they make voters, or a cluster out of a single node.
+    /// Differences outside `[app.NAME]` that need a restart. Other nodes announce their own addresses, so their
+    /// sections matter only when they change the list of voters.
     private static func fixed(_ old: Settings, _ new: Settings, _ node: String) -> [String] {
         var keys = differences("cluster", old.cluster, new.cluster)
         if old.voters != new.voters, !keys.contains("cluster.voters") { keys.append("cluster.voters") }
@@ -71,7 +71,7 @@ public struct SettingsChange: Sendable, Hashable {
         fields.filter { $0.get(old) != $0.get(new) }.map { "\(path).\($0.name)" }
     }
 
-    /// A section that came or went is named as a whole.
+    /// An added or removed section is reported by its name, not key by key.
     private static func differences<Section: NamedSection>(
         _ path: String, _ old: [Section], _ new: [Section]
     ) -> [String] {

@@ -1,7 +1,7 @@
-/// What all nodes of a cluster have to say alike, because each of them may come to own any name.
+/// Hashes of the settings that must be equal on all nodes, because any node may come to own any name.
 extension Settings {
-    /// A mark for each such section, by its name in the file. Where the marks of two nodes differ, they treat the same
-    /// event differently. Paths, keys and limits are a node's own.
+    /// A hash for each such section, by its name in the file. Nodes whose hashes differ treat the same event
+    /// differently. Paths, keys and limits may differ between nodes and are left out.
     public var marks: [(section: String, mark: String)] {
         apps.map { app in
             let said = [app.bundleID, "\(app.environment)", app.teamID, "\(app.exclusiveChannels)"]

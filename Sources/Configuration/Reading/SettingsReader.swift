@@ -34,7 +34,7 @@ struct SettingsReader {
         }.map(\.element.fault)
     }
 
-    /// Reads one section; an absent one has every default, and the environment is heard in either case.
+    /// Reads one section. An absent section gets its defaults; environment overrides apply in either case.
     mutating func read<Section: SettingsSection>(
         _ path: String, _ entry: TomlEntry?, base: Section, fields: [Field<Section>] = Section.fields
     ) -> Section {

@@ -1,10 +1,9 @@
-/// What stood in the files that a node reads only when it starts: a changed file waits for the next start as a changed
-/// setting does, and an operator is to hear of it.
+/// Detects changes to files that a node reads only at start-up, so that the operator learns that a restart is needed.
 public struct StartFiles: Sendable {
     private struct File {
         /// The setting that names it.
         let key: String
-        /// Of these the first that can be read counts.
+        /// Candidate paths; the first readable one is used.
         let paths: [String]
         let hash: Int?
 
@@ -28,14 +27,14 @@ public struct StartFiles: Sendable {
         }
         if let node = settings.node(name), !settings.cluster.insecure {
             let file = settings.secretKeyFile(of: node)
-            // While the node's key is changed the next one counts, which then takes the place of the first.
+            // During a key rotation the node uses the `.next` file, which later replaces the original.
             let next = file.replacing(".key_secret", with: ".next.key_secret")
             wanted.append(("node.\(name).secret_key_file", [next, file]))
         }
         files = wanted.map { File(key: $0.key, paths: $0.paths, hash: File.hash($0.paths)) }
     }
 
-    /// The settings whose files hold something else by now. One that cannot be read is another matter.
+    /// The settings whose files have changed since the start. Unreadable files are not reported.
     public func changed() -> [String] {
         files.compactMap { file in
             guard let now = File.hash(file.paths), now != file.hash else { return nil }

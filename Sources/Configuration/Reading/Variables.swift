@@ -2,7 +2,7 @@
 enum Variables {
     static let prefix = "CARILLON_"
 
-    /// Variables of the project that are no settings: switches of the build and the tests.
+    /// Variables that are not settings but switches for the build and the tests.
     static let exceptions: Set<String> = [
         "CARILLON_BENCHMARKS", "CARILLON_SEED", "CARILLON_UPDATE_DOCS", "CARILLON_BINARY", "CARILLON_FAULTS",
         "CARILLON_FAULT_KEYS", "CARILLON_FAULT_RATE",

@@ -62,7 +62,7 @@ extension SectionDescription {
         .plain("simulator", SimulatorSettings(), "The APNs simulator, `carillon apns-simulator`."),
         .plain("demo", DemoSettings(), "The size of `carillon demo`."),
     ]
-    /// What the default file says of a node on loopback, from 1 on.
+    /// The default file's values for a node on loopback; `number` counts from 1.
     static func nodeExample(_ number: Int) -> [String: FieldValue] {
         let zones = Array("abcdefghi")
         return [

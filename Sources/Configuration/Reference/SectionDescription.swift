@@ -7,7 +7,7 @@ struct KeyDescription: Sendable {
     /// The default.
     let fallback: FieldValue
 
-    /// The part in parentheses: what it takes and what holds when it is not written.
+    /// The key's type and its default, as shown in parentheses.
     var rule: String {
         required ? "\(type.description); required" : "\(type.description); default \(literal(fallback))"
     }
@@ -59,7 +59,7 @@ struct SectionDescription: Sendable {
         return description
     }
 
-    /// The first words of all paths.
+    /// The top-level section names.
     static let roots: [String] = all.reduce(into: []) { roots, section in
         let root = section.path.prefix { $0 != "." }
         if roots.last != String(root) { roots.append(String(root)) }

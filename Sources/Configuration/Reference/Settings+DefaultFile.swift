@@ -10,7 +10,8 @@ extension Settings {
         let names = (1...min(max(count, 1), defaultNodesMax)).map { "n\($0)" }
         var text = opening(names)
         for var section in SectionDescription.all {
-            // Who adds nodes to a file of one wants them to vote as well: a lone voter takes the cluster with it.
+            // A one-node file leaves `voters` empty, so that nodes added later vote too: losing a lone voter would stop
+            // the cluster.
             if section.path == "cluster" { section.values["voters"] = .list(names.count > 1 ? names : []) }
             text += "\n" + rendered(section)
             guard section.path == "node.NAME" else { continue }

@@ -1,4 +1,4 @@
-/// The three worlds of APNs, which never mix (Docs/APNs.md 1.1).
+/// The three APNs environments, which share no tokens or channels (Docs/APNs.md 1.1).
 public enum PushEnvironment: String, Sendable, CaseIterable {
     /// Carillon's own simulator.
     case simulator
@@ -14,7 +14,7 @@ public struct AppSettings: Sendable, Hashable {
     public var name = ""
     /// The bundle ID; `apns-topic` is made from it.
     public var bundleID = ""
-    /// Where it is delivered.
+    /// The APNs environment that the app's events are sent to.
     public var environment = PushEnvironment.simulator
     /// Apple's team ID, `iss` of the provider token.
     public var teamID = ""

@@ -2,7 +2,7 @@
 public struct BudgetSettings: Sendable, Hashable {
     /// Tokens that flow in per second.
     public var perSecond = 1.0
-    /// Most tokens that can wait.
+    /// The capacity of the bucket.
     public var burst = 10.0
     /// Share of the burst, in percent, that only `end` and important events may use; the same for all budgets.
     public var reservePercent = 20
@@ -34,7 +34,7 @@ extension BudgetSettings: SettingsSection {
             """),
     ]
 
-    /// Those of a channel's budget: its reserve is that of the app's.
+    /// The keys of a channel budget, which takes `reserve_percent` from the app budget.
     static let channelFields = fields.filter { $0.name != "reserve_percent" }
 }
 

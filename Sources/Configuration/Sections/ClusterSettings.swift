@@ -1,4 +1,4 @@
-/// `[cluster]`: what holds for all nodes.
+/// `[cluster]`: settings that all nodes share.
 public struct ClusterSettings: Sendable, Hashable {
     /// What logs and metrics call this cluster.
     public var name = "carillon"
@@ -10,13 +10,13 @@ public struct ClusterSettings: Sendable, Hashable {
     public var seeds: [String] = []
     /// Sockets take connections without certificates.
     public var insecure = false
-    /// They do so also where other machines reach them.
+    /// Allows `insecure` on endpoints that other machines can reach.
     public var insecureForEveryone = false
 
     /// With every default.
     public init() {}
 
-    /// The seeds in their parts.
+    /// The seeds, parsed into name and control endpoint.
     public var seedEndpoints: [(name: String, control: Endpoint)] {
         seeds.compactMap { text in
             guard let sign = text.firstIndex(of: "="), let control = Endpoint(String(text[text.index(after: sign)...]))

@@ -1,23 +1,22 @@
 /// `[coordinator]`: elections, leases and moving shards.
 public struct CoordinatorSettings: Sendable, Hashable {
-    /// Shortest milliseconds without a coordinator after which a voter stands for election; the longest are twice as
-    /// many.
+    /// The minimum election timeout in milliseconds; the maximum is twice as long.
     public var electionMilliseconds = 600
     /// Milliseconds between two heartbeats of the coordinator.
     public var heartbeatMilliseconds = 150
     /// Milliseconds for which a lease holds.
     public var leaseMilliseconds = 1_500
-    /// Milliseconds between two requests for it.
+    /// Milliseconds between two lease renewals.
     public var leaseHeartbeatMilliseconds = 250
     /// Milliseconds after which the copies of a missing node are made elsewhere.
     public var rebalanceAfterMilliseconds = 60_000
-    /// Most shards that change their nodes at a time.
+    /// The maximum number of shards that move between nodes at a time.
     public var movesMax = 64
 
     /// With every default.
     public init() {}
 
-    /// Longest milliseconds without a coordinator after which a voter stands for election.
+    /// The maximum election timeout in milliseconds.
     public var electionMaxMilliseconds: Int { electionMilliseconds * 2 }
 }
 

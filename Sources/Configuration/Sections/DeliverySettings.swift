@@ -10,7 +10,7 @@ public struct DeliverySettings: Sendable, Hashable {
     public var streamTimeoutMilliseconds = 10_000
     /// Milliseconds within which a connection must be ready for requests.
     public var connectTimeoutMilliseconds = 5_000
-    /// Least milliseconds between two updates of one key.
+    /// The minimum interval between two updates of one key, in milliseconds.
     public var keyIntervalMilliseconds = 1_000
     /// Milliseconds after a start within which its update token should be registered.
     public var startTokenWaitMilliseconds = 900_000

@@ -18,7 +18,7 @@ public struct EnvironmentSettings: Sendable, Hashable {
     /// Without hosts; use `preset`.
     public init() {}
 
-    /// Hosts and ports that hold when the file says nothing (Docs/APNs.md 1.1).
+    /// The default hosts and ports of an environment (Docs/APNs.md 1.1).
     public static func preset(_ environment: PushEnvironment) -> EnvironmentSettings {
         var settings = EnvironmentSettings()
         switch environment {

@@ -1,10 +1,10 @@
-/// `[keys]`: where certificates lie.
+/// `[keys]`: where certificates are stored.
 public struct KeySettings: Sendable, Hashable {
     /// What a certificate allows.
     public enum Role: String, Sendable, CaseIterable {
         /// Publishes events.
         case producer
-        /// Sees how the cluster is, and no payload.
+        /// Reads the cluster's status; sees payloads only if `[reader.NAME]` allows it.
         case reader
         /// Is a node of the cluster.
         case node
@@ -18,7 +18,7 @@ public struct KeySettings: Sendable, Hashable {
     /// With every default.
     public init() {}
 
-    /// Where the public certificates of a role lie: `<directory>/<role>`.
+    /// The directory of a role's public certificates: `<directory>/<role>`.
     public func directory(of role: Role) -> String { "\(directory)/\(role.rawValue)" }
 
     /// The public certificate of a name: `<directory>/<role>/<name>.key`, the names that pyzmq gives its files.

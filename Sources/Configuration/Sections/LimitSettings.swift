@@ -1,4 +1,4 @@
-/// `[limits]`: the bounds of everything that is fed from outside.
+/// `[limits]`: bounds on the queues and tables that outside input can fill.
 public struct LimitSettings: Sendable, Hashable {
     /// Most live keys of a node.
     public var keys = 100_000
@@ -18,7 +18,7 @@ public struct LimitSettings: Sendable, Hashable {
     public var frameBytes = 65_536
     /// Most writes that wait for the disk.
     public var storeQueue = 16_384
-    /// Most orders that wait for one APNs loop.
+    /// The capacity of one APNs loop's mailbox.
     public var dispatchQueue = 65_536
     /// Most receipts that wait for one producer.
     public var receiptsPerProducer = 10_000

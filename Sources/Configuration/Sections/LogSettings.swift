@@ -1,6 +1,6 @@
 /// `[log]`: what is written to stderr.
 public struct LogSettings: Sendable, Hashable {
-    /// From which severity on.
+    /// The severity of a log line.
     public enum Level: String, Sendable, CaseIterable {
         /// Anything; for a developer's own machine.
         case trace

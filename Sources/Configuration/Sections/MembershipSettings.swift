@@ -4,21 +4,21 @@ public struct MembershipSettings: Sendable, Hashable {
     public var probeMilliseconds = 500
     /// Milliseconds that a probe waits before others are asked to probe too.
     public var ackTimeoutMilliseconds = 250
-    /// How many others are asked.
+    /// How many other members are asked to probe.
     public var indirectProbes = 3
-    /// The least time of a suspicion, in probe intervals for each power of ten of members.
+    /// The minimum suspicion timeout, in probe intervals for each power of ten of members.
     public var suspicionFactor = 6
-    /// The longest time of a suspicion, as a multiple of the least.
+    /// The maximum suspicion timeout, as a multiple of the minimum.
     public var suspicionMaxFactor = 3
-    /// Suspicions by others that shorten it to 1.3 times the least.
+    /// How many confirmations by other members shorten the suspicion timeout to 1.3 times the minimum.
     public var confirmations = 3
     /// Milliseconds between two rounds of gossip.
     public var gossipMilliseconds = 200
     /// Members that a round reaches.
     public var gossipPeers = 3
-    /// Milliseconds between two probes of somebody who is dead.
+    /// Milliseconds between two probes of a member that is considered dead.
     public var deadProbeMilliseconds = 10_000
-    /// Milliseconds between two exchanges of everything with one member.
+    /// Milliseconds between two exchanges of the full member list with one peer.
     public var exchangeMilliseconds = 30_000
     /// By how much a node that is slow itself stretches its own time-outs at most.
     public var healthMax = 8

@@ -12,9 +12,9 @@ public struct NodeSettings: Sendable, Hashable {
     public var http = ""
     /// Certificate chain of the HTTP interface, PEM; empty: without TLS.
     public var httpCertificateFile = ""
-    /// Its key.
+    /// The private key of the HTTP certificate.
     public var httpKeyFile = ""
-    /// The HTTP interface goes without TLS also where other machines reach it.
+    /// Allows HTTP without TLS on an endpoint that other machines can reach.
     public var httpUnencryptedForEveryone = false
     /// Endpoint that probes and metrics bind; empty: there are none.
     public var probes = ""
@@ -32,14 +32,14 @@ public struct NodeSettings: Sendable, Hashable {
     /// With every default.
     public init() {}
 
-    /// Where other nodes reach the control plane; nil without one, or when nobody can know the host.
+    /// Where other nodes reach the control plane; nil if unset, or a wildcard without `advertiseHost`.
     public var advertisedControl: Endpoint? { advertised(control) }
-    /// Where other nodes reach the data plane; nil without one, or when nobody can know the host.
+    /// Where other nodes reach the data plane; nil if unset, or a wildcard without `advertiseHost`.
     public var advertisedData: Endpoint? { advertised(data) }
-    /// Where producers and admins reach the node from elsewhere; nil when nobody can know the host.
+    /// Where remote producers and admins reach the node; nil for a wildcard without `advertiseHost`.
     public var advertisedProducers: Endpoint? { advertised(producers) }
 
-    /// Where others reach a socket that is bound so.
+    /// The endpoint at which others reach a socket bound to `bound`.
     func advertised(_ bound: String) -> Endpoint? {
         guard let endpoint = Endpoint(bound) else { return nil }
         if !advertiseHost.isEmpty { return endpoint.at(advertiseHost) }

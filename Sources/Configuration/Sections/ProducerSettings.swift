@@ -4,15 +4,15 @@ public struct ProducerSettings: Sendable, Hashable {
     public var name = ""
     /// Apps it may publish to; `*` for all.
     public var apps: [String] = []
-    /// Beginnings of the names it may use; an empty text allows all.
+    /// Prefixes of the names it may use; an empty prefix allows all.
     public var prefixes: [String] = []
-    /// Beginnings of the user IDs whose devices' own tokens it may register; an empty text allows all.
+    /// Prefixes of the user IDs whose push-to-start and ordinary tokens it may register; an empty prefix allows all.
     public var devices: [String] = []
-    /// Beginnings of the user IDs on whose devices it may start activities; an empty text allows all.
+    /// Prefixes of the user IDs on whose devices it may start activities; an empty prefix allows all.
     public var starts: [String] = []
-    /// Whether its events make the channels that they are for.
+    /// Whether publishing to an unknown channel creates that channel.
     public var makesChannels = false
-    /// What it may take of a node.
+    /// Its resource limits on each node.
     public var limits = ProducerLimits()
 
     /// With every default.
@@ -96,19 +96,19 @@ extension ProducerSettings: NamedSection {
     ]
 }
 
-/// What one producer may take of a node, over all its connections and keys. Admins have the defaults.
+/// One producer's resource limits on a node, over all its connections and keys. Admins have the defaults.
 public struct ProducerLimits: Sendable, Hashable {
     /// Most connections.
     public var connections = 64
     /// Most HTTP requests under way and open event streams.
     public var httpRequests = 256
-    /// Connections made in a minute over a long time.
+    /// The sustained rate of new connections per minute.
     public var connectionsPerMinute = 120
     /// Requests in a second.
     public var requestsPerSecond = 50_000
-    /// Most bytes that have come and were not read.
+    /// Most bytes received but not yet read.
     public var waitingBytes = 67_108_864
-    /// Most names begun.
+    /// Most names that the producer may create.
     public var names = 50_000
     /// Most tokens that belong to devices.
     public var deviceTokens = 500_000
@@ -120,7 +120,7 @@ public struct ProducerLimits: Sendable, Hashable {
     /// With every default.
     public init() {}
 
-    /// For those who have no name, where there are no certificates.
+    /// The limits for anonymous callers in a cluster without certificates.
     public static let unlimited: ProducerLimits = {
         var limits = ProducerLimits()
         (limits.connections, limits.names, limits.channels) = (.max, .max, .max)

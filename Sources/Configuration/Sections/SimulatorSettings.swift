@@ -28,7 +28,7 @@ public struct SimulatorSettings: Sendable, Hashable {
     public var devices = 100_000
     /// Devices of each app that follow every new channel.
     public var followers = 0
-    /// Whether the node of a cluster of one starts it.
+    /// Whether `carillon node` also starts the simulator, in a cluster of one.
     public var startsWithNode = false
 
     /// With every default.

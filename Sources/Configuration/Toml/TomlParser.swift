@@ -1,7 +1,7 @@
 internal import CToml
 internal import Codes
 
-/// Reads TOML 1.0 into a tree with positions, through the C face on toml++.
+/// Reads TOML 1.0 into a tree with positions, through the C wrapper around toml++.
 enum TomlParser {
     /// The root table, or the first syntax error at `file:line:column`.
     static func parse(_ bytes: [UInt8], file: String) -> Result<TomlNode, Fault> {
@@ -46,7 +46,7 @@ extension String {
     }
 }
 
-/// Puts the events of the walk together; a plain stack of open tables and lists.
+/// Builds the tree from the parser's callbacks, using a stack of open tables and arrays.
 private struct TomlBuilder {
     private struct Open {
         var key: String

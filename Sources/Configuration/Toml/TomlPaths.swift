@@ -1,5 +1,5 @@
-/// Looks for keys of very many parts, like `a.a.a…`. The parser makes a table of each part and walks through tables by
-/// calls inside calls: a line of 100,000 parts would end the process.
+/// Finds dotted keys with very many parts, like `a.a.a…`. The parser nests a table for each part and walks them
+/// recursively, so a key of 100,000 parts would overflow the stack.
 struct TomlPaths {
     /// Most parts of a key; the longest that means anything here has four.
     static let partsMax = 16
@@ -9,8 +9,8 @@ struct TomlPaths {
 
     private init(_ bytes: [UInt8]) { self.bytes = bytes }
 
-    /// The line of the first key that has too many parts; nil when there is none. Takes any bytes: what is no TOML is
-    /// the parser's to refuse.
+    /// The line of the first key that has too many parts; nil when there is none. Invalid TOML is left for the parser
+    /// to refuse.
     static func lineOfTooLong(_ bytes: [UInt8]) -> Int? {
         var paths = TomlPaths(bytes)
         return paths.search()
@@ -39,7 +39,7 @@ struct TomlPaths {
         while place < bytes.count, bytes[place] != UInt8(ascii: "\n") { place += 1 }
     }
 
-    /// Quotes that stand here, three at most.
+    /// The number of consecutive quotes at the current position, three at most.
     private func quotes(_ quote: UInt8) -> Int { bytes[place...].prefix(3).prefix { $0 == quote }.count }
 
     private mutating func skipString() {
@@ -51,7 +51,7 @@ struct TomlPaths {
                 place += 2
             } else if bytes[place] == quote, !isLong || quotes(quote) == 3 {
                 place += isLong ? 3 : 1
-                // A long string may end with quotes of its own.
+                // The content of a multi-line string may itself end with quotes.
                 while isLong, place < bytes.count, bytes[place] == quote { place += 1 }
                 return
             } else if bytes[place] == UInt8(ascii: "\n"), !isLong {

@@ -1,9 +1,9 @@
 public import LiveActivity
 
-/// Documents of one node that were seen a moment ago, so that a page can say what happens in a second. Keeps two at
-/// most, and only while somebody looks.
+/// Recent status documents of one node, from which pages compute rates. At most two are kept, and only while the
+/// console is in use.
 public struct History: Sendable {
-    /// Shortest time over which anything is counted, in milliseconds.
+    /// The shortest interval over which a rate is computed, in milliseconds.
     private static let shortest: Int64 = 900
     private static let step: Int64 = 5_000
     private static let keepMilliseconds: Int64 = 30_000
@@ -11,10 +11,10 @@ public struct History: Sendable {
     private var former: (document: JSONValue, at: Int64)?
     private var latest: (document: JSONValue, at: Int64)?
 
-    /// Begins with none.
+    /// Makes an empty history.
     public init() {}
 
-    /// Notes a document that was just seen; gives the one to compare it with.
+    /// Records a fresh document and returns the earlier one to compare it with.
     public mutating func note(_ document: JSONValue, at now: Int64) -> JSONValue? {
         if let latest, now - latest.at > Self.keepMilliseconds { (self.former, self.latest) = (nil, nil) }
         let earlier = [former, latest].compactMap(\.self).first { now - $0.at >= Self.shortest }
@@ -26,6 +26,6 @@ public struct History: Sendable {
         return earlier?.document
     }
 
-    /// Whether nobody has looked for a while.
+    /// Whether no document was recorded in the last 30 seconds.
     public func isOld(at now: Int64) -> Bool { latest.map { now - $0.at > Self.keepMilliseconds } ?? true }
 }

@@ -2,23 +2,23 @@ public import Codes
 public import LiveActivity
 public import Overview
 
-/// What is known when a page is written.
+/// The data from which a page is rendered.
 public struct Knowledge: Sendable {
-    /// What a question was answered.
+    /// The document that answers a question, or why there is none.
     public typealias Answer = Result<JSONValue, Fault>
 
     /// The name of the node that serves the page.
     let own: String
     /// The status of the cluster's nodes, the serving one first.
     let nodes: [NodeAnswer]
-    /// What else was asked.
+    /// The answers to the page's own questions.
     let answers: [Question: Answer]
-    /// Earlier documents of the nodes, for what happens in a second.
+    /// Earlier status documents by node name, for computing rates.
     let earlier: [String: JSONValue]
     /// In milliseconds since 1970.
     let now: Int64
 
-    /// Puts together what was answered.
+    /// Collects the nodes' answers.
     public init(own: String, nodes: [NodeAnswer], answers: [Question: Answer], earlier: [String: JSONValue], now: Int64)
     {
         self.own = own
@@ -31,14 +31,14 @@ public struct Knowledge: Sendable {
     /// The documents of the nodes that have answered.
     var documents: [JSONValue] { nodes.compactMap(\.document) }
 
-    /// The answers to questions about each node that came, with its name.
+    /// The successful answers to the matching questions, sorted by node name.
     func answers(where isMeant: (Question) -> Bool) -> [(node: String, document: JSONValue)] {
         answers.filter { isMeant($0.key) }.compactMap { question, answer in
             (try? answer.get()).map { (question.node ?? own, $0) }
         }.sorted { $0.node < $1.node }
     }
 
-    /// The nodes that have not answered a question that is put to each of them: what they know is missing.
+    /// The nodes that answered none of the matching questions, so their data is missing.
     func silent(where isMeant: (Question) -> Bool) -> [String] {
         let heard = answers(where: isMeant).map(\.node)
         return nodes.map(\.name).filter { !heard.contains($0) }
@@ -47,7 +47,7 @@ public struct Knowledge: Sendable {
     /// The sum of a figure over all nodes.
     func sum(_ path: String...) -> Int64 { documents.reduce(0) { $0 + $1.figure(path) } }
 
-    /// How fast a figure grows, over all nodes, in a second; nil while nobody has looked twice.
+    /// A counter's growth per second, summed over all nodes; nil until there are two samples.
     func rate(_ path: String...) -> Double? {
         var total: Double?
         for answer in nodes {

@@ -1,10 +1,10 @@
 public import Wire
 
-/// What a page has to know before it can be written.
+/// A query for a document that a page needs.
 public struct Question: Hashable, Sendable {
     /// The document that is asked for.
     public let subject: DocumentQuery.Subject
-    /// Who is to answer; nil: the node that serves the page, or the owner of the name.
+    /// The node to ask; nil means the node that serves the page, or the owner of the name.
     public let node: String?
 
     /// Asks for a document.

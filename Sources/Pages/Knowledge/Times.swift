@@ -1,6 +1,6 @@
 internal import LiveActivity
 
-/// How long something took, as nodes count it: pairs of an upper bound in microseconds and how often.
+/// A latency histogram, merged from the nodes' pairs of upper bound (microseconds) and count.
 struct Times: Sendable {
     private var counts: [Int64: Int64] = [:]
 
@@ -12,7 +12,7 @@ struct Times: Sendable {
         }
     }
 
-    /// Takes off what had been counted before, so that only the newest is left.
+    /// Subtracts an earlier sample, leaving only the recent counts.
     mutating func subtract(_ pairs: JSONValue?) {
         for pair in pairs?.array ?? [] {
             guard let upTo = pair[0]?.integer, let times = pair[1]?.integer else { continue }
@@ -22,7 +22,7 @@ struct Times: Sendable {
 
     var total: Int64 { counts.values.reduce(0, +) }
 
-    /// What a share of all did not exceed, in microseconds; nil when nothing was counted.
+    /// The percentile for `share` (0 to 1) in microseconds; nil when nothing was counted.
     func percentile(_ share: Double) -> Int64? {
         let total = total
         guard total > 0 else { return nil }

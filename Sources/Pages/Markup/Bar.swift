@@ -1,6 +1,6 @@
-/// Small pictures of numbers that stand beside them as text. Without `style`, which the page's policy forbids.
+/// Small SVG bars shown beside numbers. They avoid `style` attributes, which the content security policy forbids.
 enum Bar {
-    /// A mark at one value and a line to another, on a scale in which ten times as much is as far as from one to ten.
+    /// A bar from one value to another on a logarithmic scale.
     static func spread(_ from: Int64, _ to: Int64, of most: Int64) -> HTML {
         guard most > 0, to > 0 else { return "" }
         let (start, end) = (place(from, most), max(place(from, most) + 2, place(to, most)))
@@ -11,7 +11,7 @@ enum Bar {
             """
     }
 
-    /// How much of something there is.
+    /// A bar filled in the proportion of `part` to `whole`.
     static func share(_ part: Int64, of whole: Int64) -> HTML {
         let width = whole > 0 ? min(100, max(0, part * 100 / whole)) : 0
         return """
@@ -21,7 +21,7 @@ enum Bar {
             """
     }
 
-    /// A piece of a stretch of time; one that took no time is a line.
+    /// An interval on a timeline; an empty interval is drawn as a thin line.
     static func piece(_ start: Int64, _ end: Int64, of whole: Int64) -> HTML {
         let from = min(99, start * 100 / max(1, whole))
         let width = max(1, (end - start) * 100 / max(1, whole))
@@ -32,7 +32,7 @@ enum Bar {
             """
     }
 
-    /// 0 to 100: as many steps as there are bits, from a millisecond on.
+    /// Maps microseconds to a position from 0 to 100, roughly logarithmically between 250 µs and `most`.
     private static func place(_ value: Int64, _ most: Int64) -> Int64 {
         func bits(_ value: Int64) -> Int64 {
             let value = max(1, value / 250)

@@ -14,7 +14,7 @@ enum Figure {
     /// `1 name`, `3 names`.
     static func count(_ value: Int64, _ noun: String) -> String { "\(count(value)) \(noun)\(value == 1 ? "" : "s")" }
 
-    /// `40 ms`, `1.2 s`, `48 s`, `3 min`, `2 h 5 min`, `4 days`: as exactly as somebody who waits wants to know.
+    /// `40 ms`, `1.2 s`, `48 s`, `3 min`, `2 h 5 min`, `4 days`: longer durations are shown less precisely.
     static func duration(_ milliseconds: Int64) -> String {
         let seconds = milliseconds / 1000
         switch milliseconds {

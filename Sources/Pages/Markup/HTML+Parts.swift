@@ -4,10 +4,10 @@ internal import Codes
 enum Column {
     case text(HTML)
     case number(HTML)
-    /// Left out where there is little room.
+    /// Hidden on narrow screens.
     case wide(HTML)
     case wideNumber(HTML)
-    /// Of pictures that say what the numbers beside them say.
+    /// A column of bars that illustrate the numbers beside them.
     case picture
 
     fileprivate var head: HTML {
@@ -34,7 +34,7 @@ extension HTML {
         guard !troubles.isEmpty else { return "" }
         let sorted = troubles.filter(\.code.isUnhealthy) + troubles.filter { !$0.code.isUnhealthy }
         let rows = sorted.prefix(count).map { trouble -> HTML in
-            // Names of nodes and apps keep their letters.
+            // Do not capitalise a text that begins with a name, such as that of a node or an app.
             let isLate: Bool = [Code.statesLate, Code.destinationsLate].contains(trouble.code)
             let isName = isLate || (!trouble.about.isEmpty && trouble.text.hasPrefix(trouble.about))
             return """

@@ -1,4 +1,4 @@
-/// Markup. What is put into it is escaped unless it is markup itself, so that a channel named `<script>` is text.
+/// HTML markup. Interpolated strings are escaped, so that a channel named `<script>` is shown as text.
 struct HTML: Sendable, Hashable, ExpressibleByStringInterpolation {
     private(set) var text = ""
 
@@ -24,7 +24,7 @@ struct HTML: Sendable, Hashable, ExpressibleByStringInterpolation {
         mutating func appendInterpolation(_ value: String) { text += HTML.escaped(value) }
     }
 
-    /// Safe as text and in a quoted attribute. Characters that no page may hold become the sign for them.
+    /// Escapes for use as text or in a quoted attribute. Control characters other than newline and tab become U+FFFD.
     static func escaped(_ text: String) -> String {
         var result = ""
         result.reserveCapacity(text.utf8.count)
@@ -57,14 +57,14 @@ struct Link: Sendable, Hashable {
     static func == (left: Link, right: Link) -> Bool { left.text == right.text }
     func hash(into hasher: inout Hasher) { hasher.combine(text) }
 
-    /// The address with everything escaped that means something there.
+    /// The path with its percent-encoded query.
     var text: String {
         guard !query.isEmpty else { return path }
         let pairs = query.map { "\($0.name)=\(Self.escaped($0.value))" }
         return path + "?" + pairs.joined(separator: "&")
     }
 
-    /// A part of a path or a value of a query.
+    /// Percent-encodes a path segment or a query value.
     static func escaped(_ text: String) -> String {
         var result = ""
         for byte in text.utf8 {

@@ -3,7 +3,7 @@ internal import Overview
 
 /// Connections to APNs, and what it answered.
 struct APNsPage {
-    /// So many channels Apple gives an app.
+    /// Apple's limit of channels per app.
     private static let channelsMax: Int64 = 10_000
 
     private let known: Knowledge
@@ -60,8 +60,8 @@ struct APNsPage {
         return .section("Connections", .table(columns, rows))
     }
 
-    /// After an upgrade of iOS push-to-start tokens can be dead without a word: Apple takes the starts, and no phone
-    /// shows them.
+    /// Counts of starts. After an iOS upgrade push-to-start tokens can die silently: APNs accepts the starts, but no
+    /// phone shows them.
     private var starts: HTML {
         let sent = known.sum("stages", "settle", "starts_sent")
         guard sent > 0 else { return "" }
@@ -76,7 +76,7 @@ struct APNsPage {
         return .section("Starts", "<p>\(count) \(words)</p>\(startsByType)")
     }
 
-    /// Those that await an update token, over all nodes.
+    /// Starts that expect an update token, by app and attributes type, summed over all nodes.
     private var startsByType: HTML {
         var counts: [[String]: (sent: Int64, overdue: Int64)] = [:]
         for document in known.documents {

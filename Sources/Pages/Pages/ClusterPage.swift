@@ -2,7 +2,7 @@ internal import Codes
 internal import LiveActivity
 internal import Overview
 
-/// Nodes, their shares and copies, who hears whom, and who may be stopped.
+/// The cluster page: nodes, their shards and copies, the links between them, and which are safe to stop.
 struct ClusterPage {
     private let known: Knowledge
     private let health: ClusterHealth
@@ -68,7 +68,7 @@ struct ClusterPage {
         return .section("Nodes", .table(columns, rows))
     }
 
-    /// Shards that are on their way to a node.
+    /// A phrase about the shards that the node is taking over; empty when there are none.
     private static func moving(_ document: JSONValue) -> String {
         let count = document.figure("shards", "opening")
         return count > 0 ? ", takes over \(Figure.count(count, "shard"))" : ""

@@ -31,7 +31,7 @@ struct EventPage {
                 """
         }
         let about: HTML = "Event, \(Figure.time(first.atMilliseconds))"
-        // Its producer may have sent it again since.
+        // Prefer the last Settle step: any later steps come from the producer sending the event again.
         let end = steps.last { $0.stage == "Settle" } ?? last
         let time: String = Figure.duration(end.atMilliseconds - first.atMilliseconds)
         let lead: HTML =

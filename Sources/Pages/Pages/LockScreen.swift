@@ -1,6 +1,6 @@
 internal import LiveActivity
 
-/// What an app gets to draw, as a plain card: the members of `content-state` with their names.
+/// Renders a payload as a plain lock-screen card that lists the members of `content-state`.
 struct LockScreen {
     /// Most members that are shown.
     private static let membersMax = 12
@@ -36,7 +36,7 @@ struct LockScreen {
         return found
     }
 
-    /// Members of members get the names of both.
+    /// Flattens nested objects, prefixing each member's name with its parent's.
     private static func flat(_ value: JSONValue?, _ name: String) -> [(name: String, value: String)] {
         switch value {
         case .object(let members):
@@ -55,7 +55,7 @@ struct LockScreen {
         Self.figure(title, note, "<div class=\"card\">\(inside(changedFrom: other))</div>")
     }
 
-    /// A card without a state, as large as this one: nothing moves when there is one.
+    /// A placeholder as large as this card, so that the layout does not shift when a state arrives.
     func empty(_ title: String, _ note: HTML, _ words: HTML) -> HTML {
         let ghost: HTML = "<div class=\"ghost\" aria-hidden=\"true\">\(inside(changedFrom: nil))</div>"
         return Self.figure(title, note, "<div class=\"card empty\"><p>\(words)</p>\(ghost)</div>")

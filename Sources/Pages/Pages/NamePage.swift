@@ -3,11 +3,11 @@ internal import Codes
 internal import LiveActivity
 internal import Wire
 
-/// One name: what its phones show beside what waits, its events, followers and budget.
+/// The page of one name: its delivered and pending states, events, followers and budget.
 struct NamePage {
     private let known: Knowledge
     private let target: Target
-    /// When its phones are to be seen; nil: now.
+    /// The time for which to show the phones' state; nil means now.
     private let time: Int64?
     private let result: Knowledge.Answer
 
@@ -108,7 +108,7 @@ struct NamePage {
             """
     }
 
-    /// The events; those that say nothing of their own are together with their like.
+    /// Groups consecutive events of the same outcome into one row if they were superseded or have no time or reason.
     private static func folded(_ events: [JSONValue]) -> [(event: JSONValue, like: [JSONValue])] {
         var rows: [(event: JSONValue, like: [JSONValue])] = []
         for event in events {
@@ -150,7 +150,7 @@ struct NamePage {
 
     // MARK: Followers
 
-    /// From the wish to start an activity to its end, as far as phones have told.
+    /// The funnel from requested starts to ended activities, as far as phones have reported.
     private func starts(_ document: JSONValue) -> HTML {
         guard let counts = document["start_counts"], counts.figure("counted") > 0 else { return "" }
         func count(_ words: String...) -> Int64 { words.reduce(0) { $0 + counts.figure($1) } }

@@ -1,6 +1,6 @@
 internal import LiveActivity
 
-/// A name in a list, as documents tell it.
+/// One channel or activity, parsed from a node's document.
 struct NameRow {
     let app: String
     let kind: String
@@ -22,16 +22,16 @@ struct NameRow {
     let isTokenless: Bool
     /// Whether the outcome holds for only some of its phones.
     let isPartial: Bool
-    /// The app's type for it, and why that does not decode its newest state; empty when the node says nothing.
+    /// The name's attributes type, and why it cannot decode the newest state; empty when the node reports none.
     let typeName: String
     let undecodable: String
     /// The node that owns it.
     let node: String
 
-    /// Names wait a moment for their pace and budgets while all is well; so long, in milliseconds, is longer.
+    /// Waits up to this long are normal, because of pacing and budgets.
     private static let momentMilliseconds: Int64 = 3_000
 
-    /// Whether its phones lack the newest state for longer than is usual, and nobody wanted it so.
+    /// Whether the newest state has waited unusually long, other than for its `not_before_ms`.
     var isLate: Bool { unsent ?? 0 > Self.momentMilliseconds && delay != "not-before" }
 
     init(_ document: JSONValue, node: String) {
@@ -75,21 +75,21 @@ struct NameRow {
         "Phones that follow the former ID get nothing. Let the app follow \(newChannelID)."
     }
 
-    /// Why its phones lack a state that does not wait either, to be read after a colon.
+    /// Why the last state was not delivered and is no longer pending; a phrase to follow a colon.
     var miss: String? {
         if outcome == "failed" { return reason.isEmpty ? "it was refused" : "it was refused (\(reason))" }
         if isTokenless { return Words.delay("no-token") }
         return outcome == "expired" ? "it expired before APNs took it" : nil
     }
 
-    /// How far the state of `miss` came, for a sentence and for a label.
+    /// Whether the undelivered state reached some phones or none, as a phrase and as a label.
     var reach: String { isPartial ? "reached only some phones" : "reached no phone" }
     var missLabel: String { isPartial ? "not delivered to all" : "not delivered" }
 
     /// What to do about `miss`.
     var remedy: String {
         if outcome == "failed" {
-            // A start may fail here for a reason of our own, and those are in lower case.
+            // Carillon's own reasons for a failed start are in lower case; those of APNs are capitalised.
             return reason.first?.isLowercase == true ? Words.start(reason).advice : Words.reason(reason)
         }
         return isTokenless
@@ -99,6 +99,6 @@ struct NameRow {
 
     var address: Link { Link("/console/name", ("app", app), (kind == "activity" ? "activity" : "channel", name)) }
 
-    /// Its name, which leads to its page. The name may be in any script and direction.
+    /// A link to the name's page. `bdi` isolates names in right-to-left scripts.
     var link: HTML { "<a href=\"\(address.text)\"><bdi>\(name)</bdi></a>" }
 }

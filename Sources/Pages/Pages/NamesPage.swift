@@ -1,13 +1,13 @@
 internal import LiveActivity
 internal import Wire
 
-/// Names that hold a text, as far as the nodes have looked.
+/// One page of the names that contain a search text.
 struct NamesPage {
     private let text: String
     private let rows: [NameRow]
     /// How many names all nodes know.
     private let count: Int64
-    /// Where to go on.
+    /// The nodes' cursors for the next page; empty on the last one.
     private let next: String
 
     init(_ known: Knowledge, text: String) {

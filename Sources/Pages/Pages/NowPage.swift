@@ -72,7 +72,7 @@ struct NowPage {
             """
     }
 
-    /// Half of them took at most this, and nearly all that.
+    /// The median and the 99th percentile.
     private static func spread(_ times: Times) -> HTML {
         guard let half = times.percentile(0.5), let most = times.percentile(0.99) else {
             return "<dd class=\"none\">–</dd><dd class=\"more\">none was counted</dd>"
@@ -86,7 +86,7 @@ struct NowPage {
     // MARK: Tables
 
     private var waits: HTML {
-        // Those that wait a moment would come and go with every look.
+        // Leave out short waits, which would make the table flicker with every refresh.
         let late = waiting.filter(\.isLate)
         guard !late.isEmpty else { return "" }
         let rows = late.prefix(8).map { row -> HTML in
@@ -141,16 +141,16 @@ struct NowPage {
     }
 }
 
-/// The answer to the first question, in words.
+/// The answer to "Does every phone show the truth?", in words.
 struct Verdict {
     enum Mood: String {
         case good, late, bad
     }
 
-    /// Longer than this no phone should wait; `carillon status` says the same.
+    /// A longer wait is unhealthy; `carillon status` uses the same limit.
     private static let lateMilliseconds: Int64 = 15_000
 
-    /// Warnings that mean that phones lack states. Refused events count by their names instead.
+    /// Warnings that mean that phones lack states. Refused events are reported per name by `Undelivered` instead.
     private static let lacking: [Code] = [.channelsReplaced, .tokensDied, .startsSilent, .destinationsLate]
 
     let mood: Mood
@@ -228,6 +228,6 @@ struct Verdict {
 }
 
 extension String {
-    /// `Ingest`.
+    /// The string with its first letter in upper case.
     var capitalisedFirst: String { prefix(1).uppercased() + dropFirst() }
 }

@@ -1,6 +1,6 @@
 internal import LiveActivity
 
-/// What the phones of a name show, beside what waits; or what they showed at a time, beside what is newest.
+/// Two cards for a name: the delivered state beside the pending one, or a past state beside the newest.
 struct PhoneStates {
     private let document: JSONValue
     private let row: NameRow

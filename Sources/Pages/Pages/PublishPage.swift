@@ -1,7 +1,7 @@
 internal import LiveActivity
 
-/// Publishing by hand. The page itself may do nothing: what it sends bears the token that somebody types in, which
-/// stays in its memory.
+/// A form for publishing by hand. The page has no rights of its own: it sends the producer token that the user types
+/// in, and keeps that token only in memory.
 struct PublishPage {
     private let known: Knowledge
 

@@ -1,14 +1,14 @@
 internal import LiveActivity
 internal import Wire
 
-/// Names of which nothing waits although phones lack their last state.
+/// Names whose last state did not reach their phones and is not waiting to be sent.
 struct Undelivered {
     enum Kind: String {
         case missed, tokenless
     }
 
     private let count: Int64
-    /// Each node names only a few of them.
+    /// A sample: each node lists only a few of these names.
     private let rows: [NameRow]
 
     init(_ known: Knowledge, _ kind: Kind) {

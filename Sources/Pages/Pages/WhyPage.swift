@@ -18,7 +18,7 @@ struct WhyPage {
     /// Whether every state that was found was compared with the app's type.
     private let isTyped: Bool
     let isWhole: Bool
-    /// Nodes that may know it and did not answer.
+    /// Nodes that did not answer and might know the phone.
     private let silent: [String]
 
     init(_ known: Knowledge, text: String) {
@@ -37,7 +37,7 @@ struct WhyPage {
         findings = found.filter(\.isCause) + found.filter { !$0.isCause }
     }
 
-    /// Pages are sent on and pictured, so they do not repeat a token.
+    /// The search text, unless it is a push token: people share pages and screenshots.
     private var shown: String { (PushToken(text)?.digits.count ?? 0) >= 32 ? "" : text }
 
     var command: String { "carillon why " + (shown.isEmpty ? "TOKEN" : ShellWord.quoted(shown)) }
@@ -93,7 +93,7 @@ struct WhyPage {
             """
         guard !findings.isEmpty else { return isWhole ? head : "\(head)<p class=\"after\">\(Self.partly)</p>" }
         let rows = findings.prefix(40).enumerated().map { index, finding -> HTML in
-            // What to do about the first cause stands above.
+            // The advice for the first cause is already in the headline.
             let advice = index == 0 && finding.isCause ? "" : finding.advice
             return """
                 <tr><th scope="row">\(finding.about)</th>
@@ -211,7 +211,7 @@ struct WhyPage {
 
     private static let begin = "An event with begin=true starts the name's next instance."
 
-    /// Whose it is.
+    /// A label for a finding: user and device, app and last event.
     private static func about(_ part: JSONValue, _ row: JSONValue, _ what: String) -> HTML {
         let who = [part.text("user"), part.text("device")].filter { !$0.isEmpty }.joined(separator: ", ")
         let id: String = row["name"]?.text("event_id") ?? ""

@@ -41,7 +41,7 @@ public enum PlainAnswer {
 }
 
 extension HTML {
-    /// The words without the markup; small print stands in brackets.
+    /// The text without markup; the content of `<small>` is put in parentheses.
     fileprivate var plain: String {
         let signs: [String: String] = [
             "&amp;": "&", "&lt;": "<", "&gt;": ">", "&quot;": "\"", "&#39;": "'", "<small>": " (", "</small>": ")",

@@ -1,4 +1,4 @@
-/// What the words of documents mean, in sentences without their full stop.
+/// Translates the keywords in the nodes' documents into phrases for people.
 enum Words {
     /// Why a name waits, to be read after a colon.
     static func delay(_ word: String) -> String {
@@ -35,7 +35,7 @@ enum Words {
         }
     }
 
-    /// What a note of an event's way says. An outcome is one word there, with its reason behind it.
+    /// Translates the text of a trace step, which may have the form `outcome: reason`.
     static func step(_ text: String) -> String {
         let parts = text.split(separator: ":", maxSplits: 1)
         let words = outcome(String(parts.first ?? ""))
@@ -65,7 +65,7 @@ enum Words {
         }
     }
 
-    /// Where the start of an activity on a phone stands: what is so, and what to do.
+    /// Describes the state of a push-to-start on one phone, with advice.
     static func start(_ state: String) -> (fact: String, advice: String) {
         switch state {
         case "sending": ("The start is on its way to APNs.", "")

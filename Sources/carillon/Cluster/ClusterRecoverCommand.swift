@@ -7,7 +7,7 @@ internal import Overview
 internal import Terminal
 internal import Wire
 
-/// `carillon cluster recover`: brings a cluster back of which most voters are lost.
+/// `carillon cluster recover`: restores a cluster that has lost most of its voters.
 enum ClusterRecoverCommand {
     static let command = Command(
         "cluster recover", "Bring a cluster back when the disks of most voters are lost.",
@@ -63,7 +63,7 @@ enum ClusterRecoverCommand {
         return .success
     }
 
-    /// Two clusters of the same nodes would both send.
+    /// Throws if any node still answers: recovery would then create a second cluster, and both would send to APNs.
     private static func expectSilence(_ program: Program, _ settings: Settings) throws(Fault) {
         var reach = Reach()
         reach.timeoutMilliseconds = 1500

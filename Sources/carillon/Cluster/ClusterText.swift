@@ -4,7 +4,7 @@ internal import Loops
 internal import Overview
 internal import Terminal
 
-/// A cluster as people and programs read it.
+/// Formats the cluster's status as text and as JSON.
 struct ClusterText {
     let answers: [NodeAnswer]
     let health: ClusterHealth
@@ -16,7 +16,7 @@ struct ClusterText {
 
     private var documents: [JSONValue] { answers.compactMap(\.document) }
 
-    /// One line: is it well, who coordinates, how much is served.
+    /// One line with the health, the coordinator, and the counts of answering nodes and served shards.
     var headline: String {
         let known = documents.first { $0["cluster"]?["coordinator"]?.string != nil } ?? documents.first
         let cluster = known?["cluster"]
@@ -90,7 +90,7 @@ struct ClusterText {
         ]
     }
 
-    /// Since when it holds, and whether the file has mistakes by now.
+    /// The age of a node's configuration, and whether a newer file was refused.
     private static func configuration(_ state: JSONValue?) -> String {
         guard let since = state?["since_ms"]?.integer else { return "" }
         let age = Humanised.duration(milliseconds: max(0, Clock.wallMilliseconds() - since))

@@ -4,7 +4,7 @@ internal import Overview
 internal import Terminal
 internal import Wire
 
-/// `carillon members`: who belongs to the cluster, as the first node sees it that answers.
+/// `carillon members`: lists the cluster's members as seen by the first node that answers.
 enum MembersCommand {
     static let command = Command(
         "members", "List the nodes of the cluster.",
@@ -59,8 +59,8 @@ enum MemberText {
         return table
     }
 
-    /// Who owns nothing for a while because it comes and goes, by name, and for how long, in milliseconds: the
-    /// coordinator's word.
+    /// The remaining penalty of each flapping node in milliseconds, as the coordinator reports it. A node is given no
+    /// shards during its penalty.
     static func flapping(_ documents: [JSONValue]) -> [String: Int64] {
         var flapping: [String: Int64] = [:]
         for member in documents.flatMap({ $0["members"]?.array ?? [] }) {
@@ -70,35 +70,33 @@ enum MemberText {
         return flapping
     }
 
-    /// What it means and what to look at.
+    /// Advice for a flapping node with `left` milliseconds of penalty.
     static func advice(_ name: String, _ left: Int64) -> String {
         "\(name) has come back, or had no lease for a while: it is given no shards to own for another "
             + "\(Humanised.duration(milliseconds: left)). If that comes again, look for long stalls of its machine, "
             + "disk or network."
     }
 
-    /// Who says that it does not reach APNs.
+    /// The nodes that report that they cannot reach APNs.
     static func cutOff(_ document: JSONValue) -> [String] {
         (document["members"]?.array ?? []).filter { $0["is_cut_off"]?.bool == true }.compactMap { $0["name"]?.string }
     }
 
-    /// Who says that its changes get no second copy.
+    /// The nodes that report that they cannot replicate their writes.
     static func stranded(_ document: JSONValue) -> [String] {
         (document["members"]?.array ?? []).filter { $0["is_stranded"]?.bool == true }.compactMap { $0["name"]?.string }
     }
 
-    /// What that means and what to look at.
     static func advice(stranded name: String) -> String {
         "\(name) is stranded. \(Code.nodeStranded.meaning) \(Code.nodeStranded.action)"
     }
 
-    /// What that means and what to look at.
     static func advice(cutOff name: String) -> String {
         "\(name) does not reach APNs; the others own its keys as long as they do. Look at its way to the hosts on "
             + "port 443 or 2197: firewall, routes, DNS."
     }
 
-    /// Who says that its disk takes no writes, and how the disk is.
+    /// The nodes that report that they cannot write to disk, with the disk's state.
     static func sickDisks(_ document: JSONValue) -> [(name: String, disk: String)] {
         (document["members"]?.array ?? []).compactMap { member in
             guard let name = member["name"]?.string, let disk = member["disk"]?.string, disk != "ok" else { return nil }
@@ -106,13 +104,12 @@ enum MemberText {
         }
     }
 
-    /// What that means and what to look at.
     static func advice(_ name: String, disk: String) -> String {
         "\(name) cannot write to its data directory (\(disk)); the others own its keys as long as they can. Look at "
             + "the disk there: room, mount options, the kernel's log. The node goes on by itself."
     }
 
-    /// What a node is to the coordinator's log.
+    /// The node's role in Raft.
     static func role(_ name: String, _ member: JSONValue?, _ cluster: JSONValue?) -> String {
         if cluster?["is_single"]?.bool == true { return "single" }
         if cluster?["coordinator"]?.string == name { return "coordinator" }

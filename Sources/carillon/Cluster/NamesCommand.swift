@@ -5,7 +5,7 @@ internal import Pages
 internal import Terminal
 internal import Wire
 
-/// `carillon names`: channels and activities, and how their newest states stand.
+/// `carillon names`: lists channels and activities with the delivery status of their newest states.
 enum NamesCommand {
     static let command = Command(
         "names", "List channels and activities, and how their newest states stand.",

@@ -6,16 +6,15 @@ internal import Overview
 internal import Terminal
 internal import Wire
 
-/// Connections to all nodes that are to be asked, kept open between questions. Threads: any, never a loop's.
+/// Connections to several nodes, kept open between queries. Calls block, so never use it on a loop's thread.
 final class NodeCircle: Sendable {
     /// A node and how it is reached.
     typealias Member = (name: String, connection: CarillonClient.ProducerSettings)
 
     private let members: [(name: String, client: Result<CarillonProducer, Fault>)]
 
-    /// Connects to every node that the command line or the configuration names. `patience` is the longest time, in
-    /// milliseconds, that an answer may take whatever the command line says; with `asksAll` the named node is only one
-    /// of those that are asked.
+    /// Connects to every node that the command line or the configuration names. `patience` caps `--timeout`, in
+    /// milliseconds. With `asksAll`, every configured node is asked even if `--node` names one.
     convenience init(
         _ program: Program, _ invocation: Invocation, patience: Int64 = .max, asksAll: Bool = false
     ) throws(Fault) {
@@ -41,8 +40,8 @@ final class NodeCircle: Sendable {
         }
     }
 
-    /// Asks all at once but some, and waits until each has answered or its time is over. In the order of the
-    /// configuration.
+    /// Queries all nodes except `others` in parallel and waits for each answer or timeout. The results are in the order
+    /// of the configuration.
     func ask(_ subject: DocumentQuery.Subject, except others: [String] = []) -> [NodeAnswer] {
         ask(except: others) { client throws(Refusal) in try await client.document(subject) }
     }
@@ -95,7 +94,7 @@ final class NodeCircle: Sendable {
 }
 
 extension [NodeAnswer] {
-    /// The documents that came; throws what the first node said when none did, because nobody could be asked.
+    /// The documents received; throws the first node's fault when there are none.
     func documents() throws(Fault) -> [JSONValue] {
         let documents = compactMap(\.document)
         if documents.isEmpty, case .failure(let fault)? = first?.result { throw fault }

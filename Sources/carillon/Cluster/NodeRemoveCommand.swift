@@ -6,7 +6,7 @@ internal import Overview
 internal import Terminal
 internal import Wire
 
-/// `carillon node remove`: says that a node does not come back.
+/// `carillon node remove`: removes a dead node from the cluster permanently.
 enum NodeRemoveCommand {
     static let command = Command(
         "node remove", "Remove a node that does not come back.",

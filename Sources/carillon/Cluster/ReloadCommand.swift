@@ -22,7 +22,7 @@ enum ReloadCommand {
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        // The nodes judge their own files; this one only has to say where they are.
+        // Each node checks its own file; the local file is needed only to reach the nodes.
         let circle = try NodeCircle(program, invocation)
         defer { circle.close() }
         var answers = circle.ask { client throws(Refusal) in try await client.reload(isTrial: true) }
@@ -38,7 +38,7 @@ enum ReloadCommand {
     }
 }
 
-/// What the nodes made of their configuration, as people and programs read it.
+/// Formats the nodes' reload results as a table and as JSON.
 enum ReloadText {
     static func table(_ answers: [NodeAnswer]) -> Table {
         let isRefused = !faults(answers).isEmpty
@@ -69,7 +69,7 @@ enum ReloadText {
             })
     }
 
-    /// Every mistake once: most nodes read the same file.
+    /// The errors without duplicates, since most nodes read the same file.
     static func faults(_ answers: [NodeAnswer]) -> [Fault] {
         var faults: [Fault] = []
         for error in answers.compactMap(\.document).flatMap({ $0["errors"]?.array ?? [] }) {

@@ -54,7 +54,7 @@ enum ShardRecoverCommand {
 
     private static func count(_ shards: Int) -> String { shards == 1 ? "the shard is" : "\(shards) shards are" }
 
-    /// Says it to the coordinator; returns the shards for which it counts.
+    /// Tells the coordinator to accept the loss; returns the affected shards.
     private static func accept(
         _ shard: UInt16?, _ program: Program, _ invocation: Invocation
     ) throws(Fault) -> [StuckShards] {
@@ -63,14 +63,14 @@ enum ShardRecoverCommand {
         return StuckShards.all(try NodeAnswer.read(bytes).get()["accepted"])
     }
 
-    /// Waits until all are served; returns those that are not when the time is over. The word counts for one take-over
-    /// and one coordinator, so it is said again for shards that are stuck as before. Of those that lack another node by
-    /// now nobody was told.
+    /// Waits until the shards are served; returns those still unserved at the deadline. An acceptance is valid for one
+    /// take-over under one coordinator, so it is repeated for shards that are still stuck. It is not repeated for a
+    /// shard that now lacks another node, because the operator has not accepted that loss.
     private static func wait(
         for shards: Set<Int64>, _ accepted: [StuckShards], until deadline: Int64, _ program: Program,
         _ invocation: Invocation
     ) throws(Fault) -> [Int64] {
-        // The shard may be served by any node, whichever was told.
+        // Ask all nodes: the new owner need not be the node that took the request.
         let circle = try NodeCircle(program, invocation, asksAll: true)
         defer { circle.close() }
         var left = shards.sorted()
@@ -92,7 +92,7 @@ enum ShardRecoverCommand {
 
     private static let repeatMilliseconds: Int64 = 8_000
 
-    /// Says it of some shards over one connection; what fails is said with the next round.
+    /// Repeats the acceptance over one connection; failures are retried in the next round.
     private static func sayAgain(_ shards: [UInt16], _ program: Program, _ invocation: Invocation) {
         guard !shards.isEmpty else { return }
         _ = try? program.ask(invocation) { client throws(Refusal) in
@@ -101,8 +101,7 @@ enum ShardRecoverCommand {
         }
     }
 
-    /// Says what would be lost; that is not the doing that was asked for, so it ends like a command that was not
-    /// written to the end.
+    /// Shows what would be lost. If shards are stuck it returns the usage status, because nothing was recovered.
     private static func explain(
         _ shard: UInt16?, _ program: Program, _ invocation: Invocation
     ) throws(Fault) -> ExitStatus {

@@ -2,7 +2,7 @@ internal import LiveActivity
 internal import Overview
 internal import Terminal
 
-/// The placement as one node tells it, with what every node says of the shards that it has.
+/// The newest placement, combined with the state that each node reports for its shards.
 struct ShardView {
     /// One shard.
     struct Row: Equatable {
@@ -11,7 +11,7 @@ struct ShardView {
         var owner: String
         /// The owner is the first.
         var replicas: [String]
-        /// The owner's word; empty when the owner did not answer.
+        /// The state that the owner reports; empty when the owner did not answer.
         var state: String
     }
 
@@ -28,7 +28,7 @@ struct ShardView {
 
     /// Every shard in order.
     let rows: [Row]
-    /// The shards that nobody can serve, by the coordinator's word; nil when it did not answer.
+    /// The shards that no node can serve, according to the coordinator; nil when it did not answer.
     let stuck: [StuckShards]?
     /// The shard of the key that was asked for.
     let key: Row?
@@ -58,7 +58,7 @@ struct ShardView {
             replicas: value["replicas"]?.array?.compactMap(\.string) ?? [], state: words[owner]?[shard] ?? "")
     }
 
-    /// What each node says of each shard.
+    /// The reported shard states, by node name and shard.
     private static func words(_ answers: [NodeAnswer]) -> [String: [Int64: String]] {
         var words: [String: [Int64: String]] = [:]
         for answer in answers {

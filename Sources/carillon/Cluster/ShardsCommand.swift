@@ -4,7 +4,7 @@ internal import Overview
 internal import Terminal
 internal import Wire
 
-/// `carillon shards`: who owns and keeps what.
+/// `carillon shards`: shows the owners and replicas of shards.
 enum ShardsCommand {
     static let command = Command(
         "shards", "Show who owns which shards, and where a key lies.",

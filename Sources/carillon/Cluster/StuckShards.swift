@@ -1,8 +1,7 @@
 internal import LiveActivity
 internal import Terminal
 
-/// Shards that nobody can serve and that miss the same copies: who lives of those that have one, and who does not
-/// answer.
+/// A group of shards that cannot be served because the same replicas are missing, with the replicas that are left.
 struct StuckShards: Equatable {
     let shards: [Int64]
     let living: [String]
@@ -12,7 +11,7 @@ struct StuckShards: Equatable {
         (self.shards, self.living, self.missing) = (shards, living, missing)
     }
 
-    /// The groups of an array of a node's document.
+    /// Parses the groups from an array in a node's document.
     static func all(_ value: JSONValue?) -> [StuckShards] {
         (value?.array ?? []).map { group in
             func names(_ member: String) -> [String] { group[member]?.array?.compactMap(\.string) ?? [] }
@@ -22,16 +21,16 @@ struct StuckShards: Equatable {
         }
     }
 
-    /// The same with no other shard than this one; nil when it is not among them.
+    /// This group narrowed to one shard; nil when the shard is not in it.
     func only(_ shard: Int64) -> StuckShards? {
         shards.contains(shard) ? StuckShards(shards: [shard], living: living, missing: missing) : nil
     }
 
-    /// The shards that are stuck now for want of nodes whose loss was accepted for them, and of no others.
+    /// The stuck shards whose missing nodes are all covered by an earlier acceptance of loss.
     static func stillAccepted(_ stuck: [StuckShards], of accepted: [StuckShards]) -> [UInt16] {
         var lost: [Int64: [String]] = [:]
         for group in accepted {
-            // Who was missing may have been removed since.
+            // A missing node may have been removed since, which changes its label.
             for shard in group.shards { lost[shard] = group.missing + group.missing.map { $0 + " (removed)" } }
         }
         return stuck.flatMap { group in

@@ -3,8 +3,8 @@ internal import Codes
 internal import SimulatedAPNs
 internal import Terminal
 
-/// The channels of a simulator that comes and goes with its node: the cluster goes on with them, and so do the phones,
-/// as they would at Apple. A line each: Apple's ID, bundle ID, storage policy.
+/// Saves the channels of a simulator that stops with its node, so that they survive a restart as they would at Apple.
+/// Each line holds channel ID, bundle ID and storage policy.
 struct ChannelMemory {
     private static let bytesMax = 4 << 20
 
@@ -12,7 +12,7 @@ struct ChannelMemory {
 
     init(directory: String) { path = directory + "/channels" }
 
-    /// What was there at the last end; nothing at the first start.
+    /// The channels saved at the last shutdown; empty at the first start.
     func read() -> [KnownChannel] {
         guard case .success(let bytes) = CommandFiles.read(path, bytesMax: Self.bytesMax) else { return [] }
         return String(decoding: bytes, as: UTF8.self).split(separator: "\n").compactMap { line in
@@ -26,7 +26,7 @@ struct ChannelMemory {
 
     func write(_ state: SimulatorState) {
         let text = state.channels.map { "\($0.id) \($0.app) \($0.policy)\n" }.joined()
-        // Without it phones follow again some seconds after the next event: no reason to end badly.
+        // A failure is harmless: without the file, phones follow again a few seconds after the next event.
         _ = CommandFiles.write(Array(text.utf8), to: path, permissions: 0o600, replace: true)
     }
 }

@@ -4,7 +4,7 @@ internal import LiveActivity
 internal import Terminal
 internal import Wire
 
-/// `carillon activity forget` and `carillon channel forget`: a name that nobody uses any more makes room.
+/// `carillon activity forget` and `carillon channel forget`: delete the stored state of an unused name.
 enum ForgetCommands {
     private static let options =
         [

@@ -1,9 +1,9 @@
 internal import LiveActivity
 internal import Overview
 
-/// How far the change of a key has come, from what the nodes say. A plain value.
+/// The progress of a key rotation, computed from the nodes' answers.
 struct KeyChange {
-    /// What one node says of the name.
+    /// One node's view of the keys being rotated.
     struct Sight: Equatable {
         let node: String
         /// Nil when the node does not answer.
@@ -25,14 +25,14 @@ struct KeyChange {
     /// The keys, in Z85.
     let former: String
     let next: String
-    /// Where the new pair lies.
+    /// The paths of the new key pair.
     let publicFile: String
     let secretFile: String
     var sights: [Sight] = []
 
     private var isNode: Bool { role == "node" }
 
-    /// Whether every node that answers lets the new key in. A node needs not know itself.
+    /// Whether every answering node accepts the new key. A node need not accept its own key.
     var isKnownEverywhere: Bool {
         sights.allSatisfy { sight in sight.known?.letsIn ?? true || isNode && sight.node == name }
     }
@@ -89,7 +89,7 @@ struct KeyChange {
         return silent + ["\(name) uses its new key on \(list(users.map(\.node))): start it again with the former one"]
     }
 
-    /// Who uses a key on a node: the node itself, or so many connections.
+    /// The table cell for a key's use on a node: the node's name for a node key, otherwise the number of connections.
     func users(of key: String, at sight: Sight) -> String {
         guard let known = sight.known else { return "" }
         if isNode { return sight.node == name && known.own == key ? name : "" }
@@ -102,7 +102,6 @@ struct KeyChange {
 
     private func list(_ names: [String]) -> String { names.joined(separator: ", ") }
 
-    /// For programs.
     func json(state: String, left: [String]) -> JSONValue {
         [
             "name": .string(name), "role": .string(role), "state": .string(state), "former_key": .string(former),

@@ -47,7 +47,7 @@ enum KeysCommands {
         } else {
             let keys = try program.settings().keys
             directory = keys.directory(of: role)
-            // A node wants to find those of producers and admins before there is any.
+            // Create every role's directory: a node expects those of producers and admins even when they are empty.
             for other in KeySettings.Role.allCases { try makeDirectory(keys.directory(of: other)) }
         }
         try makeDirectory(directory)
@@ -65,7 +65,7 @@ enum KeysCommands {
         return .success
     }
 
-    /// Makes a token for HTTP. It is printed once; nobody can find it out again.
+    /// Makes a token for HTTP. It is printed once, and only its hash is stored.
     private static func newToken(
         _ program: Program, _ invocation: Invocation, _ role: Certificate.Role, _ name: String, _ directory: String
     ) throws(Fault) -> ExitStatus {
@@ -136,7 +136,7 @@ enum KeysCommands {
         return .success
     }
 
-    /// Makes a directory with all above it.
+    /// Creates a directory and its parents.
     static func makeDirectory(_ directory: String) throws(Fault) {
         var path = directory.hasPrefix("/") ? "" : "."
         for part in directory.split(separator: "/") {

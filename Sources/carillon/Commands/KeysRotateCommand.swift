@@ -7,7 +7,7 @@ internal import Overview
 internal import Terminal
 internal import Wire
 
-/// `carillon keys rotate`: changes somebody's key while he stays connected.
+/// `carillon keys rotate`: replaces a key pair without locking its owner out.
 enum KeysRotateCommand {
     static let command = Command(
         "keys rotate", "Change the key of a producer, admin or node without cutting it off.",
@@ -50,7 +50,7 @@ enum KeysRotateCommand {
         let isNew = ends || takesBack ? false : try files.beginChange()
         let keys = try files.publicKeys()
         guard let former = keys.first, keys.count == 2 else {
-            // Said again after the end, or after a crash between two files: nothing is lost by doing it again.
+            // The command was repeated, or crashed earlier between two files. Both operations are idempotent.
             if ends { try files.finishChange() } else { try files.takeBackChange() }
             program.console.say("\(files.publicPath): this is the only key; no change is under way")
             return .success
@@ -58,7 +58,7 @@ enum KeysRotateCommand {
         var change = KeyChange(
             name: invocation.argument("NAME") ?? "", role: role.rawValue, former: former.description,
             next: keys[1].description, publicFile: files.nextPublicPath, secretFile: files.nextSecretPath)
-        // A silent node must not take the time in which the others read the new file.
+        // Use a short timeout, so that a silent node does not use up the time the others have to read the new file.
         let circle = try NodeCircle(program, invocation, patience: isNew ? 1000 : .max)
         look(&change, circle, until: isNew ? \.isKnownEverywhere : ends ? \.isDone : nil)
         if ends { return try finish(change, files, program, isForced: invocation.flag("force")) }
@@ -73,7 +73,7 @@ enum KeysRotateCommand {
         return .success
     }
 
-    /// Finds whose key is meant: most names have one role.
+    /// Finds the role and key files of the name; `--role` is needed only if the name has several roles.
     private static func owner(
         _ settings: Settings, _ invocation: Invocation
     ) throws(Fault) -> (KeySettings.Role, CertificateFiles) {
@@ -93,8 +93,8 @@ enum KeysRotateCommand {
         return (role, CertificateFiles(settings, role, name))
     }
 
-    /// Asks all nodes; after the first step until they have read the new file, and before the last one until what has
-    /// just been closed with the former key is gone, such as the connections of the command before.
+    /// Polls all nodes until `isSeen` holds or time runs out. Nodes need a moment to read a new key file, and to notice
+    /// that connections with the former key have closed, such as those of the previous command.
     private static func look(_ change: inout KeyChange, _ circle: NodeCircle, until isSeen: KeyPath<KeyChange, Bool>?) {
         defer { circle.close() }
         let deadline = Clock.bootMilliseconds() + (isSeen == nil ? 0 : patienceMilliseconds)
@@ -121,7 +121,7 @@ enum KeysRotateCommand {
     private static func takeBack(
         _ change: KeyChange, _ files: CertificateFiles, _ program: Program, isForced: Bool
     ) throws(Fault) -> ExitStatus {
-        // Its owner is to use the former one as soon as he starts again.
+        // Move the new secret aside first, so that its owner uses the former key at its next start.
         try files.putSecretAside()
         if let first = change.leftToTakeBack.first, !isForced {
             throw Fault(.keyInUse, first, at: files.nextPublicPath)

@@ -65,7 +65,7 @@ enum LintCommand {
     }
 }
 
-/// What one call of the command lints with, and what it has found.
+/// The options and the findings of one run of `carillon lint`.
 struct LintRun {
     private let linter: PayloadLinter
     private let kind: RequestKind
@@ -139,7 +139,7 @@ struct LintRun {
         }
     }
 
-    /// Lints one payload; `line` says where it stands among others.
+    /// Lints one payload; `line` is its line number in an NDJSON file.
     mutating func lint(_ bytes: [UInt8], file: String, line: Int?) {
         let result = linter.lint(bytes.span, as: kind, nowMilliseconds: nowMilliseconds, history: history)
         if isSequence, let stamp = result.producerTimestampSeconds {

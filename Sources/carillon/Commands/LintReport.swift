@@ -4,7 +4,7 @@ internal import Terminal
 
 /// What the linter found in all payloads of a call, for people and programs.
 struct LintReport {
-    /// Payloads with findings beyond this number are counted only.
+    /// Payloads beyond this number are counted but not shown.
     static let payloadsMax = 10_000
 
     /// One finding with its place; headers have none.
@@ -21,7 +21,7 @@ struct LintReport {
     /// One payload.
     struct Payload {
         let file: String
-        /// Where it stands among others; nil when the file is the payload.
+        /// The line number in an NDJSON file; nil when the whole file is the payload.
         let line: Int?
         let bytes: Int
         let items: [Item]
@@ -48,7 +48,7 @@ struct LintReport {
         if payloads.count < Self.payloadsMax { payloads.append(payload) } else { leftOut += 1 }
     }
 
-    /// Data to standard output, the sum to standard error.
+    /// Writes the findings to standard output and the summary to standard error.
     func show(_ console: Console) {
         if console.format == .table {
             for payload in payloads { for item in payload.items { console.write(line(item, payload, console)) } }

@@ -23,7 +23,7 @@ enum MetricsCommand {
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let settings = try program.settingsToAsk()
-        // Figures of whichever node answers would jump: one node is meant.
+        // Always ask the same node; counters would jump if different nodes answered.
         let node = Array(try program.nodes(settings, invocation).prefix(1))
         let bytes = try program.ask(try program.connection(settings, Reach(invocation), node)) {
             client throws(Refusal) in

@@ -6,13 +6,13 @@ internal import Loops
 internal import SimulatedCluster
 internal import Terminal
 
-/// Switches on each known fault of the cluster and says which promise noticed it. Each seed is a process of its own,
-/// because some faults make the core trap, which is no finding.
+/// Switches on each mutant (a deliberate bug in the cluster) and reports which invariant caught it. Each seed runs in
+/// its own process, because some mutants make the core trap, which does not count as being caught.
 struct MutantTrial {
-    /// What became of one fault.
+    /// The result for one mutant.
     private enum Fate: Sendable {
         case found(invariant: String, seed: UInt64, tried: Int, text: String)
-        /// No promise that fits was broken; so many seeds ended in a trap or broke another one.
+        /// No expected invariant broke; `traps` seeds trapped and `others` broke a different invariant.
         case survived(tried: Int, traps: Int, others: Int)
         case failed(Fault)
     }
@@ -61,7 +61,7 @@ struct MutantTrial {
 
     // MARK: Hunting
 
-    /// Tries seed after seed until a promise that fits is broken.
+    /// Tries seeds until one breaks an invariant that this mutant is expected to break.
     private func pursue(_ hunt: MutantHunt, _ own: String) -> Fate {
         var (tried, traps, others) = (0, 0, 0)
         let fitting = hunt.fitting.map(\.rawValue)

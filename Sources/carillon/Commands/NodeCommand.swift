@@ -33,7 +33,7 @@ enum NodeCommand {
     /// After this time a start or a reload is taken to be over, and the memory that it needed is given back.
     private static let startSeconds = 3
 
-    /// Says everything that would keep the node from starting, and ends like the start would.
+    /// Reports everything that would keep the node from starting, with the exit status that a start would have.
     private static func check(_ program: Program, _ settings: Settings, _ name: String, isRestored: Bool) -> ExitStatus
     {
         let findings = NodeCheck.findings(settings, name: name, isRestored: isRestored)
@@ -64,8 +64,8 @@ enum NodeCommand {
         return name
     }
 
-    /// For those who try it out: one command, and there are a node and a phone. The simulator says what that shows.
-    /// One that runs already is as good, unless it is about to end because its node was killed.
+    /// Starts the simulator as a child that prints what its phones show, so that trying Carillon takes one command.
+    /// Returns nil if a simulator is already running and still is after 2 s; one left by a killed node ends sooner.
     private static func startSimulator(_ settings: Settings) throws(Fault) -> ChildProcess? {
         let deadline = Clock.bootMilliseconds() + 2_000
         while (try? SimulatorControl(path: settings.simulator.controlSocket)) != nil {
@@ -82,7 +82,7 @@ enum NodeCommand {
         }
         let patience = Clock.bootMilliseconds() + 20_000
         while (try? SimulatorControl(path: settings.simulator.controlSocket)) == nil {
-            // It has said why. Without it no phone would ever show anything, however healthy the node.
+            // A simulator that exited has printed why. Fail, because the node could deliver nothing without it.
             guard child.poll() == nil, Clock.bootMilliseconds() < patience else {
                 throw Fault(.simulatorUnreachable, "it has not started", at: settings.simulator.controlSocket)
             }
@@ -104,7 +104,7 @@ enum NodeCommand {
         CarillonNode.hideMemory()
         let (log, writer) = program.log(settings.log)
         defer { writer.stop() }
-        // What was put aside is not there any more, so nothing is restored then.
+        // Once the data directory has been moved aside, `--restored` no longer applies.
         var hasBegunAnew = false
         while true {
             let keepsDirectory = Lock<Bool?>(nil)

@@ -77,7 +77,7 @@ enum SimulateCommand {
         return faults
     }
 
-    /// The value that an option names, out of all that there are.
+    /// Parses an option's text as a case of an enumeration.
     private static func choice<Value: RawRepresentable<String> & CaseIterable>(
         _ option: String, _ text: String?
     ) throws(Fault) -> Value? {

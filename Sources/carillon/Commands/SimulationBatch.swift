@@ -101,7 +101,7 @@ struct SimulationBatch {
         return table
     }
 
-    /// One word for all runs: the same seeds and options give the same.
+    /// A hash of all runs' traces; the same seeds and options give the same hash.
     private var fingerprint: String {
         let all = reports.reduce(UInt64(0)) { ($0 &* 0x100_0000_01B3) ^ $1.traceHash }
         return String(all, radix: 16)

@@ -99,7 +99,7 @@ enum SimulatorCommand {
         program.console.say(
             "APNs simulator on \(own.host), send port \(simulator.sendPort), manage port \(simulator.managePort)")
         if invocation.flag("watch") { SimulatorPhones.follow(settings, program.console) }
-        // Ctrl-C reaches the whole family: whoever started it ends it when he is ready.
+        // Ctrl-C reaches the whole process group. A child ignores it, and its parent stops it when ready.
         while signals.next() == SIGINT, invocation.flag("end-with-parent") {}
         if let memory,
             let state = try? SimulatorControl(path: settings.simulator.controlSocket).state(channelsMax: 10_000)
@@ -120,7 +120,7 @@ enum SimulatorCommand {
         return chosen
     }
 
-    /// The credentials directory with everything in it.
+    /// Creates any missing credentials and returns them.
     private static func credentials(_ own: SimulationSettings) throws(Fault) -> SimulatorCredentials {
         let credentials = SimulatorCredentials(directory: own.credentialsDirectory, keyID: own.keyID)
         try credentials.prepare(serverNames: own.serverNames)

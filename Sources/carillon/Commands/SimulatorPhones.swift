@@ -7,7 +7,7 @@ internal import Terminal
 
 /// `carillon apns-simulator state`, `add` and `tokens`: the phones of a running simulator.
 enum SimulatorPhones {
-    /// Between two looks at what phones show, in milliseconds.
+    /// The polling interval.
     private static let everyMilliseconds: Int32 = 200
 
     static func state(_ settings: Settings, _ program: Program, isWatched: Bool) throws(Fault) -> ExitStatus {
@@ -27,10 +27,10 @@ enum SimulatorPhones {
         return .success
     }
 
-    /// Says it for as long as the process runs, from a thread of its own.
+    /// Prints changes of what phones show from a background thread, for as long as the process runs.
     static func follow(_ settings: Settings, _ console: Console) {
         LoopThread(name: "phones").start {
-            // It ends with the simulator, so there is nothing to tell then.
+            // Errors are ignored: the connection closes when the simulator stops.
             let control = try? SimulatorControl(path: settings.simulator.controlSocket, waitMilliseconds: 10_000)
             guard let control else { return }
             try? watch(control) { line in
@@ -40,7 +40,7 @@ enum SimulatorPhones {
         }
     }
 
-    /// Gives a line for each change, until nobody reads.
+    /// Calls `say` with a line for each change, until it returns false.
     private static func watch(_ control: SimulatorControl, _ say: (String) -> Bool) throws(Fault) {
         var lines = ShownLines()
         while true {
@@ -95,11 +95,11 @@ enum SimulatorPhones {
     }
 }
 
-/// What phones show, as a line for each place where that has changed. A plain value.
+/// Tracks what phones show, per channel and per app's tokens, and describes each change in a line.
 struct ShownLines {
     private var known: [String: String] = [:]
 
-    /// Takes the newest state; the first time everything is new that is shown at all.
+    /// Returns the lines that changed since the last call; the first call returns all of them.
     mutating func take(_ state: SimulatorState) -> [String] {
         let places =
             state.channels.map { ("that follow channel \($0.id)", $0.app, $0.shown) }

@@ -6,7 +6,7 @@ internal import Overview
 internal import Terminal
 internal import Wire
 
-/// `carillon status`: how the cluster is, or one node.
+/// `carillon status`: shows the health of the cluster or of one node.
 enum StatusCommand {
     static let command = Command(
         "status", "Show how the cluster is, or one node: stages, disk, APNs.",
@@ -31,7 +31,7 @@ enum StatusCommand {
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        // Who watches sees within a second that a node has died.
+        // `--watch` uses a short timeout, so that a dead node shows within a second.
         let patience = invocation.flag("watch") ? StatusWatch.patienceMilliseconds : .max
         let circle = try NodeCircle(program, invocation, patience: patience)
         defer { circle.close() }
@@ -49,7 +49,7 @@ enum StatusCommand {
         case .table, .wide:
             let isWide = program.console.format == .wide
             program.console.write(text.text(wide: isWide, painter: program.console.painter))
-            // A node alone is the whole cluster: its stages are shown at once.
+            // For a cluster of one, also show the node's stages.
             if answers.count == 1 { program.console.write("\n" + StatusText.table(documents[0]).text(wide: isWide)) }
         }
         return text.health.isHealthy ? .success : .unhealthy
@@ -103,7 +103,7 @@ private final class StatusWatch {
     private let withinMilliseconds: Int64
     private let screen: Screen
     private var shown = ""
-    /// How often in a row a cluster has to look healthy: between two steps of a rebalancing it does for a moment.
+    /// Consecutive healthy polls required, because a cluster looks healthy briefly between two rebalancing steps.
     private static let looksMin = 5
     private var looks = 0
 

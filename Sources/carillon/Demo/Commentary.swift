@@ -4,9 +4,9 @@ internal import Loops
 internal import Telemetry
 internal import Wire
 
-/// Publishes the match for the channel and for the activity, and follows what becomes of each event.
+/// Publishes the match to the channel and the activity, and tracks the outcome of each event.
 ///
-/// Threads: `say` from the demo's; results and receipts arrive on the client's.
+/// `say` runs on the demo's thread; results and receipts arrive on other threads.
 final class Commentary: Sendable {
     /// What is known of the events so far.
     struct Ledger {
@@ -40,7 +40,7 @@ final class Commentary: Sendable {
         let ledger = Lock(Ledger())
         self.ledger = ledger
         var settings = try cluster.producer()
-        // Long enough to see a take-over through: an event is handed over again until somebody takes it.
+        // Long enough to outlast a take-over: the client resends an event until a node accepts it.
         settings.answerMilliseconds = 30_000
         settings.connectMilliseconds = 1000
         client = try CarillonProducer(settings) { results in

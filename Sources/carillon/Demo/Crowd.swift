@@ -35,7 +35,7 @@ final class Crowd {
         }
     }
 
-    /// Does what is due at this share of the match.
+    /// Takes devices offline, adds late ones or brings them back, according to the match's progress (0 to 1).
     func change(at share: Double) throws(Fault) {
         if share >= DemoPlan.goOffline, done.insert("offline").inserted {
             try control.setOnline(false, devices: resting)
@@ -54,7 +54,7 @@ final class Crowd {
         }
     }
 
-    /// Those that slept through the end wake up; the channel stores its newest message for them.
+    /// Brings back the devices that were offline at the end; they get the channel's stored message.
     func everybodyBack() throws(Fault) {
         try control.setOnline(true, devices: sleeping)
     }

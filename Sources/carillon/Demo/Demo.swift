@@ -24,7 +24,7 @@ final class Demo {
         cluster.close(keep: keep, screen)
     }
 
-    /// Plays the match; whether every promise held.
+    /// Plays the match and returns whether every promise held.
     func run() throws(Fault) -> Bool {
         screen.note(cluster.opening)
         let console = try cluster.console()

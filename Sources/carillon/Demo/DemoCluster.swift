@@ -13,11 +13,11 @@ final class DemoCluster {
     private enum Home {
         /// Child processes with fresh keys.
         case own(LocalCluster)
-        /// Somebody else's processes; `orders` is where wishes to kill and start nodes are written.
+        /// A cluster that is already running; requests to kill and start nodes are appended to the file `orders`.
         case existing(Program, Settings, orders: String?)
     }
 
-    /// Who looks at the console; the default configuration has a section for him.
+    /// The console's reader, which has a section in the default configuration.
     private static let reader = "wall"
     private static let dayMilliseconds: Int64 = 86_400_000
 
@@ -71,7 +71,7 @@ final class DemoCluster {
         }
     }
 
-    /// Where keys, data and logs of an own cluster lie.
+    /// The directory with keys, data and logs; nil for an existing cluster.
     var directory: String? {
         guard case .own(let cluster) = home else { return nil }
         return cluster.directory
@@ -131,7 +131,7 @@ final class DemoCluster {
         return NodeCircle(members)
     }
 
-    /// A node that is dead must not hold up what the others have to say.
+    /// An admin's connection to one node, with a short timeout so that a dead node does not delay the others' answers.
     private func admin(_ name: String) throws(Fault) -> CarillonClient.ProducerSettings {
         var connection: CarillonClient.ProducerSettings
         switch home {
@@ -145,7 +145,7 @@ final class DemoCluster {
 
     // MARK: Losses
 
-    /// Ends a node with SIGKILL, or has it done.
+    /// Kills a node with SIGKILL, or requests that through the orders file.
     func kill(_ name: String) throws(Fault) {
         switch home {
         case .own(let cluster): cluster.killNode(name)
@@ -153,7 +153,7 @@ final class DemoCluster {
         }
     }
 
-    /// Starts a node again, or has it done.
+    /// Restarts a node, or requests that through the orders file.
     func start(_ name: String) throws(Fault) {
         switch home {
         case .own(let cluster): try cluster.startNode(name)

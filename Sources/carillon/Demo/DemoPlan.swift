@@ -17,7 +17,7 @@ struct DemoPlan {
     /// Devices that are offline for a while; as many again are offline from then to after the end.
     var offlineChannelDevices: Int { channelDevices * offlinePercent / 200 }
 
-    /// Shares of the match at which devices change.
+    /// Fractions of the match at which devices go offline, join and come back.
     static let goOffline = 0.3
     static let joinLate = 0.5
     static let comeBack = 0.7

@@ -3,12 +3,12 @@ internal import LocalCluster
 internal import Loops
 internal import Terminal
 
-/// Ctrl-C in the middle of the match: keys, data and logs go then too.
+/// Removes the demo's keys, data and logs when it is interrupted.
 enum InterruptedDemo {
-    /// The processes of the cluster still write while they end.
+    /// Removal is retried, because the cluster's processes still write files while they exit.
     private static let attempts = 50
 
-    /// Waits for one of `signals`, which the process has blocked, and ends it.
+    /// Starts a thread that waits for one of the blocked `signals`, removes the directory and exits the process.
     static func watch(_ signals: Signals, removing directory: String?) {
         LoopThread(name: "signals").start {
             var signals = signals

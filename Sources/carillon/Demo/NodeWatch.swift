@@ -7,7 +7,7 @@ internal import Wire
 
 /// Asks all nodes for their status twice a second and keeps the newest documents with the ones before, for rates.
 final class NodeWatch: Sendable {
-    /// Two readings and the time between them. What a node said last stands until it says more.
+    /// Two readings and the time between them. A node that does not answer keeps its last document.
     struct Readings: Sendable {
         var former: [String: JSONValue] = [:]
         var newest: [String: JSONValue] = [:]
@@ -16,7 +16,7 @@ final class NodeWatch: Sendable {
         /// A figure of a stage, over all nodes.
         func figure(_ stage: String, _ name: String) -> Int64 { Self.sum(newest, stage, name) }
 
-        /// How fast it grows. A node that began anew counts from 0.
+        /// A counter's growth per second over all nodes. A restarted node counts from 0.
         func rate(_ stage: String, _ name: String) -> Double {
             let growth = newest.reduce(Int64(0)) { sum, node in
                 let now = Self.value(node.value, stage, name)
@@ -49,10 +49,10 @@ final class NodeWatch: Sendable {
 
     var state: Readings { shared.withLock { $0.readings } }
 
-    /// Whether the cluster is whole, as all its nodes said last.
+    /// The cluster's health at the last poll.
     var health: ClusterHealth { ClusterHealth(shared.withLock { $0.answers }) }
 
-    /// Who coordinates; empty when nobody says so.
+    /// The coordinator's name; empty when no node reports one.
     var coordinator: String {
         shared.withLock { $0.answers }.compactMap { $0.document?["cluster"]?["coordinator"]?.string }.first ?? ""
     }
@@ -80,7 +80,7 @@ final class NodeWatch: Sendable {
         }
     }
 
-    /// Ends the asking and the connections.
+    /// Stops polling and closes the connections.
     func stop() {
         shared.withLock { $0.mustStop = true }
         thread.join()

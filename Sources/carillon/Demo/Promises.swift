@@ -6,7 +6,7 @@ internal import SimulatedAPNs
 internal import Terminal
 internal import Wire
 
-/// The verdict at the end: what the promises say of this match, judged by the simulated devices.
+/// Checks the promises at the end of the demo against what the simulated devices saw.
 struct Promises {
     private let control: SimulatorControl
     private let channelID: String
@@ -71,7 +71,7 @@ struct Promises {
         ]
     }
 
-    /// Nil when all devices come to it in time, else how many have.
+    /// Nil when all devices meet the demand in time; otherwise a text that says how many do.
     private func reached(_ demand: Condition.Demand) throws(Fault) -> String? {
         do throws(Fault) {
             try control.wait(Condition(.everything, demand), timeoutMilliseconds: 5000)

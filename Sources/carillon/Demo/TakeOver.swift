@@ -7,8 +7,8 @@ internal import Overview
 internal import Terminal
 internal import Wire
 
-/// Kills the owner of the match's channel in the middle of the second innings, watches who takes over, and starts it
-/// again.
+/// Kills the owner of the match's channel in the middle of the second innings, watches the take-over, and restarts the
+/// killed node.
 final class TakeOver {
     private enum State {
         case waiting
@@ -55,7 +55,7 @@ final class TakeOver {
     /// Whether there was a kill.
     var hasKilled: Bool { !victim.isEmpty }
 
-    /// The moment has come.
+    /// Kills the channel's current owner.
     func strike() throws(Fault) {
         guard case .waiting = state else { return }
         guard let owner = owner()?.name else {
@@ -70,7 +70,7 @@ final class TakeOver {
         screen.note("\(owner) owns \(target.name): killed with SIGKILL, without a word to anybody.")
     }
 
-    /// Looks after what happens next; cheap when nothing does.
+    /// Follows the take-over and restarts the killed node when that is due. Cheap enough to call often.
     func watch() throws(Fault) {
         guard hasKilled else { return }
         let now = Clock.bootMilliseconds()
@@ -102,7 +102,7 @@ final class TakeOver {
         screen.note("\(victim) is started again: it catches up and takes its share.")
     }
 
-    /// Waits until all nodes say that the cluster is whole; why not, when it is not in time.
+    /// Waits for a healthy cluster; returns the reasons why it is not healthy if time runs out.
     func waitForHealth(withinMilliseconds limit: Int64) -> [String] {
         let deadline = Clock.bootMilliseconds() + limit
         while true {

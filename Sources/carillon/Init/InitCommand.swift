@@ -5,7 +5,7 @@ internal import Configuration
 internal import LiveActivity
 internal import Terminal
 
-/// `carillon init`: everything that a cluster of one needs, so that a newcomer has two commands to the first phone.
+/// `carillon init`: writes the configuration, keys and tokens for a cluster of one.
 enum InitCommand {
     static let command = Command(
         "init", "Make a cluster of one, ready to run.",
@@ -40,7 +40,7 @@ enum InitCommand {
         if wishes.isEmpty, isAsked { wishes.ask(program.console) }
         let cluster = try wishes.cluster()
         let key = try wishes.readKey()
-        // What it writes is read as a node will read it, before anything is there.
+        // Parse the configuration as a node would before writing any file.
         let text = Array(cluster.configuration.utf8)
         switch Settings.parse(text, file: program.configPath, environment: [:]) {
         case .success: break
@@ -58,7 +58,7 @@ enum InitCommand {
     }
 }
 
-/// What somebody said of his app.
+/// The details of the user's app, from options or from prompts.
 struct Wishes {
     var bundleID: String?
     var keyFile: String?
@@ -80,7 +80,7 @@ struct Wishes {
         [bundleID, keyFile, keyID, teamID, app].allSatisfy { $0 == nil } && environment == nil
     }
 
-    /// Asks on the terminal; nothing at all means the simulator.
+    /// Prompts on the terminal; an empty bundle ID or key path selects the simulator.
     mutating func ask(_ console: Console) {
         func answer(_ question: String) -> String? {
             console.say(question)
@@ -97,7 +97,7 @@ struct Wishes {
         environment = isPublic?.lowercased().hasPrefix("y") == true ? .production : .sandbox
     }
 
-    /// A path as people type it or drag it onto a terminal: no shell has looked at it.
+    /// Removes quotes and expands `~/` in a typed or dragged path, since no shell has processed it.
     static func typed(_ path: String) -> String {
         var path = path[...]
         for quote in ["'", "\""] where path.count > 1 && path.hasPrefix(quote) && path.hasSuffix(quote) {
@@ -107,7 +107,7 @@ struct Wishes {
         return String(cString: home) + path.dropFirst()
     }
 
-    /// The cluster for that; throws when something is missing that only its owner knows.
+    /// The cluster for these details; throws when a value that APNs requires is missing.
     func cluster() throws(Fault) -> NewCluster {
         var cluster = NewCluster()
         if let bundleID { (cluster.bundleID, cluster.app) = (bundleID, NewCluster.appName(ofBundle: bundleID)) }
@@ -136,7 +136,7 @@ struct Wishes {
         guard String(decoding: bytes, as: UTF8.self).contains("BEGIN PRIVATE KEY") else {
             throw Fault(.badOptionValue, "this is no key in PEM, as Apple gives it", at: keyFile)
         }
-        // One of another kind is read, and signs nothing that APNs takes.
+        // Try signing: a key of another type is valid PEM but cannot sign provider tokens.
         guard (try? ProviderTokenSigner(file: keyFile).token(keyID: "", teamID: "")) != nil else {
             throw Fault(.badOptionValue, "this is no P-256 key, as Apple gives it", at: keyFile)
         }

@@ -16,7 +16,7 @@ struct InitPlace {
     private static let tokenMilliseconds: Int64 = 365 * 86_400_000
 
     let configuration: String
-    /// That of the configuration.
+    /// The directory of the configuration file.
     let directory: String
 
     init(configuration: String) {
@@ -29,7 +29,7 @@ struct InitPlace {
 
     private func keys(_ role: Certificate.Role) -> String { path("data/keys/\(role.rawValue)") }
 
-    /// What would have to be overwritten. Keys and a database without a configuration belong to somebody too.
+    /// Throws if anything would be overwritten, including keys or a database without a configuration.
     func checkThatNothingIsThere() throws(Fault) {
         let files = ["data/keys", "data/\(NewCluster.node)", NewCluster.tokenFile, NewCluster.passwordFile]
         for path in [configuration] + files.map(path) where access(path, F_OK) == 0 {
@@ -42,7 +42,7 @@ struct InitPlace {
         do throws(Fault) {
             return try writeAll(cluster, key)
         } catch {
-            // Nothing of it was there before, so what is there now is from here, also what was written in part.
+            // None of these paths existed before, so it is safe to remove them all, including partial files.
             LocalCluster.remove(path("data/keys"))
             for file in [configuration, path(NewCluster.tokenFile), path(NewCluster.passwordFile)] { unlink(file) }
             rmdir(path("data"))

@@ -3,12 +3,12 @@ internal import Configuration
 /// The cluster of one that `carillon init` makes. A plain value: it says what belongs into which file.
 struct NewCluster {
     static let node = "n1"
-    /// Whose token the caller's backend gets.
+    /// The producer whose token the user's backend gets.
     static let producer = "server"
-    /// Who looks at the console.
+    /// The reader whose token is the console's password.
     static let reader = "eyes"
     static let admin = "ops"
-    /// Where callers, people and probes find the node.
+    /// The address of the HTTP interface and the console.
     static let address = "http://127.0.0.1:7781"
 
     var app = "cricket"
@@ -24,7 +24,7 @@ struct NewCluster {
     static let tokenFile = "data/token"
     static let passwordFile = "data/console-password"
 
-    /// What an app may be called here: the last part of its bundle ID, as far as it goes.
+    /// Derives a valid app name from the last part of a bundle ID.
     static func appName(ofBundle bundleID: String) -> String {
         let last = bundleID.split(separator: ".").last ?? ""
         let name = last.lowercased().filter { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") }
@@ -38,7 +38,7 @@ struct NewCluster {
         return String(name.dropFirst(8).dropLast(3))
     }
 
-    /// Short, because somebody is to read it; `carillon config default` has every key.
+    /// The text of cluster.toml, kept short to be readable; `carillon config default` has every key.
     var configuration: String {
         let hint = environment == .sandbox ? "  # TestFlight and App Store: production" : ""
         return """

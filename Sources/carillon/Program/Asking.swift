@@ -7,16 +7,15 @@ internal import Messaging
 internal import Terminal
 internal import Wire
 
-/// As whom, where and how patiently a command asks.
+/// The endpoint, identity and timeout with which a command connects to nodes.
 struct Reach {
-    /// Instead of where the configuration says; nil: there.
+    /// Overrides the configured endpoint.
     var endpoint: String?
     /// Whose certificate; nil: the first admin's, or the first producer's.
     var user: String?
     /// How long an answer may take.
     var timeoutMilliseconds: Int64 = 5000
 
-    /// What holds when nothing is said.
     init() {}
 
     /// What the command line says; the command has `Program.askingOptions`.
@@ -80,7 +79,7 @@ extension Program {
         }
         let code = nack.known ?? refusal.fault.code
         var detail = nack.text
-        // The node's text already ends with what to do; the fault says it once.
+        // The node's text already ends with the advice, which the fault would print again.
         if detail.hasSuffix(code.action) { detail = String(detail.dropLast(code.action.count)).trimmed }
         if let retry = nack.retryMilliseconds { detail += " Retry in \(retry) ms." }
         return Fault(code, detail, at: nack.field)
@@ -115,7 +114,7 @@ extension Program {
                 addresses.append(.init(endpoint))
                 continue
             }
-            // A node whose key is being changed has one of two.
+            // During a key rotation the node may use either key, so try both.
             for key in try CertificateFiles(settings, .node, node.name).publicKeys() {
                 addresses.append(.init(endpoint, serverKey: key))
             }
@@ -123,7 +122,7 @@ extension Program {
         let own = settings.cluster.insecure ? nil : try certificate(settings, reach.user)
         var connection = CarillonClient.ProducerSettings(nodes: addresses, certificate: own)
         connection.answerMilliseconds = reach.timeoutMilliseconds
-        // Every node gets its turn within the time.
+        // Split the timeout so that every address is tried before it runs out.
         let turns = Int64(addresses.count) + 1
         if addresses.count > 1 { connection.connectMilliseconds = connection.answerMilliseconds / turns }
         connection.name = "carillon"
@@ -149,7 +148,8 @@ extension Program {
 }
 
 extension Program {
-    /// Readers stand in no section of the configuration: the named one, or all, if their secrets are here.
+    /// The named reader, or all readers, whose secret keys are readable. They are found by their files, because a
+    /// reader needs no section in the configuration.
     fileprivate func readers(_ settings: Settings, _ name: String?) -> [(KeySettings.Role, String)] {
         let list = try? AllowList([.reader: settings.keys.directory(of: .reader)])
         let names = name.map { [$0] } ?? list?.snapshot.byName.keys.sorted() ?? []
@@ -166,7 +166,7 @@ extension CertificateFiles {
 }
 
 extension NodeSettings {
-    /// Where a client connects; a node that listens on every interface and says no more is on this machine.
+    /// Where a client connects: the advertised endpoint, or loopback for a wildcard without `advertise_host`.
     var clientEndpoint: String {
         if let advertised = advertisedProducers { return advertised.description }
         return Endpoint(producers).map { $0.at("127.0.0.1").description } ?? producers

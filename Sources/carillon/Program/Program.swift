@@ -9,7 +9,7 @@ internal import Terminal
 struct Program {
     let environment: [String: String]
     let console: Console
-    /// What could not be written to standard output, if anything.
+    /// The error from writing to standard output, if any.
     private let loss: Lock<Fault?>
     /// Where the configuration is, or is to be.
     let configPath: String
@@ -25,7 +25,7 @@ struct Program {
         ) { fault in loss.withLock { $0 = fault } }
     }
 
-    /// How the process has to end: nothing went well when its output is not there.
+    /// The final exit status: success becomes a failure if the output could not be written.
     func end(_ status: ExitStatus) -> ExitStatus {
         guard status == .success, let loss = loss.withLock({ $0 }) else { return status }
         return console.fail(loss)
@@ -43,7 +43,8 @@ struct Program {
         }
     }
 
-    /// The same for commands that only ask nodes: a mistake elsewhere in the file must not hide how the cluster is.
+    /// Like `settings()`, but errors become warnings as long as the nodes can be read: a mistake elsewhere in the file
+    /// must not keep an operator from querying the cluster.
     func settingsToAsk() throws(Fault) -> Settings {
         guard case .failure(let problems) = load(), let readable = problems.readable, !readable.nodes.isEmpty else {
             return try settings()

@@ -45,6 +45,6 @@ enum Waiting {
         while !finished.withLock({ $0 }) { poller.wait(milliseconds: -1) { _ in done.clear() } }
     }
 
-    /// Lets a little time pass between two looks.
+    /// Blocks the calling thread, for use between polls.
     static func pause(milliseconds: Int32) { poll(nil, 0, milliseconds) }
 }
