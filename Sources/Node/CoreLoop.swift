@@ -11,7 +11,7 @@ internal import Storage
 internal import Telemetry
 internal import Wire
 
-/// The thread that owns every ZeroMQ socket and `NodeCore`. It handles messages, store commits and lane reports in
+/// The thread that owns the ZeroMQ ports and `NodeCore`. It handles messages, store commits and lane reports in
 /// turns, and blocks only to wait for more of them. Pipeline.swift shows one turn.
 actor CoreLoop {
     /// What the loop is doing.

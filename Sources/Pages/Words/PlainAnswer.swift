@@ -2,7 +2,7 @@ public import LiveActivity
 public import Overview
 internal import Wire
 
-/// What views of the console say, without markup: the command line says it in the same words.
+/// The console's answers as plain text, so that the command line uses the same wording.
 public enum PlainAnswer {
     /// Why a phone is wrong, from what the nodes have answered to `phone`.
     public static func why(_ text: String, _ nodes: [NodeAnswer]) -> (isWell: Bool, text: String, json: JSONValue) {
