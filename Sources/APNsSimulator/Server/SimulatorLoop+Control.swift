@@ -14,6 +14,7 @@ extension SimulatorLoop {
 
     func serveControl(_ number: UInt64) {
         guard control?.read(number) == true, control?.flush(number) == true else { return dropControl(number) }
+        updateInterest(number)
         executeLines(number)
     }
 

@@ -1,13 +1,17 @@
-/// What all nodes of a cluster have to say alike, because each of them may come to own any name.
+/// Hashes of the settings that must be equal on all nodes, because any node may come to own any name.
 extension Settings {
-    /// A mark for each such section, by its name in the file. Where the marks of two nodes differ, they treat the same
-    /// event differently. Paths, keys and limits are a node's own.
+    /// A hash for each such section, by its name in the file. Nodes whose hashes differ treat the same event
+    /// differently. Paths, keys and limits may differ between nodes and are left out.
     public var marks: [(section: String, mark: String)] {
-        apps.map { app in
-            let said = [app.bundleID, "\(app.environment)", app.teamID, "\(app.exclusiveChannels)"]
-            return ("app.\(app.name)", Self.mark([said, app.attributesTypes]))
+        let rights = producers.map { producer in
+            let scopes = [producer.apps, producer.prefixes, producer.devices, producer.starts]
+            return ("producer.\(producer.name)", Self.mark(scopes + [["\(producer.makesChannels)"]]))
         }
-            + producers.map { ("producer.\($0.name)", Self.mark([$0.apps, $0.prefixes, $0.devices, $0.starts])) }
+        return apps.map { app in
+            let said = [app.bundleID, "\(app.environment)", app.teamID, "\(app.exclusiveChannels)"]
+            return ("app.\(app.name)", Self.mark([said, app.attributesTypes, ["\(app.deleteChannelsAfterMilliseconds)"]]))
+        }
+            + rights
             + admins.map { ("admin.\($0.name)", Self.mark([$0.apps])) }
             + readers.map { ("reader.\($0.name)", Self.mark([["\($0.payloads)"]])) }
     }
