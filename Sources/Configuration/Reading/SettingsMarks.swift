@@ -9,7 +9,9 @@ extension Settings {
         }
         return apps.map { app in
             let said = [app.bundleID, "\(app.environment)", app.teamID, "\(app.exclusiveChannels)"]
-            return ("app.\(app.name)", Self.mark([said, app.attributesTypes, ["\(app.deleteChannelsAfterMilliseconds)"]]))
+            return (
+                "app.\(app.name)", Self.mark([said, app.attributesTypes, ["\(app.deleteChannelsAfterMilliseconds)"]])
+            )
         }
             + rights
             + admins.map { ("admin.\($0.name)", Self.mark([$0.apps])) }
