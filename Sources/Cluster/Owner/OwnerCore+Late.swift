@@ -56,7 +56,7 @@ extension OwnerCore {
 
     /// How many destinations have no outcome for the last offered event; all followers if no event is in flight.
     private func unservedCount(_ slot: Int) -> Int {
-        if let skipped = stragglers[slot]?.skippedCount { return skipped }
+        if let found = stragglers[slot], found.areOvertaken { return found.since.count }
         if let event = slots[slot].active.last(where: { $0.tally.offered > 0 }) { return Int(event.tally.outstanding) }
         let instance = slots[slot].instance
         return slots[slot].groups.first { $0.instance == instance }?.destinations.count ?? 0
@@ -65,7 +65,7 @@ extension OwnerCore {
     /// The latest reason why a state of the name was deferred or refused; empty if APNs has accepted one since.
     private func obstacle(_ slot: Int) -> String {
         if let event = slots[slot].deferredEvent { return event.deferral }
-        if let straggler = stragglers[slot] { return straggler.reason }
+        if let reason = stragglers[slot]?.reason { return reason }
         for event in slots[slot].recent.entries.reversed() {
             if case .failed(let reason) = event.outcome { return reason }
             if event.outcome == .apnsAccepted { break }

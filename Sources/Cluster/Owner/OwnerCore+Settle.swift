@@ -13,7 +13,7 @@ extension OwnerCore {
             counters.reportsUnmatched += 1
             return
         }
-        watchStraggler(report, slot, now: now)
+        watchStragglers(report, slot, now: now)
         var report = report
         // The destination still lacks the record. Reporting it as stale resends it as a new version.
         if isOutlived(report, slot) { report.outcome = .stale }
@@ -171,7 +171,7 @@ extension OwnerCore {
         // An older event was settled while the newest is pending, so measure the delay from the newest.
         if newest != event.sequence, slots[slot].recent.isPending(newest) {
             noteUnsent(slot, since: slots[slot].acceptedHereAt ?? since)
-            keepLateForStraggler(slot, after: event)
+            keepLateForStragglers(slot, after: event)
         } else if !stragglers.isEmpty {
             stragglers[slot] = nil
         }

@@ -97,7 +97,7 @@ public struct OwnerCore: Sendable {
     var leapt: Set<Int> = []
     /// Names whose devices lack a state that is not sent again.
     var misses: [Int: Miss] = [:]
-    var stragglers: [Int: Straggler] = [:]
+    var stragglers: [Int: Stragglers] = [:]
     /// The slot that was put into `misses` last.
     var latestMiss = 0
     /// The time of the last input, in milliseconds since 1970. Misses are dated by it.

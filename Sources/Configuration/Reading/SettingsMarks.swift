@@ -3,15 +3,15 @@ extension Settings {
     /// A hash for each such section, by its name in the file. Nodes whose hashes differ treat the same event
     /// differently. Paths, keys and limits may differ between nodes and are left out.
     public var marks: [(section: String, mark: String)] {
+        // Settings that older versions did not hash count only when they are set, so that those versions agree.
         let rights = producers.map { producer in
             let scopes = [producer.apps, producer.prefixes, producer.devices, producer.starts]
-            return ("producer.\(producer.name)", Self.mark(scopes + [["\(producer.makesChannels)"]]))
+            return ("producer.\(producer.name)", Self.mark(scopes + (producer.makesChannels ? [["true"]] : [])))
         }
         return apps.map { app in
-            let said = [app.bundleID, "\(app.environment)", app.teamID, "\(app.exclusiveChannels)"]
-            return (
-                "app.\(app.name)", Self.mark([said, app.attributesTypes, ["\(app.deleteChannelsAfterMilliseconds)"]])
-            )
+            var said = [app.bundleID, "\(app.environment)", app.teamID, "\(app.exclusiveChannels)"]
+            if app.deleteChannelsAfterMilliseconds > 0 { said.append("\(app.deleteChannelsAfterMilliseconds)") }
+            return ("app.\(app.name)", Self.mark([said, app.attributesTypes]))
         }
             + rights
             + admins.map { ("admin.\($0.name)", Self.mark([$0.apps])) }

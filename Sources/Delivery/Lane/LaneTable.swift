@@ -254,7 +254,9 @@ public struct LaneTable: Sendable {
         slots[slot].failures = min(slots[slot].failures + 1, 64)
         let wait = pace.delay(failures: slots[slot].failures, random: &random)
         if let asked = verdict.answer.waitMilliseconds {
-            return sleep(slot, milliseconds: max(wait, asked), .asked, now)
+            // Nothing ends this rest early, so after anything but a 429 our own back-off must not make it long.
+            let own = verdict.answer.status == 429 ? wait : min(wait, settings.newsWaitMilliseconds)
+            return sleep(slot, milliseconds: max(own, asked), .asked, now)
         }
         switch verdict.reaction {
         case .configuration: sleep(slot, milliseconds: wait, .refusal, now)

@@ -33,8 +33,10 @@ import Wire
         for token in ["served", "waiting"] { driver.register(token) }
         var last = driver.publishDurably(CoreDriver.event("first")).offers[0].item
         for id in ["a", "b", "c", "d"] {
+            for token in ["served", "waiting"] {
+                driver.report(last, CoreDriver.token(token), .deferred(reason: "InternalServerError"))
+            }
             driver.report(last, CoreDriver.token("served"), .accepted)
-            driver.report(last, CoreDriver.token("waiting"), .deferred(reason: "InternalServerError"))
             driver.wait(milliseconds: 5_000)
             let next = driver.publishDurably(CoreDriver.event(id)).offers[0].item
             driver.report(last, CoreDriver.token("waiting"), .superseded)
