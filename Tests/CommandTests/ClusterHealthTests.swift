@@ -99,6 +99,18 @@ import Testing
         #expect(!alike.troubles.contains { $0.code == .configurationsDiffer })
     }
 
+    @Test func oneCauseOnManyNodesIsToldOnce() {
+        let troubles: [Trouble] = [
+            Trouble(.restartNeeded, about: "n1", "n1 waits for a"),
+            Trouble(.restartNeeded, about: "n2", "n2 waits for b"),
+            Trouble(.restartNeeded, about: "n3", "n3 waits for a"),
+        ]
+        let expected: [String] = [
+            "  - warning: n1, n3: each waits for a", "  - warning: n2 waits for b", "    \(Code.restartNeeded.action)",
+        ]
+        #expect(ClusterText.lines(troubles) == expected)
+    }
+
     /// `carillon status --node`.
     @Test func oneNodeIsWellWhenItFindsNothingUnhealthy() {
         let well = SampleAnswers.status(of: "n1")

@@ -127,7 +127,8 @@ extension SimulatorState.Shown {
         offline = value.count("offline")
         ended = value.count("ended")
         currentOnline = value.count("current_online")
-        newestState = value["newest_state"].flatMap { $0 == .null ? nil : $0 }
+        // A plain `nil` would become `JSONValue.null` here.
+        newestState = value["newest_state"].flatMap { $0 == JSONValue.null ? Optional<JSONValue>.none : $0 }
         groups = (value["groups"]?.array ?? []).map { group in
             Group(
                 stampSeconds: group["stamp"]?.integer, online: group.count("online"), offline: group.count("offline"),

@@ -165,9 +165,13 @@ extension Coordinator {
         named name: String, acceptsLoss: Bool, state: ClusterState, view: [MemberRow], now: Moment,
         into effects: inout [CoordinatorEffect]
     ) -> Fault? {
-        guard let node = state.member(named: name)?.member.id else { return Fault(.unknownMember, name) }
+        guard let node = state.member(named: name)?.member.id else {
+            return Fault(.unknownMember, "\(name) is not a member of the cluster")
+        }
         let situation = situation(state, view, now.bootMilliseconds)
-        guard node != me, !situation.isAlive(node), situation.hasLapsed(node) else { return Fault(.memberLives, name) }
+        guard node != me, !situation.isAlive(node), situation.hasLapsed(node) else {
+            return Fault(.memberLives, "\(name) still answers, or did some seconds ago")
+        }
         let needed = stuckShards(state: state, view: view, now: now).count { $0.missing.contains(node) }
         guard needed == 0 || acceptsLoss else {
             return Fault(.memberNeeded, "\(needed) shards wait for copies that \(name) may have")

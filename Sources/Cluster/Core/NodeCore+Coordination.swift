@@ -182,6 +182,11 @@ extension NodeCore {
 
     // MARK: Routing
 
+    /// The refusal of a removed node. Its code is retryable, because another node will take the same request.
+    private static var afterRemoval: Routing {
+        .nowhere(Fault(.shardMoves, "this node was removed from its cluster; use another node"))
+    }
+
     /// The shard of a key; nil while the node belongs to no cluster.
     public func shard(of key: Key) -> UInt16? {
         guard let seed = charter?.shardSeed, seed.count == 2 else { return nil }
@@ -190,12 +195,16 @@ extension NodeCore {
 
     /// Where to send a request about a key.
     public func route(_ key: Key, now: Moment) -> Routing {
+        guard !isRemoved else { return Self.afterRemoval }
         guard let shard = shard(of: key) else { return .nowhere(Fault(.shardMoves, "the node has no cluster yet")) }
         return route(shard: shard, now: now)
     }
 
     /// Where to send a request about the tokens of devices: to the registry's owner.
-    public func routeRegistry(now: Moment) -> Routing { route(shard: Shard.registry, now: now) }
+    public func routeRegistry(now: Moment) -> Routing {
+        guard !isRemoved else { return Self.afterRemoval }
+        return route(shard: Shard.registry, now: now)
+    }
 
     private func route(shard: UInt16, now: Moment) -> Routing {
         guard let owner = placedOwner(of: shard) else {
@@ -221,6 +230,7 @@ extension NodeCore {
 
     /// Where to send a request for the coordinator, such as one about channels.
     public func routeCoordinator() -> Routing {
+        guard !isRemoved else { return Self.afterRemoval }
         if isCoordinator { return .here }
         guard let leader = coordinatorID, leader != id else {
             return .nowhere(Fault(.noCoordinator))

@@ -1,5 +1,6 @@
 internal import API
 internal import APNs
+internal import Cluster
 internal import Codes
 internal import Delivery
 internal import Gateway
@@ -20,7 +21,7 @@ extension CoreLoop {
                 // While the node shuts down, stopped sending loops are not a liveness failure.
                 let isLive = phase != .running || apns.loopsTurn(nowMilliseconds: now.bootMilliseconds)
                 // Readiness must not depend on peers. Requests that come before `opens` are kept until then.
-                let isReady = phase == .running
+                let isReady = phase == .running && !core.isRemoved
                 web.answers.post(.pulse(number: number, isReady: isReady, isLive: isLive))
             case .endingTokens(let tokens): web.endingTokens = tokens
             case .status(let number):

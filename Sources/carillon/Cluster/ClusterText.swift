@@ -41,12 +41,39 @@ struct ClusterText {
         return answers.count > 1 && !isSingle ? lines + [health.stops.text] : lines
     }
 
-    /// What is wrong and what to do, warnings last.
+    /// What is wrong and what to do, warnings last. Troubles of one kind stand together and share their advice.
     static func lines(_ troubles: [Trouble]) -> [String] {
-        [false, true].flatMap { isWarning in
-            troubles.filter { $0.code.isUnhealthy != isWarning }.flatMap { trouble in
-                ["  - \(isWarning ? "warning: " : "")\(trouble.text)", "    \(trouble.code.action)"]
+        var codes: [Code] = []
+        for trouble in troubles where !codes.contains(trouble.code) { codes.append(trouble.code) }
+        let warnings: [Code] = codes.filter { !$0.isUnhealthy }
+        let sorted: [Code] = codes.filter { $0.isUnhealthy } + warnings
+        var lines: [String] = []
+        for code in sorted {
+            let mark: String = code.isUnhealthy ? "  - " : "  - warning: "
+            let alike: [Trouble] = troubles.filter { $0.code == code }
+            for sentence in sentences(alike) { lines.append(mark + sentence) }
+            lines.append("    \(code.action)")
+        }
+        return lines
+    }
+
+    /// The texts of troubles. Those that differ only in the name they begin with become one sentence.
+    private static func sentences(_ troubles: [Trouble]) -> [String] {
+        var groups: [(names: [String], rest: String)] = []
+        for trouble in troubles {
+            let name = String(trouble.text.prefix { $0 != " " })
+            let rest = String(trouble.text.dropFirst(name.count))
+            if name != trouble.about {
+                groups.append((names: [], rest: trouble.text))
+            } else if let index = groups.firstIndex(where: { $0.rest == rest }) {
+                groups[index].names.append(name)
+            } else {
+                groups.append((names: [name], rest: rest))
             }
+        }
+        return groups.map { group -> String in
+            let names: String = group.names.joined(separator: ", ")
+            return group.names.count > 1 ? "\(names): each\(group.rest)" : names + group.rest
         }
     }
 

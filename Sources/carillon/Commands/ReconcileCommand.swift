@@ -13,7 +13,8 @@ enum ReconcileCommand {
             another. "unknown": APNs has it, and no name here does: it belongs to another system, or is left over from \
             a create whose answer was lost. "former": a name here had it before, and devices may follow it; if both \
             live, it gets every event. It goes with its name. Changes nothing unless channels are named with \
-            --delete, and never deletes one that a name here has or had.
+            --delete, and never deletes one that a name here has or had. After a backup was restored, an "unknown" \
+            channel may be one that was made since and that phones follow: keep it, and see channel restore.
             """,
         options: [
             ChannelCommands.app,
@@ -32,6 +33,10 @@ enum ReconcileCommand {
         let unwanted = invocation.all("delete")
         guard unwanted.isEmpty else { return try delete(unwanted, app, program, invocation) }
         let found = try program.ask(invocation) { client throws(Refusal) in try await client.reconcile(app: app) }
+        if found.differences.isEmpty, program.console.format != .json {
+            program.console.write("APNs and the cluster agree about the channels of \(Printable.text(app)).\n")
+            return .success
+        }
         program.console.show(
             ChannelCommands.table(found.differences),
             json: [

@@ -105,10 +105,11 @@ struct ShownLines {
             state.channels.map { ("that follow channel \($0.id)", $0.app, $0.shown) }
             + state.tokensByApp.map { ("with tokens", $0.app, $0.shown) }
         return places.compactMap { place, app, shown in
-            guard let content = shown.newestState, let newest = shown.groups.first else { return nil }
+            guard let newest = shown.groups.first else { return nil }
             let count = newest.online + newest.offline + newest.ended
             let end = shown.ended > 0 ? ", and \(shown.ended) ended" : ""
-            let line = "\(count) \(count == 1 ? "phone shows" : "phones show") \(content.line)\(end)"
+            let text: String = shown.newestState?.line ?? "nothing yet"
+            let line = "\(count) \(count == 1 ? "phone shows" : "phones show") \(text)\(end)"
             guard known.updateValue(line, forKey: "\(app) \(place)") != line else { return nil }
             return "\(line) (\(app), \(place))"
         }

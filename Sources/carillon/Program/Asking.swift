@@ -81,7 +81,11 @@ extension Program {
         var detail = nack.text
         // The node's text already ends with the advice, which the fault would print again.
         if detail.hasSuffix(code.action) { detail = String(detail.dropLast(code.action.count)).trimmed }
-        if let retry = nack.retryMilliseconds { detail += " Retry in \(retry) ms." }
+        if let retry = nack.retryMilliseconds {
+            if detail.isEmpty { detail = code.meaning }
+            if detail.hasSuffix(".") { detail.removeLast() }
+            detail += "; retry in \(retry) ms"
+        }
         return Fault(code, detail, at: nack.field)
     }
 

@@ -33,6 +33,8 @@ import Wire
         var world = settled(nodes: 3)
         #expect(world.remove("n2")?.code == .memberLives)
         #expect(world.remove("n9")?.code == .unknownMember)
+        #expect(world.remove("n2")?.detail == "n2 still answers, or did some seconds ago")
+        #expect(world.remove("n9")?.detail == "n9 is not a member of the cluster")
         world.kill(three)
         world.run(milliseconds: 300)
         #expect(world.remove("n3")?.code == .memberLives, "its lease may still run")

@@ -1,3 +1,4 @@
+import Codes
 import Testing
 
 @testable import Cluster
@@ -34,6 +35,20 @@ import Testing
         var net = cluster()
         let lead = try coordinator(net)
         try leave(&net, lead == "n3" ? "n2" : "n3")
+    }
+
+    @Test func aRemovedNodeSendsCallersElsewhere() throws {
+        var net = cluster()
+        let name = try coordinator(net) == "n3" ? "n2" : "n3"
+        net.give(name, .drain(isFinal: true))
+        let hasEnded = net.until(50_000) { $0.drained.contains(name) }
+        net.kill(name)
+        net.start(name)
+        let knows = net.until(30_000) { $0.nodes[name]?.core.isRemoved == true }
+        #expect(hasEnded && knows)
+        let refusal = Routing.nowhere(Fault(.shardMoves, "this node was removed from its cluster; use another node"))
+        let routing = net.nodes[name]?.core.routeCoordinator()
+        #expect(routing == refusal)
     }
 
     @Test func aCoordinatorHandsOverTheLeadFirst() throws {
