@@ -2,10 +2,15 @@
 public enum ShellWord {
     /// One word of a POSIX shell that means `text`, whoever has written it: names and IDs come from producers.
     public static func quoted(_ text: String) -> String {
-        let isPlain = !text.isEmpty && text.utf8.allSatisfy(isPlain)
-        return isPlain
-            ? text
-            : "'" + text.split(separator: "'", omittingEmptySubsequences: false).joined(separator: #"'\''"#) + "'"
+        if !text.isEmpty, text.utf8.allSatisfy(isPlain) { return text }
+        // A shell reads bytes. To Swift, a quote followed by a combining mark is another character.
+        let bytes = text.utf8.flatMap { $0 == UInt8(ascii: "'") ? Array(#"'\''"#.utf8) : [$0] }
+        return "'" + String(decoding: bytes, as: UTF8.self) + "'"
+    }
+
+    /// The last argument of a command, quoted, and behind `--` if it would be taken for an option.
+    public static func argument(_ text: String) -> String {
+        (text.utf8.first == UInt8(ascii: "-") ? "-- " : "") + quoted(text)
     }
 
     private static func isPlain(_ byte: UInt8) -> Bool {

@@ -109,17 +109,24 @@ public struct ClusterHealth: Sendable {
 
     /// Adds node names to an APNs trouble that only some nodes report. Each node has its own network path and key file,
     /// so the cause is probably on those nodes.
+    /// Where a trouble counts names or tokens, says whose count it is.
     private mutating func nameTellers(_ answers: [NodeAnswer]) {
-        let documents = answers.compactMap { answer in answer.document.map { (answer.name, $0) } }
-        for (index, trouble) in troubles.enumerated() where trouble.code == .apnsServesNothing {
-            let tellers = documents.filter { _, document in
-                Self.troubles(toldBy: document).contains { $0.code == trouble.code && $0.about == trouble.about }
+        let told = answers.compactMap { answer in answer.document.map { (answer.name, Self.troubles(toldBy: $0)) } }
+        for (index, trouble) in troubles.enumerated() {
+            let names = told.filter { $0.1.contains { $0.code == trouble.code && $0.about == trouble.about } }.map(\.0)
+            let place: String
+            if trouble.code == .apnsServesNothing, names.count < told.count {
+                place = "on \(names.joined(separator: ", "))"
+            } else if Self.countedByEachNode.contains(trouble.code), names.count > 1 {
+                place = "on \(names[0]), and more on \(names.dropFirst().joined(separator: ", "))"
+            } else {
+                continue
             }
-            guard tellers.count < documents.count else { continue }
-            let names = tellers.map(\.0).joined(separator: ", ")
-            troubles[index] = Trouble(trouble.code, about: trouble.about, "\(trouble.text) (on \(names))")
+            troubles[index] = Trouble(trouble.code, about: trouble.about, "\(trouble.text) (\(place))")
         }
     }
+
+    private static let countedByEachNode: [Code] = [.statesLate, .destinationsLate, .budgetShort, .tokensDied]
 
     /// The troubles listed in one node's status document.
     public static func troubles(toldBy document: JSONValue) -> [Trouble] {

@@ -98,7 +98,7 @@ public struct Page: Sendable {
             let page = NowPage(known)
             return Frame(known, .now, title: page.verdict.word, command: "carillon status").answer(page.body)
         case .names(let text, _):
-            let command = text.isEmpty ? "carillon names" : "carillon names \(ShellWord.quoted(text))"
+            let command = text.isEmpty ? "carillon names" : "carillon names \(ShellWord.argument(text))"
             return Frame(known, .names, title: "Names", command: command)
                 .answer(NamesPage(known, text: text).body)
         case .name(let target, let time, let text, let after):
@@ -107,7 +107,7 @@ public struct Page: Sendable {
             let page = WhyPage(known, text: text)
             return Frame(known, .why, title: "Why is this phone wrong?", command: page.command).answer(page.body)
         case .event(let id):
-            return Frame(known, .names, title: "Event \(id)", command: "carillon trace \(ShellWord.quoted("\(id)"))")
+            return Frame(known, .names, title: "Event \(id)", command: "carillon trace \(ShellWord.argument("\(id)"))")
                 .answer(
                     EventPage(known, id).body)
         case .apns:

@@ -50,6 +50,8 @@ import Testing
         #expect(ShellWord.quoted("match/7") == "match/7")
         #expect(ShellWord.quoted("evil/1 ;touch /tmp/owned; #") == "'evil/1 ;touch /tmp/owned; #'")
         #expect(ShellWord.quoted("$(touch${IFS}x)") == "'$(touch${IFS}x)'")
+        #expect(Array(ShellWord.quoted("'\u{301};x").utf8) == Array("''\\''\u{301};x'".utf8))
+        #expect(ShellWord.argument("--config=x") == "-- --config=x")
         #expect(ShellWord.quoted("it's") == #"'it'\''s'"# && ShellWord.quoted("") == "''")
     }
 }

@@ -97,4 +97,7 @@ final class RawHTTP {
 
     /// What has come and was not forgotten.
     var text: String { String(decoding: received, as: UTF8.self) }
+
+    /// Closes the sending side; answers can still be read.
+    func hangUp() { shutdown(descriptor, Int32(SHUT_WR)) }
 }

@@ -356,6 +356,16 @@ import Wire
         #expect(client.text.contains("text/event-stream"))
     }
 
+    @Test func aQuietStreamEndsWhenItsClientHangsUp() throws {
+        let world = try World()
+        defer { world.end() }
+        let client = try world.client()
+        client.request("GET", "/v1/receipts")
+        #expect(client.read { $0.contains(": receipts") })
+        client.hangUp()
+        #expect(client.read { $0.hasSuffix("\r\n0\r\n\r\n") })
+    }
+
     @Test func probesAskTheCore() throws {
         let world = try World()
         defer { world.end() }

@@ -84,34 +84,23 @@ final class AppContext: Sendable {
         return contexts
     }
 
-    private struct SigningKey: Hashable {
-        var keyID: String
-        var teamID: String
-    }
-
-    /// Reads every app's key. A source in `former` with the same key is reused, because APNs limits token renewals.
+    /// Reads every app's key. Apps with the same key share a source, also one of `former`, because APNs limits token
+    /// renewals.
     static func sources(
         _ settings: APNsSettings, _ reporter: Reporter, former: [ProviderTokenSource] = []
     ) throws(Fault) -> [ProviderTokenSource] {
-        var known: [SigningKey: ProviderTokenSource] = [:]
         var sources: [ProviderTokenSource] = []
         for (index, app) in settings.apps.enumerated() {
-            let identity = SigningKey(keyID: app.keyID, teamID: app.teamID)
-            if let source = known[identity] {
-                sources.append(source)
-                continue
-            }
             let number = UInt16(index)
             let key = try ProviderKey.load(path: app.keyFile)
             if let exposure = key.exposure { reporter.raise(.keyFile, .warning, exposure, app: number) }
             let signer = ProviderTokenSigner(key: key, keyID: app.keyID, teamID: app.teamID)
             let source =
-                former.first { $0.signer.isSame(as: signer) }
+                (sources + former).first { $0.signer.isSame(as: signer) }
                 ?? ProviderTokenSource(
                     signer: signer, keyFile: app.keyFile, renewAfterMilliseconds: settings.tokenRenewalMilliseconds,
                     after: former.map(\.generation).max() ?? 0
                 ) { reporter.raise(.token, .error, $0, app: number) }
-            known[identity] = source
             sources.append(source)
         }
         return sources

@@ -18,6 +18,10 @@ struct ClockWatch: Sendable {
     /// How long to wait for more clocks when unproven clocks disagree without a majority, in milliseconds.
     private static let patienceMilliseconds: Int64 = 5_000
 
+    /// The largest disagreement that is then settled by a guess, in milliseconds. A wrong guess about a larger one
+    /// would leave stamps far ahead, so no node gets a lease until another clock is known or one is set.
+    private static let guessMillisecondsMax: Int64 = 60_000
+
     /// Reported times are clamped to this, so that sums cannot overflow.
     private static let wallMost: Int64 = 1 << 60
 
@@ -65,7 +69,7 @@ struct ClockWatch: Sendable {
 
     /// The median of the largest group of clocks that agree. Ties go to the group with more proven clocks, then to the
     /// one with this node's clock. If that group has neither a proven clock nor a majority, the result is nil until
-    /// `patienceMilliseconds` have passed.
+    /// `patienceMilliseconds` have passed, and for good if they are far apart.
     private func median(now: Int64) -> Int64? {
         let sorted = clocks.sorted { $0.value.milliseconds < $1.value.milliseconds }
         var best = (first: 0, count: 0, proven: 0, isOwn: false)
@@ -84,7 +88,9 @@ struct ClockWatch: Sendable {
             else { continue }
             best = group
         }
-        guard best.proven > 0 || best.count * 2 > sorted.count || isPatienceOver(now) else { return nil }
+        let spread = (sorted.last?.value.milliseconds ?? 0) - (sorted.first?.value.milliseconds ?? 0)
+        let mayGuess = isPatienceOver(now) && spread <= Self.guessMillisecondsMax
+        guard best.proven > 0 || best.count * 2 > sorted.count || mayGuess else { return nil }
         return sorted[best.first + best.count / 2].value.milliseconds
     }
 

@@ -32,7 +32,10 @@ extension NodeCore {
             membership?.describe({ $0.mark = marked.mark }, now: now)
         }
         guard boot >= markAt else { return }
-        markAt = boot + settings.markMilliseconds
+        // While a voter is away, an old copy of this directory and that voter's would make a majority that lacks
+        // acknowledged states. So the directory is marked when it goes, and then often.
+        let isShort = voters.contains { member($0)?.state != .alive }
+        markAt = boot + (isShort ? min(settings.markMilliseconds, 5_000) : settings.markMilliseconds)
         record?.mark()
         writeRecord()
         if let mark = record?.kept.counter { marked = (disk.openBatch, mark) }

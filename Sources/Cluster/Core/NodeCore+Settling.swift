@@ -63,7 +63,9 @@ extension NodeCore {
     }
 
     private mutating func changed(_ row: MemberRow, _ before: MemberState?, now: Moment) {
-        guard row.member.id != record?.id, row.state == .alive else { return }
+        guard row.member.id != record?.id else { return }
+        if row.state == .dead || row.state == .left, directory.isDone, markAt != .max { markAt = now.bootMilliseconds }
+        guard row.state == .alive else { return }
         directory.hurry()
         shards?.peerChanged(
             row.member.id, generation: row.member.incarnation.generation, now: now.bootMilliseconds)

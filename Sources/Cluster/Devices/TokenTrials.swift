@@ -50,6 +50,8 @@ struct TokenTrials: Sendable {
     /// Deaths since APNs has served a token, however slowly they come.
     private var deathsInARow = 0
     private var manyDiedAt: Int64?
+    /// Tokens on trial that were refused since APNs has served any token.
+    private var refusedInARow = 0
 
     // MARK: Refused tokens
 
@@ -73,6 +75,7 @@ struct TokenTrials: Sendable {
     mutating func tried(isTaken: Bool, now: Int64) -> Bool {
         guard isTaken else {
             refused += 1
+            refusedInARow += 1
             return false
         }
         taken += 1
@@ -138,6 +141,9 @@ struct TokenTrials: Sendable {
     /// Whether most tokens that were sent to died lately.
     func haveManyDied(now: Int64) -> Bool { manyDiedAt.map { now - $0 < Self.deadMilliseconds } ?? false }
 
+    /// Whether APNs refuses the scouts and serves no other token. This shows a new owner that a mass refusal goes on.
+    var areAllScoutsRefused: Bool { refusedInARow >= Self.scouts }
+
     /// Records that APNs reported a served update token dead, or refused a device token.
     mutating func died(_ destination: Destination, now: Int64) {
         if deathsSince == nil { (deathsSince, deaths, served, latest) = (now, 0, 0, []) }
@@ -149,7 +155,7 @@ struct TokenTrials: Sendable {
 
     /// APNs has served a token.
     mutating func noteServed(now: Int64) {
-        deathsInARow = 0
+        (deathsInARow, refusedInARow) = (0, 0)
         if let since = deathsSince, now - since < Self.countMilliseconds { served += 1 }
     }
 

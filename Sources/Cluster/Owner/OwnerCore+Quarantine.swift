@@ -225,7 +225,8 @@ extension OwnerCore {
 
     /// How many dead tokens of an app are kept because most died at once; 0 if that has not happened recently.
     public func tokensDoubted(app: UInt16, now: Moment) -> Int {
-        guard trials[app]?.haveManyDied(now: now.bootMilliseconds) == true else { return 0 }
-        return deadKept[app] ?? 0
+        guard let trials = trials[app], let kept = deadKept[app] else { return 0 }
+        let goesOn = trials.areAllScoutsRefused && kept >= TokenTrials.deathsMin
+        return goesOn || trials.haveManyDied(now: now.bootMilliseconds) ? kept : 0
     }
 }

@@ -150,7 +150,7 @@ extension CoreLoop {
             fact.startsDoubted = core.owner.startTokensDoubted(app: UInt16(truncatingIfNeeded: index), now: now)
             guard let late = late.first(where: { Int($0.app) == index }) else { return fact }
             (fact.late, fact.lateChannels, fact.waiting) = (late.names, late.channels, late.waiting)
-            fact.lateDestinations = late.destinations
+            (fact.lateDestinations, fact.tokens) = (late.destinations, core.owner.tokenCount)
             fact.delay = late.delay
             fact.first = (late.example.name, late.milliseconds, late.reason)
             return fact

@@ -56,6 +56,8 @@ struct NodeFacts {
         var lateChannels = 0
         /// The destinations that wait for the late names.
         var lateDestinations = 0
+        /// How many update tokens the node serves, of all apps.
+        var tokens = Int.max
         /// Of these, names that wait for their turn by the budgets.
         var waiting = 0
         /// The first of them, for how long, in milliseconds, and what kept it last; empty: nobody knows.

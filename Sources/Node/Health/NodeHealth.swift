@@ -348,6 +348,7 @@ struct NodeHealth {
         guard app.late > app.missing.channels || app.missing.milliseconds <= lateMilliseconds else { return nil }
         if app.waiting * 2 > app.late { return .budgetShort }
         guard max(app.late, app.lateDestinations) <= fewDestinationsMax else { return .statesLate }
+        if app.lateDestinations > max(3, app.tokens / 2) { return .statesLate }
         return app.lateChannels == 0 && app.late <= max(3, app.keys / 20) ? .destinationsLate : .statesLate
     }
 

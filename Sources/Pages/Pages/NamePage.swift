@@ -23,8 +23,8 @@ struct NamePage {
 
     private var command: String {
         let (app, name) = (ShellWord.quoted(target.name.app), ShellWord.quoted(target.name.name))
-        return target.name.kind == .channel
-            ? "carillon get --app \(app) --channel \(name)" : "carillon activity show \(name) --app \(app)"
+        if target.name.kind == .channel { return "carillon get --app \(app) --channel \(name)" }
+        return "carillon activity show --app \(app) \(ShellWord.argument(target.name.name))"
     }
 
     var answer: HTTPAnswer {

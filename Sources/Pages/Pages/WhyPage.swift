@@ -40,7 +40,7 @@ struct WhyPage {
     /// The search text, unless it is a push token: people share pages and screenshots.
     private var shown: String { (PushToken(text)?.digits.count ?? 0) >= 32 ? "" : text }
 
-    var command: String { "carillon why " + (shown.isEmpty ? "TOKEN" : ShellWord.quoted(shown)) }
+    var command: String { "carillon why " + (shown.isEmpty ? "TOKEN" : ShellWord.argument(shown)) }
 
     var body: HTML {
         """

@@ -29,6 +29,12 @@ final class HTTPConnection {
         deadline = .max
     }
 
+    /// Whether the client has closed its side.
+    var hasHungUp: Bool {
+        var watched = pollfd(fd: descriptor, events: Int16(EPOLLRDHUP.rawValue), revents: 0)
+        return poll(&watched, 1, 0) == 1
+    }
+
     /// The client's address, without a port.
     lazy var address: String = {
         var storage = sockaddr_storage()

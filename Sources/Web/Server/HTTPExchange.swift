@@ -106,6 +106,10 @@ public final class HTTPExchange {
         }
         // A client that sends `Expect` waits before sending its body, so it can be refused at once.
         if let refusal, field("expect") != nil { return send(refusal) }
+        // A body of this length would not be read to its end.
+        if let refusal, case .bytes(let count) = length, count > Self.unwantedBytesMax + bytesMax {
+            return send(refusal)
+        }
         return true
     }
 

@@ -159,6 +159,10 @@ public final class HTTPServer {
     /// Cuts connections past their deadline and stops unused former servers. Call it about once a second.
     public func look(now bootMilliseconds: Int64) {
         for connection in connections.values where connection.deadline < bootMilliseconds { connection.cut() }
+        // The library does not watch a suspended connection, and a stream without a client would keep its place.
+        for connection in connections.values {
+            if let stream = connection.exchange?.stream, connection.hasHungUp { stream.end() }
+        }
         former.removeAll { old in
             guard crl_http_connection_count(old) == 0 else { return false }
             poller.remove(crl_http_poll_descriptor(old))

@@ -47,8 +47,10 @@ import Wire
         _ = bench.ask(1, isProven: false)
         #expect(bench.ask(2, ahead: Self.hour, isProven: false) == .unknown)
         bench.now += 5_000
+        #expect(bench.ask(1, isProven: false) == .unknown, "an hour is too much for a guess")
+        #expect(bench.ask(2, ahead: 30_000, isProven: false) == .off(30_000))
         #expect(bench.ask(1, isProven: false) == .right)
-        #expect(bench.ask(2, ahead: Self.hour, isProven: false) == .off(Self.hour))
+        #expect(bench.ask(2, ahead: Self.hour, isProven: false) == .unknown)
         #expect(bench.ask(3, ahead: Self.hour, isProven: false) == .right)
         #expect(bench.ask(1, isProven: false) == .off(-Self.hour))
     }

@@ -97,10 +97,13 @@ import Wire
     /// Either peer may be the first to answer the late node.
     @Test(arguments: [("n1", "n2"), ("n2", "n1")])
     func aPeerThatIsMerelyBehindDoesNotOverruleOneThatKnowsOfTwoHistories(restored: String, behind: String) throws {
-        var net = whole()
+        // The copy is younger than the usual time between two marks.
+        var net = NodeNet(["n1", "n2", "n3"], markMilliseconds: 600_000)
+        #expect(net.until(30_000) { net in net.up.allSatisfy { net.maySend($0) } })
+        net.advance(2_000)
         net.kill(behind)
         let old = net.nodes[restored]!.disk
-        net.advance(8_000)
+        net.advance(15_000)
         for name in net.up { net.kill(name) }
         net.start(restored, from: old)
         net.start(behind)

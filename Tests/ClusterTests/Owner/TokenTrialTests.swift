@@ -140,6 +140,16 @@ import Wire
         #expect(driver.core.owner.tokenCount == 10 && driver.core.owner.deadKeptCount == 0)
     }
 
+    @Test func aMassRefusalThatGoesOnIsStillToldAfterARestart() {
+        var driver = phones()
+        _ = send("a", &driver) { _ in .accepted }
+        _ = send("b", &driver, Self.dead)
+        driver.wait(milliseconds: 1_000)
+        driver.restart()
+        _ = pass(seconds: 15, &driver, Self.dead)
+        #expect(driver.core.owner.tokensDoubted(app: 0, now: driver.now) == 10)
+    }
+
     @Test func tokensThatStayDeadAreForgotten() {
         var driver = phones()
         _ = send("a", &driver) { _ in .accepted }

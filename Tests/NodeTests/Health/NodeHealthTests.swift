@@ -62,6 +62,7 @@ import Wire
         (.statesLate, "cricket", app(late: 60)),
         (.statesLate, "cricket", app(late: 2_000) { $0.keys = 100_000 }),
         (.statesLate, "cricket", app(late: 1) { $0.lateDestinations = 70_000 }),
+        (.statesLate, "cricket", app(late: 2) { ($0.lateDestinations, $0.tokens) = (6, 6) }),
         (.destinationsLate, "cricket", app(late: 50)),
         (.eventsRefused, "cricket", app(late: 900) { $0.refused = (16_000, "400 SomethingNew", true) }),
         (.eventRefused, "cricket", app { $0.refused = (16_000, "413 PayloadTooLarge", false) }),

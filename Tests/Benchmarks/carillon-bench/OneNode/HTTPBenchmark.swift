@@ -80,6 +80,8 @@ enum HTTPBenchmark {
             name: "scores", directory: cluster.directory + "/data/keys/producer", expiresAtMilliseconds: .max)
         _ = try cluster.startSimulator()
         try cluster.startNode()
+        // A node is idle once its start is over.
+        NodeBench.pause(Wakeup(), milliseconds: 10_000)
         let port = UInt16(cluster.node("n1").http.split(separator: ":").last ?? "") ?? 0
         return (cluster.nodeProcess ?? 0, port, token.text)
     }
