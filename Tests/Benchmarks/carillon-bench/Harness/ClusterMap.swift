@@ -15,7 +15,9 @@ struct ClusterMap {
 
     /// Reads the seed of a node's cluster; the node must not run.
     init(of node: LocalCluster.Node) throws(Fault) {
-        let store = try Store.open(directory: node.dataDirectory)
+        var settings = StoreSettings()
+        settings.layout = StoredLayout.number
+        let store = try Store.open(directory: node.dataDirectory, settings: settings)
         defer { store.stop() }
         var charter: Charter?
         try store.load { kind, _, value in
