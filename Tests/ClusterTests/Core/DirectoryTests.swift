@@ -90,7 +90,7 @@ import Wire
         let witnesses = net.nodes["n1"]!.core.witnessesOfOldDirectory(now: net.now)
         let (id, takesPart) = (net.nodes["n3"]!.core.id, net.nodes["n3"]!.core.takesPart)
         #expect(witnesses.first == id && !takesPart && net.begunAnew == 0)
-        net.start("n1")
+        for (name, _) in old { net.start(name) }
         #expect(net.until(10_000) { $0.begunAnew == 1 }, "its history is put aside, and never mixed into theirs")
     }
 
