@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Runs the tests of the threads and the C borders under a sanitizer:
-# `Deploy/sanitize.sh thread`, `address` or `undefined`.
+# Runs all tests, and the nodes that they start, under a sanitizer: `Deploy/sanitize.sh thread` or `address`. Further
+# arguments go to `swift test`. Takes an hour or two. Ends with 1 when the sanitizer has reported anything; tests that
+# wait for a slowed node may also fail without a report.
 source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
 
 kind=${1:-thread}
-case $kind in thread | address | undefined) ;; *)
-    echo "usage: Deploy/sanitize.sh thread|address|undefined [swift test arguments]" >&2
+case $kind in thread | address) ;; *)
+    echo "usage: Deploy/sanitize.sh thread|address [swift test arguments]" >&2
     exit 64
     ;;
 esac
@@ -14,9 +15,15 @@ shift || true
 need_swift
 need_packages "${build_packages[@]}" "${test_packages[@]}"
 need_python
+need_promtool
+CARILLON_SANITIZER=$kind build_tests
 
-# A build of its own, so that the ordinary one stays warm. Leaks of the test runner itself are not ours to report.
-export ASAN_OPTIONS=detect_leaks=0 SWIFT_BACKTRACE=enable=no
-filter='LoopsTests|MessagingTests|HTTP2Tests|StorageTests|APNsTests|TelemetryTests|CarillonClientTests|NodeTests'
-if [ $# -eq 0 ]; then set -- --filter "$filter"; fi
-swift test --sanitize="$kind" --scratch-path ".build-$kind" "$@"
+# Reports go to files, because tests do not show what their nodes print. Leaks of the test runner are not ours.
+reports=$PWD/.build/sanitizer
+rm -rf "$reports" && mkdir "$reports"
+export ASAN_OPTIONS=detect_leaks=0:quarantine_size_mb=4:log_path=$reports/address SWIFT_BACKTRACE=enable=no
+export TSAN_OPTIONS=exitcode=0:suppressions=$PWD/Tests/Tools/thread-sanitizer.supp:log_path=$reports/thread
+status=0
+CARILLON_BINARY=$PWD/.build/debug/carillon swift test --skip-build "$@" || status=$?
+if grep -r SUMMARY "$reports"; then exit 1; fi
+exit "$status"

@@ -25,6 +25,11 @@ public final class LoopThread: SerialExecutor {
         self.wakeup = wakeup
     }
 
+    /// A thread that nobody joins, such as a resolver's, would keep its stack for ever.
+    deinit {
+        if let thread = state.withLock({ $0.joined ? nil : $0.thread }) { pthread_detach(thread) }
+    }
+
     /// Starts the thread with `body`, which runs until it returns. Call once.
     public func start(_ body: @escaping @Sendable () -> Void) {
         let entry = Unmanaged.passRetained(Entry(thread: self, body: body))

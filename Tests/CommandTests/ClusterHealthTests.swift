@@ -188,11 +188,11 @@ import Testing
     @Test func singleDevicesAreAWarning() {
         let late = SampleAnswers.trouble(.destinationsLate, about: "cricket", "order/7 waits")
         let health = found(late)
-        #expect(health.isHealthy && health.warnings == ["order/7 waits"])
+        #expect(health.isHealthy && health.warnings == ["order/7 waits (on n1, and more on n2, n3)"])
         let gone = found(SampleAnswers.trouble(.nodeSilent, about: "n9", "n1 does not hear n9"))
         #expect(gone.isHealthy && gone.troubles.map(\.code) == [.nodeForgotten])
         let unknown: JSONValue = ["code": "CRL-T999", "about": "n1", "text": "something new"]
-        #expect(found(unknown).reasons == ["something new"])
+        #expect(found(unknown).reasons == ["something new (on n1, and more on n2, n3)"])
     }
 
     /// The disk of n3 was replaced a moment ago: with the next one the cluster would be lost.
