@@ -82,10 +82,12 @@ static inline int crl_unmap_clean_pages_of(struct dl_phdr_info *file, size_t siz
 static inline void crl_unmap_clean_pages(void) {
     dl_iterate_phdr(crl_unmap_clean_pages_of, NULL);
 }
-// Starts the one thread with which jemalloc returns freed memory. Does nothing with another allocator.
+// Has jemalloc return freed memory now, and from now on by one thread. Does nothing with another allocator.
 static inline void crl_return_freed_memory(void) {
     int (*control)(const char *, void *, size_t *, void *, size_t) = dlsym(NULL, "mallctl");
     if (!control) return;
+    control("thread.tcache.flush", NULL, NULL, NULL, 0);
+    control("arena.4096.purge", NULL, NULL, NULL, 0);  // 4096 is MALLCTL_ARENAS_ALL
     size_t threads = 1;
     _Bool on = 1;
     control("max_background_threads", NULL, NULL, &threads, sizeof threads);

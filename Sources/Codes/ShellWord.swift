@@ -4,7 +4,11 @@ public enum ShellWord {
     public static func quoted(_ text: String) -> String {
         if !text.isEmpty, text.utf8.allSatisfy(isPlain) { return text }
         // A shell reads bytes. To Swift, a quote followed by a combining mark is another character.
-        let bytes = text.utf8.flatMap { $0 == UInt8(ascii: "'") ? Array(#"'\''"#.utf8) : [$0] }
+        // A backslash goes outside the quotes as well, because fish takes it for an escape inside them.
+        let (quote, backslash) = (UInt8(ascii: "'"), UInt8(ascii: "\\"))
+        let bytes: [UInt8] = text.utf8.flatMap {
+            $0 == quote || $0 == backslash ? [quote, backslash, $0, quote] : [$0]
+        }
         return "'" + String(decoding: bytes, as: UTF8.self) + "'"
     }
 

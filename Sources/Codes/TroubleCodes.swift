@@ -279,6 +279,12 @@ extension Code {
         143, "keys-unreadable", "A node cannot read its directory of keys: it locks nobody out and lets nobody new in.",
         "Bring the directory back. To lock somebody out remove his file, not the directory.", isWarning: true)
 
+    /// The files for HTTPS were replaced by ones that do not work.
+    public static let tlsUnusable = trouble(
+        185, "tls-unusable", "A node serves HTTPS with its former certificate, and would not start with the new files.",
+        "Put a certificate and its key in place before the node is restarted; it reads them by itself.", isWarning: true
+    )
+
     /// An old directory, or one of two logs that were recovered.
     public static let dataGivenUp = trouble(
         144, "data-given-up", "A node has given up data of its own for what others have.",
@@ -359,7 +365,7 @@ extension Code {
         channelsMissing, channelsReplaced, channelsUnmanaged,
         directoryGone, diskFailing, clockWrong, descriptorsShort, keysUnreadable, diskFilling, tokenEnds,
         diskSlow, rowsSpoilt, clusterRefounded, dataGivenUp, restoredStart, fileRefused,
-        limitReached, limitNear, clockUnlikeAPNs, stampsAhead, memoryFlooded,
+        limitReached, limitNear, clockUnlikeAPNs, stampsAhead, memoryFlooded, tlsUnusable,
         restartNeeded, configurationsDiffer, configurationsChange,
     ]
 }

@@ -14,6 +14,8 @@ public enum DoorRequest: Sendable {
     case status(number: Int64)
     /// Reports the tokens that expire soon, whenever that list changes.
     case endingTokens([TokenTable.End])
+    /// Reports why the TLS files cannot be used, or nil when they can again.
+    case identityFault(Fault?)
 }
 
 /// The caller of an HTTP request.

@@ -132,13 +132,15 @@ actor WebLoop {
     /// Loads a changed TLS certificate and key. Unusable ones are reported, and the previous pair stays in use.
     private func renewIdentity() {
         guard let apiServer, settings.identityFiles != nil else { return }
+        var fault: Fault?
         do throws(Fault) {
             if let identity = try Self.identity(settings) { try apiServer.change(identity) }
-            identityFault = nil
         } catch {
-            if error != identityFault { node.warn(error) }
-            identityFault = error
+            fault = error
         }
+        guard fault != identityFault, node.asked.post([.identityFault(fault)]) else { return }
+        identityFault = fault
+        if let fault { node.warn(fault) }
     }
 }
 

@@ -51,6 +51,7 @@ import Testing
         #expect(ShellWord.quoted("evil/1 ;touch /tmp/owned; #") == "'evil/1 ;touch /tmp/owned; #'")
         #expect(ShellWord.quoted("$(touch${IFS}x)") == "'$(touch${IFS}x)'")
         #expect(Array(ShellWord.quoted("'\u{301};x").utf8) == Array("''\\''\u{301};x'".utf8))
+        #expect(ShellWord.quoted(#"a\b"#) == #"'a'\\'b'"#)
         #expect(ShellWord.argument("--config=x") == "-- --config=x")
         #expect(ShellWord.quoted("it's") == #"'it'\''s'"# && ShellWord.quoted("") == "''")
     }

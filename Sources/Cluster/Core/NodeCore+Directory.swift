@@ -6,6 +6,8 @@ extension NodeCore {
     /// Whether the node takes part in the cluster: its data directory is confirmed, its run is not over, and it can
     /// decode the cluster state.
     var takesPart: Bool { isConfirmed && !isOver && !isLeftBehind }
+    /// Whether the node is kept out because its directory belongs to another history, or to another process.
+    public var isKeptWaiting: Bool { !directory.isDone && record?.kept.generation == 0 }
     private var isConfirmed: Bool { directory.isDone }
 
     /// Starts the check once the charter is known, from disk or from a peer. A directory of an earlier run is checked

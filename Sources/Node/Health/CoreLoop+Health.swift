@@ -27,6 +27,7 @@ extension CoreLoop {
         facts.directoryIsGone = !store.statistics().isInPlace
         facts.room = (store.statistics().freeBytes, store.statistics().volumeBytes)
         facts.endingTokens = (web?.endingTokens ?? []).map { ($0.name, $0.atMilliseconds - now.wallMilliseconds) }
+        facts.identityFault = web?.identityFault
         facts.tokens.refused = core.owner.quarantinedCount
         facts.tokens.all = facts.tokens.refused + core.owner.tokenCount
         let missed = core.owner.recentMisses(atMost: 3, now: now)

@@ -117,6 +117,8 @@ struct NodeFacts {
     var room = (free: Int64(0), size: Int64(0))
     /// Tokens for HTTP that end soon: whose, and in how many milliseconds.
     var endingTokens: [(name: String, milliseconds: Int64)] = []
+    /// Why the TLS files cannot be used, if they cannot.
+    var identityFault: String?
     /// How many mistakes the configuration file had when it was read last.
     var mistakes = 0
     /// Settings that wait for the next start.

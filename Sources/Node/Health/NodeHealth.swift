@@ -258,6 +258,10 @@ struct NodeHealth {
             let faults = facts.keysFaults.joined(separator: "; ")
             return [(facts.name, "\(facts.name) cannot read its keys: \(faults)")]
         },
+        Rule(.tlsUnusable) { facts in
+            guard let fault = facts.identityFault else { return [] }
+            return [(facts.name, "\(facts.name) would not start again with its files for HTTPS: \(fault)")]
+        },
         Rule(.descriptorsShort) { facts in
             let (limit, needed) = facts.descriptors
             guard limit < needed else { return [] }

@@ -21,9 +21,10 @@ extension CoreLoop {
                 // While the node shuts down, stopped sending loops are not a liveness failure.
                 let isLive = phase != .running || apns.loopsTurn(nowMilliseconds: now.bootMilliseconds)
                 // Readiness must not depend on peers. Requests that come before `opens` are kept until then.
-                let isReady = phase == .running && !core.isRemoved
+                let isReady = phase == .running && !core.isRemoved && !core.isKeptWaiting
                 web.answers.post(.pulse(number: number, isReady: isReady, isLive: isLive))
             case .endingTokens(let tokens): web.endingTokens = tokens
+            case .identityFault(let fault): web.identityFault = fault.map { $0.detail }
             case .status(let number):
                 // This needs no authentication, so `DocumentShelf` bounds its cost. It never refuses the status.
                 let bytes = document(.status, asker: 0, now: now) ?? []

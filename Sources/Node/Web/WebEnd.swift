@@ -19,6 +19,8 @@ final class WebEnd {
     var next = 0
     /// Access tokens that expire soon, as last reported by the web loop.
     var endingTokens: [TokenTable.End] = []
+    /// Why the TLS files cannot be used, if they cannot.
+    var identityFault: String?
     /// One gateway connection per access token, however many HTTP connections use it; keyed by credential.
     private var callers: [String: (connection: Connection, role: Role?)] = [:]
     private var lastConnection: UInt64 = 0

@@ -69,8 +69,9 @@ public final class HTTPServer {
     private let tag: UInt64
     private let callbacks: UnsafeMutablePointer<crl_http_callbacks>
     private var server: OpaquePointer
-    /// The TLS identity that was tried last, even if it was unusable.
+    /// The TLS identity in use, and the last one that could not be used.
     private var identity: Identity?
+    private var refused: (identity: Identity, fault: Fault)?
     private var isStopped = false
     /// Server instances with an earlier certificate. They run until their last connection closes.
     private var former: [OpaquePointer] = []
@@ -132,8 +133,15 @@ public final class HTTPServer {
     /// Takes another certificate for the connections that come from now on.
     public func change(_ identity: Identity) throws(Fault) {
         guard identity != self.identity else { return }
+        if let refused, refused.identity == identity { throw refused.fault }
+        let next: OpaquePointer
+        do throws(Fault) {
+            next = try Self.start(listener, limits, identity, callbacks)
+        } catch {
+            refused = (identity, error)
+            throw error
+        }
         self.identity = identity
-        let next = try Self.start(listener, limits, identity, callbacks)
         let unused = MHD_quiesce_daemon(server)
         if unused >= 0 { close(unused) }
         former.append(server)

@@ -111,8 +111,8 @@ import Wire
         net.start("n3")
         net.advance(5_000)
         let witnesses = net.nodes[restored]!.core.witnessesOfOldDirectory(now: net.now)
-        let takesPart = net.nodes["n3"]!.core.takesPart
-        #expect(witnesses.count == 1 && !takesPart && net.begunAnew == 0)
+        let isKeptWaiting = net.nodes["n3"]!.core.isKeptWaiting
+        #expect(witnesses.count == 1 && isKeptWaiting && net.begunAnew == 0)
     }
 
     @Test func aCopyFromBeforeTheNodeJoinedIsOldToo() throws {

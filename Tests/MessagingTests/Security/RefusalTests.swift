@@ -35,18 +35,22 @@ import Testing
 
     /// Connects, and gives the first refusal that the node notes.
     private func refusal(_ security: Security) throws -> RefusedConnection? {
-        defer {
-            port.close()
-            authenticator.stop()
-        }
         var options = SocketOptions()
         options.lingerMilliseconds = 0
         options.security = security
         let socket = try Socket(.dealer, context: context, options: options)
         defer { socket.close() }
+        try socket.connect(port.endpoint)
+        return firstRefusal()
+    }
+
+    private func firstRefusal() -> RefusedConnection? {
+        defer {
+            port.close()
+            authenticator.stop()
+        }
         let poll = SocketPoll()
         _ = port.add(to: poll)
-        try socket.connect(port.endpoint)
         _ = wait(poll) {
             _ = port.statistics
             return refused.withLock { !$0.isEmpty }
@@ -78,7 +82,10 @@ import Testing
         #expect(found?.fault.code == .serverKeyWrong && found?.fault.place == port.endpoint)
     }
 
+    /// The greeting is sent by hand: a libzmq client that reads the node's first may leave without sending its own.
     @Test func noEncryption() throws {
-        #expect(try refusal(.insecure)?.fault.code == .encryptionDiffers)
+        let client = try #require(RawConnection(port.endpoint))
+        client.send(RawConnection.greeting("NULL"))
+        withExtendedLifetime(client) { #expect(firstRefusal()?.fault.code == .encryptionDiffers) }
     }
 }

@@ -85,6 +85,7 @@ import Wire
         (.restoredStart, "n1", facts { $0.isRestored = true }),
         (.fileRefused, "n1", facts { $0.mistakes = 2 }),
         (.diskFilling, "n1", facts { $0.room = (900 << 20, 10 << 30) }),
+        (.tlsUnusable, "n1", facts { $0.identityFault = "certificate or key cannot be used" }),
         (.tokenEnds, "scores", facts { $0.endingTokens = [("scores", 86_400_000)] }),
         (.restartNeeded, "n1", facts { $0.waitingSettings = ["delivery.loops"] }),
     ]
