@@ -1,5 +1,6 @@
 import CarillonClient
 import LiveActivity
+import Loops
 import Wire
 
 /// A thread that publishes for all keys in turn at a steady rate, whatever happens to the nodes.
@@ -51,5 +52,18 @@ final class FaultLoad: Sendable {
         let all = Array(0..<plan.keys)
         return publish(all.filter(plan.isEnded), event: .end)
             && publish(all.filter { !plan.isEnded($0) }, event: .update)
+    }
+
+    /// Asks what became of the last event of each key that is not served again; whether all are served now.
+    func askForOutcomes() async -> Bool {
+        for (key, entry) in ledger.current.entries.enumerated() where entry.servedAfterMilliseconds == nil {
+            let id = Event.update(targets[key], entry.acknowledged).id
+            guard var report = try? await client.status(targets[key], id: id), report.outcome == .apnsAccepted else {
+                return false
+            }
+            report.atMilliseconds = Clock.wallMilliseconds()
+            ledger.take([report])
+        }
+        return true
     }
 }

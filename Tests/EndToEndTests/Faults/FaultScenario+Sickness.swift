@@ -31,8 +31,8 @@ extension FaultScenario {
         case .outage: try refuse(.serviceUnavailable, milliseconds: 60_000, run)
         case .refusedKey: try refuse(.invalidProviderToken, milliseconds: 15_000, run)
         case .refusedTopic: try refuse(.topicDisallowed, milliseconds: 15_000, run)
-        case .lostAnswers: try loseLast([.sick(SickConnections(.reset, count: 0))], run)
-        case .cutConnections: try loseLast([.cutAfter(1)], run)
+        case .lostAnswers: try await loseLast([.sick(SickConnections(.reset, count: 0))], run)
+        case .cutConnections: try await loseLast([.cutAfter(1)], run)
         case .unknownRefusals: try refuseLast(run)
         case .lostChannel: try loseChannel(run)
         case .errorsOnManagement: try await makeChannels(run)
@@ -67,12 +67,14 @@ extension FaultScenario {
     }
 
     /// No answer comes back for what nothing newer follows: it has to arrive all the same.
-    private func loseLast(_ faults: [FaultSetting], _ run: FaultRun) throws {
+    private func loseLast(_ faults: [FaultSetting], _ run: FaultRun) async throws {
         try run.publishLast(during: faults)
         // A node whose connections are all closed on it says the latter.
         try run.waitUntilSaid("APNs has served nothing", "does not reach APNs")
         try run.control.setFaults([.clear, .delayMilliseconds(10)])
         run.ledger.mark()
+        // A node that does not reach APNs hands its names over, and their receipts do not follow them.
+        _ = await eventually(within: 90_000) { await run.load.askForOutcomes() }
         try run.waitUntilServed()
     }
 
