@@ -106,7 +106,9 @@ enum FaultScenario: String, CaseIterable, CustomTestStringConvertible {
             run.ledger.mark()
             run.cluster.killNode("n3")
             try run.cluster.startNode("n4")
-            let removal = try run.command(["node", "remove", "n3"])
+            // The command is refused until the others have given the node up, which takes longer on a busy machine.
+            var removal = try run.command(["node", "remove", "n3"])
+            for _ in 0..<10 where removal.status == .temporary { removal = try run.command(["node", "remove", "n3"]) }
             #expect(removal.status == .success, "\(removal.errors)")
             try run.waitUntilServed()
         default: try await sicken(run)
