@@ -45,7 +45,10 @@ struct Checks: Sendable {
         switch message {
         case .membership(let message): return membership.sent(message, header)
         case .consensus(let message): return consensus.sent(message, header)
-        case .coordination(.leaseRequest(let request, _, _, _)): leases.asks(node, request, at: time)
+        case .coordination(.leaseRequest(let request, let member, _, _)):
+            leases.asks(node, request, at: time)
+            // The request describes its sender, and may be the first message with a new incarnation.
+            return membership.said(member.id, member.incarnation, header)
         case .coordination: break
         }
         return nil

@@ -40,9 +40,7 @@ struct MembershipChecks: Sendable {
         return nil
     }
 
-    private mutating func said(
-        _ node: NodeID, _ incarnation: Incarnation, _ header: MeshHeader
-    ) -> Checks.Problem? {
+    mutating func said(_ node: NodeID, _ incarnation: Incarnation, _ header: MeshHeader) -> Checks.Problem? {
         let known = own[node] ?? Incarnation(generation: 0)
         if node == header.sender, incarnation > known, incarnation.generation == header.generation {
             own[node] = incarnation

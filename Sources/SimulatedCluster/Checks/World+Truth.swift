@@ -173,6 +173,7 @@ extension World {
     /// I6: some seconds after everything works again there is one coordinator.
     mutating func checkLeader() {
         guard nodes.count > 1, leader == nil else { return }
+        guard time >= lastRestartAt + 5_000 else { return plan(.calm, after: lastRestartAt + 5_000 - time) }
         fail(.coordinatorReturns, nil, "nobody coordinates 5 s after everything works again")
     }
 

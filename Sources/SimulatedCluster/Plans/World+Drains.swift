@@ -17,7 +17,9 @@ extension World {
     mutating func endDrained(_ node: Int) {
         let hasLeft = nodes[node].leaves && !isCountedOn(node)
         if hasLeft, let id = nodes[node].core.record?.id { lostIdentities[id] = time }
-        crash(node, downMilliseconds: scheme.dice.between(200, 3_000))
+        let down: Int64 = scheme.dice.between(200, 3_000)
+        crash(node, downMilliseconds: down)
+        if isHealed { lastRestartAt = max(lastRestartAt, time + down) }
         guard hasLeft else { return }
         nodes[node].disk = SimulatedDisk()
         nodes[node].leaves = false

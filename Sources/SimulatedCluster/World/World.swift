@@ -16,6 +16,8 @@ struct World {
     var time: Int64 = 0
     var hash = TraceHash()
     var isHealed = false
+    /// When the last node is back whose drain began among the faults and ended after them.
+    var lastRestartAt: Int64 = 0
     var report: SimulationReport
     var violation: Violation?
     var checks: Checks
