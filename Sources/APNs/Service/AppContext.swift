@@ -24,7 +24,7 @@ final class AppContext: Sendable {
     var app: APNsApp { current.withLock { $0 } }
     var bundleID: String { current.withLock { $0.bundleID } }
 
-    /// Who signs for the app; another one once its key was replaced.
+    /// The app's provider token source, which changes when its key is replaced.
     var tokens: ProviderTokenSource { source.withLock { $0 } }
 
     /// Signs with this key, and sends for this bundle ID, from now on.

@@ -28,7 +28,6 @@ extension NodeCore {
         }
         guard !names.isEmpty, coordinatesTerm != nil else { return }
         // The catalogue has left these channels out and would make them a second time, so it reads the log again.
-        let nothing: [ChannelCatalogue.Effect] = []
-        channels.pause(untilApplied: consensus?.lastIndex ?? 0, dropping: nothing, into: &effects)
+        channels.pause(untilApplied: consensus?.lastIndex ?? 0, dropping: [ChannelCatalogue.Effect](), into: &effects)
     }
 }

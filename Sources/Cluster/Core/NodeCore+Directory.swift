@@ -7,7 +7,7 @@ extension NodeCore {
     /// decode the cluster state.
     var takesPart: Bool { isConfirmed && !isOver && !isLeftBehind }
     /// Whether the node is kept out because its directory belongs to another history, or to another process.
-    public var isKeptWaiting: Bool { !directory.isDone && record?.kept.generation == 0 }
+    public var isKeptWaiting: Bool { !isConfirmed && record?.kept.generation == 0 }
     private var isConfirmed: Bool { directory.isDone }
 
     /// Starts the check once the charter is known, from disk or from a peer. A directory of an earlier run is checked
@@ -36,8 +36,8 @@ extension NodeCore {
         guard boot >= markAt else { return }
         // While a voter is away, an old copy of this directory and that voter's would make a majority that lacks
         // acknowledged states. So the directory is marked when it goes, and then often.
-        let isShort = voters.contains { member($0)?.state != .alive }
-        markAt = boot + (isShort ? min(settings.markMilliseconds, 5_000) : settings.markMilliseconds)
+        let isVoterAway = voters.contains { member($0)?.state != .alive }
+        markAt = boot + (isVoterAway ? min(settings.markMilliseconds, 5_000) : settings.markMilliseconds)
         record?.mark()
         writeRecord()
         if let mark = record?.kept.counter { marked = (disk.openBatch, mark) }

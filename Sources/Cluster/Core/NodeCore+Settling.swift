@@ -64,6 +64,7 @@ extension NodeCore {
 
     private mutating func changed(_ row: MemberRow, _ before: MemberState?, now: Moment) {
         guard row.member.id != record?.id else { return }
+        // Copies of the directory from before a member went away must be recognisable; `watchDirectory` says why.
         if row.state == .dead || row.state == .left, directory.isDone, markAt != .max { markAt = now.bootMilliseconds }
         guard row.state == .alive else { return }
         directory.hurry()

@@ -11,7 +11,7 @@ public import Wire
 ///
 /// The type is noncopyable because reading one of its parts could otherwise copy hundreds of references.
 public struct NodeCore: ~Copyable, Sendable {
-    /// What it was told at the start. `owner.settings` has the apps of now.
+    /// The settings at startup. `owner.settings` also has the apps that were added since.
     public let settings: NodeCoreSettings
     /// The node's name, zone, weight and addresses.
     public let description: NodeDescription

@@ -84,11 +84,11 @@ extension OwnerCore {
         }
         return views
             + (group?.destinations ?? []).prefix(ActivityAnswer.entriesMax).compactMap { destination in
-                tokens[destination].map { follower(destination, $0, app) }
+                tokens[destination].map { view(destination, $0, app) }
             }
     }
 
-    func follower(_ destination: Destination, _ entry: TokenEntry, _ app: UInt16) -> ActivityToken {
+    func view(_ destination: Destination, _ entry: TokenEntry, _ app: UInt16) -> ActivityToken {
         ActivityToken(
             destination: destination, attributesType: [],
             name: DeviceName(app: app, user: entry.user, device: entry.device),

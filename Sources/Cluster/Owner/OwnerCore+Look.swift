@@ -128,7 +128,7 @@ extension OwnerCore {
                 if let entry = quarantined[held[place]] { found = view(held[place], entry.row, app) }
             } else if place < held.count + used.count {
                 let destination = used[place - held.count]
-                if let entry = tokens[destination] { found = follower(destination, entry, app) }
+                if let entry = tokens[destination] { found = view(destination, entry, app) }
             } else {
                 let start = started[place - held.count - used.count]
                 if reportedToken(of: start, slot) == nil, let token = deviceTable.tokens(of: start.name).first {

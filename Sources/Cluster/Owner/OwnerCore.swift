@@ -10,7 +10,7 @@ public import Wire
 /// of rows. A take-over works like a restart of one shard: `adopt` loads its rows, and the same rules decide what is
 /// sent again.
 public struct OwnerCore: Sendable {
-    /// What it was told at the start, with the apps of now.
+    /// The settings at startup, with the apps as last reloaded.
     public internal(set) var settings: CoreSettings
     /// Counts since the start.
     public internal(set) var counters = CoreCounters()
@@ -97,6 +97,7 @@ public struct OwnerCore: Sendable {
     var leapt: Set<Int> = []
     /// Names whose devices lack a state that is not sent again.
     var misses: [Int: Miss] = [:]
+    /// The destinations whose pushes are being retried, by slot.
     var stragglers: [Int: Stragglers] = [:]
     /// The slot that was put into `misses` last.
     var latestMiss = 0

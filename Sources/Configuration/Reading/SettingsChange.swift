@@ -24,9 +24,9 @@ public struct SettingsChange: Sendable, Hashable {
         // An app's position is its number in every part of the node, so new apps go to the end.
         settings.apps += new.apps.filter { app in !old.apps.contains { $0.name == app.name } }
         self.settings = settings
-        let apps = Self.differences("app", old.apps, settings.apps)
         changed =
-            apps + Self.differences("producer", old.producers, new.producers)
+            Self.differences("app", old.apps, settings.apps)
+            + Self.differences("producer", old.producers, new.producers)
             + Self.differences("admin", old.admins, new.admins)
             + Self.differences("reader", old.readers, new.readers)
         waiting = Self.differences("app", settings.apps, new.apps) + Self.fixed(old, new, node)

@@ -3,7 +3,7 @@ extension Settings {
     /// A hash for each such section, by its name in the file. Nodes whose hashes differ treat the same event
     /// differently. Paths, keys and limits may differ between nodes and are left out.
     public var marks: [(section: String, mark: String)] {
-        // Settings that older versions did not hash count only when they are set, so that those versions agree.
+        // Settings that older versions did not hash count only when set, so that versions agree on the defaults.
         let rights = producers.map { producer in
             let scopes = [producer.apps, producer.prefixes, producer.devices, producer.starts]
             return ("producer.\(producer.name)", Self.mark(scopes + (producer.makesChannels ? [["true"]] : [])))

@@ -91,6 +91,13 @@ enum NodeCommand {
         return child
     }
 
+    /// Waits for the next signal, and gives memory back once the start or reload before it is over.
+    private static func wait(for signals: inout Signals) -> Int32 {
+        if let signal = signals.next(withinSeconds: startSeconds) { return signal }
+        CarillonNode.trimMemory()
+        return signals.next()
+    }
+
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         var settings = try program.settings()
         let name = try name(invocation, settings)
@@ -116,11 +123,10 @@ enum NodeCommand {
                 keepsDirectory.withLock { $0 = keeps }
                 kill(getpid(), SIGUSR2)
             }
-            var signal = signals.next(withinSeconds: startSeconds)
-            while signal == nil || signal == SIGHUP || signal == SIGUSR2 && keepsDirectory.withLock({ $0 }) == nil {
-                if signal == nil { CarillonNode.trimMemory() }
+            var signal = wait(for: &signals)
+            while signal == SIGHUP || signal == SIGUSR2 && keepsDirectory.withLock({ $0 }) == nil {
                 if signal == SIGHUP { node.reload() }
-                signal = signal == nil ? signals.next() : signals.next(withinSeconds: startSeconds)
+                signal = wait(for: &signals)
             }
             guard signal == SIGUSR2 else {
                 // From here on a second signal has its default effect again.
