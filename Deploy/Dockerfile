@@ -2,11 +2,11 @@
 #
 #     docker build -f Deploy/Dockerfile -t carillon .
 #
-# The base of what runs is named by its digest, so that the same commit gives the same image. Take a newer one when
-# Debian has mended something: `docker buildx imagetools inspect debian:bookworm-slim` prints it. The compiler's image
-# is named by its exact version; give SWIFT_IMAGE with a digest where that must not move either.
+# Both bases are named by their digests. Take newer ones when Debian or Swift has mended something:
+# `docker buildx imagetools inspect debian:bookworm-slim` prints one. The digest decides which compiler is used, so
+# change it together with SWIFT_VERSION.
 ARG SWIFT_VERSION=6.3.1
-ARG SWIFT_IMAGE=docker.io/library/swift:${SWIFT_VERSION}-bookworm
+ARG SWIFT_IMAGE=docker.io/library/swift:${SWIFT_VERSION}-bookworm@sha256:6599a94ba25ccf44d707a12319da7b7e57f3d92ec2b9d62819da9a4d41f01bff
 ARG DEBIAN_IMAGE=docker.io/library/debian:bookworm-slim@sha256:abd67ffcfa541b485a3dff59865ab629aa048a6c613e639d36e7456b0b229241
 
 FROM ${SWIFT_IMAGE} AS build
@@ -39,7 +39,7 @@ RUN apt-get update -qq \
     && mkdir -p /var/lib/carillon/data/keys /var/lib/carillon/data/simulator \
         /var/lib/carillon/data/n1 /var/lib/carillon/data/n2 /var/lib/carillon/data/n3 \
         /var/lib/carillon/keys-of/n1 /var/lib/carillon/keys-of/n2 /var/lib/carillon/keys-of/n3 \
-        /var/lib/carillon/keys-of/people \
+        /var/lib/carillon/keys-of/ops /var/lib/carillon/keys-of/scores \
     && chown -R 900:900 /var/lib/carillon/data /var/lib/carillon/keys-of
 COPY --from=build /out/carillon /usr/local/bin/carillon
 # The licence, and a list of everything that is in here.

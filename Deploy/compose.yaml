@@ -1,15 +1,14 @@
 # Three nodes and the APNs simulator:
 #
 #     docker compose -f Deploy/compose.yaml up -d
-#     docker compose -f Deploy/compose.yaml exec people carillon status --exit-when-healthy
+#     docker compose -f Deploy/compose.yaml exec ops carillon status --exit-when-healthy
 #
 # The configuration is the cluster.toml of the repository, which is in the image; cluster.env says what is different
 # here. A node is who its volume says: it may come back with another address.
 #
 # `keys` makes all keys once, and gives each container a volume with its own secrets and the public files of all others.
 # After a change of keys (`docker compose run --rm --entrypoint carillon keys keys rotate n1`) start `keys` again: nodes
-# read their directory again by themselves. `people` has the secrets of producers and operators: commands that publish
-# or look run there, and no node can.
+# read their directory again by themselves. Commands run in `ops`, as the admin, or in `scores`, as the producer.
 
 x-carillon: &carillon
   image: localhost/carillon:latest
@@ -39,6 +38,15 @@ x-node: &node
     retries: 3
     start_period: 30s
 
+# A container that only waits for `docker compose exec`.
+x-terminal: &terminal
+  <<: *carillon
+  restart: ${CARILLON_RESTART:-unless-stopped}
+  depends_on:
+    keys:
+      condition: service_completed_successfully
+  entrypoint: ["/bin/sh", "-c", "trap 'exit 0' TERM; while :; do sleep 3600 & wait; done"]
+
 services:
   keys:
     <<: *carillon
@@ -48,24 +56,18 @@ services:
     entrypoint: ["/bin/sh", "-ec"]
     command:
       - |
-        for owner in node/n1 node/n2 node/n3 producer/scores admin/ops; do
+        owners="node/n1 node/n2 node/n3 producer/scores admin/ops"
+        for owner in $$owners; do
           test -e data/keys/$$owner.key || carillon keys new --role $${owner%/*} $${owner#*/}
         done
         # Files appear whole: nodes may read them at any time.
         give() { cp -p $$1 $$2.part; mv $$2.part $$2; }
-        for whose in n1 n2 n3 people; do
-          mkdir -p keys-of/$$whose/node keys-of/$$whose/producer keys-of/$$whose/reader keys-of/$$whose/admin
-          for file in data/keys/*/*.key data/keys/*/*.token; do
-            test ! -e $$file || give $$file keys-of/$$whose/$${file#data/keys/}
+        for owner in $$owners; do
+          home=keys-of/$${owner#*/}
+          mkdir -p $$home/node $$home/producer $$home/reader $$home/admin
+          for file in data/keys/*/*.key data/keys/*/*.token data/keys/$$owner.key_secret data/keys/$$owner.next.key_secret; do
+            test ! -e $$file || give $$file $$home/$${file#data/keys/}
           done
-        done
-        for name in n1 n2 n3; do
-          for file in data/keys/node/$$name.key_secret data/keys/node/$$name.next.key_secret; do
-            test ! -e $$file || give $$file keys-of/$$name/node/$${file##*/}
-          done
-        done
-        for file in data/keys/producer/*.key_secret data/keys/reader/*.key_secret data/keys/admin/*.key_secret; do
-          test ! -e $$file || give $$file keys-of/people/$${file#data/keys/}
         done
         # What was withdrawn goes last: a key that has another file by now (carillon keys rotate) stays let in.
         for file in keys-of/*/*/*; do
@@ -76,18 +78,20 @@ services:
       - keys-of-n1:/var/lib/carillon/keys-of/n1
       - keys-of-n2:/var/lib/carillon/keys-of/n2
       - keys-of-n3:/var/lib/carillon/keys-of/n3
-      - keys-of-people:/var/lib/carillon/keys-of/people
+      - keys-of-ops:/var/lib/carillon/keys-of/ops
+      - keys-of-scores:/var/lib/carillon/keys-of/scores
 
-  # For producers and operators: docker compose exec people carillon status
-  people:
-    <<: *carillon
-    hostname: people
-    restart: ${CARILLON_RESTART:-unless-stopped}
-    depends_on:
-      keys:
-        condition: service_completed_successfully
-    entrypoint: ["/bin/sh", "-c", "trap 'exit 0' TERM; while :; do sleep 3600 & wait; done"]
-    volumes: ["keys-of-people:/var/lib/carillon/data/keys:ro"]
+  # The operator: docker compose exec ops carillon status
+  ops:
+    <<: *terminal
+    hostname: ops
+    volumes: ["keys-of-ops:/var/lib/carillon/data/keys:ro"]
+
+  # The producer: docker compose exec scores carillon channel create match/7 --app cricket --as scores
+  scores:
+    <<: *terminal
+    hostname: scores
+    volumes: ["keys-of-scores:/var/lib/carillon/data/keys:ro"]
 
   simulator:
     <<: *carillon
@@ -141,5 +145,6 @@ volumes:
   keys-of-n1: {}
   keys-of-n2: {}
   keys-of-n3: {}
-  keys-of-people: {}
+  keys-of-ops: {}
+  keys-of-scores: {}
   simulator: {}

@@ -4,8 +4,8 @@
 # are stopped and started again. Every node that comes back has a new address, and must be who it was.
 #
 # No registry is asked: base images are made here. `Deploy/containers.sh` puts the program that Deploy/test.sh has
-# built, or CARILLON_BINARY, into the build stage; `Deploy/containers.sh --compile` compiles it in the container. Other
-# arguments go to `carillon demo`.
+# built, or CARILLON_BINARY, into the build stage; `Deploy/containers.sh --compile` compiles it in the container.
+# `--monitoring` also starts Prometheus and checks what it sees. Other arguments go to `carillon demo`.
 #
 # Everything runs in a network namespace without a way out, and podman's state lies in a mount namespace, so that
 # nothing of the machine changes and nothing of an earlier run is seen. Ends with 77, and says why, where that cannot
@@ -13,7 +13,15 @@
 source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
 
 compiles=0
-if [ "${1:-}" = --compile ]; then compiles=1; shift; fi
+profiles=()
+while true; do
+    case ${1:-} in
+    --compile) compiles=1 ;;
+    --monitoring) profiles=(--profile monitoring) ;;
+    *) break ;;
+    esac
+    shift
+done
 space=carillon-$$
 home="$PWD/.build/containers"
 work="$home/$space"
@@ -21,7 +29,7 @@ spaces="$work/spaces"
 run="/run/$space" # podman takes at most 50 characters here
 network=carillon_carillon
 nodes=(n1 n2 n3)
-containers=("${nodes[@]}" simulator people)
+containers=("${nodes[@]}" simulator ops scores)
 logs="$home/logs"
 
 skip() { # REASON
@@ -166,9 +174,22 @@ EOF
     build_image docker.io/library/swift:6.3.1-bookworm "$work/bases/Dockerfile" "$work/bases"
 }
 
+prometheus_image() { # stands in for the image of Prometheus, with Debian's package
+    cat >"$work/bases/Dockerfile" <<EOF
+FROM docker.io/library/debian:bookworm-slim
+RUN apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends prometheus
+USER prometheus
+ENTRYPOINT ["/usr/bin/prometheus"]
+EOF
+    export PROMETHEUS_IMAGE=localhost/prometheus:latest
+    build_image "$PROMETHEUS_IMAGE" "$work/bases/Dockerfile" "$work/bases"
+    containers+=(prometheus)
+}
+
 build_image() { # NAME DOCKERFILE CONTEXT
     podman_here build --quiet --format docker --isolation chroot --network host --pull-never \
         --build-arg DEBIAN_IMAGE=docker.io/library/debian:bookworm-slim "${build_volumes[@]}" \
+        --build-arg SWIFT_IMAGE=docker.io/library/swift:6.3.1-bookworm \
         --tag "$1" --file "$2" "$3" >/dev/null
 }
 
@@ -186,13 +207,15 @@ elif [ -z "${CARILLON_BINARY:-}" ]; then
 fi
 carillon="${CARILLON_BINARY:-${carillon:-}}"
 swift_image
+if [ ${#profiles[@]} -gt 0 ]; then prometheus_image; fi
 stage "image from Deploy/Dockerfile ($([ "$compiles" -eq 1 ] && echo compiled inside || echo program from outside))"
 build_image localhost/carillon:latest Deploy/Dockerfile .
 podman_here images --filter dangling=false --format '{{.Repository}}:{{.Tag}} {{.Size}}'
 
 # MARK: What is known of nodes
 
-asked() { pod exec carillon_people_1 /usr/local/bin/carillon "$@"; }
+asked() { pod exec carillon_ops_1 /usr/local/bin/carillon "$@"; }
+as_producer() { pod exec --interactive carillon_scores_1 /usr/local/bin/carillon "$@" --app cricket --as scores; }
 address() { pod inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "carillon_${1}_1"; }
 since() { # MILLISECONDS: how long ago that was
     awk -v now="$(date +%s%3N)" -v then="$1" 'BEGIN { printf "%.1f s", (now - then) / 1000 }'
@@ -251,7 +274,8 @@ print(json.load(sys.stdin)[0]["network_interface"])')
 inside ip link set "$bridge" address "$(inside ip -brief link show "$bridge" | awk '{ print $3 }')"
 # What is killed here must stay down until the demo wants it back.
 CARILLON_RESTART=no timeout 180 "$compose" --podman-path "$work/podman" -p carillon -f Deploy/compose.yaml \
-    up -d --no-build >"$work/compose.log" 2>&1 || { cat "$work/compose.log"; fail "compose does not start it"; }
+    "${profiles[@]}" up -d --no-build >"$work/compose.log" 2>&1 ||
+    { cat "$work/compose.log"; fail "compose does not start it"; }
 up=$(date +%s%3N)
 pod ps --filter name=carillon_ --format '{{.Names}} {{.Status}}'
 
@@ -271,13 +295,34 @@ for member in json.load(sys.stdin):
         if host != member["name"]: sys.exit(member["name"] + " says that it is reached at " + member[place])
 ' || fail "an address that is no help to others"
 echo "every process runs as user 900; every node says the name under which it is reached"
-for name in "${nodes[@]}"; do
-    secrets=$(pod exec "carillon_${name}_1" find data/keys -name '*_secret')
-    [ "$secrets" = "data/keys/node/$name.key_secret" ] || fail "$name can read these secrets: $secrets"
+for owner in "${nodes[@]/#/node/}" admin/ops producer/scores; do
+    secrets=$(pod exec "carillon_${owner#*/}_1" find data/keys -name '*_secret')
+    [ "$secrets" = "data/keys/$owner.key_secret" ] || fail "$owner can read these secrets: $secrets"
 done
 pod exec carillon_n1_1 grep -q "^PackageName: libzmq5" /usr/share/doc/carillon/contents.spdx ||
     fail "the image does not say what is in it"
-echo "every node has its own secret and no other; the image has its licence and a list of its contents"
+echo "nodes, admin and producer have their own secrets only; the image has its licence and a list of its contents"
+
+if [ ${#profiles[@]} -gt 0 ]; then
+    stage "Prometheus reads every node and evaluates the rules"
+    is_monitored() {
+        inside python3 -c 'import json, sys, http.client
+def get(path):
+    server = http.client.HTTPConnection(sys.argv[1], 9090, timeout=10)
+    server.request("GET", "/api/v1/" + path)
+    return json.load(server.getresponse())["data"]
+targets = [target["health"] for target in get("targets")["activeTargets"]]
+rules = [rule["health"] for group in get("rules")["groups"] for rule in group["rules"]]
+print("targets:", *targets, "; rules that work:", rules.count("ok"), "of", len(rules))
+sys.exit(targets != ["up"] * 3 or set(rules) != {"ok"})' "$(address prometheus)"
+    }
+    deadline=$((SECONDS + 120))
+    until seen=$(is_monitored 2>&1); do
+        [ "$SECONDS" -lt "$deadline" ] || fail "Prometheus: $seen"
+        sleep 2
+    done
+    echo "$seen"
+fi
 
 # MARK: The demo
 
@@ -298,7 +343,7 @@ follow_orders() { # does what the demo asks for: `kill NAME`, `start NAME`
             pod start "carillon_${name}_1" >/dev/null
             date +%s%3N >"$work/started"
             # It is a whole member when it says itself that nothing is missing, and the others agree.
-            pod exec carillon_people_1 /usr/local/bin/carillon status --exit-when-healthy --within 60s >/dev/null
+            asked status --exit-when-healthy --within 60s >/dev/null
             since "$(cat "$work/started")" >"$work/whole"
             ;;
         *) echo "an order that nobody understands: $verb $name" >&2 ;;
@@ -338,12 +383,10 @@ up=$(date +%s%3N)
 asked status --exit-when-healthy --within 60s
 echo "healthy $(since "$up") after the last of them was started"
 same_but_elsewhere "${nodes[@]}"
-asked channel create match/again --app cricket --as scores >/dev/null
-echo '{"aps":{"event":"update","content-state":{"ball":1}}}' |
-    pod exec --interactive carillon_people_1 /usr/local/bin/carillon publish --app cricket --channel match/again \
-        --as scores --important -
+as_producer channel create match/again </dev/null >/dev/null
+echo '{"aps":{"event":"update","content-state":{"ball":1}}}' | as_producer publish --channel match/again --important -
 for ((tries = 0; ; tries++)); do
-    outcome=$(asked get --app cricket --channel match/again --as scores -o json | grep -o 'apns_accepted' || true)
+    outcome=$(as_producer get --channel match/again -o json </dev/null | grep -o 'apns_accepted' || true)
     [ -z "$outcome" ] || break
     [ "$tries" -lt 50 ] || fail "APNs did not get the event"
     sleep 0.2
