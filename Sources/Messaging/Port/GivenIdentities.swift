@@ -1,25 +1,41 @@
 internal import Codes
 
-/// Detects clients that claim a routing identity which libzmq may generate later. A ROUTER's generated identities are a
-/// zero byte and a counter that advances at most once per connection. A client may choose such an identity too, and
-/// libzmq aborts the process when it generates one that is taken.
+/// Tells the routing identities that libzmq generates from those that clients choose.
+///
+/// A generated identity is a zero byte and a counter, which advances with each connection that chose none. libzmq does
+/// not reveal the counter, so the port reads it from the identity of a *probe*: a connection of its own process.
 struct GivenIdentities {
+    private let context: MessagingContext
+    private let place: String
     /// The counter value of the first generated identity.
     private let first: UInt32
+    /// The probe whose message has not arrived yet, and how many handshakes had succeeded before it.
+    private var probe: (socket: Socket, handshakes: UInt64)?
+    /// Probes since the first. Each has advanced the counter.
+    private var probes: UInt64 = 0
+    /// Connections that chose an identity and have delivered a message.
+    private var chosenAndHeard: UInt64 = 0
 
-    /// Connects to the socket in-process to learn the first generated identity.
+    /// Probes the socket and waits for the result. Nobody else may be connected yet.
     init(of socket: Socket, _ context: MessagingContext) throws(Fault) {
-        let place = try socket.bind("inproc://first-\(UInt(bitPattern: socket.pointer))")
-        let own = try Socket(.dealer, context: context)
+        self.context = context
+        place = try socket.bind("inproc://probe-\(UInt(bitPattern: socket.pointer))")
+        let own = try Self.probe(place, context)
         defer { own.close() }
-        try own.connect(place)
         let poll = SocketPoll()
         _ = poll.add(socket)
         var answer = Multipart()
-        guard own.send([[0]]) == .sent, poll.wait(milliseconds: 10_000), socket.receive(into: &answer) == .received,
+        guard poll.wait(milliseconds: 10_000), socket.receive(into: &answer) == .received,
             let number = Self.number(in: answer.identity)
         else { throw Fault(.badEndpoint, "the socket does not hear its own process", at: place) }
         first = number
+    }
+
+    private static func probe(_ place: String, _ context: MessagingContext) throws(Fault) -> Socket {
+        let own = try Socket(.dealer, context: context)
+        try own.connect(place)
+        guard own.send([[0]]) == .sent else { throw Fault(.badEndpoint, "the probe cannot be sent", at: place) }
+        return own
     }
 
     private static func number(in identity: [UInt8]) -> UInt32? {
@@ -27,9 +43,38 @@ struct GivenIdentities {
         return identity[1...].reduce(0) { $0 << 8 | UInt32($1) }
     }
 
-    /// Whether libzmq could still generate `identity`, given the number of `connections` made so far.
-    func isClaimed(by identity: [UInt8], connections: UInt64) -> Bool {
+    /// Whether libzmq could still generate `identity`, which would abort the process.
+    func isClaimed(by identity: [UInt8], handshakes: UInt64) -> Bool {
         guard let number = Self.number(in: identity) else { return false }
-        return UInt64(number &- first) > connections
+        return UInt64(number &- first) > handshakes + probes
+    }
+
+    /// Notes the first message of a connection.
+    mutating func heard(_ identity: [UInt8]) {
+        if Self.number(in: identity) == nil { chosenAndHeard += 1 }
+    }
+
+    /// Sends a probe, unless one is under way or the process has no descriptor for it.
+    mutating func beginProbe(handshakes: UInt64) {
+        guard probe == nil, let socket = try? Self.probe(place, context) else { return }
+        probe = (socket, handshakes)
+        probes += 1
+    }
+
+    /// If `message` is the probe's, returns how many connections have chosen an identity and delivered nothing. The
+    /// count is too low if others connected just before the probe, and the next one makes up for that.
+    mutating func finishProbe(with message: Multipart) -> Int? {
+        guard let handshakes = probe?.handshakes, message.descriptor < 0, message.userID.isEmpty,
+            let number = Self.number(in: message.identity)
+        else { return nil }
+        close()
+        let generated = Int(number &- first) - Int(probes)
+        return max(0, Int(handshakes) - generated - Int(chosenAndHeard))
+    }
+
+    /// Closes the probe's socket, for which the end of the context would wait.
+    mutating func close() {
+        probe?.socket.close()
+        probe = nil
     }
 }

@@ -52,6 +52,8 @@ public final class ProducerPort {
         case ended(Connection)
         /// It was cut for claiming a routing identity that libzmq may generate, which no client does by accident.
         case claimed(Connection)
+        /// The result of `countHidden`.
+        case hidden(count: Int)
     }
 
     /// How many bytes libzmq buffers for a connection.
@@ -78,7 +80,7 @@ public final class ProducerPort {
     private var handshakes: HandshakeWatch
     /// Called for each connection refused before presenting a key; `Authenticator` reports the other refusals.
     public var whenRefused: @Sendable (RefusedConnection) -> Void = { _ in }
-    private let identities: GivenIdentities
+    private var identities: GivenIdentities
 
     /// Binds `endpoint`. With `Security.server` an `Authenticator` must already run in `context`.
     public init(
@@ -125,7 +127,11 @@ public final class ProducerPort {
     private func introduce() -> Bool {
         // The monitor reports a connection before its first message arrives.
         readMonitor()
-        guard !identities.isClaimed(by: buffer.identity, connections: counters.handshakesSucceeded) else {
+        if let count = identities.finishProbe(with: buffer) {
+            connections.note(.hidden(count: count))
+            return false
+        }
+        guard !identities.isClaimed(by: buffer.identity, handshakes: counters.handshakesSucceeded) else {
             counters.claims += 1
             connections.note(.claimed(Connection(number: buffer.connection, userID: buffer.userID)))
             cut(buffer.descriptor)
@@ -133,8 +139,15 @@ public final class ProducerPort {
         }
         connections.heard(
             buffer.connection, of: buffer.userID, as: buffer.identity, on: buffer.descriptor)
-        _ = connections.read(buffer.connection, bytes: buffer.wireBytes)
+        if connections.read(buffer.connection, bytes: buffer.wireBytes) { identities.heard(buffer.identity) }
         return true
+    }
+
+    /// Begins to count the *hidden* connections since the port was opened: those that chose a routing identity and
+    /// have delivered no message. The result is a change that follows a `receive`.
+    public func countHidden() {
+        readMonitor()
+        identities.beginProbe(handshakes: counters.handshakesSucceeded)
     }
 
     /// Sends frames to the connection `identity`; never waits. Whatever is not `sent` is counted and lost: producers
@@ -212,6 +225,7 @@ public final class ProducerPort {
         let slow = connections.backedUp
         for descriptor in slow { cut(descriptor) }
         wait(milliseconds: 500) { slow.allSatisfy { connections.open[$0] == nil } }
+        identities.close()
         monitor.stop()
         socket.close()
     }

@@ -136,6 +136,8 @@ struct NodeFacts {
     var stampsAhead: (names: Int, first: String, seconds: Int64)?
     /// Connections that were cut because nothing of them could be read, and whose the last may have been.
     var floods: (count: Int, names: [String])?
+    /// The names that have a key which is refused for its hidden connections.
+    var shutOut: [String] = []
     /// Why directories of keys cannot be read: those of callers, and that of nodes.
     var keysFaults: [String] = []
     /// Descriptors that the process may have, and those that the settings can need.

@@ -32,6 +32,10 @@ extension NodeHealth {
     }
 
     static let flooded = Rule(.memoryFlooded) { facts in
+        guard facts.shutOut.isEmpty else {
+            let names = facts.shutOut.prefix(8).joined(separator: ", ")
+            return [(facts.name, "\(facts.name) shuts out a key of \(names) for choosing routing identities")]
+        }
         guard let floods = facts.floods else { return [] }
         let names = floods.names.prefix(8).joined(separator: " or ")
         let more = floods.names.count > 8 ? " or others" : ""

@@ -54,10 +54,7 @@ struct Door {
         ])
         let producers = Authenticator.Domain(Self.domain, list, roles: [.producer, .reader, .admin]) {
             certificate, connection in
-            book.withLock {
-                $0.admits(
-                    connection, of: certificate.name, as: certificate.userID, now: Clock.bootMilliseconds())
-            }
+            book.withLock { $0.acceptsCaller(connection, as: certificate.userID, now: Clock.bootMilliseconds()) }
         }
         var domains = [producers]
         if node.hasMesh {

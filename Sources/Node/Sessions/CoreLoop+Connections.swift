@@ -25,7 +25,11 @@ extension CoreLoop {
         port.takeChanges { change in
             switch change {
             case .heard(let connection):
-                book.withLock { $0.heard(connection.number, of: Certificate.name(ofUserID: connection.userID)) }
+                book.withLock {
+                    $0.heard(connection.number, of: Certificate.name(ofUserID: connection.userID))
+                    $0.hidden.heard(connection.number, with: connection.userID)
+                }
+            case .hidden(let count): book.withLock { $0.hidden.counted(count, now: now.bootMilliseconds) }
             case .ended(let connection):
                 book.withLock { $0.ended(Certificate.name(ofUserID: connection.userID)) }
                 gateway.ended(connection.number)
@@ -42,6 +46,7 @@ extension CoreLoop {
         guard now.bootMilliseconds >= connectionsLookedAt + connectionLook else { return }
         connectionsLookedAt = now.bootMilliseconds
         guard isOpen else { return }
+        if book.withLock({ $0.hidden.isCountDue(now: now.bootMilliseconds) }) { port.countHidden() }
         let allowed = allowList?.snapshot
         var connections: [ProducerBook.Connection] = []
         for load in port.loads() {

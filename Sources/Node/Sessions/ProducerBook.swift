@@ -95,6 +95,9 @@ struct ProducerBook {
     /// How many connections were cut for flooding, when the last one was, and the names it may have belonged to.
     private var floods: (count: Int, at: Int64, names: [String]) = (0, 0, [])
 
+    /// Stays empty in the book of the other nodes, because the mesh has no routing identities.
+    var hidden = HiddenConnections()
+
     init(_ producers: [ProducerSettings]) { use(producers) }
 
     /// Takes the limits of `[producer.NAME]`, also while connections are open.
@@ -136,6 +139,19 @@ struct ProducerBook {
             account.silent.append(Silent(connection: connection, userID: userID, at: now))
             return true
         }
+    }
+
+    /// Decides about a connection to the producers' port, where the key's hidden connections count as well.
+    mutating func acceptsCaller(_ connection: UInt64, as userID: String, now: Int64) -> Bool {
+        let name = Certificate.name(ofUserID: userID)
+        guard !isShutOut(userID) else { return with(name) { $0.refuse(.hostile) } }
+        guard admits(connection, of: name, as: userID, now: now) else { return false }
+        hidden.opened(connection, with: userID, now: now)
+        return true
+    }
+
+    private func isShutOut(_ userID: String) -> Bool {
+        hidden.hasTooMany(userID, connections: limits(of: Certificate.name(ofUserID: userID)).connections)
     }
 
     /// The first message of a connection has come.
@@ -210,7 +226,7 @@ struct ProducerBook {
             switch change {
             case .heard(let connection): heard(connection.number, of: Certificate.name(ofUserID: connection.userID))
             case .ended(let connection): ended(Certificate.name(ofUserID: connection.userID))
-            case .claimed: break
+            case .claimed, .hidden: break
             }
         }
         forgetEnded(silentSince: silentSince, now: now)
@@ -282,6 +298,9 @@ struct ProducerBook {
         guard floods.count > 0, now - floods.at < Self.suspensionMillisecondsMax else { return nil }
         return (floods.count, floods.names)
     }
+
+    /// The names that have a key with too many hidden connections.
+    var shutOut: [String] { Set(hidden.keys.filter(isShutOut).map(Certificate.name(ofUserID:))).sorted() }
 
     /// One name's connections and its refusals by limit.
     struct Report {

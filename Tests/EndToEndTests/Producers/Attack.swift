@@ -16,6 +16,8 @@ enum Attack: String, CaseIterable {
     case endlessMessages
     /// Connections that all have the same identity: libzmq reads only one of them.
     case twins
+    /// The same with ever new connections, each of which sends too little to be cut.
+    case smallTwins
     /// Connections with the identities that libzmq gives later.
     case claims
     /// With a node's key: a message without an end on the data plane.

@@ -24,8 +24,11 @@ final class Attacker: @unchecked Sendable {  // made by one thread and then used
             peers = try (0..<4).map { _ in try connect(to: place, as: node) }
             return
         }
-        for _ in 0..<4 { producers.append(try RawProducer(trial, identity: attack == .twins ? [1, 2] : nil)) }
-        if attack != .twins { for producer in producers { _ = producer.open() } } else { _ = producers[0].open() }
+        let identity: [UInt8]? = attack == .twins || attack == .smallTwins ? [1, 2] : nil
+        for index in 0..<4 {
+            producers.append(try RawProducer(trial, identity: identity))
+            if identity == nil || index == 0 { _ = producers[index].open() }
+        }
     }
 
     private func connect(to endpoint: String, as own: Certificate) throws -> Socket {
@@ -51,6 +54,10 @@ final class Attacker: @unchecked Sendable {  // made by one thread and then used
         case .endlessMessages:
             producers[count % producers.count].send(frames: [[UInt8]](repeating: large, count: 2000))
         case .twins: producers[count % producers.count].send(frames: [large])
+        case .smallTwins:
+            guard let new = try? RawProducer(trial, identity: [1, 2]) else { break }
+            new.send(frames: [[UInt8]](repeating: large, count: 15))
+            _ = new.receive(within: 30)
         case .claims:
             let number = (0..<4).map { _ in UInt8.random(in: 0...255) }
             if let new = try? RawProducer(trial, identity: [0] + number) { producers.append(new) }

@@ -114,6 +114,24 @@ extension EndToEnd {
             await admin.close()
         }
 
+        /// Each connection sends too little to be cut, and libzmq still keeps all of it.
+        @Test(.timeLimit(.minutes(2))) func manySmallDoubledIdentitiesShutTheKeyOut() async throws {
+            let trial = try Trial(setting("CONNECTIONS_PER_MINUTE", 100_000))
+            defer { trial.end() }
+            let admin = try trial.client(admin: true)
+            let first = try RawProducer(trial, identity: Array("twin".utf8))
+            #expect(first.open() != nil)
+            #expect(
+                try await eventually(within: 90_000) {
+                    let twins = try (0..<8).map { _ in try RawProducer(trial, identity: Array("twin".utf8)) }
+                    for twin in twins { twin.send(.ping(sequence: 1)) }
+                    #expect(twins.allSatisfy { $0.receive(within: 20) == nil })
+                    return try await refused(trial, admin, "hostile") > 0
+                })
+            #expect(try RawProducer(trial, admin: true).open() != nil)
+            await admin.close()
+        }
+
         @Test(.timeLimit(.minutes(1))) func aWithdrawnCertificateLosesItsConnections() async throws {
             let trial = try Trial()
             defer { trial.end() }

@@ -1,0 +1,61 @@
+/// Finds the keys behind *hidden* connections: those that chose a routing identity and have delivered no message.
+///
+/// If the identity was taken, libzmq never frees the connection or what came over it. A limit per minute would only
+/// slow that leak, so each key has a limit for the node's whole run. The port can count hidden connections but cannot
+/// say whose they are, so each rise of the count is charged to all keys that had silent connections meanwhile.
+struct HiddenConnections {
+    private struct Account {
+        /// The key's connections, open or closed, that have delivered no message.
+        var silent = 0
+        /// How many of the hidden connections may have been this key's.
+        var charged = 0
+    }
+
+    /// The least limit for a key. A lower one could shut out a producer that was merely idle during an attack.
+    static let limitMin = 64
+    /// How many silent connections make a count due. Each count uses up a generated identity, which helps a client
+    /// that waits for libzmq to reach the one it has claimed.
+    private static let batch = 8
+    /// The time that a client gets for its first message before it makes a count due.
+    private static let graceMilliseconds: Int64 = 1_000
+
+    private var accounts: [String: Account] = [:]
+    /// Silent connections that no count has covered yet, oldest first.
+    private var uncounted: [(connection: UInt64, key: String, at: Int64)] = []
+    private var highestCount = 0
+
+    /// The keys that were let in, as `Certificate.userID`.
+    var keys: some Collection<String> { accounts.keys }
+
+    /// Whether the key may have more hidden connections than both `connections` and `limitMin`.
+    func hasTooMany(_ key: String, connections: Int) -> Bool {
+        guard let account = accounts[key] else { return false }
+        return min(account.silent, account.charged) > max(connections, Self.limitMin)
+    }
+
+    mutating func opened(_ connection: UInt64, with key: String, now: Int64) {
+        accounts[key, default: Account()].silent += 1
+        uncounted.append((connection, key, now))
+    }
+
+    /// Notes the first message of a connection.
+    mutating func heard(_ connection: UInt64, with key: String) {
+        accounts[key]?.silent -= 1
+        uncounted.removeAll { $0.connection == connection }
+    }
+
+    func isCountDue(now: Int64) -> Bool {
+        uncounted.count >= Self.batch && now - uncounted[Self.batch - 1].at >= Self.graceMilliseconds
+    }
+
+    /// Takes the port's count.
+    mutating func counted(_ count: Int, now: Int64) {
+        let rise = max(0, count - highestCount)
+        highestCount += rise
+        for (key, own) in Dictionary(grouping: uncounted, by: { $0.key }) {
+            accounts[key]?.charged += min(rise, own.count)
+        }
+        // The handshakes of the youngest may have ended after the count, so the next one covers them as well.
+        uncounted.removeAll { now - $0.at >= Self.graceMilliseconds }
+    }
+}
