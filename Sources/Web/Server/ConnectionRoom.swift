@@ -9,7 +9,7 @@ struct ConnectionRoom {
         let idleSince: Int64
         /// Its caller has shown a good token.
         let isKnown: Bool
-        /// A request or stream is in progress on the connection.
+        /// A request or stream is in progress on the connection, and counts against its caller's limits.
         let isServed: Bool
     }
 

@@ -26,6 +26,9 @@ public final class HTTPExchange {
     public private(set) var request: HTTPRequest
     /// The handler's own state for this request.
     public var note: AnyObject?
+    /// Whether the request counts against its caller's limits. Only such a request protects its connection from
+    /// eviction; otherwise one caller could occupy every connection with requests that it never finishes.
+    var isCharged = false
     private unowned let server: HTTPServer
     private let pointer: OpaquePointer
     private let connection: HTTPConnection?

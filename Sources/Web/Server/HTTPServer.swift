@@ -222,7 +222,7 @@ public final class HTTPServer {
         let guests = others.map { other in
             ConnectionRoom.Guest(
                 address: other.address, idleSince: other.idleSince, isKnown: other.isKnown,
-                isServed: other.exchange != nil)
+                isServed: other.exchange?.isCharged == true)
         }
         switch room.welcome(from: new.address, guests) {
         case .free: break

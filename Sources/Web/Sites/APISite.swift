@@ -134,13 +134,20 @@ final class APISite: HTTPHandler {
         }
         accounts[owner.name] = account
         bytes += size
+        exchange.isCharged = true
         exchange.note = APICall(call, owner, bytes: size)
         return .read(bytesMax: call.bodyBytesMax)
     }
 
     func take(_ exchange: HTTPExchange) -> HTTPAnswer? {
-        if let visit = exchange.note as? ConsoleSite.Visit { return console.take(exchange, visit) }
+        if let visit = exchange.note as? ConsoleSite.Visit {
+            let fault = recheck(TokenTable.password(in: exchange.request), of: visit.owner, exchange)
+            return fault.map { HTTPAnswer(page: $0) } ?? console.take(exchange, visit)
+        }
         guard let work = exchange.note as? APICall else { return HTTPAnswer(refusing: .internalTrouble) }
+        if let owner = work.owner, let fault = recheck(TokenTable.token(in: exchange.request), of: owner, exchange) {
+            return HTTPAnswer(unauthorised: fault)
+        }
         let now = Clock.wallMilliseconds()
         switch work.call.order(exchange.request, first: lastNumber + 1, nowMilliseconds: now) {
         case .failure(let refused): return refused.answer
@@ -164,6 +171,22 @@ final class APISite: HTTPHandler {
         case .success(.schema): return schemas.take(exchange)
         case .success(.ask(let items)): return ask(items, exchange, work)
         }
+    }
+
+    /// Checks a token again when its request is complete: it may have expired, been withdrawn or been given another
+    /// role while the body was arriving. Reports and returns the fault, if there is one.
+    private func recheck(_ token: String?, of former: TokenTable.Owner, _ exchange: HTTPExchange) -> Fault? {
+        guard let tokens else { return nil }
+        let fault: Fault
+        switch tokens.owner(of: token ?? "") {
+        case .success(let current):
+            if current == former { return nil }
+            fault = Fault(.tokenUnknown, "the token's name or role changed during the request")
+        case .failure(let found): fault = found
+        }
+        exchange.isKnown = false
+        node.refused(fault, exchange.address)
+        return fault
     }
 
     /// Passes requests to the core. Returns an answer only if there is nothing to wait for.

@@ -90,6 +90,7 @@ final class ConsoleSite {
             node.limitReached(visit.owner.name, own + 1, 0) == nil
         else { return HTTPAnswer(page: Fault(.overloaded)) }
         visits[ObjectIdentifier(exchange)] = exchange
+        exchange.isCharged = true
         let question = Question(.status)
         if let own = recent(question, for: visit) {
             meet(own, exchange, visit)
