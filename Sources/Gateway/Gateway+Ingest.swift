@@ -75,9 +75,14 @@ extension Gateway {
     }
 
     private mutating func refuseForRate(_ sequence: Int64, _ user: String, _ connection: Connection) {
-        effects.append(.overLimit(user: user, .requestsPerSecond))
-        let nack = Nack(.producerLimit, sequence: sequence, field: "requests_per_second", retryMilliseconds: 1000)
+        let nack = noteOverRate(sequence, user)
         answer(.nack(nack), to: connection)
+    }
+
+    /// Reports that a user has exceeded its request rate, and returns the refusal.
+    mutating func noteOverRate(_ sequence: Int64, _ user: String) -> Nack {
+        effects.append(.overLimit(user: user, .requestsPerSecond))
+        return Nack(.producerLimit, sequence: sequence, field: "requests_per_second", retryMilliseconds: 1000)
     }
 
     private mutating func open(_ hello: Hello, _ connection: Connection, _ visitor: Visitor, now: Moment) {
@@ -140,7 +145,7 @@ extension Gateway {
         }
         guard
             request.weight == 1 || role == .admin
-                || session.allowance.take(weight: request.weight - 1, now: now.bootMilliseconds)
+                || session.allowance.takeRest(ofWeight: request.weight, now: now.bootMilliseconds)
         else { return refuseForRate(request.sequence, session.user, session.connection) }
         switch request {
         case .publish(let publish): self.publish(publish, session, core, now: now)

@@ -164,6 +164,54 @@ import Wire
         #expect(node.commands == ["scores ok"], "the audit log has one channel")
     }
 
+    /// A node on which `scores` and `other` make channels with their events, and APNs never answers.
+    private func nodeThatWaitsForChannels(requestsPerSecond: Int = .max) -> LoneNode {
+        let node = LoneNode {
+            let grant = AccessControl.Grant(
+                apps: ["shop"], prefixes: ["match/"], devices: [], starts: [], makesChannels: true)
+            $0.access = AccessControl(producers: ["scores": grant, "other": grant], admins: [:], insecure: false)
+            $0.otherLimits.requestsPerSecond = requestsPerSecond
+            $0.credit = 2_000
+        }
+        node.makesChannels = false
+        _ = node.take(hello(), scores)
+        return node
+    }
+
+    @Test func anEventThatMakesAChannelCostsAsMuchAsAskingForOne() throws {
+        let node = nodeThatWaitsForChannels(requestsPerSecond: 1_200)
+        let items = try (2...4).map { (number: Int64) in try event(number, "match/\(number)", kind: .channel) }
+        #expect(node.take(decoded: Batch(sequence: 0, items: items)) == ["1/4 producer-limit"])
+    }
+
+    @Test func aProducerWithALowRateCanAskAboutChannels() {
+        let node = nodeThatWaitsForChannels(requestsPerSecond: 100)
+        let show = ChannelRequest(sequence: 2, action: .show, app: "shop", channel: "match/1")
+        #expect(node.take(.channel(show)) == ["1/2 unknown-channel"])
+    }
+
+    @Test func oneProducerDoesNotFillTheQueueForNewChannels() throws {
+        let node = nodeThatWaitsForChannels()
+        let items = [ProducerMessage](repeating: try event(2, kind: .channel), count: NewChannels.userEventsMax + 1)
+        #expect(node.take(decoded: Batch(sequence: 0, items: items)) == ["1/2 overloaded"])
+        _ = node.take(hello(), from: 2, Visitor(user: "other", credential: "other#key", role: .producer))
+        #expect(node.take(try event(2, "match/2", kind: .channel), from: 2) == [], "it waits and is not refused")
+    }
+
+    @Test func aForwardedStartNeedsAnActivityAndAnAudience() throws {
+        let node = LoneNode()
+        let payload = Array(#"{"aps":{"event":"update","content-state":{"n":1}}}"#.utf8)
+        let report = PayloadLinter().lint(payload.span, as: .device, nowMilliseconds: 1_789_000_000_000)
+        let layout = try #require(report.layout)
+        let id = try #require(EventID("start"))
+        for (kind, user) in [(Key.Kind.channel, "alice"), (Key.Kind.activity, "")] {
+            let target = try #require(Target(app: "shop", kind: kind, name: "match/1"))
+            let start = Publish(sequence: 1, target: target, id: id, payload: payload, event: .start, user: user)
+            node.hand(content: .event(InspectedPublish(publish: start, event: .start, layout: layout)), of: "ops")
+        }
+        #expect(node.gateway.counters.forwardsNotAllowed == 2)
+    }
+
     @Test func whoeverWaitsInVainForANewChannelIsTold() throws {
         let node = LoneNode {
             let scores = AccessControl.Grant(

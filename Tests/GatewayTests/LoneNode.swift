@@ -71,13 +71,15 @@ final class LoneNode {
     }
 
     /// A node of the cluster hands on what a caller of its own wants.
-    func hand(_ message: ProducerMessage, of user: String) {
+    func hand(_ message: ProducerMessage, of user: String) { hand(content: .frames(message.frames()), of: user) }
+
+    func hand(content: Forward.Content, of user: String) {
         guard let record = core.record, let charter = core.charter else { return }
         let header = MeshHeader(
             cluster: charter.cluster, sender: record.id, generation: record.generation, target: record.id,
             targetGeneration: record.generation)
         let forward = Forward(
-            request: 1, hops: 0, user: Array(user.utf8), session: 1, content: .frames(message.frames()))
+            request: 1, hops: 0, user: Array(user.utf8), session: 1, content: content)
         gateway.take(forward, header, core, now: now)
         _ = answers()
     }

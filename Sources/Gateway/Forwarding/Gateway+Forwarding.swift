@@ -177,10 +177,7 @@ extension Gateway {
     ) {
         let publish = event.publish
         let user = String(decoding: call.user, as: UTF8.self)
-        let mayStart =
-            event.event != .start
-            || settings.access.allowsForwarded(
-                user: user, app: publish.target.name.app, startsFor: Array(publish.user.utf8))
+        let mayStart = event.event != .start || allowsStart(publish, user)
         guard mayUse(publish.target, user), publish.activity.map({ mayUse($0, user) }) ?? true, mayStart else {
             return refuseRight(publish.sequence, peer)
         }
@@ -189,6 +186,15 @@ extension Gateway {
         guard let app = appIndex(publish.target.name.appBytes) else { return refuse(request, Fault(.unknownApp)) }
         effects.append(.step(eventID: publish.id.bytes, .takenFromNode))
         accept(event, call, app: app, core, now: now)
+    }
+
+    /// Applies Ingest's rules for a start: it is for an activity, and for a user or device that the caller may reach.
+    private func allowsStart(_ publish: Publish, _ user: String) -> Bool {
+        guard publish.target.name.kind == .activity, !publish.user.isEmpty || !publish.device.isEmpty else {
+            return false
+        }
+        return settings.access.allowsForwarded(
+            user: user, app: publish.target.name.app, startsFor: Array(publish.user.utf8))
     }
 
     private func mayUse(_ target: Target, _ user: String) -> Bool {

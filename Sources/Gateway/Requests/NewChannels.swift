@@ -5,7 +5,9 @@ import Wire
 /// states stay in order. Events beyond the capacity are refused.
 struct NewChannels {
     /// Most events that wait, of all channels; each has some kilobytes.
-    static let eventsMax = 1_000
+    static let eventsMax = 4_000
+    /// Most events of one user, so that one producer cannot keep the others from making channels.
+    static let userEventsMax = eventsMax / 4
     /// How long events wait, in milliseconds. Creating a channel takes a request to APNs.
     static let patienceMilliseconds: Int64 = 10_000
 
@@ -25,6 +27,7 @@ struct NewChannels {
 
     private var channels: [Key: Channel] = [:]
     private var count = 0
+    private var countsByUser: [[UInt8]: Int] = [:]
 
     var isEmpty: Bool { channels.isEmpty }
 
@@ -33,7 +36,9 @@ struct NewChannels {
 
     /// Lets an event wait for its channel; false when too many do.
     mutating func add(_ event: Waiting, for key: Key, now: Int64) -> Bool {
-        guard count < Self.eventsMax else { return false }
+        let ofUser = countsByUser[event.call.user] ?? 0
+        guard count < Self.eventsMax, ofUser < Self.userEventsMax else { return false }
+        countsByUser[event.call.user] = ofUser + 1
         count += 1
         channels[key, default: Channel(until: now + Self.patienceMilliseconds)].events.append(event)
         return true
@@ -53,6 +58,10 @@ struct NewChannels {
             guard isThere || channel.refusal != nil || channel.until <= now else { continue }
             channels[key] = nil
             count -= channel.events.count
+            for event in channel.events {
+                let left = (countsByUser[event.call.user] ?? 1) - 1
+                countsByUser[event.call.user] = left > 0 ? left : nil
+            }
             let late = Nack(
                 .channelFailed, sequence: nil, detail: "APNs has not made it yet",
                 retryMilliseconds: Self.retryMilliseconds)

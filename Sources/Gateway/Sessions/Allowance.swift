@@ -19,8 +19,15 @@ final class Allowance {
         requests = Self.rate(limits)
     }
 
-    /// Charges `weight` requests; false if that would exceed the rate.
-    func take(weight: Int = 1, now bootMilliseconds: Int64) -> Bool {
-        limits.requestsPerSecond == .max || requests.take(weight, now: bootMilliseconds)
+    /// Charges one request; false if that would exceed the rate.
+    func take(now bootMilliseconds: Int64) -> Bool {
+        limits.requestsPerSecond == .max || requests.take(now: bootMilliseconds)
+    }
+
+    /// Charges the rest of the weight of a request that has been charged as one. The charge is at most half a second's
+    /// worth, because a caller with a low rate could otherwise never afford the request.
+    func takeRest(ofWeight weight: Int, now bootMilliseconds: Int64) -> Bool {
+        limits.requestsPerSecond == .max
+            || requests.take(min(weight - 1, limits.requestsPerSecond / 2), now: bootMilliseconds)
     }
 }
