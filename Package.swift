@@ -111,7 +111,7 @@ let composition: [Target] = [
 /// What decodes bytes from outside, from disks and from peers, and what decoded values go into.
 let decoding: [Target.Dependency] = [
     "Codes", "LiveActivity", "Wire", "Delivery", "Cluster", "SimulatedAPNs", "Configuration", "Messaging", "HTTP2",
-    "APNs", "APNsSimulator", "API", "Storage", "CLinux",
+    "APNs", "APNsSimulator", "API", "Gateway", "Overview", "Pages", "Storage", "CLinux",
 ]
 
 let suites: [Target] = [

@@ -4,6 +4,7 @@ import Testing
 /// Every input that the fuzzer has kept goes through its decoder for ever, with some changes besides.
 @Suite struct KeptInputTests {
     /// Inputs that lead far into a decoder, and those that once ended the program; one a line, in base64.
+    /// Found/ is never thinned out, so it also holds whole requests, which are too long to be kept otherwise.
     private static func inputs(of decoder: Decoder) throws -> [[UInt8]] {
         let home = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Inputs")
         let inputs = try String(contentsOf: home.appending(path: "\(decoder.name).base64"), encoding: .utf8)
@@ -20,6 +21,15 @@ import Testing
             let complaint = decoder.complaint(input)
             #expect(complaint == nil, "line \(line + 1) of \(decoder.name)")
         }
+    }
+
+    /// If the gateway refused everything, the fuzzer would find nothing and nobody would notice.
+    @Test func requestsGetThroughTheGateway() {
+        let node = SmallCluster.alone.twin(of: "n1")
+        for request in Decoder.requests { node.take(request) }
+        node.live([10, 1_000])
+        let headers = node.answers.map { String(decoding: $0[1], as: UTF8.self) }
+        #expect(headers.contains { $0.hasPrefix(#"{"command":"ack""#) }, "\(headers)")
     }
 
     /// Another seed with every run, so that many runs look at many inputs. To repeat one: CARILLON_FUZZ_SEED.

@@ -1,5 +1,7 @@
 import API
 import LiveActivity
+import Overview
+import Pages
 import Wire
 
 /// What the HTTP door makes of a request. The decoder `producer` covers what a node does with the result.
@@ -13,6 +15,8 @@ extension Decoder {
         let request = HTTPRequest(
             method: texts[0], target: texts[1], header: ["idempotency-key": texts[2]], body: parts[3])
         _ = Probe(target: request.target)
+        readAPNsHeaders(parts[2])
+        renderPage(request)
         let order = Call.find(method: request.method, target: request.target).flatMap {
             $0.order(request, first: 1, nowMilliseconds: requestTime)
         }
@@ -40,6 +44,23 @@ extension Decoder {
         }
         guard let file = TokenFile(bytes) else { return nil }
         return TokenFile(Array(file.text(of: "scores").utf8)) == file ? nil : "another token when read again"
+    }
+
+    /// Renders the console's page for an address. The body stands for every document that another node has sent.
+    private static func renderPage(_ request: HTTPRequest) {
+        guard Page.serves(request.target), Asset.answer(request.target) == nil, let page = Page(request.target) else {
+            return
+        }
+        let document = NodeAnswer.read(request.body)
+        var documents: [Question: Knowledge.Answer] = [:]
+        for question in page.questions(["n1", "n2"]) {
+            _ = ProducerMessage.decode(question.message(sequence: 1).frames())
+            documents[question] = document
+        }
+        let empty = JSONValue.object([])
+        let nodes = [NodeAnswer(name: "n1", result: .success(empty)), NodeAnswer(name: "n2", result: document)]
+        _ = page.answer(
+            Knowledge(own: "n1", nodes: nodes, answers: documents, earlier: ["n2": empty], now: requestTime))
     }
 
     /// Refusals quote what the caller sent, which must not break their JSON.

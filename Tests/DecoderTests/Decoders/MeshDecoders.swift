@@ -55,12 +55,8 @@ extension NodeTwin {
         case .replication(let message):
             handle(.replication(message, header))
             handle(.replication(message, credible))
-        case .forward(let forward):
-            switch forward.content {
-            case .event(let event): take(event)
-            case .frames(let frames): if case .success(let request) = ProducerMessage.decode(frames) { take(request) }
-            }
-        case .forwarded(let answer): _ = NodeMessage.decode(answer.frames)
+        case .forward(let forward): take(forward: forward, credible)
+        case .forwarded(let answer): take(answer: answer, credible)
         }
     }
 }

@@ -1,5 +1,6 @@
 import Cluster
 import Delivery
+import Gateway
 import Wire
 
 /// A node in the middle of its life that can be had again and again: what one input does to it, the next does not see.
@@ -8,6 +9,9 @@ final class NodeTwin {
 
     private(set) var core: NodeCore
     private(set) var now: Moment
+    var gateway = Gateway(NodeTwin.gatewaySettings)
+    /// The frames of everything that the gateway has sent to callers.
+    private(set) var answers: [[[UInt8]]] = []
     private var effects: [NodeEffect] = []
 
     init(_ core: consuming NodeCore, now: Moment) {
@@ -29,18 +33,45 @@ final class NodeTwin {
     /// Ends turns until nothing is left to be done at once, with a disk that takes everything and an APNs that takes
     /// every push; what the node says to others is lost.
     func settle() {
-        core.endTurn(now: now, into: &effects)
+        endTurn()
         for _ in 0..<8 where !effects.isEmpty {
             let wanted = effects
             effects = []
             for effect in wanted { carryOut(effect) }
-            core.endTurn(now: now, into: &effects)
+            endTurn()
         }
         effects = []
     }
 
+    private func endTurn() {
+        gateway.watchNewChannels(core, now: now)
+        gateway.watchForwards(core, now: now)
+        _ = obeyGateway()
+        core.endTurn(now: now, into: &effects)
+    }
+
+    /// Carries out the gateway's effects. Returns whether the core was given work; only then is a turn worth its time.
+    func obeyGateway() -> Bool {
+        var wanted: [GatewayEffect] = []
+        gateway.takeEffects(into: &wanted)
+        var hasWork = false
+        for effect in wanted {
+            switch effect {
+            case .input(let input):
+                core.handle(input, now: now, into: &effects)
+                hasWork = true
+            case .answer(let response, _), .receipt(let response, _): answers.append(response.frames)
+            case .look(_, let origin, _), .reload(let origin, _): gateway.finish(origin, document: Array("{}".utf8))
+            default: break
+            }
+        }
+        return hasWork
+    }
+
     private func carryOut(_ effect: NodeEffect) {
         switch effect {
+        case .reply(let origin, let reply): gateway.reply(origin, reply)
+        case .receipt(let receipt): gateway.tell(receipt, now: now)
         case .store(let batch, _, _): core.handle(.stored(batch: batch), now: now, into: &effects)
         case .offer(let item, let destinations):
             let reports = destinations.map {

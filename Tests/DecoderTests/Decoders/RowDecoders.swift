@@ -32,7 +32,7 @@ extension Decoder {
     }
 
     /// Of the name that the rows are about.
-    private static let requests: [ProducerMessage] = {
+    static let requests: [ProducerMessage] = {
         guard let target = Target(app: "cricket", kind: .activity, name: "order/4711"), let id = EventID("next"),
             let token = PushToken("00fc13adff785122b4ad28809a3420")
         else { return [] }
@@ -63,7 +63,28 @@ extension Decoder {
         if let record = NodeRecord(row: bytes), NodeRecord(row: record.write.value ?? []) != record {
             return "another node when read again"
         }
+        _ = FormerChannels(row: bytes)
+        readSealed(bytes)
         return nil
+    }
+
+    /// Reads the input as each kind of row that ends with a checksum, which a fuzzer would not guess.
+    private static func readSealed(_ body: [UInt8]) {
+        func sealed(_ key: [UInt8]) -> [UInt8] {
+            let checksum: UInt32 = Checksum.crc32c(key, body)
+            return body + [24, 16, 8, 0].map { (shift: UInt32) in UInt8(truncatingIfNeeded: checksum >> shift) }
+        }
+        let key: [UInt8] = [1]
+        let index: [UInt8] = [0, 0, 0, 0, 0, 0, 0, 1]
+        let value = sealed(key)
+        var stored = StoredLog()
+        _ = stored.restore(kind: .consensus, key: key, value: value)
+        _ = stored.restore(kind: .logSnapshot, key: key, value: value)
+        _ = stored.restore(kind: .logEntry, key: index, value: sealed(index))
+        var table = ShardTable()
+        _ = StoredShard.readState(value, key: key, into: &table)
+        _ = StoredShard.split(value: value, key: key)
+        _ = StoredShard.split(key: body)
     }
 
     /// A snapshot of the cluster with some places written over: three bytes say where, the others what.

@@ -72,8 +72,21 @@ extension Decoder {
         return nil
     }
 
+    /// Reads a value as the `Date` of APNs, and as the provider token that the simulator gets. Part of `http-request`.
+    static func readAPNsHeaders(_ value: [UInt8]) {
+        _ = HTTPDate.seconds(value)
+        _ = ProviderTokenText(authorization: String(decoding: value, as: UTF8.self))
+    }
+
+    /// The file comes first. Further parts are variables of the environment, as `NAME=VALUE`.
     static let configuration = Decoder("configuration") { bytes in
-        switch Settings.parse(bytes, file: "cluster.toml", environment: [:]) {
+        let parts = Parts.split(bytes, at: Parts.betweenMessages, most: 8)
+        var environment: [String: String] = [:]
+        for part in parts.dropFirst() {
+            let sides = Parts.split(part, at: UInt8(ascii: "="), most: 2).map { String(decoding: $0, as: UTF8.self) }
+            if sides.count == 2 { environment[sides[0]] = sides[1] }
+        }
+        switch Settings.parse(parts[0], file: "cluster.toml", environment: environment) {
         case .success: return nil
         case .failure(let problems): return problems.faults.isEmpty ? "refused without a reason" : nil
         }
