@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Looks for bytes that a decoder, or what its values go into, does not bear (Tests/DecoderTests), with libFuzzer.
 # `Deploy/fuzz.sh [--seconds N] [--skip-build] [NAME...]`: every decoder, or those named, for 600 or N seconds each.
-# What was found new is added to Tests/DecoderTests/Inputs, which the ordinary tests read; an input that ends the
-# program goes to Tests/DecoderTests/Inputs/Found, so that they fail until it is mended and look at it ever after.
+# Each corpus is kept in Tests/DecoderTests/Inputs: whole in Corpora, for the next run, and a sample that the ordinary
+# tests read. An input that ends the program goes to Found, so that they fail until it is mended.
 source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
 
 seconds=600
@@ -21,7 +21,7 @@ home=.build-fuzzer
 fuzzer=$home/release/carillon-fuzzer
 if [ -n "$build" ]; then
     need_swift
-    need_packages "${build_packages[@]}"
+    need_packages "${build_packages[@]}" xz-utils
     CARILLON_FUZZER=1 nice -n 15 swift build -c release --sanitize=fuzzer --scratch-path "$home" \
         --product carillon-fuzzer -Xswiftc -enable-testing
 fi
@@ -41,14 +41,13 @@ unpack() { # FILE FOLDER: one input a line
     done <"$1"
 }
 
-pack() { # FOLDER NAME: the smallest inputs, one a line; few where each meets whole nodes, since tests feed all
-    local sum=0 size file kept_bytes=6000
-    case $2 in producer | control | data | rows | log | snapshot) kept_bytes=2500 ;; esac
-    while read -r size file; do
-        sum=$((sum + size))
-        if [ "$sum" -gt "$kept_bytes" ]; then break; fi
+pack() { # FOLDER NAME: a sample of all sizes up to 1 KiB, one a line; few where each input meets whole nodes
+    local file count=100
+    case $2 in producer | control | data | rows | log | snapshot | http2-*) count=30 ;; esac
+    # The names of the files are hashes, so the first ones are a random choice.
+    while read -r file; do
         base64 -w 0 "$file" && echo
-    done < <(find "$1" -type f -size +0 -printf '%s %p\n' | sort -n)
+    done < <(find "$1" -type f -size +0 -size -1025c | sort | head -n "$count")
 }
 
 failed=0
@@ -56,9 +55,11 @@ for name in "$@"; do
     export CARILLON_DECODER=$name
     corpus=$home/corpus/$name
     log=$home/$name.log
-    mkdir -p "$corpus" "$home/crashes"
+    mkdir -p "$corpus" "$home/crashes" "$tests/Inputs/Corpora"
     unpack "$tests/Inputs/$name.base64" "$corpus"
     unpack "$tests/Inputs/Found/$name.base64" "$corpus"
+    archive=$tests/Inputs/Corpora/$name.tar.xz
+    if [ -f "$archive" ]; then tar -xf "$archive" -C "$corpus"; fi
     status=0
     nice -n 15 "$fuzzer" "$corpus" -max_total_time="$seconds" -max_len=8192 -timeout=20 -rss_limit_mb=3000 \
         -print_final_stats=1 -artifact_prefix="$home/crashes/$name-" >"$log" 2>&1 || status=$?
@@ -79,5 +80,6 @@ for name in "$@"; do
     mkdir "$corpus.least"
     nice -n 15 "$fuzzer" -set_cover_merge=1 "$corpus.least" "$corpus" >>"$log" 2>&1
     pack "$corpus.least" "$name" >"$tests/Inputs/$name.base64"
+    tar -cJf "$archive" --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner -C "$corpus.least" .
 done
 exit "$failed"

@@ -48,6 +48,8 @@ struct ProducerBook {
     private struct Account {
         var limits: ProducerLimits
         var arrivals: RateLimit
+        /// The gateway limits the request rate too, but never sees lint requests, pages or malformed bodies.
+        var httpRequests: RateLimit
         var connections = 0
         var silent: [Silent] = []
         /// Lower and upper bounds on how many of the `silent` connections were open at the last check.
@@ -58,16 +60,17 @@ struct ProducerBook {
         var suspects = 0
         var refused = [UInt64](repeating: 0, count: Limit.allCases.count)
 
-        /// Applies changed limits, which resets the connection rate limit.
+        /// Applies changed limits, which resets the rate limits.
         mutating func use(_ limits: ProducerLimits) {
             guard limits != self.limits else { return }
             let fresh = Account(limits)
-            (self.limits, arrivals) = (fresh.limits, fresh.arrivals)
+            (self.limits, arrivals, httpRequests) = (fresh.limits, fresh.arrivals, fresh.httpRequests)
         }
 
         init(_ limits: ProducerLimits) {
             self.limits = limits
             arrivals = RateLimit(limits.connectionsPerMinute, inMilliseconds: 60_000, burst: limits.connections)
+            httpRequests = RateLimit(limits.requestsPerSecond, inMilliseconds: 1_000, burst: limits.requestsPerSecond)
         }
 
         mutating func refuse(_ limit: Limit) -> Bool {
@@ -173,11 +176,14 @@ struct ProducerBook {
     /// Notes the end of a connection that had sent a message.
     mutating func ended(_ name: String) { with(name) { $0.connections = max(0, $0.connections - 1) } }
 
-    /// The limit that an HTTP caller exceeds with these connections and request bytes in progress, if any.
-    mutating func limitReached(by name: String, connections: Int, bytes: Int) -> String? {
-        let limits = limits(of: name)
-        let limit: Limit? =
-            connections > limits.httpRequests ? .httpRequests : bytes > limits.waitingBytes ? .waitingBytes : nil
+    /// Counts an HTTP request, and returns the limit that its caller exceeds with these connections and request bytes
+    /// in progress, if any.
+    mutating func limitReached(by name: String, connections: Int, bytes: Int, now: Int64) -> String? {
+        let limit: Limit? = with(name) { account in
+            if connections > account.limits.httpRequests { return .httpRequests }
+            if bytes > account.limits.waitingBytes { return .waitingBytes }
+            return account.httpRequests.take(now: now) ? nil : .requestsPerSecond
+        }
         if let limit { refused(name, limit) }
         return limit?.rawValue
     }

@@ -58,8 +58,9 @@ extension DoorNode {
         self.init(
             asked: Mailbox(capacity: 1 << 16, wakeup: thread.wakeup),
             limitReached: { name, connections, bytes in
-                isInsecure
-                    ? nil : book.withLock { $0.limitReached(by: name, connections: connections, bytes: bytes) }
+                guard !isInsecure else { return nil }
+                let now = Clock.bootMilliseconds()
+                return book.withLock { $0.limitReached(by: name, connections: connections, bytes: bytes, now: now) }
             },
             linter: { owner, target in
                 rules.withLock { $0 }.linter(of: target, user: owner.name, role: Role(rawValue: owner.role))

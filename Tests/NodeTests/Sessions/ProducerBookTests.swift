@@ -162,4 +162,10 @@ import Testing
         }
         #expect(waits == [2, 5, 17, 65, 257, 1025, 1441, 1441, 1441])
     }
+
+    @Test func everyHTTPRequestCountsTowardsTheRate() {
+        var book = book { $0.requestsPerSecond = 2 }
+        let limits = [0, 0, 0, 500].map { book.limitReached(by: "scores", connections: 1, bytes: 0, now: $0) }
+        #expect(limits == [nil, nil, "requests_per_second", nil])
+    }
 }
