@@ -145,7 +145,8 @@ extension Gateway {
         }
         guard
             request.weight == 1 || role == .admin
-                || session.allowance.takeRest(ofWeight: request.weight, now: now.bootMilliseconds)
+                || session.allowance.takeRest(ofWeight: request.weight, now: now.bootMilliseconds),
+            !request.isAudited(ofAdmin: role == .admin) || session.allowance.takeCommand(now: now.bootMilliseconds)
         else { return refuseForRate(request.sequence, session.user, session.connection) }
         switch request {
         case .publish(let publish): self.publish(publish, session, core, now: now)

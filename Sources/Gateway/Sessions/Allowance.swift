@@ -2,6 +2,8 @@
 final class Allowance {
     private var limits: CallerLimits
     private var requests: RateLimit
+    /// Limits the commands that the audit log records, so that the log is bounded without leaving any of them out.
+    private var commands = RateLimit(100, inMilliseconds: 1000, burst: 2_000)
 
     init(_ limits: CallerLimits) {
         self.limits = limits
@@ -29,5 +31,10 @@ final class Allowance {
     func takeRest(ofWeight weight: Int, now bootMilliseconds: Int64) -> Bool {
         limits.requestsPerSecond == .max
             || requests.take(min(weight - 1, limits.requestsPerSecond / 2), now: bootMilliseconds)
+    }
+
+    /// Charges a command that the audit log records; false if there were too many.
+    func takeCommand(now bootMilliseconds: Int64) -> Bool {
+        limits.requestsPerSecond == .max || commands.take(now: bootMilliseconds)
     }
 }

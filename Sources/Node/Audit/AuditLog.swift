@@ -59,10 +59,9 @@ final class AuditLog: Sendable {
     /// Logs the result of a command that changes something, or of any command refused because of the caller's role.
     func command(_ command: AuditedCommand, refusal: String?) {
         let leftOut = pace.withLock {
-            let through = command.who.through
-            return $0.take(
-                "command \(through.isEmpty ? command.who.user : through)", through.isEmpty ? .named : .node,
-                perMinute: AuditPace.commandsPerMinute, now: Clock.bootMilliseconds())
+            $0.takeCommand(
+                of: command.who.user, through: command.who.through, wasAllowed: refusal != Code.notAllowed.slug,
+                now: Clock.bootMilliseconds())
         }
         guard let leftOut else { return }
         log.log(refusal == nil ? .notice : .warning, "command", fields(command.fields(result: refusal), leftOut))

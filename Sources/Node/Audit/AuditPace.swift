@@ -27,7 +27,7 @@ struct AuditPace {
     static let refusalsPerMinute = 10
     /// Lines about sessions of one name, in a minute.
     static let sessionsPerMinute = 60
-    /// Lines about commands of one name, in a minute.
+    /// Lines about the forbidden commands of one name, or those that one node forwards, in a minute.
     static let commandsPerMinute = 1000
     /// A source that was quiet for so long is forgotten, in milliseconds.
     static let quietMilliseconds: Int64 = 60_000
@@ -49,6 +49,13 @@ struct AuditPace {
         }
         defer { account.leftOut = 0 }
         return account.leftOut
+    }
+
+    /// Like `take`, for a command. What a named caller of this node was allowed to do is never suppressed, or it could
+    /// hide a command behind many harmless ones. The gateway limits those commands instead.
+    mutating func takeCommand(of user: String, through node: String, wasAllowed: Bool, now: Int64) -> Int? {
+        guard node.isEmpty else { return take("command \(node)", .node, perMinute: Self.commandsPerMinute, now: now) }
+        return wasAllowed && !user.isEmpty ? 0 : take("command \(user)", perMinute: Self.commandsPerMinute, now: now)
     }
 
     /// Like `take`, for a refused connection. Each mistake gets one line per address and minute: clients retry many

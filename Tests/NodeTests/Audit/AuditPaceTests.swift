@@ -38,4 +38,11 @@ import Testing
         let lines = (0..<1000).filter { pace.take("late \($0)", perMinute: 5, now: 0) != nil }
         #expect(lines.count == 5)
     }
+
+    @Test func aCallerCannotHideACommandBehindOthers() {
+        var pace = AuditPace()
+        let forbidden = (0..<3_000).compactMap { _ in pace.takeCommand(of: "a", through: "", wasAllowed: false, now: 0) }
+        let allowed = (0..<3_000).compactMap { _ in pace.takeCommand(of: "a", through: "", wasAllowed: true, now: 0) }
+        #expect(forbidden.count == AuditPace.commandsPerMinute && allowed.count == 3_000)
+    }
 }

@@ -129,10 +129,10 @@ import Testing
 
     @Test func overHTTPRequestsHaveALimitOfTheirOwn() {
         var book = book { ($0.httpRequests, $0.waitingBytes) = (2, 1000) }
-        #expect(book.limitReached(by: "other", connections: 100, bytes: 0) == nil)
-        #expect(book.limitReached(by: "scores", connections: 2, bytes: 1000) == nil)
-        #expect(book.limitReached(by: "scores", connections: 3, bytes: 0) == "http_requests")
-        #expect(book.limitReached(by: "scores", connections: 1, bytes: 1001) == "waiting_bytes")
+        #expect(book.limitReached(by: "other", connections: 100, bytes: 0, now: 0) == nil)
+        #expect(book.limitReached(by: "scores", connections: 2, bytes: 1000, now: 0) == nil)
+        #expect(book.limitReached(by: "scores", connections: 3, bytes: 0, now: 0) == "http_requests")
+        #expect(book.limitReached(by: "scores", connections: 1, bytes: 1001, now: 0) == "waiting_bytes")
         #expect(refused(book, "scores", .httpRequests) == 1 && refused(book, "scores", .waitingBytes) == 1)
     }
 
