@@ -18,7 +18,7 @@ extension Code {
     /// Writing would overwrite a certificate.
     public static let certificateExists = Code(
         "CRL-K104", "certificate-exists", "A certificate of this name exists.",
-        "Choose another name or remove both files first.", exit: .cannotCreate)
+        "Choose another name or first remove its key files, NAME.key* and NAME.next.key*.", exit: .cannotCreate)
     /// A certificate could not be written.
     public static let certificateNotWritten = Code(
         "CRL-K105", "certificate-not-written", "The certificate could not be written.",
@@ -88,12 +88,17 @@ extension Code {
     public static let secretOfAnother = Code(
         "CRL-K119", "secret-of-another", "The secret key belongs to another public file.",
         "Put the secret that was made with the public file beside it, or remove the one that is there.", exit: .config)
+    /// The secret of a key change has no public file, so its key may have been withdrawn.
+    public static let secretLeftOver = Code(
+        "CRL-K120", "secret-left-over", "The secret of a key change has no public file; it may have been withdrawn.",
+        "Remove it. If the change is still under way on other machines, copy NAME.next.key from there instead.",
+        exit: .config)
 
     /// Area K: what the keys and certificates may say.
     static let keyCodes: [Code] = [
         certificateMissing, certificateMalformed, certificateNoSecret, secretPermissions, certificateExists,
         certificateNotWritten, badCertificateName, allowListUnreadable, certificateDuplicate, curveUnavailable,
         certificateMisplaced, keyUnknown, keyElsewhere, serverKeyWrong, encryptionDiffers, notZeroMQ, keyInUse,
-        nodeLimit, keyWithdrawn, secretOfAnother,
+        nodeLimit, keyWithdrawn, secretOfAnother, secretLeftOver,
     ]
 }

@@ -14,7 +14,7 @@ extension Code {
     /// The producer may not do this.
     public static let notAllowed = Code(
         "CRL-P103", "not-allowed", "This certificate may not do that, or not with this app or name.",
-        "Extend its apps or prefixes in cluster.toml, or use one whose role may: Docs/Security.md.",
+        "Use a certificate whose role and section in cluster.toml allow it: Docs/Security.md.",
         exit: .permission)
     /// No channel of this name was created.
     public static let unknownChannel = Code(
@@ -35,7 +35,8 @@ extension Code {
     /// A lower revision than the record's, or an update after the end.
     public static let superseded = Code(
         "CRL-P108", "superseded", "A newer event of this key was accepted before.",
-        "Nothing to do: the newer state stands.")
+        "The newer state stands. If its revision is wrong: carillon channel forget, or carillon activity forget, "
+            + "which also drops the tokens.")
     /// The instance has ended.
     public static let ended = Code(
         "CRL-P109", "ended", "This instance has ended and takes no more events.",

@@ -335,7 +335,7 @@ extension Code {
     /// It would not start again with it.
     public static let fileRefused = trouble(
         150, "file-refused", "A node refused its configuration file and goes on with the one before.",
-        "Correct what carillon config check finds, then: carillon reload.", isWarning: true)
+        "Correct what carillon reload --check finds, then: carillon reload.", isWarning: true)
     /// Only rights, schemas and keys count at once.
     public static let restartNeeded = trouble(
         151, "restart-needed", "Settings were changed that count when a node is started again.",

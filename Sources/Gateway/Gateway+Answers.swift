@@ -28,6 +28,8 @@ extension Gateway {
             effects.append(.command(audited, refusal: refusal))
             request.audited = nil
         }
+        // A trial is audited only when it fails, because `carillon reload` then never sends the real request.
+        if case .reload(let reload)? = request.audited?.request, reload.isTrial { request.audited = nil }
         finish(request, .nodeStatus(sequence: request.sequence, document: document))
     }
 

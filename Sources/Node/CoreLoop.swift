@@ -43,6 +43,8 @@ actor CoreLoop {
     /// Reads the configuration again.
     let readSettings: ReadSettings
     let startFiles: StartFiles
+    /// The provider keys and schemas as they were last taken, so that a reload can name those that were replaced.
+    var appFiles: StartFiles
     var configuration = ConfigurationState()
     let nodeName: String
     let log: Logger
@@ -133,6 +135,7 @@ actor CoreLoop {
         thread = parts.thread
         settings = parts.settings
         readSettings = parts.readSettings
+        appFiles = StartFiles(appsOf: parts.settings)
         startFiles = StartFiles(parts.settings, node: parts.nodeName)
         nodeName = parts.nodeName
         log = parts.log

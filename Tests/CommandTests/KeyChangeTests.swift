@@ -51,6 +51,8 @@ import Testing
         change.read([answer("n1", own: "OLD", next: nil), answer("n2", own: "X")])
         #expect(change.isKnownEverywhere, "a node needs not know itself")
         #expect(change.leftToDo.map { $0.hasPrefix("n1 runs with its former key") } == [true])
+        #expect(change.leftToDo[0].contains("to every producer"))
+        #expect(change.conclusion.contains("cannot see"))
         #expect(change.leftToTakeBack == [])
         change.read([answer("n1", own: "NEW"), answer("n2", own: "X")])
         #expect(change.leftToDo == [])

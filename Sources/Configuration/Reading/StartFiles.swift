@@ -1,4 +1,4 @@
-/// Detects changes to files that a node reads only at start-up, so that the operator learns that a restart is needed.
+/// Detects changes to files that a node has read, so that the operator learns what a restart or a reload would take up.
 public struct StartFiles: Sendable {
     private struct File {
         /// The setting that names it.
@@ -34,7 +34,18 @@ public struct StartFiles: Sendable {
         files = wanted.map { File(key: $0.key, paths: $0.paths, hash: File.hash($0.paths)) }
     }
 
-    /// The settings whose files have changed since the start. Unreadable files are not reported.
+    /// Remembers the provider keys and schemas of the apps, which a reload reads again.
+    public init(appsOf settings: Settings) {
+        var found: [File] = []
+        for app in settings.apps {
+            for (key, path) in [("key_file", app.keyFile), ("schema_file", app.schemaFile)] where !path.isEmpty {
+                found.append(File(key: "app.\(app.name).\(key)", paths: [path], hash: File.hash([path])))
+            }
+        }
+        files = found
+    }
+
+    /// The settings whose files have changed since they were remembered. Unreadable files are not reported.
     public func changed() -> [String] {
         files.compactMap { file in
             guard let now = File.hash(file.paths), now != file.hash else { return nil }

@@ -38,6 +38,8 @@ public struct NodeSettings: Sendable, Hashable {
     public var advertisedData: Endpoint? { advertised(data) }
     /// Where remote producers and admins reach the node; nil for a wildcard without `advertiseHost`.
     public var advertisedProducers: Endpoint? { advertised(producers) }
+    /// Where remote callers reach the node over HTTP; nil if unset, or a wildcard without `advertiseHost`.
+    public var advertisedHTTP: Endpoint? { advertised(http) }
 
     /// The endpoint at which others reach a socket bound to `bound`.
     func advertised(_ bound: String) -> Endpoint? {

@@ -24,9 +24,8 @@ extension ProducerMessage {
     /// Whether the request is audited: it changes something and is not a producer's routine work.
     func isAudited(ofAdmin isAdmin: Bool) -> Bool {
         switch self {
-        case .recover, .remove, .forget: true
+        case .recover, .remove, .forget, .reload: true
         case .channel(let channel): [.create, .delete, .discard, .restore].contains(channel.action)
-        case .reload(let reload): !reload.isTrial
         case .register, .unregister: isAdmin
         default: false
         }

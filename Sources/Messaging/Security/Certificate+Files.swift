@@ -25,13 +25,15 @@ extension Certificate {
     }
 
     /// Writes `NAME.key` and, readable by the owner only, `NAME.key_secret` into `directory`; returns both paths.
-    /// Nothing is overwritten.
+    /// Nothing is overwritten, and no file of an unfinished key change may be left: it would count as part of this key.
     @discardableResult
     public func write(directory: String) throws(Fault) -> (publicPath: String, secretPath: String) {
         let secret = try secretBytes()
         let publicPath = "\(directory)/\(name).key"
         let secretPath = publicPath + "_secret"
-        for path in [publicPath, secretPath] where access(path, F_OK) == 0 {
+        let files = CertificateFiles(directory: directory, name: name)
+        let paths = [publicPath, secretPath, files.nextPublicPath, files.nextSecretPath, files.asidePath]
+        for path in paths where access(path, F_OK) == 0 {
             throw Fault(.certificateExists, "", at: path)
         }
         try CertificateFile.write(CertificateText.write(self, secret: secret), path: secretPath, mode: 0o600)
@@ -43,6 +45,7 @@ extension Certificate {
     /// under way and that file is used instead.
     public static func readOwn(_ path: String) throws(Fault) -> Certificate {
         let files = CertificateFiles(secret: path)
+        try files.refuseWithdrawnSecret()
         return try read(files.hasNextSecret ? files.nextSecretPath : path, secret: true)
     }
 }

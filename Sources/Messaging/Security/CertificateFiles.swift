@@ -6,8 +6,8 @@ public import Codes
 /// `NAME.next.key` and `NAME.next.key_secret`, is added next to the first. Both are accepted until the second replaces
 /// the first.
 ///
-/// Each step can be repeated, also after a crash in its middle, and works with those files that are there: a machine
-/// may have the public ones only.
+/// Each step can be repeated and works with those files that are there: a machine may have the public ones only. A new
+/// secret without its public file is never used, because removing that file is how a stolen key is withdrawn.
 public struct CertificateFiles: Sendable {
     static let nextEnding = ".next.key"
 
@@ -50,16 +50,15 @@ public struct CertificateFiles: Sendable {
     /// Creates the second pair unless it exists. Returns whether it was created.
     public func beginChange() throws(Fault) -> Bool {
         try fetchAside()
+        try refuseWithdrawnSecret()
         guard access(nextPublicPath, F_OK) != 0 else { return false }
-        let certificate: Certificate
-        if hasNextSecret {
-            certificate = try Certificate.read(nextSecretPath, secret: true)
-        } else {
-            let former = try Certificate.read(publicPath, secret: false)
-            certificate = try Certificate.generate(name: former.name, role: former.role)
-            let text = CertificateText.write(certificate, secret: try certificate.secretBytes())
-            try CertificateFile.write(text, path: nextSecretPath, mode: 0o600)
+        guard !hasNextSecret else {
+            throw Fault(.certificateNotWritten, "end the last change first, with --finish", at: nextSecretPath)
         }
+        let former = try Certificate.read(publicPath, secret: false)
+        let certificate = try Certificate.generate(name: former.name, role: former.role)
+        let text = CertificateText.write(certificate, secret: try certificate.secretBytes())
+        try CertificateFile.write(text, path: nextSecretPath, mode: 0o600)
         try CertificateFile.write(CertificateText.write(certificate, secret: nil), path: nextPublicPath, mode: 0o644)
         return true
     }
@@ -67,6 +66,7 @@ public struct CertificateFiles: Sendable {
     /// Replaces the first pair with the second. The old key is no longer accepted afterwards.
     public func finishChange() throws(Fault) {
         try fetchAside()
+        try refuseWithdrawnSecret()
         if access(nextPublicPath, F_OK) == 0, !hasNextSecret, access(secretPath, F_OK) == 0 {
             let next = try Certificate.read(nextPublicPath, secret: false).publicKey
             // Otherwise the owner would be left with a secret whose public key is no longer accepted.
@@ -85,6 +85,14 @@ public struct CertificateFiles: Sendable {
     /// Moves the new secret aside, so that its owner uses the old key after a restart. It is not deleted yet because
     /// the rollback may be refused; `beginChange` and `finishChange` restore it.
     public func putSecretAside() throws(Fault) { try move(nextSecretPath, to: asidePath) }
+
+    /// Fails if the new secret belongs to neither public file. A secret that is kept apart from the public files, or
+    /// that only another user may read, cannot be checked.
+    func refuseWithdrawnSecret() throws(Fault) {
+        guard exists, access(nextSecretPath, R_OK) == 0 else { return }
+        let key = try Certificate.read(nextSecretPath, secret: false).publicKey
+        guard try publicKeys().contains(key) else { throw Fault(.secretLeftOver, at: nextSecretPath) }
+    }
 
     private func fetchAside() throws(Fault) {
         if !hasNextSecret { try move(asidePath, to: nextSecretPath) }

@@ -68,6 +68,13 @@ final class AuditLog: Sendable {
         log.log(refusal == nil ? .notice : .warning, "command", fields(command.fields(result: refusal), leftOut))
     }
 
+    /// Logs a reload that SIGHUP asked for. It has no certificate, and so no caller's name.
+    func reloadBySignal(refusal: String?) {
+        log.log(
+            refusal == nil ? .notice : .warning, "command",
+            ["from": .string("SIGHUP"), "what": .string("reload"), "result": .result(refusal)])
+    }
+
     /// Logs how many lines were suppressed for sources that have since gone quiet.
     func tellLeftOut(now bootMilliseconds: Int64) {
         for (source, count) in pace.withLock({ $0.forgetQuiet(now: bootMilliseconds) }) {

@@ -38,7 +38,7 @@ extension ProducerMessage {
         case .nodeStatus: ("status", "")
         case .recover(let recovery): ("shard recover", recovery.shard.map { "shard \($0)" } ?? "all that are stuck")
         case .remove(let removal): ("node remove", removal.node)
-        case .reload: ("reload", "")
+        case .reload(let reload): ("reload", reload.isTrial ? "check" : "")
         }
     }
 }

@@ -169,7 +169,7 @@ public final class CarillonNode: Sendable {
     public func reload() -> ReloadReport {
         let done = Lock(ReloadReport())
         waitFor { [loop] in
-            let report = await loop.reload(isTrial: false)
+            let report = await loop.reloadBySignal()
             done.withLock { $0 = report }
         }
         return done.withLock { $0 }

@@ -15,26 +15,29 @@ extension CoreLoop {
         let change: SettingsChange
         let schemas: AppSchemas
         let keys: APNsService.Keys
+        let appFiles: StartFiles
     }
 
     /// Reads the files, which may take a while, and takes what they say unless this is only a trial. Not on the core's
     /// thread.
     nonisolated func reload(isTrial: Bool) async -> ReloadReport {
-        let (number, running) = await beginReading()
+        let (number, running, filesBefore) = await beginReading()
         var report = ReloadReport(isTrial: isTrial)
-        let reading = read(running, &report)
+        let reading = read(running, filesBefore, &report)
         // What is wrong is remembered also after a trial: the node would not start again with this file.
         guard !isTrial || reading == nil else { return report }
         if await finishReading(number, reading, report) { return report }
         return await reload(isTrial: isTrial)
     }
 
-    private func beginReading() -> (number: UInt64, settings: Settings) {
+    private func beginReading() -> (number: UInt64, settings: Settings, files: StartFiles) {
         configuration.readingsBegun += 1
-        return (configuration.readingsBegun, settings)
+        return (configuration.readingsBegun, settings, appFiles)
     }
 
-    private nonisolated func read(_ running: Settings, _ report: inout ReloadReport) -> Reading? {
+    private nonisolated func read(_ running: Settings, _ filesBefore: StartFiles, _ report: inout ReloadReport)
+        -> Reading?
+    {
         switch readSettings() {
         case .failure(let problems):
             (report.faults, report.warnings) = (problems.faults, problems.warnings)
@@ -44,12 +47,15 @@ extension CoreLoop {
             report.faults = AppSchemas.faults(loaded.settings)
             let change = SettingsChange(from: running, to: loaded.settings, node: nodeName)
             let files = startFiles.changed().filter { !change.waiting.contains($0) }
-            (report.changed, report.waiting) = (change.changed, change.waiting + files)
+            let filesNow = StartFiles(appsOf: change.settings)
+            let replaced = filesBefore.changed().filter { !change.changed.contains($0) }
+            (report.changed, report.waiting) = (change.changed + replaced, change.waiting + files)
             do throws(Fault) {
                 let keys = try apns.readKeys(APNsSettings(change.settings).apps)
                 guard report.isTaken else { return nil }
                 return Reading(
-                    appsBefore: running.apps.count, change: change, schemas: try AppSchemas(change.settings), keys: keys
+                    appsBefore: running.apps.count, change: change, schemas: try AppSchemas(change.settings),
+                    keys: keys, appFiles: filesNow
                 )
             } catch {
                 report.faults.append(error)
@@ -73,6 +79,7 @@ extension CoreLoop {
         }
         use(reading.change.settings, reading.schemas, reading.keys)
         (configuration.sinceMilliseconds, configuration.refusal) = (now, nil)
+        appFiles = reading.appFiles
         configuration.waiting = report.waiting
         for warning in report.warnings {
             log.warning("configuration", ["code": .string(warning.code.id), "text": .text(warning)])
@@ -84,6 +91,13 @@ extension CoreLoop {
                 "needs_restart": .string(report.waiting.joined(separator: ", ")),
             ])
         return true
+    }
+
+    /// Reloads for SIGHUP, and writes the result to the audit log.
+    nonisolated func reloadBySignal() async -> ReloadReport {
+        let report = await reload(isTrial: false)
+        audit.reloadBySignal(refusal: report.faults.first?.code.slug)
+        return report
     }
 
     /// An admin asks for it.

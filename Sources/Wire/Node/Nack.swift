@@ -46,7 +46,12 @@ public struct Nack: Hashable, Sendable, HeaderCoded {
     public var known: Code? { Code.named(code) }
 
     /// The same as an error value.
-    public var fault: Fault { Fault(known ?? .malformed, text, at: field) }
+    public var fault: Fault {
+        let code = known ?? .malformed
+        // The text ends with the code's advice, which a fault prints by itself.
+        let advice = " " + code.action
+        return Fault(code, text.hasSuffix(advice) ? String(text.dropLast(advice.count)) : text, at: field)
+    }
 
     init(_ header: inout HeaderReader) throws(WireFault) {
         sequence = try header.integer("seq", in: 0...ProducerProtocol.sequenceMax)

@@ -8,7 +8,10 @@ internal import Terminal
 enum ConfigCommands {
     static let check = Command(
         "config check", "Find every mistake in the configuration.",
-        details: "Prints each as file:line:column with a suggestion, and ends with 78 when there is any.",
+        details: """
+            Prints each as file:line:column with a suggestion, and ends with 78 when there is any. It does not read \
+            provider keys (.p8), which only nodes have: carillon node --check and carillon reload --check do.
+            """,
         examples: [CommandExample("carillon config check --config cluster.toml", "Checks a file.")])
     static let explain = Command(
         "config explain", "Say what a key means.",

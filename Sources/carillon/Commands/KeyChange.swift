@@ -64,7 +64,11 @@ struct KeyChange {
         }
         if isNode {
             let isFormer = sights.contains { $0.node == name && $0.known?.own != next }
-            if isFormer { steps.append("\(name) runs with its former key: start it again, with \(secretFile) on it") }
+            if isFormer {
+                steps.append(
+                    "\(name) runs with its former key: first give \(publicFile) to every producer, beside the former "
+                        + "one, or they lose this node; then start it again, with \(secretFile) on it")
+            }
             return steps
         }
         let users = sights.filter { $0.known?.former ?? 0 > 0 }
@@ -77,6 +81,13 @@ struct KeyChange {
             steps.append("\(name) was not seen with its new key yet: give it \(secretFile), and start it again")
         }
         return steps
+    }
+
+    /// What to say when nothing is left to do. Nodes cannot see which server key a producer was given.
+    var conclusion: String {
+        guard isNode else { return "Nobody uses the former key." }
+        return "\(name) runs with its new key. This command cannot see producers that still lack \(publicFile): "
+            + "they are cut off from \(name), whose log says server-key-wrong."
     }
 
     /// What has to be done before the new key can be taken back.

@@ -87,12 +87,13 @@ enum KeysCommands {
     }
 
     private static func sayNext(_ program: Program, _ role: Certificate.Role, _ name: String) {
-        guard role == .producer else { return }
-        if case .success(let loaded) = program.load(), loaded.settings.producers.contains(where: { $0.name == name }) {
-            return
+        guard role == .producer || role == .admin else { return }
+        if case .success(let loaded) = program.load() {
+            if role == .producer, loaded.settings.producers.contains(where: { $0.name == name }) { return }
+            if role == .admin, loaded.settings.admins.contains(where: { $0.name == name }) { return }
         }
         program.console.say(
-            "Next: say what it may do in [producer.\(name)] of the configuration, then: carillon reload")
+            "Next: say what it may do in [\(role.rawValue).\(name)] of the configuration, then: carillon reload")
     }
 
     static func list(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {

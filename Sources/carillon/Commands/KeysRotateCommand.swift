@@ -68,7 +68,7 @@ enum KeysRotateCommand {
         show(change, "changing", left, program)
         for step in left { program.console.say(Printable.text("Left to do: \(step).")) }
         if left.isEmpty {
-            program.console.say("Nobody uses the former key. Next: carillon keys rotate \(change.name) --finish")
+            program.console.say("\(change.conclusion) Next: carillon keys rotate \(change.name) --finish")
         }
         return .success
     }

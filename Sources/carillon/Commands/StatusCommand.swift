@@ -79,7 +79,7 @@ enum StatusCommand {
         let cluster = document["cluster"]?["name"]?.string ?? text("cluster")
         let since = Clock.wallMilliseconds() - (document["configuration"]?["since_ms"]?.integer ?? 0)
         let isRefused = document["configuration"]?["refused_at_ms"] != nil
-        let refusal = isRefused ? ", and its file was refused since then: carillon config check" : ""
+        let refusal = isRefused ? ", and its file was refused since then: carillon reload --check" : ""
         return """
             \(text("node")) of \(cluster): \(text("phase")), up \(time("uptime_ms")), version \(text("version"))
             \(text("note"))

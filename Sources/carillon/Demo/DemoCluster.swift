@@ -88,11 +88,19 @@ final class DemoCluster {
                 expiresAtMilliseconds: Clock.wallMilliseconds() + Self.dayMilliseconds)
             return "\(Self.page(cluster.nodes[0].http)) (any name, password \(token.text))"
         case .existing(_, let settings, _):
-            return settings.nodes.first { !$0.http.isEmpty }.map { Self.page($0.http) }
+            return settings.nodes.first { !$0.http.isEmpty }.map { Self.page(of: $0) }
         }
     }
 
-    private static func page(_ endpoint: String) -> String { "http://" + endpoint.dropFirst("tcp://".count) + "/" }
+    /// The address of a node's console: at its advertised host, or at loopback for a wildcard without one.
+    static func page(of node: NodeSettings) -> String {
+        let endpoint = node.advertisedHTTP ?? Endpoint(node.http)?.at("127.0.0.1")
+        return page(endpoint?.description ?? node.http, scheme: node.httpCertificateFile.isEmpty ? "http" : "https")
+    }
+
+    private static func page(_ endpoint: String, scheme: String = "http") -> String {
+        "\(scheme)://\(endpoint.dropFirst("tcp://".count))/"
+    }
 
     /// Starts what is not running, and connects to the simulator.
     func open() throws(Fault) -> SimulatorControl {

@@ -36,8 +36,8 @@ extension Program {
             .variable("CARILLON_ENDPOINT"),
         .text(
             "as", "NAME",
-            "Whose certificate to use, an admin's, producer's or reader's; the first admin of the configuration by "
-                + "default."
+            "Whose certificate to use, an admin's, producer's or reader's; by default the alphabetically first "
+                + "admin of the configuration whose secret is here."
         )
         .variable("CARILLON_AS"),
         .duration("timeout", "How long to wait for an answer.").variable("CARILLON_TIMEOUT").fallback("5s"),
@@ -143,6 +143,13 @@ extension Program {
             if access(path, R_OK) == 0 { return try Certificate.read(path, secret: true) }
         }
         guard let (role, first) = candidates.first else {
+            if let name, Certificate.isName(name) {
+                for role in [KeySettings.Role.admin, .producer]
+                where access(settings.keys.secretFile(role, name), F_OK) == 0 {
+                    let detail = "\(name) has a key, but no section [\(role.rawValue).\(name)]"
+                    throw Fault(.danglingName, detail, at: settings.file)
+                }
+            }
             throw Fault(
                 .certificateMissing, "'\(Printable.text(name ?? ""))' is no admin, producer or reader",
                 at: settings.file)

@@ -80,8 +80,12 @@ import Testing
         let settings = try load(base + "[environment.simulator]\nca_file = \"\(path)\"\n").settings
         try "one".write(toFile: path, atomically: true, encoding: .utf8)
         let files = StartFiles(settings, node: "n1")
-        #expect(files.changed().isEmpty)
+        var keyed = settings
+        keyed.apps[0].keyFile = path
+        let appFiles = StartFiles(appsOf: keyed)
+        #expect(files.changed().isEmpty && appFiles.changed().isEmpty)
         try "two".write(toFile: path, atomically: true, encoding: .utf8)
+        #expect(appFiles.changed() == ["app.\(keyed.apps[0].name).key_file"])
         #expect(files.changed() == ["environment.simulator.ca_file"])
     }
 }

@@ -10,6 +10,8 @@ import Wire
 extension EndToEnd {
     /// Keys and rights change while a producer publishes, and the node is never started again.
     @Suite struct KeyChangeTests {
+        private func isLogged(_ text: String, in path: String) async -> Bool { TextFile.read(path).contains(text) }
+
         private func refusal(_ client: CarillonProducer, _ counter: Int, _ name: String = "match/1") async -> Code? {
             do throws(Refusal) {
                 _ = try await client.publish(Event.update(Event.target(activity: name), counter))
@@ -72,6 +74,8 @@ extension EndToEnd {
             let client = try trial.client { $0.certificate = late }
             #expect(await eventually { await refusal(client, 1) == .notAllowed }, "it is let in and may do nothing")
 
+            #expect(try trial.run(["reload", "--as", "late"]).errors.contains("no section [producer.late]"))
+
             let rights = "\n[producer.late]\napps = [\"cricket\"]\nprefixes = [\"match/\"]\n"
             try TextFile.write(good + rights, to: path)
             let taken = try trial.run(["reload", "-o", "json"])
@@ -87,6 +91,10 @@ extension EndToEnd {
                 try await trial.status(admin)["configuration"]?["errors"]?[0]?["slug"]?.string == "dangling-name"
             }
             #expect(isTold)
+            _ = try await admin.reload(isTrial: true)
+            for mark in [#""from":"SIGHUP""#, #""about":"check""#] {
+                #expect(await eventually { await isLogged(mark, in: trial.cluster.nodeLog) }, "the audit log has it")
+            }
             #expect(await refusal(client, 4) == nil, "the rights before hold")
             await admin.close()
             await client.close()

@@ -78,13 +78,22 @@ import Testing
         #expect(try contents() == ["scores.key"], "the owner has his secret elsewhere")
     }
 
+    @Test(arguments: [false, true]) func aWithdrawnKeyNeverComesBack(isAside: Bool) throws {
+        #expect(try files.beginChange())
+        if isAside { try files.putSecretAside() }
+        try FileManager.default.removeItem(atPath: files.nextPublicPath)
+        #expect { _ = try files.beginChange() } throws: { ($0 as? Fault)?.code == .secretLeftOver }
+        #expect { try files.finishChange() } throws: { ($0 as? Fault)?.code == .secretLeftOver }
+        #expect(throws: Fault.self) { try Certificate.readOwn(files.secretPath) }
+        #expect(try files.publicKeys() == [former.publicKey])
+        for path in [files.publicPath, files.secretPath] { try FileManager.default.removeItem(atPath: path) }
+        #expect(throws: Fault.self) { try former.write(directory: directory.path) }
+    }
+
     /// As after a crash between the two files.
     @Test func aStepThatWasHalfDoneIsDoneAgain() throws {
         #expect(try files.beginChange())
         let next = try files.publicKeys()[1]
-        try FileManager.default.removeItem(atPath: files.nextPublicPath)
-        #expect(try files.beginChange())
-        #expect(try files.publicKeys()[1] == next)
         try FileManager.default.removeItem(atPath: files.secretPath)
         try FileManager.default.moveItem(atPath: files.nextSecretPath, toPath: files.secretPath)
         #expect(try list().certificate(key: next.bytes) != nil, "its owner has the new secret already")

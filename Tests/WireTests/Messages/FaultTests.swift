@@ -139,6 +139,7 @@ import Wire
         #expect(nack.code == "CRL-P112" && nack.slug == "bad-field" && nack.field == "id" && nack.sequence == 9)
         #expect(nack.text.hasPrefix("missing. ") && nack.known == .badField)
         #expect(nack.fault.code == .badField && nack.fault.place == "id")
+        #expect(!nack.fault.detail.hasSuffix(nack.fault.code.action), "the advice is printed once")
         let many = Nack(
             .lintFailed, sequence: 1,
             findings: Array(
