@@ -56,19 +56,21 @@ extension Code {
         "CRL-K112", "key-elsewhere", "The client's certificate is for another port of the node.",
         "Producers, readers and admins connect to `producers` of [node.NAME], nodes to `control` and `data`.",
         exit: .permission)
-    /// The client encrypts for somebody else.
+    /// The handshake cannot be decrypted. libzmq reports both causes alike.
     public static let serverKeyWrong = Code(
-        "CRL-K113", "server-key-wrong", "The client expects a node with another key.",
-        "Give the client the public file of this very node anew: keys/node/NAME.key.", exit: .permission)
+        "CRL-K113", "server-key-wrong", "The client expects a node with another key, or its own two keys are no pair.",
+        "Give the client the public file of this very node anew: keys/node/NAME.key. "
+            + "Take its own public and secret key from the same NAME.key_secret.", exit: .permission)
     /// One side encrypts, the other does not.
     public static let encryptionDiffers = Code(
         "CRL-K114", "encryption-differs", "One of client and node uses CURVE, and the other does not.",
         "Give the client its own certificate and the node's public key; with `insecure = true` neither.",
         exit: .permission)
-    /// HTTP, TLS, or a ZeroMQ from before version 4.
+    /// HTTP, TLS, a ZeroMQ from before version 4, or a wrong socket type. libzmq reports them all alike.
     public static let notZeroMQ = Code(
-        "CRL-K115", "not-zeromq", "The client does not speak ZeroMQ 4.",
-        "Look for the program at the address that is named: it has the wrong port, or an old library.",
+        "CRL-K115", "not-zeromq", "The client does not speak ZeroMQ 4, or its socket has the wrong type.",
+        "Look for the program at the address that is named: it has the wrong port, an old library, "
+            + "or a socket such as PUSH or PUB where a producer needs a DEALER.",
         exit: .permission)
     /// Its owner would be cut off.
     public static let keyInUse = Code(
@@ -88,12 +90,21 @@ extension Code {
     public static let secretOfAnother = Code(
         "CRL-K119", "secret-of-another", "The secret key belongs to another public file.",
         "Put the secret that was made with the public file beside it, or remove the one that is there.", exit: .config)
+    /// A client without CURVE may leave before it names its mechanism, which looks the same as a port check.
+    public static let handshakeBrokenOff = Code(
+        "CRL-K120", "handshake-broken-off", "The handshake broke off: a port check, or only one side uses CURVE.",
+        "Nothing, if all clients get in. Else give the client its own certificate and the node's public key; "
+            + "with `insecure = true` neither.", exit: .permission)
+    /// A ZeroMQ greeting arrived at `http` or `probes`.
+    public static let notHTTP = Code(
+        "CRL-K121", "not-http", "A ZeroMQ client has connected to a port for HTTP.",
+        "Connect it to `producers` of [node.NAME], not to `http` or `probes`.", exit: .permission)
 
     /// Area K: what the keys and certificates may say.
     static let keyCodes: [Code] = [
         certificateMissing, certificateMalformed, certificateNoSecret, secretPermissions, certificateExists,
         certificateNotWritten, badCertificateName, allowListUnreadable, certificateDuplicate, curveUnavailable,
         certificateMisplaced, keyUnknown, keyElsewhere, serverKeyWrong, encryptionDiffers, notZeroMQ, keyInUse,
-        nodeLimit, keyWithdrawn, secretOfAnother,
+        nodeLimit, keyWithdrawn, secretOfAnother, handshakeBrokenOff, notHTTP,
     ]
 }

@@ -46,7 +46,7 @@ public struct DoorNode: Sendable {
     public let linter: @Sendable (_ owner: TokenTable.Owner, _ target: Target) -> Result<PayloadLinter, Fault>
     /// The status document as figures for Prometheus.
     public let figures: @Sendable (JSONValue) -> String
-    /// Reports a caller that failed authentication.
+    /// Reports a caller that failed authentication or speaks ZeroMQ.
     public let refused: @Sendable (_ fault: Fault, _ address: String) -> Void
     /// Reports a problem to the operator.
     public let warn: @Sendable (Fault) -> Void

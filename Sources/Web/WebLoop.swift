@@ -75,6 +75,8 @@ actor WebLoop {
     }
 
     private func run() {
+        apiServer?.whenRefused = node.refused
+        probeServer?.whenRefused = node.refused
         var isBusy = false
         while !answers.isClosed { isBusy = turn(isBusy: isBusy) }
         // Deliver the core's last answers before closing the connections.

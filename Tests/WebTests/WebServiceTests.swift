@@ -179,6 +179,17 @@ import Wire
         }
     }
 
+    @Test(arguments: [false, true]) func aZeroMQClientIsReported(probes: Bool) throws {
+        let world = try World()
+        defer { world.end() }
+        let client = try world.client(probes: probes)
+        client.send(bytes: [0xFF, 0, 0, 0, 0, 0, 0, 0, 1, 0x7F])
+        client.hangUp()
+        #expect(client.isEnded)
+        let refused = world.refused.withLock { $0 }
+        #expect(refused == ["not-http"])
+    }
+
     @Test func strangersKeepNobodyOut() throws {
         let world = try World(hasTokens: true, places: 4)
         defer { world.end() }

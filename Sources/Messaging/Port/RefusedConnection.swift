@@ -15,24 +15,19 @@ public struct RefusedConnection: Sendable, Equatable {
 /// Detects connections that were refused before presenting a key. It must get every monitor event, in order.
 ///
 /// libzmq reports a handshake failure without naming the connection, and then the disconnect. One I/O thread carries
-/// all connections of a socket, so no event comes between the two. A peer that speaks another protocol causes only a
-/// disconnect, and is recognised because no handshake has succeeded since it was accepted.
+/// all connections of a socket, so no event comes between the two. A peer that speaks another protocol or has the
+/// wrong socket type causes only a disconnect, and is recognised because nobody got a verdict since it was accepted.
 struct HandshakeWatch {
-    private enum Reason {
-        case known(Code)
-        /// Not worth logging, or reported in more detail by the ZAP handler.
-        case other
-    }
-
     private struct Guest {
         let address: String
-        let successesBefore: UInt64
+        let verdictsBefore: UInt64
     }
 
     private let endpoint: String
     private var guests: [Int32: Guest] = [:]
-    private var successes: UInt64 = 0
-    private var reason: Reason?
+    /// Handshakes that succeeded or that the ZAP handler refused. Their disconnects may come at any later time.
+    private var verdicts: UInt64 = 0
+    private var reason: Code?
 
     /// For the socket that listens at `endpoint`.
     init(_ endpoint: String) { self.endpoint = endpoint }
@@ -40,19 +35,16 @@ struct HandshakeWatch {
     /// Processes an event and returns the refused connection, if any. Pass the peer's `address` for `accepted`.
     mutating func note(_ event: SocketMonitor.Event, from address: String = "") -> RefusedConnection? {
         switch event {
-        case .accepted(let descriptor): guests[descriptor] = Guest(address: address, successesBefore: successes)
-        case .handshakeSucceeded: successes += 1
-        case .handshakeFailed(.wrongServerKey): reason = .known(.serverKeyWrong)
-        case .handshakeFailed(.otherMechanism): reason = .known(.encryptionDiffers)
-        case .handshakeFailed(.brokenOff), .handshakeRefused: reason = .other
+        case .accepted(let descriptor): guests[descriptor] = Guest(address: address, verdictsBefore: verdicts)
+        case .handshakeSucceeded, .handshakeRefused: verdicts += 1
+        case .handshakeFailed(.wrongServerKey): reason = .serverKeyWrong
+        case .handshakeFailed(.otherMechanism): reason = .encryptionDiffers
+        case .handshakeFailed(.brokenOff): reason = reason ?? .handshakeBrokenOff
         case .disconnected(let descriptor):
             defer { reason = nil }
             guard let guest = guests.removeValue(forKey: descriptor) else { return nil }
-            switch reason {
-            case .known(let code): return refused(guest, code)
-            case nil where guest.successesBefore == successes: return refused(guest, .notZeroMQ)
-            case .other, nil: return nil
-            }
+            if let reason { return refused(guest, reason) }
+            if guest.verdictsBefore == verdicts { return refused(guest, .notZeroMQ) }
         case .listening, .connected: break
         }
         return nil

@@ -9,12 +9,15 @@ internal import Telemetry
 final class AuditLog: Sendable {
     private let log: Logger
     private let pace = Lock(AuditPace())
+    /// Health checks and port scans are paced apart, so that they neither cause warnings nor suppress any.
+    private let brokenOffPace = Lock(AuditPace())
 
     init(_ log: Logger) { self.log = log.with("audit") }
 
     /// Logs a refused connection.
     func refused(_ connection: RefusedConnection) {
         let fault = connection.fault
+        guard fault.code != .handshakeBrokenOff else { return brokenOff(fault, from: connection.address) }
         let key = connection.key?.short ?? ""
         let mistake = [fault.code.slug, key, fault.place].filter { !$0.isEmpty }.joined(separator: " ")
         let leftOut = pace.withLock {
@@ -30,19 +33,21 @@ final class AuditLog: Sendable {
                 ], leftOut))
     }
 
-    /// Logs an HTTP request without a valid token.
+    private func brokenOff(_ fault: Fault, from address: String) {
+        let leftOut = brokenOffPace.withLock {
+            $0.take("\(address) \(fault.place)", .stranger, perMinute: 1, now: Clock.bootMilliseconds())
+        }
+        guard let leftOut else { return }
+        log.info("connection broken off", fields(of: fault, from: address, leftOut))
+    }
+
+    /// Logs an HTTP request without a valid token, or a ZeroMQ client at a port for HTTP.
     func refused(_ fault: Fault, from address: String) {
         let leftOut = pace.withLock {
             $0.takeRefusal(of: fault.code.slug, from: address, now: Clock.bootMilliseconds())
         }
         guard let leftOut else { return }
-        log.warning(
-            "connection refused",
-            fields(
-                [
-                    "from": .string(address), "result": .string(fault.code.slug), "code": .string(fault.code.id),
-                    "text": .text(fault),
-                ], leftOut))
+        log.warning("connection refused", fields(of: fault, from: address, leftOut))
     }
 
     /// Logs a `hello`; `refusal` is nil if a session was opened.
@@ -70,9 +75,18 @@ final class AuditLog: Sendable {
 
     /// Logs how many lines were suppressed for sources that have since gone quiet.
     func tellLeftOut(now bootMilliseconds: Int64) {
+        _ = brokenOffPace.withLock { $0.forgetQuiet(now: bootMilliseconds) }
         for (source, count) in pace.withLock({ $0.forgetQuiet(now: bootMilliseconds) }) {
             log.warning("lines left out", ["source": .string(source), "left_out": .count(count)])
         }
+    }
+
+    private func fields(of fault: Fault, from address: String, _ leftOut: Int) -> LogFields {
+        fields(
+            [
+                "from": .string(address), "result": .string(fault.code.slug), "code": .string(fault.code.id),
+                "text": .text(fault),
+            ], leftOut)
     }
 
     private func fields(_ fields: LogFields, _ leftOut: Int) -> LogFields {

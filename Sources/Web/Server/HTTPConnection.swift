@@ -35,6 +35,13 @@ final class HTTPConnection {
         return poll(&watched, 1, 0) == 1
     }
 
+    /// Whether the first unread byte is that of a ZeroMQ greeting. Neither HTTP nor TLS begins with it.
+    var beginsLikeZeroMQ: Bool {
+        var first: UInt8 = 0
+        let count = recv(descriptor, &first, 1, Int32(MSG_PEEK) | Int32(MSG_DONTWAIT))
+        return count == 1 && first == 0xFF
+    }
+
     /// The client's address, without a port.
     lazy var address: String = {
         var storage = sockaddr_storage()

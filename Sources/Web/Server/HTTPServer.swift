@@ -78,6 +78,8 @@ public final class HTTPServer {
     private var connections: [ObjectIdentifier: HTTPConnection] = [:]
     /// Whether something was done for a connection that `run` has to carry on with.
     var isDue = true
+    /// Called for each client that speaks ZeroMQ.
+    var whenRefused: @Sendable (_ fault: Fault, _ address: String) -> Void = { _, _ in }
 
     /// Serves a listener, with TLS when there is an identity; `poller` wakes the loop with `tag`.
     public init(
@@ -106,6 +108,11 @@ public final class HTTPServer {
         _ listener: Listener, _ limits: Limits, _ identity: Identity?,
         _ callbacks: UnsafeMutablePointer<crl_http_callbacks>
     ) throws(Fault) -> OpaquePointer {
+        // The kernel holds a connection back until its first bytes are there, so that `connected` can look at them
+        // before the library reads them. A silent connection is handed over after a second.
+        var seconds: Int32 = 1
+        let size = socklen_t(MemoryLayout<Int32>.size)
+        setsockopt(listener.descriptor, Int32(IPPROTO_TCP), TCP_DEFER_ACCEPT, &seconds, size)
         var settings = crl_http_settings()
         settings.listener = listener.descriptor
         settings.connections_max = UInt32(clamping: limits.connections + leavingMax)
@@ -208,6 +215,7 @@ public final class HTTPServer {
 
     fileprivate func connected(_ connection: OpaquePointer) -> HTTPConnection {
         let made = HTTPConnection(crl_http_descriptor(connection))
+        if made.beginsLikeZeroMQ { whenRefused(Fault(.notHTTP, at: listener.address.description), made.address) }
         makeRoom(for: made)
         connections[ObjectIdentifier(made)] = made
         return made

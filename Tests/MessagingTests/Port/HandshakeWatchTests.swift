@@ -29,9 +29,23 @@ import Testing
         #expect(codes([.accepted(descriptor: 7), .handshakeSucceeded, .disconnected(descriptor: 7)]) == [])
     }
 
-    @Test func whatTheZAPHandlerTellsAndWhoOnlyLooksHaveNoLine() {
+    @Test func aHandshakeThatBreaksOffIsReported() {
+        #expect(
+            codes([.accepted(descriptor: 7), .handshakeFailed(.brokenOff), .disconnected(descriptor: 7)]) == [
+                .handshakeBrokenOff
+            ])
+    }
+
+    @Test func refusedKeysThatLeaveLaterAreNotTakenForAnotherProtocol() {
+        let events: [SocketMonitor.Event] = [
+            .accepted(descriptor: 7), .accepted(descriptor: 8), .handshakeRefused(status: 400),
+            .handshakeRefused(status: 400), .disconnected(descriptor: 7), .disconnected(descriptor: 8),
+        ]
+        #expect(codes(events) == [])
+    }
+
+    @Test func whatTheZAPHandlerTellsHasNoSecondLine() {
         #expect(codes([.accepted(descriptor: 7), .handshakeRefused(status: 400), .disconnected(descriptor: 7)]) == [])
-        #expect(codes([.accepted(descriptor: 7), .handshakeFailed(.brokenOff), .disconnected(descriptor: 7)]) == [])
         #expect(codes([.handshakeFailed(.wrongServerKey), .disconnected(descriptor: 7)]) == [], "nobody saw it come")
     }
 }

@@ -34,7 +34,7 @@ import Wire
             .compactMap { Code.named(String($0)) }
         let wanted: [Code] = [
             .keyUnknown, .certificateMisplaced, .keyElsewhere, .producerLimit, .serverKeyWrong, .encryptionDiffers,
-            .notZeroMQ,
+            .notZeroMQ, .notHTTP,
         ]
         #expect(codes == wanted)
     }
