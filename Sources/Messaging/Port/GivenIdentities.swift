@@ -49,9 +49,11 @@ struct GivenIdentities {
         return UInt64(number &- first) > handshakes + probes
     }
 
-    /// Notes the first message of a connection.
-    mutating func heard(_ identity: [UInt8]) {
-        if Self.number(in: identity) == nil { chosenAndHeard += 1 }
+    /// Notes the first message of a connection, and returns whether it has chosen its identity.
+    mutating func heard(_ identity: [UInt8]) -> Bool {
+        guard Self.number(in: identity) == nil else { return false }
+        chosenAndHeard += 1
+        return true
     }
 
     /// Sends a probe, unless one is under way or the process has no descriptor for it.

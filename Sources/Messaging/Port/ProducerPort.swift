@@ -54,6 +54,8 @@ public final class ProducerPort {
         case claimed(Connection)
         /// The result of `countHidden`.
         case hidden(count: Int)
+        /// It has delivered its first message after `countHidden` counted it.
+        case wasHidden(Connection)
     }
 
     /// How many bytes libzmq buffers for a connection.
@@ -81,6 +83,8 @@ public final class ProducerPort {
     /// Called for each connection refused before presenting a key; `Authenticator` reports the other refusals.
     public var whenRefused: @Sendable (RefusedConnection) -> Void = { _ in }
     private var identities: GivenIdentities
+    /// When hidden connections were last counted, in milliseconds since boot.
+    private var countedAt = Int64.min
 
     /// Binds `endpoint`. With `Security.server` an `Authenticator` must already run in `context`.
     public init(
@@ -139,7 +143,11 @@ public final class ProducerPort {
         }
         connections.heard(
             buffer.connection, of: buffer.userID, as: buffer.identity, on: buffer.descriptor)
-        if connections.read(buffer.connection, bytes: buffer.wireBytes) { identities.heard(buffer.identity) }
+        if connections.read(buffer.connection, bytes: buffer.wireBytes), identities.heard(buffer.identity),
+            let entry = connections.open[buffer.descriptor], entry.acceptedAt <= countedAt
+        {
+            connections.note(.wasHidden(Connection(number: buffer.connection, userID: buffer.userID)))
+        }
         return true
     }
 
@@ -147,6 +155,7 @@ public final class ProducerPort {
     /// have delivered no message. The result is a change that follows a `receive`.
     public func countHidden() {
         readMonitor()
+        countedAt = Clock.bootMilliseconds()
         identities.beginProbe(handshakes: counters.handshakesSucceeded)
     }
 

@@ -35,7 +35,7 @@ extension CoreLoop {
         facts.fillings = core.owner.fillings
         facts.clockSkewSeconds = apns.statistics().clockSkewSeconds
         facts.stampsAhead = core.owner.stampsAhead(now: now)
-        facts.shutOut = book.withLock { $0.shutOut }
+        facts.shutOut = shutOutNames
         facts.floods = book.withLock { $0.recentFloods(now: now.bootMilliseconds) }
         facts.keysFaults = [allowList, identity?.nodes].compactMap { $0?.unreadable?.description }
         facts.mistakes = configuration.refusal?.faults.count ?? 0

@@ -29,6 +29,7 @@ extension CoreLoop {
                     $0.heard(connection.number, of: Certificate.name(ofUserID: connection.userID))
                     $0.hidden.heard(connection.number, with: connection.userID)
                 }
+            case .wasHidden(let connection): book.withLock { $0.hidden.wasHidden(with: connection.userID) }
             case .hidden(let count): book.withLock { $0.hidden.counted(count, now: now.bootMilliseconds) }
             case .ended(let connection):
                 book.withLock { $0.ended(Certificate.name(ofUserID: connection.userID)) }
@@ -61,6 +62,11 @@ extension CoreLoop {
                     acceptedAt: load.acceptedAt, waitingBytes: load.waitingBytes))
         }
         for descriptor in book.withLock({ $0.excess(connections, now: now.bootMilliseconds) }) { port.cut(descriptor) }
+    }
+
+    /// The names with a key that is shut out and has not been withdrawn yet.
+    var shutOutNames: [String] {
+        book.withLock { $0.shutOut }.filter { allowList?.snapshot.role(of: $0) != nil }.map(name)
     }
 
     private func name(_ userID: String) -> String { Certificate.name(ofUserID: userID) }

@@ -9,6 +9,8 @@ struct HiddenConnections {
         var silent = 0
         /// How many of the hidden connections may have been this key's.
         var charged = 0
+        /// How many were certainly this key's, because they spoke after being counted.
+        var proven = 0
     }
 
     /// The least limit for a key. A lower one could shut out a producer that was merely idle during an attack.
@@ -30,7 +32,7 @@ struct HiddenConnections {
     /// Whether the key may have more hidden connections than both `connections` and `limitMin`.
     func hasTooMany(_ key: String, connections: Int) -> Bool {
         guard let account = accounts[key] else { return false }
-        return min(account.silent, account.charged) > max(connections, Self.limitMin)
+        return account.proven + min(account.silent, account.charged) > max(connections, Self.limitMin)
     }
 
     mutating func opened(_ connection: UInt64, with key: String, now: Int64) {
@@ -43,6 +45,10 @@ struct HiddenConnections {
         accounts[key]?.silent -= 1
         uncounted.removeAll { $0.connection == connection }
     }
+
+    /// Charges a connection that spoke after it was counted. It lowers the next count, and so could otherwise cover
+    /// for a hidden connection of another key again and again.
+    mutating func wasHidden(with key: String) { accounts[key]?.proven += 1 }
 
     func isCountDue(now: Int64) -> Bool {
         uncounted.count >= Self.batch && now - uncounted[Self.batch - 1].at >= Self.graceMilliseconds

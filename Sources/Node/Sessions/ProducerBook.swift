@@ -232,7 +232,7 @@ struct ProducerBook {
             switch change {
             case .heard(let connection): heard(connection.number, of: Certificate.name(ofUserID: connection.userID))
             case .ended(let connection): ended(Certificate.name(ofUserID: connection.userID))
-            case .claimed, .hidden: break
+            case .claimed, .hidden, .wasHidden: break
             }
         }
         forgetEnded(silentSince: silentSince, now: now)
@@ -305,8 +305,8 @@ struct ProducerBook {
         return (floods.count, floods.names)
     }
 
-    /// The names that have a key with too many hidden connections.
-    var shutOut: [String] { Set(hidden.keys.filter(isShutOut).map(Certificate.name(ofUserID:))).sorted() }
+    /// The keys with too many hidden connections, as `Certificate.userID`.
+    var shutOut: [String] { hidden.keys.filter(isShutOut).sorted() }
 
     /// One name's connections and its refusals by limit.
     struct Report {

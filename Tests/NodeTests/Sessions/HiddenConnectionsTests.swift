@@ -36,12 +36,15 @@ import Testing
         var lost = 0
         for _ in 0..<50 {
             let before = port.last
-            for _ in 0..<20 { port.open("hostile", choosesIdentity: true) }
-            for number in before..<port.last { port.hidden.heard(number + 1, with: "hostile") }
+            for _ in 0..<20 { port.open("decoy", choosesIdentity: true) }
+            for number in before..<port.last {
+                port.hidden.heard(number + 1, with: "decoy")
+                port.hidden.wasHidden(with: "decoy")
+            }
             port.count = lost
             for _ in 0..<20 { port.open("hostile", choosesIdentity: true) }
             lost = port.count
         }
-        #expect(lost <= 80)
+        #expect(lost <= 2 * 80, "each of the two keys has a limit")
     }
 }
