@@ -12,40 +12,39 @@ enum ConsensusRows {
     // MARK: Term and vote
 
     static func write(_ ballot: Ballot) -> StoreWrite {
-        var row = RowWriter(capacity: 38)
-        row.byte(layoutVersion)
-        row.long(ballot.term)
-        row.flag(ballot.vote != nil)
-        row.long(ballot.vote?.high ?? 0)
-        row.long(ballot.vote?.low ?? 0)
-        row.long(ballot.damagedTerm)
-        return StoreWrite(kind: .consensus, key: key, value: sealed(row.bytes, key: key))
+        var ballot = ballot
+        let value = Coder.encode(sealedWith: key, capacity: 34) { code(&ballot, &$0) }
+        return StoreWrite(kind: .consensus, key: key, value: value)
     }
 
     static func readBallot(key: [UInt8], value: [UInt8]) -> Ballot? {
-        guard key == self.key, let body = opened(value, key: key) else { return nil }
-        var row = RowReader(body)
-        guard row.byte() == layoutVersion, let term = row.long(), let hasVote = row.flag(), let high = row.long(),
-            let low = row.long(), let damagedTerm = row.long(), row.isAtEnd, term <= Consensus.termMax
-        else { return nil }
-        return Ballot(term: term, vote: hasVote ? NodeID(high: high, low: low) : nil, damagedTerm: damagedTerm)
+        guard key == self.key else { return nil }
+        var ballot = Ballot()
+        return Coder.decode(value, sealedWith: key) { code(&ballot, &$0) } ? ballot : nil
+    }
+
+    private static func code(_ ballot: inout Ballot, _ coder: inout Coder) {
+        coder.version(layoutVersion)
+        coder.field(&ballot.term)
+        coder.require(ballot.term <= Consensus.termMax)
+        var (hasVote, vote) = (ballot.vote != nil, ballot.vote ?? NodeID.none)
+        coder.field(&hasVote)
+        vote.code(&coder)
+        ballot.vote = hasVote ? vote : nil
+        coder.field(&ballot.damagedTerm)
     }
 
     // MARK: Entries
 
     static func key(of index: UInt64) -> [UInt8] {
-        var row = RowWriter(capacity: 8)
-        row.long(index)
-        return row.bytes
+        Coder.encode(capacity: 8) { $0.write(index) }
     }
 
     static func write(_ entry: LogEntry) -> StoreWrite {
+        var entry = entry
         let key = key(of: entry.index)
-        var row = RowWriter(capacity: 14)
-        row.byte(layoutVersion)
-        row.long(entry.term)
-        row.byte(entry.kind.rawValue)
-        return StoreWrite(kind: .logEntry, key: key, value: sealed(row.bytes + entry.payload, key: key))
+        let value = Coder.encode(sealedWith: key, capacity: 10 + entry.payload.count) { code(&entry, &$0) }
+        return StoreWrite(kind: .logEntry, key: key, value: value)
     }
 
     static func delete(entry index: UInt64) -> StoreWrite {
@@ -53,59 +52,50 @@ enum ConsensusRows {
     }
 
     static func index(ofKey key: [UInt8]) -> UInt64? {
-        var row = RowReader(key)
-        guard let index = row.long(), row.isAtEnd else { return nil }
-        return index
+        var index: UInt64 = 0
+        return Coder.decode(key) { $0.field(&index) } ? index : nil
     }
 
     static func readEntry(key: [UInt8], value: [UInt8]) -> LogEntry? {
-        guard let index = index(ofKey: key), (1...Consensus.indexMax).contains(index),
-            let body = opened(value, key: key)
-        else { return nil }
-        var row = RowReader(body)
-        guard row.byte() == layoutVersion, let term = row.long(), (1...Consensus.termMax).contains(term),
-            let kind = row.byte().flatMap(LogEntry.Kind.init(rawValue:)), body.count - 10 <= LogEntry.bytesMax
-        else { return nil }
-        return LogEntry(term: term, index: index, kind: kind, payload: Array(body[10...]))
+        guard let index = index(ofKey: key), (1...Consensus.indexMax).contains(index) else { return nil }
+        var entry = LogEntry(term: 0, index: index, kind: .nothing)
+        return Coder.decode(value, sealedWith: key) { code(&entry, &$0) } ? entry : nil
+    }
+
+    private static func code(_ entry: inout LogEntry, _ coder: inout Coder) {
+        coder.version(layoutVersion)
+        coder.field(&entry.term)
+        coder.require((1...Consensus.termMax).contains(entry.term))
+        coder.choice(&entry.kind)
+        coder.rest(&entry.payload)
+        coder.require(entry.payload.count <= LogEntry.bytesMax)
     }
 
     // MARK: Snapshot
 
     static func write(_ snapshot: ConsensusSnapshot) -> StoreWrite {
-        let voters = snapshot.voters.encoded()
-        var row = RowWriter(capacity: 21)
-        row.byte(layoutVersion)
-        row.long(snapshot.index)
-        row.long(snapshot.term)
-        row.word(UInt32(voters.count))
-        return StoreWrite(
-            kind: .logSnapshot, key: key, value: sealed(row.bytes + voters + snapshot.state, key: key))
+        var snapshot = snapshot
+        let value = Coder.encode(sealedWith: key, capacity: 1024 + snapshot.state.count) { code(&snapshot, &$0) }
+        return StoreWrite(kind: .logSnapshot, key: key, value: value)
     }
 
     static func readSnapshot(key: [UInt8], value: [UInt8]) -> ConsensusSnapshot? {
-        guard key == self.key, let body = opened(value, key: key) else { return nil }
-        var row = RowReader(body)
-        guard row.byte() == layoutVersion, let index = row.long(), (1...Consensus.indexMax).contains(index),
-            let term = row.long(), (1...Consensus.termMax).contains(term), let count = row.word().map(Int.init),
-            body.count - 21 >= count, case .success(let voters) = VoterSet.decode(Array(body[21..<21 + count]))
-        else { return nil }
-        return ConsensusSnapshot(index: index, term: term, voters: voters, state: Array(body[(21 + count)...]))
+        guard key == self.key else { return nil }
+        var snapshot = ConsensusSnapshot(index: 0, term: 0, voters: VoterSet(voters: []), state: [])
+        return Coder.decode(value, sealedWith: key) { code(&snapshot, &$0) } ? snapshot : nil
     }
 
-    // MARK: Checksums
-
-    private static func sealed(_ body: [UInt8], key: [UInt8]) -> [UInt8] {
-        var row = RowWriter(capacity: 4)
-        row.word(Checksum.crc32c(key, body))
-        return body + row.bytes
-    }
-
-    private static func opened(_ value: [UInt8], key: [UInt8]) -> [UInt8]? {
-        guard value.count > 4 else { return nil }
-        let body = Array(value[..<(value.count - 4)])
-        var row = RowReader(Array(value[(value.count - 4)...]))
-        guard row.word() == Checksum.crc32c(key, body) else { return nil }
-        return body
+    private static func code(_ snapshot: inout ConsensusSnapshot, _ coder: inout Coder) {
+        coder.version(layoutVersion)
+        coder.field(&snapshot.index)
+        coder.require((1...Consensus.indexMax).contains(snapshot.index))
+        coder.field(&snapshot.term)
+        coder.require((1...Consensus.termMax).contains(snapshot.term))
+        var voters = snapshot.voters.encoded()
+        coder.bytes(&voters, limit: .max, prefix: .fourBytes)
+        coder.rest(&snapshot.state)
+        guard coder.isReading else { return }
+        if case .success(let set) = VoterSet.decode(voters) { snapshot.voters = set } else { coder.refuse() }
     }
 }
 

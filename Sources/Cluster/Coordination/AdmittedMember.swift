@@ -22,11 +22,11 @@ public struct AdmittedMember: Hashable, Sendable {
     public var leaves: Bool { !isRemoved && member.isLeaving }
 
     /// The stored form.
-    func write(into row: inout RowWriter) {
-        row.short(number)
-        row.long(generation)
-        row.flag(isRemoved)
-        member.write(into: &row)
+    mutating func code(_ coder: inout Coder) {
+        coder.field(&number)
+        coder.field(&generation)
+        coder.field(&isRemoved)
+        member.codeStored(&coder)
     }
 
     /// Makes a member.
@@ -36,56 +36,22 @@ public struct AdmittedMember: Hashable, Sendable {
         self.member = member
         self.isRemoved = isRemoved
     }
-
-    /// Reads the stored form; nil when the bytes are malformed.
-    init?(from row: inout RowReader) {
-        guard let number = row.short(), let generation = row.long(), let isRemoved = row.flag(),
-            let member = Member(from: &row)
-        else { return nil }
-        self.init(number: number, generation: generation, member: member, isRemoved: isRemoved)
-    }
-}
-
-extension NodeID {
-    func write(into row: inout RowWriter) {
-        row.long(high)
-        row.long(low)
-    }
-
-    init?(from row: inout RowReader) {
-        guard let high = row.long(), let low = row.long() else { return nil }
-        self.init(high: high, low: low)
-    }
 }
 
 extension Member {
     /// The form in the coordinator's log; the counter of the incarnation is not in it.
-    func write(into row: inout RowWriter) {
-        id.write(into: &row)
-        row.long(incarnation.generation)
-        for text in [name, zone, control, data, producers] { row.string(Array(text.utf8)) }
-        row.short(weight)
-        row.byte(minor)
-        row.byte(marks)
-        row.word(mark)
-    }
-
-    /// Reads that form; nil when the bytes are malformed.
-    init?(from row: inout RowReader) {
-        func text(_ limit: Int) -> String? {
-            row.string(limit: limit).flatMap { String(validating: $0, as: UTF8.self) }
-        }
-        guard let id = NodeID(from: &row), let generation = row.long(), let name = text(Self.nameBytesMax),
-            let zone = text(Self.nameBytesMax), let control = text(Self.endpointBytesMax),
-            let data = text(Self.endpointBytesMax), let producers = text(Self.endpointBytesMax),
-            let weight = row.short(), let minor = row.byte(), let marks = row.byte(),
-            Self.areMarks(marks), let mark = row.word()
-        else { return nil }
-        self.init(
-            id: id, incarnation: Incarnation(generation: generation), name: name, zone: zone, weight: weight,
-            control: control, data: data, producers: producers, minor: minor)
-        self.marks = marks
-        self.mark = mark
+    mutating func codeStored(_ coder: inout Coder) {
+        id.code(&coder)
+        coder.field(&incarnation.generation)
+        coder.text(&name, limit: Self.nameBytesMax)
+        coder.text(&zone, limit: Self.nameBytesMax)
+        coder.text(&control, limit: Self.endpointBytesMax)
+        coder.text(&data, limit: Self.endpointBytesMax)
+        coder.text(&producers, limit: Self.endpointBytesMax)
+        coder.field(&weight)
+        coder.field(&minor)
+        codeMarks(&coder)
+        coder.field(&mark)
     }
 
     /// The generation and mark that the member reports for its data directory.

@@ -44,32 +44,28 @@ public struct ChannelEntry: Hashable, Sendable {
 
     /// The stored form.
     public var row: [UInt8] {
-        var row = RowWriter(capacity: 64)
-        row.byte(Self.layoutVersion)
-        row.byte(policy.rawValue)
-        row.byte(state.rawValue)
-        row.string(channelID ?? [])
-        row.word(revision)
-        row.word(replacements)
-        row.string(producer)
-        return row.bytes
+        var copy = self
+        return Coder.encode { copy.code(&$0) }
     }
 
     /// Reads the stored form; nil when the bytes are malformed. A pending create may already have succeeded at APNs.
     public init?(row bytes: [UInt8], app: UInt16) {
-        var row = RowReader(bytes)
-        guard row.byte() == Self.layoutVersion, let policy = row.byte().flatMap(StoragePolicy.init(rawValue:)),
-            let state = row.byte().flatMap(ChannelState.init(rawValue:)),
-            let channelID = row.string(limit: Self.channelIDBytesMax), let revision = row.word(),
-            let replacements = row.word(), let producer = row.string(limit: Self.producerBytesMax), row.isAtEnd,
-            !channelID.isEmpty || state == .intended || state == .failed
-        else { return nil }
-        self.init(app: app, policy: policy, state: state)
-        self.channelID = channelID.isEmpty ? nil : channelID
-        self.revision = revision
-        self.replacements = replacements
-        self.producer = producer
+        self.init(app: app, policy: .none, state: .intended)
+        guard Coder.decode(bytes, { code(&$0) }) else { return nil }
         mayExist = state == .intended || state == .replacing
+    }
+
+    private mutating func code(_ coder: inout Coder) {
+        coder.version(Self.layoutVersion)
+        coder.choice(&policy)
+        coder.choice(&state)
+        var id = channelID ?? []
+        coder.bytes(&id, limit: Self.channelIDBytesMax)
+        coder.require(!id.isEmpty || state == .intended || state == .failed)
+        channelID = id.isEmpty ? nil : id
+        coder.field(&revision)
+        coder.field(&replacements)
+        coder.bytes(&producer, limit: Self.producerBytesMax)
     }
 
     /// Makes an entry without ID.

@@ -34,15 +34,37 @@ public enum ClusterCommand: Hashable, Sendable {
         case place = 5
         case confirm = 6
         case channel = 7
+
+        /// The command that reading fills in.
+        var blank: ClusterCommand {
+            switch self {
+            case .admit: .admit(.blank)
+            case .remove: .remove(.none)
+            case .generation: .generation(.none, 0)
+            case .describe: .describe(.blank)
+            case .place: .place([])
+            case .confirm: .confirm([])
+            case .channel: .channel(key: [], value: nil)
+            }
+        }
+    }
+
+    private var tag: Tag {
+        switch self {
+        case .admit: .admit
+        case .remove: .remove
+        case .generation: .generation
+        case .describe: .describe
+        case .place: .place
+        case .confirm: .confirm
+        case .channel: .channel
+        }
     }
 
     /// The payload of one log entry that holds the commands in this order.
     public static func encode(_ commands: [ClusterCommand]) -> [UInt8] {
-        var row = RowWriter(capacity: 256)
-        row.byte(layoutVersion)
-        row.short(UInt16(truncatingIfNeeded: commands.count))
-        for command in commands { command.write(into: &row) }
-        return row.bytes
+        var commands = commands
+        return Coder.encode(capacity: 256) { code(&commands, &$0) }
     }
 
     /// Packs commands into as few entries as `LogEntry.bytesMax` allows, in order.
@@ -66,87 +88,44 @@ public enum ClusterCommand: Hashable, Sendable {
 
     /// The commands of a payload; nil when the bytes are malformed.
     public static func decode(_ payload: [UInt8]) -> [ClusterCommand]? {
-        var row = RowReader(payload)
-        guard payload.count <= LogEntry.bytesMax, row.byte() == layoutVersion, let count = row.short().map(Int.init),
-            count <= countMax
-        else { return nil }
+        guard payload.count <= LogEntry.bytesMax else { return nil }
         var commands: [ClusterCommand] = []
-        for _ in 0..<count {
-            guard let command = ClusterCommand(from: &row) else { return nil }
-            commands.append(command)
-        }
-        return row.isAtEnd ? commands : nil
+        return Coder.decode(payload) { code(&commands, &$0) } ? commands : nil
     }
 
-    private func write(into row: inout RowWriter) {
-        switch self {
-        case .admit(let member):
-            row.byte(Tag.admit.rawValue)
-            member.write(into: &row)
-        case .remove(let node):
-            row.byte(Tag.remove.rawValue)
-            node.write(into: &row)
-        case .generation(let node, let generation):
-            row.byte(Tag.generation.rawValue)
-            node.write(into: &row)
-            row.long(generation)
-        case .describe(let member):
-            row.byte(Tag.describe.rawValue)
-            member.write(into: &row)
-        case .place(let list):
-            row.byte(Tag.place.rawValue)
-            PlacedShard.write(list, into: &row)
-        case .confirm(let list):
-            row.byte(Tag.confirm.rawValue)
-            row.short(UInt16(list.count))
-            for item in list {
-                row.short(item.shard)
-                row.long(item.epoch)
-            }
-        case .channel(let key, let value):
-            row.byte(Tag.channel.rawValue)
-            row.string(key)
-            row.flag(value != nil)
-            if let value { row.string(value) }
-        }
+    private static func code(_ commands: inout [ClusterCommand], _ coder: inout Coder) {
+        coder.version(layoutVersion)
+        coder.list(&commands, limit: countMax, smallest: 3, blank: .place([])) { $0.code(&$1) }
     }
 
-    private init?(from row: inout RowReader) {
-        guard let tag = row.byte().flatMap(Tag.init(rawValue:)) else { return nil }
-        switch tag {
-        case .admit, .describe:
-            guard let member = Member(from: &row) else { return nil }
+    private mutating func code(_ coder: inout Coder) {
+        var tag = tag
+        coder.choice(&tag)
+        switch coder.isReading ? tag.blank : self {
+        case .admit(var member), .describe(var member):
+            member.codeStored(&coder)
             self = tag == .admit ? .admit(member) : .describe(member)
-        case .remove:
-            guard let node = NodeID(from: &row) else { return nil }
+        case .remove(var node):
+            node.code(&coder)
             self = .remove(node)
-        case .generation:
-            guard let node = NodeID(from: &row), let generation = row.long() else { return nil }
+        case .generation(var node, var generation):
+            node.code(&coder)
+            coder.field(&generation)
             self = .generation(node, generation)
-        case .place:
-            guard let list = PlacedShard.read(from: &row) else { return nil }
+        case .place(var list):
+            PlacedShard.code(&list, &coder)
             self = .place(list)
-        case .confirm:
-            guard let list = Self.epochs(from: &row) else { return nil }
-            self = .confirm(list)
-        case .channel:
-            guard let key = row.string(limit: Self.keyBytesMax), let hasValue = row.flag() else { return nil }
-            guard hasValue else {
-                self = .channel(key: key, value: nil)
-                return
+        case .confirm(var list):
+            let blank = Progress.ShardEpoch(shard: 0, epoch: 0)
+            coder.list(&list, limit: Placement.entryCount, smallest: 10, blank: blank) { item, coder in
+                coder.field(&item.shard)
+                coder.field(&item.epoch)
             }
-            guard let value = row.string(limit: Self.valueBytesMax) else { return nil }
+            self = .confirm(list)
+        case .channel(var key, var value):
+            coder.bytes(&key, limit: Self.keyBytesMax)
+            coder.optional(&value, blank: []) { $1.bytes(&$0, limit: Self.valueBytesMax) }
             self = .channel(key: key, value: value)
         }
-    }
-
-    private static func epochs(from row: inout RowReader) -> [Progress.ShardEpoch]? {
-        guard let count = row.short().map(Int.init), count <= Placement.entryCount else { return nil }
-        var list: [Progress.ShardEpoch] = []
-        for _ in 0..<count {
-            guard let shard = row.short(), let epoch = row.long() else { return nil }
-            list.append(Progress.ShardEpoch(shard: shard, epoch: epoch))
-        }
-        return list
     }
 }

@@ -166,43 +166,46 @@ public struct ClusterState: Hashable, Sendable {
 
     /// The whole state as bytes; equal states give equal bytes.
     public func encode() -> [UInt8] {
-        var row = RowWriter(capacity: 128 << 10)
-        row.byte(Self.layoutVersion)
-        row.short(nextNumber)
-        let sorted = members.values.sorted { $0.number < $1.number }
-        row.short(UInt16(sorted.count))
-        for member in sorted { member.write(into: &row) }
-        placement.write(into: &row)
-        row.word(UInt32(channels.count))
-        for (key, value) in channels.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
-            row.string(key)
-            row.string(value)
-        }
-        return row.bytes
+        var stored = Stored(
+            nextNumber: nextNumber, members: members.values.sorted { $0.number < $1.number }, placement: placement,
+            channels: channels.sorted { $0.key.lexicographicallyPrecedes($1.key) })
+        return Coder.encode(capacity: 128 << 10 + channelBytes) { stored.code(&$0) }
     }
 
     /// Reads what `encode` gave; nil when the bytes are malformed.
     public init?(bytes: [UInt8]) {
-        var row = RowReader(bytes)
-        guard row.byte() == Self.layoutVersion, let nextNumber = row.short(), let count = row.short().map(Int.init),
-            count <= Self.membersMax + Self.removedMax + 1
-        else { return nil }
-        self.nextNumber = nextNumber
-        for _ in 0..<count {
-            guard let member = AdmittedMember(from: &row), member.number < nextNumber,
-                members.updateValue(member, forKey: member.member.id) == nil
-            else { return nil }
+        var stored = Stored(placement: placement)
+        guard Coder.decode(bytes, { stored.code(&$0) }) else { return nil }
+        nextNumber = stored.nextNumber
+        placement = stored.placement
+        for member in stored.members {
+            guard member.number < nextNumber, members.updateValue(member, forKey: member.member.id) == nil else {
+                return nil
+            }
         }
-        guard let placement = Placement(from: &row), let channelCount = row.word(), channelCount <= Self.channelsMax
-        else { return nil }
-        self.placement = placement
-        for _ in 0..<channelCount {
-            guard let key = row.string(limit: ClusterCommand.keyBytesMax),
-                let value = row.string(limit: ClusterCommand.valueBytesMax)
-            else { return nil }
+        for (key, value) in stored.channels {
             channelBytes += Self.size(key, value) - Self.size(key, channels.updateValue(value, forKey: key))
         }
-        guard row.isAtEnd else { return nil }
+    }
+
+    /// The state with its dictionaries as lists.
+    private struct Stored {
+        var nextNumber: UInt16 = 0
+        var members: [AdmittedMember] = []
+        var placement: Placement
+        var channels: [(key: [UInt8], value: [UInt8])] = []
+
+        mutating func code(_ coder: inout Coder) {
+            coder.version(layoutVersion)
+            coder.field(&nextNumber)
+            let blank = AdmittedMember(number: 0, generation: 0, member: .blank)
+            coder.list(&members, limit: membersMax + removedMax + 1, smallest: 53, blank: blank) { $0.code(&$1) }
+            placement.code(&coder)
+            coder.list(&channels, limit: channelsMax, smallest: 4, prefix: .fourBytes, blank: ([], [])) { row, coder in
+                coder.bytes(&row.key, limit: ClusterCommand.keyBytesMax)
+                coder.bytes(&row.value, limit: ClusterCommand.valueBytesMax)
+            }
+        }
     }
 }
 

@@ -54,27 +54,25 @@ struct FormerChannels: Hashable, Sendable {
     /// The stored form; nil when there is nothing to store.
     var row: [UInt8]? {
         guard !channels.isEmpty else { return nil }
-        var row = RowWriter(capacity: 64)
-        row.byte(Self.layoutVersion)
-        row.byte(UInt8(truncatingIfNeeded: channels.count))
-        for channel in channels {
-            row.string(channel.id)
-            row.flag(channel.isServed)
-        }
-        return row.bytes
+        var copy = self
+        return Coder.encode { copy.code(&$0) }
     }
 
     init() {}
 
     /// Reads the stored form; nil when the bytes are malformed.
     init?(row bytes: [UInt8]) {
-        var row = RowReader(bytes)
-        guard row.byte() == Self.layoutVersion, let count = row.byte(), count <= Self.countMax else { return nil }
-        for _ in 0..<count {
-            guard let id = row.string(limit: ChannelEntry.channelIDBytesMax), !id.isEmpty, let isServed = row.flag()
-            else { return nil }
-            channels.append(Channel(id: id, isServed: isServed))
+        self.init()
+        guard Coder.decode(bytes, { code(&$0) }) else { return nil }
+    }
+
+    private mutating func code(_ coder: inout Coder) {
+        coder.version(Self.layoutVersion)
+        let blank = Channel(id: [], isServed: false)
+        coder.list(&channels, limit: Self.countMax, smallest: 3, prefix: .oneByte, blank: blank) { channel, coder in
+            coder.bytes(&channel.id, limit: ChannelEntry.channelIDBytesMax)
+            coder.require(!channel.id.isEmpty)
+            coder.field(&channel.isServed)
         }
-        guard row.isAtEnd else { return nil }
     }
 }

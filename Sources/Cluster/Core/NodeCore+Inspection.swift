@@ -67,12 +67,15 @@ extension StoredLog {
     /// Which entry a row of the log holds, or a snapshot ends with: its index and term; nil for rows of other kinds and
     /// damaged ones. Does not look at the checksum.
     public static func place(kind: StoredKind, key: [UInt8], value: [UInt8]) -> (index: UInt64, term: UInt64)? {
-        var row = RowReader(value)
-        guard row.byte() == ConsensusRows.layoutVersion, let first = row.long() else { return nil }
-        switch kind {
-        case .logEntry: return ConsensusRows.index(ofKey: key).map { ($0, first) }
-        case .logSnapshot: return row.long().map { (first, $0) }
-        default: return nil
+        guard kind == .logEntry || kind == .logSnapshot else { return nil }
+        var index = ConsensusRows.index(ofKey: key)
+        var term: UInt64 = 0
+        let isRead = Coder.decode(value) { coder in
+            coder.version(ConsensusRows.layoutVersion)
+            if kind == .logSnapshot { index = coder.read() as UInt64 }
+            coder.field(&term)
+            coder.skipRest()
         }
+        return isRead ? index.map { ($0, term) } : nil
     }
 }

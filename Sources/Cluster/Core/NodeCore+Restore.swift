@@ -135,10 +135,10 @@ extension NodeCore {
         _ voters: [Charter.Voter], _ randomBytes: [UInt8], now: Moment, into effects: inout [NodeEffect]
     ) {
         guard randomBytes.count >= 48, let cluster = NodeID(bytes: randomBytes[16..<32]) else { return }
-        var reader = RowReader(Array(randomBytes[32..<48]))
-        guard let first = reader.long(), let second = reader.long() else { return }
+        var seed: [UInt64] = []
+        guard Coder.decode(Array(randomBytes[32..<48]), { seed = [$0.read(), $0.read()] }) else { return }
         let charter = Charter(
-            cluster: cluster, name: settings.clusterName, shardSeed: [first, second], voters: voters)
+            cluster: cluster, name: settings.clusterName, shardSeed: seed, voters: voters)
         effects.append(.clusterNotice(.chartered(cluster: cluster, voters: voters.count)))
         adopt(charter, now: now, into: &effects)
     }

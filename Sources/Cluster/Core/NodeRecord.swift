@@ -7,7 +7,7 @@ public struct NodeRecord: Hashable, Sendable {
     static let key = Array("node".utf8)
 
     /// The node's ID, fixed for the life of the directory.
-    public let id: NodeID
+    public private(set) var id: NodeID
     /// Distinguishes its runs: grows with every start.
     public private(set) var generation: UInt64
     /// The directory's mark: the generation of the last run that accepted the directory, and how often that run has
@@ -24,13 +24,10 @@ public struct NodeRecord: Hashable, Sendable {
 
     /// Reads the row; nil when it is not readable.
     public init?(row value: [UInt8]) {
-        var row = RowReader(value)
-        guard row.byte() == Self.layoutVersion, let high = row.long(), let low = row.long(),
-            let generation = row.long(), let keptGeneration = row.long(), let mark = row.word(), row.isAtEnd
-        else { return nil }
-        id = NodeID(high: high, low: low)
-        self.generation = generation
-        kept = Incarnation(generation: keptGeneration, counter: mark)
+        id = .none
+        generation = 0
+        kept = Incarnation(generation: 0)
+        guard Coder.decode(value, { code(&$0) }) else { return nil }
     }
 
     /// Begins a new run. The generation must be durable before the node speaks to anyone.
@@ -53,13 +50,15 @@ public struct NodeRecord: Hashable, Sendable {
 
     /// The row with another generation, above which the next run begins.
     func write(generation: UInt64) -> StoreWrite {
-        var row = RowWriter(capacity: 37)
-        row.byte(Self.layoutVersion)
-        row.long(id.high)
-        row.long(id.low)
-        row.long(generation)
-        row.long(kept.generation)
-        row.word(kept.counter)
-        return StoreWrite(kind: .node, key: Self.key, value: row.bytes)
+        var copy = self
+        copy.generation = generation
+        return StoreWrite(kind: .node, key: Self.key, value: Coder.encode { copy.code(&$0) })
+    }
+
+    private mutating func code(_ coder: inout Coder) {
+        coder.version(Self.layoutVersion)
+        id.code(&coder)
+        coder.field(&generation)
+        kept.code(&coder)
     }
 }

@@ -1,4 +1,5 @@
 import Delivery
+import Wire
 
 /// The stored forms of device tokens, starts, and the start times for the hourly limit.
 enum DeviceRows {
@@ -18,137 +19,145 @@ enum DeviceRows {
     static func tokenKey(
         _ name: DeviceName, app: String, _ kind: Destination.Kind, _ attributesType: [UInt8]
     ) -> [UInt8] {
-        var row = RowWriter(capacity: 320)
-        write(name, app, into: &row)
-        row.byte(kind.rawValue)
-        row.string(attributesType)
-        return row.bytes
+        var key = TokenKey(device: DeviceKey(app: app, name: name), kind: kind, attributesType: attributesType)
+        return Coder.encode { key.code(&$0) }
     }
 
     static func tokenValue(_ token: DeviceToken) -> [UInt8] {
-        var row = RowWriter(capacity: token.destination.address.count + 16)
-        row.byte(tokenLayoutVersion)
-        row.string(token.destination.address)
-        row.signed(token.registeredAtMilliseconds)
-        row.byte(token.fault?.rawValue ?? 0)
-        row.word(token.warrantor)
-        return row.bytes
+        var token = token
+        return Coder.encode { code(&token, &$0) }
     }
 
     static func decodeTokenKey(
         _ key: [UInt8], apps: [String: UInt16]
     ) -> (name: DeviceName, kind: Destination.Kind, attributesType: [UInt8])? {
-        var head = RowReader(key)
-        guard let name = readName(&head, apps), let kind = head.byte().flatMap(Destination.Kind.init(rawValue:)),
-            kind == .startToken || kind == .ordinaryToken, let type = head.string(limit: DeviceName.bytesMax),
-            head.isAtEnd
-        else { return nil }
-        return (name, kind, type)
+        var read = TokenKey()
+        guard Coder.decode(key, { read.code(&$0) }), let name = read.device.resolved(in: apps) else { return nil }
+        return (name, read.kind, read.attributesType)
     }
 
     static func decodeToken(
         key: [UInt8], value: [UInt8], apps: [String: UInt16]
     ) -> (name: DeviceName, token: DeviceToken)? {
-        var row = RowReader(value)
-        guard let (name, kind, type) = decodeTokenKey(key, apps: apps), let version = row.byte(),
-            (oldTokenLayoutVersion...tokenLayoutVersion).contains(version),
-            let address = row.string(limit: TokenRow.addressBytesMax),
-            let registeredAt = row.time(), let fault = row.byte(),
-            let warrantor = version == oldTokenLayoutVersion ? StartTime.number(of: []) : row.word(), row.isAtEnd,
-            fault == 0 || TokenFault(rawValue: fault) != nil
-        else { return nil }
-        let token = DeviceToken(
-            destination: Destination(kind: kind, app: name.app, address: address), attributesType: type,
-            registeredAtMilliseconds: registeredAt, fault: TokenFault(rawValue: fault), warrantor: warrantor)
-        return (name, token)
+        guard let (name, kind, type) = decodeTokenKey(key, apps: apps) else { return nil }
+        var token = DeviceToken(
+            destination: Destination(kind: kind, app: name.app, address: []), attributesType: type,
+            registeredAtMilliseconds: 0)
+        return Coder.decode(value) { code(&token, &$0) } ? (name, token) : nil
+    }
+
+    private static func code(_ token: inout DeviceToken, _ coder: inout Coder) {
+        let version = coder.version(tokenLayoutVersion, oldest: oldTokenLayoutVersion)
+        var address = token.destination.address
+        coder.bytes(&address, limit: TokenRow.addressBytesMax)
+        token.destination = Destination(kind: token.destination.kind, app: token.destination.app, address: address)
+        coder.time(&token.registeredAtMilliseconds)
+        coder.fault(&token.fault)
+        if version != oldTokenLayoutVersion { coder.field(&token.warrantor) }
     }
 
     // MARK: Starts
 
     static func startKey(_ activity: [UInt8], _ name: DeviceName) -> [UInt8] {
-        var row = RowWriter(capacity: activity.count + name.user.count + name.device.count + 6)
-        row.string(activity)
-        row.string(name.user)
-        row.string(name.device)
-        return row.bytes
+        var key = StartKey(activity: activity, name: name)
+        return Coder.encode { key.code(&$0) }
     }
 
     static func startValue(_ start: DeviceStart) -> [UInt8] {
-        var row = RowWriter(capacity: 32)
-        row.byte(layoutVersion)
-        row.word(start.instance)
-        row.byte(start.state.rawValue)
-        row.signed(start.sinceMilliseconds)
-        row.string(Array(start.reason.utf8.prefix(RecentEvents.reasonBytesMax)))
-        return row.bytes
+        var start = start
+        return Coder.encode(capacity: 32) { code(&start, &$0) }
     }
 
     /// The activity's `Key.nameBytes` and the start; its app is filled in by the caller.
     static func decodeStart(key: [UInt8], value: [UInt8]) -> (activity: [UInt8], start: DeviceStart)? {
-        var head = RowReader(key)
-        var row = RowReader(value)
-        guard let activity = head.string(limit: 400), let user = head.string(limit: DeviceName.bytesMax),
-            let device = head.string(limit: DeviceName.bytesMax), head.isAtEnd, row.byte() == layoutVersion,
-            let instance = row.word(), let state = row.byte().flatMap(StartState.init(rawValue:)),
-            let since = row.time(), let reason = row.string(limit: RecentEvents.reasonBytesMax), row.isAtEnd
-        else { return nil }
-        let start = DeviceStart(
-            name: DeviceName(app: 0, user: user, device: device), instance: instance, state: state,
-            sinceMilliseconds: since, reason: String(decoding: reason, as: UTF8.self))
-        return (activity, start)
+        var read = StartKey()
+        guard Coder.decode(key, { read.code(&$0) }) else { return nil }
+        var start = DeviceStart(name: read.name, instance: 0, state: .sending, sinceMilliseconds: 0)
+        return Coder.decode(value) { code(&start, &$0) } ? (read.activity, start) : nil
+    }
+
+    private static func code(_ start: inout DeviceStart, _ coder: inout Coder) {
+        coder.version(layoutVersion)
+        coder.field(&start.instance)
+        coder.choice(&start.state)
+        coder.time(&start.sinceMilliseconds)
+        var reason = Array(start.reason.utf8.prefix(RecentEvents.reasonBytesMax))
+        coder.bytes(&reason, limit: RecentEvents.reasonBytesMax)
+        if coder.isReading { start.reason = String(decoding: reason, as: UTF8.self) }
     }
 
     // MARK: Times
 
     static func timesKey(_ name: DeviceName, app: String) -> [UInt8] {
-        var row = RowWriter(capacity: 280)
-        write(name, app, into: &row)
-        return row.bytes
+        var key = DeviceKey(app: app, name: name)
+        return Coder.encode { key.code(&$0) }
     }
 
     static func timesValue(_ times: [StartTime]) -> [UInt8] {
-        let newest = times.suffix(timesMax)
-        var row = RowWriter(capacity: 2 + newest.count * 12)
-        row.byte(timesLayoutVersion)
-        row.byte(UInt8(truncatingIfNeeded: newest.count))
-        for time in newest {
-            row.signed(time.milliseconds)
-            row.word(time.producer)
-        }
-        return row.bytes
+        var newest = Array(times.suffix(timesMax))
+        return Coder.encode { code(&newest, shard: 0, &$0) }
     }
 
     /// The times of a device's starts of activities in a shard.
     static func decodeTimes(
         _ shard: UInt16, key: [UInt8], value: [UInt8], apps: [String: UInt16]
     ) -> (name: DeviceName, times: [StartTime])? {
-        var head = RowReader(key)
-        var row = RowReader(value)
-        guard let name = readName(&head, apps), head.isAtEnd, let version = row.byte(),
-            (oldTimesLayoutVersion...timesLayoutVersion).contains(version), let count = row.byte()
-        else { return nil }
+        var read = DeviceKey()
+        guard Coder.decode(key, { read.code(&$0) }), let name = read.resolved(in: apps) else { return nil }
         var times: [StartTime] = []
-        for _ in 0..<count {
-            guard let time = row.time(), let producer = version == oldTimesLayoutVersion ? 0 : row.word() else {
-                return nil
-            }
-            times.append(StartTime(shard: shard, milliseconds: time, producer: producer))
+        return Coder.decode(value) { code(&times, shard: shard, &$0) } ? (name, times) : nil
+    }
+
+    /// The shard is not stored; times that are read get `shard`.
+    private static func code(_ times: inout [StartTime], shard: UInt16, _ coder: inout Coder) {
+        let version = coder.version(timesLayoutVersion, oldest: oldTimesLayoutVersion)
+        let blank = StartTime(shard: shard, milliseconds: 0, producer: 0)
+        coder.list(&times, limit: timesMax, smallest: 8, prefix: .oneByte, blank: blank) { time, coder in
+            coder.time(&time.milliseconds)
+            if version != oldTimesLayoutVersion { coder.field(&time.producer) }
         }
-        return row.isAtEnd ? (name, times) : nil
     }
 
-    // MARK: Names
+    // MARK: Keys
 
-    private static func write(_ name: DeviceName, _ app: String, into row: inout RowWriter) {
-        row.string(Array(app.utf8))
-        row.string(name.user)
-        row.string(name.device)
+    /// A device with the name of its app, because the index of an app depends on the configuration.
+    private struct DeviceKey {
+        var app = ""
+        var name = DeviceName(app: 0, user: [], device: [])
+
+        mutating func code(_ coder: inout Coder) {
+            coder.lenientText(&app, limit: Key.appBytesMax)
+            coder.bytes(&name.user, limit: DeviceName.bytesMax)
+            coder.bytes(&name.device, limit: DeviceName.bytesMax)
+        }
+
+        /// Nil if the app is no longer configured.
+        func resolved(in apps: [String: UInt16]) -> DeviceName? {
+            apps[app].map { DeviceName(app: $0, user: name.user, device: name.device) }
+        }
     }
 
-    private static func readName(_ row: inout RowReader, _ apps: [String: UInt16]) -> DeviceName? {
-        guard let app = row.string(limit: 128), let user = row.string(limit: DeviceName.bytesMax),
-            let device = row.string(limit: DeviceName.bytesMax), let index = apps[String(decoding: app, as: UTF8.self)]
-        else { return nil }
-        return DeviceName(app: index, user: user, device: device)
+    private struct TokenKey {
+        var device = DeviceKey()
+        var kind = Destination.Kind.startToken
+        var attributesType: [UInt8] = []
+
+        mutating func code(_ coder: inout Coder) {
+            device.code(&coder)
+            coder.choice(&kind)
+            coder.require(kind == .startToken || kind == .ordinaryToken)
+            coder.bytes(&attributesType, limit: DeviceName.bytesMax)
+        }
+    }
+
+    private struct StartKey {
+        var activity: [UInt8] = []
+        var name = DeviceName(app: 0, user: [], device: [])
+
+        mutating func code(_ coder: inout Coder) {
+            coder.bytes(&activity, limit: 400)
+            coder.bytes(&name.user, limit: DeviceName.bytesMax)
+            coder.bytes(&name.device, limit: DeviceName.bytesMax)
+        }
     }
 }

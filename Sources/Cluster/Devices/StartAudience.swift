@@ -1,3 +1,5 @@
+import Wire
+
 /// The devices that a start is for, and how the new activity will get its updates.
 public struct StartAudience: Hashable, Sendable {
     /// The user as the tokens were registered; empty for devices without one.
@@ -25,13 +27,8 @@ public struct StartAudience: Hashable, Sendable {
 
     /// The fields packed into one array, so that records of other events pay only for an empty array.
     var packed: [UInt8] {
-        var row = RowWriter(capacity: user.count + device.count + attributesType.count + 8)
-        row.string(user)
-        row.string(device)
-        row.string(attributesType)
-        row.flag(followsChannel)
-        row.flag(fallback)
-        return row.bytes
+        var copy = self
+        return Coder.encode { copy.code(&$0) }
     }
 
     /// Whether all fields are short enough to be stored.
@@ -44,12 +41,15 @@ public struct StartAudience: Hashable, Sendable {
     static let bytesMax = 3 * (DeviceName.bytesMax + 2) + 2
 
     init?(packed: [UInt8]) {
-        var row = RowReader(packed)
-        guard let user = row.string(limit: DeviceName.bytesMax), let device = row.string(limit: DeviceName.bytesMax),
-            let type = row.string(limit: DeviceName.bytesMax), let channel = row.flag(), let fallback = row.flag(),
-            row.isAtEnd
-        else { return nil }
-        self.init(
-            user: user, device: device, attributesType: type, followsChannel: channel, fallback: fallback)
+        self.init(user: [], attributesType: [])
+        guard Coder.decode(packed, { code(&$0) }) else { return nil }
+    }
+
+    private mutating func code(_ coder: inout Coder) {
+        coder.bytes(&user, limit: DeviceName.bytesMax)
+        coder.bytes(&device, limit: DeviceName.bytesMax)
+        coder.bytes(&attributesType, limit: DeviceName.bytesMax)
+        coder.field(&followsChannel)
+        coder.field(&fallback)
     }
 }

@@ -1,4 +1,4 @@
-import Delivery
+import Wire
 
 /// The details of a token's refusal. They are stored in a separate row, so that an older version that cannot read them
 /// still keeps the token in quarantine.
@@ -24,25 +24,22 @@ struct TokenDoubt: Hashable, Sendable {
     }
 
     var bytes: [UInt8] {
-        var row = RowWriter(capacity: 16)
-        row.byte(Self.layoutVersion)
-        row.byte(fault.rawValue)
-        row.word(ground)
-        row.signed(sinceMilliseconds)
-        row.byte(tries)
-        row.flag(wasServed)
-        return row.bytes
+        var copy = self
+        return Coder.encode { copy.code(&$0) }
     }
 
     /// Decodes the stored form; nil if the bytes are invalid.
     init?(bytes: [UInt8]) {
-        var row = RowReader(bytes)
-        guard row.byte() == Self.layoutVersion, let fault = row.byte().flatMap(TokenFault.init(rawValue:)),
-            let ground = row.word(), let since = row.time(), let tries = row.byte(), let wasServed = row.flag(),
-            row.isAtEnd
-        else { return nil }
-        self.init(fault: fault, ground: ground, sinceMilliseconds: since)
-        self.tries = tries
-        self.wasServed = wasServed
+        self.init(fault: .dead, ground: 0, sinceMilliseconds: 0)
+        guard Coder.decode(bytes, { code(&$0) }) else { return nil }
+    }
+
+    private mutating func code(_ coder: inout Coder) {
+        coder.version(Self.layoutVersion)
+        coder.choice(&fault)
+        coder.field(&ground)
+        coder.time(&sinceMilliseconds)
+        coder.field(&tries)
+        coder.field(&wasServed)
     }
 }

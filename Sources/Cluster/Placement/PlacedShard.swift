@@ -16,66 +16,45 @@ public struct PlacedShard: Hashable, Sendable {
     /// Most members that one list may name.
     static let membersMax = 4096
 
-    /// Writes a sorted table of member IDs, then the entries, which refer to members by their index in that table.
-    static func write(_ list: [PlacedShard], into row: inout RowWriter) {
-        var named: Set<NodeID> = []
-        for item in list {
-            for members in [item.entry.replicas, item.entry.learners, item.entry.former] { named.formUnion(members) }
+    /// A sorted table of member IDs, then the entries, which refer to members by their index in that table. Shards must
+    /// be in strictly ascending order.
+    static func code(_ list: inout [PlacedShard], _ coder: inout Coder) {
+        var table = MemberTable(namedIn: list)
+        coder.list(&table.members, limit: membersMax, smallest: NodeID.byteCount, blank: .none) { $0.code(&$1) }
+        let blank = PlacedShard(shard: 0, entry: ShardEntry())
+        coder.list(&list, limit: Placement.entryCount, smallest: 16, blank: blank) { item, coder in
+            coder.shard(&item.shard)
+            coder.field(&item.entry.epoch)
+            coder.require(item.entry.epoch <= Placement.epochMax)
+            table.code(&item.entry.replicas, limit: Placement.replicasMax, &coder)
+            table.code(&item.entry.learners, limit: membersMax, &coder)
+            table.code(&item.entry.former, limit: Placement.replicasMax, &coder)
         }
-        let members = named.sorted()
-        let places = Dictionary(uniqueKeysWithValues: members.enumerated().map { ($1, UInt16($0)) })
-        row.short(UInt16(members.count))
-        for member in members {
-            row.long(member.high)
-            row.long(member.low)
-        }
-        row.short(UInt16(list.count))
-        for item in list {
-            row.short(item.shard)
-            row.long(item.entry.epoch)
-            for members in [item.entry.replicas, item.entry.learners, item.entry.former] {
-                row.short(UInt16(members.count))
-                for member in members { row.short(places[member] ?? 0) }
-            }
-        }
+        coder.require(zip(list, list.dropFirst()).allSatisfy { $0.shard < $1.shard })
     }
 
-    /// Reads a list: shards in strictly ascending order, members distinct; nil otherwise.
-    static func read(from row: inout RowReader) -> [PlacedShard]? {
-        guard let memberCount = row.short().map(Int.init), memberCount <= membersMax else { return nil }
-        var members: [NodeID] = []
-        for _ in 0..<memberCount {
-            guard let high = row.long(), let low = row.long() else { return nil }
-            members.append(NodeID(high: high, low: low))
-        }
-        guard let count = row.short().map(Int.init), count <= Placement.entryCount else { return nil }
-        var list: [PlacedShard] = []
-        for _ in 0..<count {
-            guard let shard = row.short(), Int(shard) < Placement.entryCount,
-                list.last.map({ $0.shard < shard }) ?? true,
-                let entry = ShardEntry(from: &row, members: members)
-            else { return nil }
-            list.append(PlacedShard(shard: shard, entry: entry))
-        }
-        return list
-    }
-}
+    private struct MemberTable {
+        var members: [NodeID]
+        /// The index of each member, which only writing needs.
+        private let places: [NodeID: UInt16]
 
-extension ShardEntry {
-    /// Reads an entry whose members are stored as indexes into `members`.
-    fileprivate init?(from row: inout RowReader, members: [NodeID]) {
-        func list(limit: Int) -> [NodeID]? {
-            guard let count = row.short().map(Int.init), count <= limit else { return nil }
-            var list: [NodeID] = []
-            for _ in 0..<count {
-                guard let place = row.short().map(Int.init), place < members.count else { return nil }
-                list.append(members[place])
+        init(namedIn list: [PlacedShard]) {
+            var named: Set<NodeID> = []
+            for item in list {
+                for nodes in [item.entry.replicas, item.entry.learners, item.entry.former] { named.formUnion(nodes) }
             }
-            return Set(list).count == count ? list : nil
+            members = named.sorted()
+            places = Dictionary(uniqueKeysWithValues: members.enumerated().map { ($1, UInt16($0)) })
         }
-        guard let epoch = row.long(), epoch <= Placement.epochMax, let replicas = list(limit: Placement.replicasMax),
-            let learners = list(limit: PlacedShard.membersMax), let former = list(limit: Placement.replicasMax)
-        else { return nil }
-        self.init(epoch: epoch, replicas: replicas, learners: learners, former: former)
+
+        /// A list of distinct members, each as its index.
+        func code(_ nodes: inout [NodeID], limit: Int, _ coder: inout Coder) {
+            coder.list(&nodes, limit: limit, smallest: 2, blank: .none) { node, coder in
+                var place = places[node] ?? 0
+                coder.field(&place)
+                if Int(place) < members.count { node = members[Int(place)] } else { coder.refuse() }
+            }
+            coder.require(Set(nodes).count == nodes.count)
+        }
     }
 }

@@ -94,22 +94,13 @@ public struct Placement: Hashable, Sendable {
     // MARK: Stored form
 
     /// Version, then all entries: about 70 kB for three replicas.
-    func write(into row: inout RowWriter) {
-        row.long(version)
-        PlacedShard.write(
-            entries.indices.map { PlacedShard(shard: UInt16($0), entry: entries[$0]) }, into: &row)
-    }
-
-    /// Reads the stored form; nil when the bytes are malformed.
-    init?(from row: inout RowReader) {
-        guard let version = row.long(), version <= Self.epochMax, let placed = PlacedShard.read(from: &row),
-            placed.count == Self.entryCount
-        else { return nil }
-        self.init()
-        self.version = version
-        for (index, item) in placed.enumerated() {
-            guard Int(item.shard) == index else { return nil }
-            entries[index] = item.entry
-        }
+    mutating func code(_ coder: inout Coder) {
+        coder.field(&version)
+        coder.require(version <= Self.epochMax)
+        var placed = coder.isReading ? [] : entries.enumerated().map { PlacedShard(shard: UInt16($0), entry: $1) }
+        PlacedShard.code(&placed, &coder)
+        // The shards ascend strictly, so a list of this length has each at its index.
+        coder.require(placed.count == Self.entryCount)
+        if coder.isReading { entries = placed.map { $0.entry } }
     }
 }

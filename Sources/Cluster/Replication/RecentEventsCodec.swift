@@ -1,3 +1,5 @@
+import Wire
+
 /// The stored form of a name's recent events, a part of its record's row.
 ///
 /// The number of events (1 byte); if there are any, their highest sequence (8) and highest instance (4); then for each
@@ -10,63 +12,56 @@ extension RecentEvents {
     /// The approximate size of a full list without reasons.
     static let usualBytes = 1 + 12 + countMax * 13
 
-    func write(to row: inout RowWriter) {
-        row.byte(UInt8(truncatingIfNeeded: items.count))
+    /// The two directions are separate, because flags and distances are derived from the whole list.
+    mutating func code(_ coder: inout Coder) {
+        guard coder.isReading else { return write(to: &coder) }
+        if let recent = Self.read(&coder) { self = recent } else { coder.refuse() }
+    }
+
+    private func write(to coder: inout Coder) {
+        coder.writeCount(items.count, .oneByte)
         guard !items.isEmpty else { return }
         let sequence = items.reduce(0) { max($0, $1.sequence) }
         let instance = items.reduce(0) { max($0, $1.instance) }
-        row.long(sequence)
-        row.word(instance)
+        coder.write(sequence)
+        coder.write(instance)
         for item in items {
             let reason = reasons.isEmpty ? nil : reasons.first { $0.sequence == item.sequence }
-            row.long(item.mark)
-            row.short(item.content)
-            row.byte(
+            coder.write(item.mark)
+            coder.write(item.content)
+            coder.write(
                 item.code | (reason == nil ? 0 : Self.hasReason) | (item.instance == instance ? 0 : Self.hasInstance))
-            row.scaled(sequence - item.sequence)
-            if item.instance != instance { row.word(item.instance) }
-            guard let reason else { continue }
-            row.byte(UInt8(truncatingIfNeeded: reason.text.count))
-            for byte in reason.text { row.byte(byte) }
+            var distance = sequence - item.sequence
+            coder.scaled(&distance)
+            if item.instance != instance { coder.write(item.instance) }
+            if let reason { coder.writeBytes(reason.text, prefix: .oneByte) }
         }
     }
 
-    init?(_ row: inout RowReader) {
-        guard let count = row.byte(), count <= Self.countMax else { return nil }
+    private static func read(_ coder: inout Coder) -> RecentEvents? {
+        let count = coder.readCount(.oneByte, limit: countMax, smallest: 12)
+        guard count > 0 else { return RecentEvents() }
+        let highest: UInt64 = coder.read()
+        let newest: UInt32 = coder.read()
         var items: [Item] = []
         var reasons: [Reason] = []
-        if count > 0 {
-            guard let sequence = row.long(), let instance = row.word() else { return nil }
-            items.reserveCapacity(Int(count))
-            for _ in 0..<count {
-                guard let item = Self.read(&row, sequence, instance, &reasons) else { return nil }
-                items.append(item)
-            }
-        }
-        self.init(items: items, reasons: reasons)
-    }
-
-    private static func read(
-        _ row: inout RowReader, _ highest: UInt64, _ newest: UInt32, _ reasons: inout [Reason]
-    ) -> Item? {
-        guard let mark = row.long(), let content = row.short(), let marks = row.byte(), let distance = row.scaled(),
-            distance <= highest
-        else { return nil }
-        var item = Item(
-            mark: mark, sequence: highest - distance, instance: newest, code: marks & ~(hasReason | hasInstance),
-            content: content)
-        if marks & hasInstance != 0 {
-            guard let instance = row.word() else { return nil }
-            item.instance = instance
-        }
-        guard marks & hasReason != 0 else { return item }
-        guard let count = row.byte(), count > 0 else { return nil }
-        var text: [UInt8] = []
+        items.reserveCapacity(count)
         for _ in 0..<count {
-            guard let byte = row.byte() else { return nil }
-            text.append(byte)
+            let mark: UInt64 = coder.read()
+            let content: UInt16 = coder.read()
+            let marks: UInt8 = coder.read()
+            var distance: UInt64 = 0
+            coder.scaled(&distance)
+            guard distance <= highest else { return nil }
+            let item = Item(
+                mark: mark, sequence: highest - distance, instance: marks & hasInstance == 0 ? newest : coder.read(),
+                code: marks & ~(hasReason | hasInstance), content: content)
+            items.append(item)
+            guard marks & hasReason != 0 else { continue }
+            let text = coder.readBytes(limit: reasonBytesMax, prefix: .oneByte)
+            guard !text.isEmpty else { return nil }
+            reasons.append(Reason(sequence: item.sequence, text: text))
         }
-        reasons.append(Reason(sequence: item.sequence, text: text))
-        return item
+        return RecentEvents(items: items, reasons: reasons)
     }
 }

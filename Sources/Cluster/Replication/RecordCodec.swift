@@ -1,4 +1,6 @@
+import Delivery
 import LiveActivity
+import Wire
 
 /// The stored form of a record and of the event IDs kept with it.
 ///
@@ -16,79 +18,52 @@ enum RecordCodec {
 
     /// Writes a record with its recent events.
     static func encode(_ record: Record, recent: RecentEvents) -> [UInt8] {
-        var row = RowWriter(
-            capacity: record.payload.count + record.eventID.count + record.producer.count + record.audience.count + 96
-                + RecentEvents.usualBytes)
-        row.byte(record.audience.isEmpty ? layoutVersion : startLayoutVersion)
-        row.long(record.version.epoch)
-        row.long(record.version.sequence)
-        row.long(record.born)
-        row.word(record.instance)
-        row.signed(record.stampSeconds)
-        row.byte(record.event.rawValue)
-        row.flag(record.important)
-        row.flag(record.quiet)
-        row.byte(record.priority)
-        row.optional(record.revision)
-        row.optional(record.notBeforeMilliseconds)
-        row.optional(record.expiresAtMilliseconds)
-        row.signed(record.acceptedAtMilliseconds)
-        row.string(record.eventID)
-        row.string(record.producer)
-        encode(record.layout, into: &row)
-        row.string(record.payload)
-        recent.write(to: &row)
-        if !record.audience.isEmpty { row.string(record.audience) }
-        return row.bytes
-    }
-
-    private static func encode(_ layout: PayloadLayout, into row: inout RowWriter) {
-        row.short(layout.stampOffset)
-        row.short(layout.stampLength)
-        row.byte(layout.stampInsertion.rawValue)
-        row.short(layout.alertOffset)
-        row.short(layout.alertLength)
+        var (record, recent) = (record, recent)
+        let capacity =
+            record.payload.count + record.eventID.count + record.producer.count + record.audience.count + 96
+            + RecentEvents.usualBytes
+        return Coder.encode(capacity: capacity) { code(&record, &recent, &$0) }
     }
 
     /// Reads a record; nil when the bytes are no record of this version.
     static func decode(_ bytes: [UInt8]) -> (record: Record, recent: RecentEvents)? {
-        var row = RowReader(bytes)
-        guard let layoutVersion = row.byte(), (Self.layoutVersion...startLayoutVersion).contains(layoutVersion),
-            let epoch = row.long(), let sequence = row.long(), let born = row.long(),
-            let instance = row.word(), instance > 0, let stamp = row.signed(),
-            let event = row.byte().flatMap(EventKind.init(rawValue:)), let important = row.flag(),
-            let quiet = row.flag(), let priority = row.byte(), let revision = row.optional(),
-            let notBefore = row.optional(), let expiresAt = row.optional(), let acceptedAt = row.signed(),
-            let eventID = row.string(limit: nameBytesMax), let producer = row.string(limit: nameBytesMax),
-            let layout = decodeLayout(&row), let payload = row.string(limit: payloadBytesMax),
-            layout.fits(payloadBytes: payload.count), let recent = RecentEvents(&row),
-            let audience = decodeAudience(&row, layoutVersion), row.isAtEnd,
-            sequence >= born, sequence <= Version.sequenceMax
-        else { return nil }
         var record = Record(
-            version: Version(epoch: epoch, sequence: sequence), born: born, instance: instance, stampSeconds: stamp,
-            event: event, important: important, quiet: quiet, priority: priority, revision: revision,
-            notBeforeMilliseconds: notBefore, expiresAtMilliseconds: expiresAt, acceptedAtMilliseconds: acceptedAt,
-            eventID: eventID, producer: producer, layout: layout, payload: payload)
-        record.audience = audience
-        return (record, recent)
+            version: Version(epoch: 0, sequence: 0), born: 0, instance: 0, stampSeconds: 0, event: .update,
+            important: false, quiet: false, priority: 0, revision: nil, notBeforeMilliseconds: nil,
+            expiresAtMilliseconds: nil, acceptedAtMilliseconds: 0, eventID: [], producer: [],
+            layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace), payload: [])
+        var recent = RecentEvents()
+        return Coder.decode(bytes) { code(&record, &recent, &$0) } ? (record, recent) : nil
     }
 
-    private static func decodeAudience(_ row: inout RowReader, _ version: UInt8) -> [UInt8]? {
-        guard version == startLayoutVersion else { return [] }
-        guard let packed = row.string(limit: StartAudience.bytesMax), StartAudience(packed: packed) != nil else {
-            return nil
-        }
-        return packed
-    }
-
-    private static func decodeLayout(_ row: inout RowReader) -> PayloadLayout? {
-        guard let stampOffset = row.short(), let stampLength = row.short(),
-            let insertion = row.byte().flatMap(PayloadLayout.Insertion.init(rawValue:)), let alertOffset = row.short(),
-            let alertLength = row.short()
-        else { return nil }
-        return PayloadLayout(
-            stampOffset: stampOffset, stampLength: stampLength, stampInsertion: insertion, alertOffset: alertOffset,
-            alertLength: alertLength)
+    private static func code(_ record: inout Record, _ recent: inout RecentEvents, _ coder: inout Coder) {
+        var form = record.audience.isEmpty ? layoutVersion : startLayoutVersion
+        coder.field(&form)
+        coder.require(form == layoutVersion || form == startLayoutVersion)
+        coder.field(&record.version.epoch)
+        coder.field(&record.version.sequence)
+        coder.field(&record.born)
+        coder.require(record.born <= record.version.sequence && record.version.sequence <= Version.sequenceMax)
+        coder.field(&record.instance)
+        coder.require(record.instance > 0)
+        coder.field(&record.stampSeconds)
+        if coder.isReading { record.stampSeconds = Moment.bounded(seconds: record.stampSeconds) }
+        coder.choice(&record.event)
+        coder.field(&record.important)
+        coder.field(&record.quiet)
+        coder.field(&record.priority)
+        coder.optional(&record.revision)
+        coder.optional(&record.notBeforeMilliseconds, blank: 0) { $1.time(&$0) }
+        coder.optional(&record.expiresAtMilliseconds, blank: 0) { $1.time(&$0) }
+        coder.time(&record.acceptedAtMilliseconds)
+        coder.bytes(&record.eventID, limit: nameBytesMax)
+        coder.bytes(&record.producer, limit: nameBytesMax)
+        record.layout.code(&coder)
+        coder.bytes(&record.payload, limit: payloadBytesMax)
+        coder.require(record.layout.fits(payloadBytes: record.payload.count))
+        recent.code(&coder)
+        guard form == startLayoutVersion else { return }
+        coder.bytes(&record.audience, limit: StartAudience.bytesMax)
+        coder.require(StartAudience(packed: record.audience) != nil)
     }
 }

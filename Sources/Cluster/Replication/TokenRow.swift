@@ -1,4 +1,5 @@
 import Delivery
+import Wire
 
 /// The stored form of a registered token.
 struct TokenRow: Hashable {
@@ -22,52 +23,48 @@ struct TokenRow: Hashable {
 
     /// The row's key: kind, app, token.
     static func key(_ destination: Destination, app: String) -> [UInt8] {
-        var row = RowWriter(capacity: destination.address.count + app.utf8.count + 5)
-        row.byte(destination.kind.rawValue)
-        row.string(Array(app.utf8))
-        row.string(destination.address)
-        return row.bytes
+        var (kind, app, address) = (destination.kind, app, destination.address)
+        return Coder.encode { codeKey(&kind, &app, &address, &$0) }
     }
 
     /// Decodes a row's key; nil if it is invalid or its app is no longer configured.
     static func destination(key: [UInt8], apps: [String: UInt16]) -> Destination? {
-        var row = RowReader(key)
-        guard let kind = row.byte().flatMap(Destination.Kind.init(rawValue:)), kind == .token,
-            let app = row.string(limit: 128), let address = row.string(limit: addressBytesMax), row.isAtEnd,
-            let index = apps[String(decoding: app, as: UTF8.self)]
-        else { return nil }
+        var (kind, app, address) = (Destination.Kind.token, "", [UInt8]())
+        guard Coder.decode(key, { codeKey(&kind, &app, &address, &$0) }), let index = apps[app] else { return nil }
         return Destination(kind: kind, app: index, address: address)
+    }
+
+    private static func codeKey(
+        _ kind: inout Destination.Kind, _ app: inout String, _ address: inout [UInt8], _ coder: inout Coder
+    ) {
+        coder.choice(&kind)
+        coder.require(kind == .token)
+        coder.lenientText(&app, limit: Key.appBytesMax)
+        coder.bytes(&address, limit: addressBytesMax)
     }
 
     /// The row's value.
     var bytes: [UInt8] {
-        var row = RowWriter(capacity: activity.count + user.count + device.count + 24)
-        row.byte(Self.layoutVersion)
-        row.string(activity)
-        row.word(instance)
-        row.signed(registeredAtMilliseconds)
-        row.string(user)
-        row.string(device)
-        row.byte(fault?.stored ?? 0)
-        return row.bytes
+        var copy = self
+        copy.fault = fault.flatMap { TokenFault(rawValue: $0.stored) }
+        return Coder.encode { copy.code(&$0) }
     }
 
     /// Decodes the row's value; nil if it is invalid.
     init?(bytes: [UInt8]) {
-        var row = RowReader(bytes)
-        guard let version = row.byte(), (Self.oldLayoutVersion...Self.layoutVersion).contains(version),
-            let activity = row.string(limit: 400), let instance = row.word(), let registeredAt = row.time(),
-            let user = row.string(limit: 255)
-        else { return nil }
-        self.init(activity: activity, instance: instance, registeredAtMilliseconds: registeredAt, user: user)
-        if version == Self.layoutVersion {
-            guard let device = row.string(limit: DeviceName.bytesMax), let fault = row.byte(),
-                fault == 0 || TokenFault(rawValue: fault) != nil
-            else { return nil }
-            self.device = device
-            self.fault = TokenFault(rawValue: fault)
-        }
-        guard row.isAtEnd else { return nil }
+        self.init(activity: [], instance: 0, registeredAtMilliseconds: 0)
+        guard Coder.decode(bytes, { code(&$0) }) else { return nil }
+    }
+
+    private mutating func code(_ coder: inout Coder) {
+        let version = coder.version(Self.layoutVersion, oldest: Self.oldLayoutVersion)
+        coder.bytes(&activity, limit: 400)
+        coder.field(&instance)
+        coder.time(&registeredAtMilliseconds)
+        coder.bytes(&user, limit: 255)
+        guard version == Self.layoutVersion else { return }
+        coder.bytes(&device, limit: DeviceName.bytesMax)
+        coder.fault(&fault)
     }
 
     init(

@@ -4,9 +4,9 @@ public struct NodeID: Hashable, Comparable, Sendable {
     public static let byteCount = 16
 
     /// First eight bytes, big-endian.
-    public let high: UInt64
+    public internal(set) var high: UInt64
     /// Last eight bytes, big-endian.
-    public let low: UInt64
+    public internal(set) var low: UInt64
 
     /// Makes an identifier from its halves.
     public init(high: UInt64, low: UInt64) {

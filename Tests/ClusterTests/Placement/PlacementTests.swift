@@ -63,29 +63,26 @@ import Wire
         #expect(old.changes(since: old).isEmpty)
     }
 
-    @Test func theStoredFormIsCompactAndComesBack() throws {
+    @Test func theStoredFormIsCompactAndComesBack() {
         var placement = Placement()
         for shard in 0...Shard.registry {
             _ = placement.place(
                 shard, ShardEntry(epoch: UInt64(shard) + 1, replicas: [a, b, c], former: shard % 2 == 0 ? [b] : []))
         }
-        var row = RowWriter(capacity: 0)
-        placement.write(into: &row)
-        #expect(row.bytes.count < 100_000)
-        var reader = RowReader(row.bytes)
-        let read = try #require(Placement(from: &reader))
-        #expect(read == placement)
-        #expect(reader.isAtEnd)
+        let bytes = Coder.encode { placement.code(&$0) }
+        #expect(bytes.count < 100_000)
+        var read = Placement()
+        let isRead = Coder.decode(bytes) { read.code(&$0) }
+        #expect(isRead && read == placement)
     }
 
     @Test func listsThatAreNoneAreRefused() {
         func read(_ list: [PlacedShard], _ change: (inout [UInt8]) -> Void = { _ in }) -> [PlacedShard]? {
-            var row = RowWriter(capacity: 0)
-            PlacedShard.write(list, into: &row)
-            var bytes = row.bytes
+            var list = list
+            var bytes = Coder.encode { PlacedShard.code(&list, &$0) }
             change(&bytes)
-            var reader = RowReader(bytes)
-            return PlacedShard.read(from: &reader)
+            var back: [PlacedShard] = []
+            return Coder.decode(bytes) { PlacedShard.code(&back, &$0) } ? back : nil
         }
         let good = PlacedShard(shard: 5, entry: ShardEntry(epoch: 1, replicas: [a, b]))
         #expect(read([good]) == [good])

@@ -1,4 +1,5 @@
 import Testing
+import Wire
 
 @testable import Cluster
 
@@ -65,26 +66,13 @@ import Testing
         recent.settle(1 << 40 + 93, .failed(reason: "BadTopic"))
         recent.settle(1 << 40 + 96, .superseded)
         recent.renumber(1 << 40 + 99, to: 1 << 41)
-        var row = RowWriter(capacity: 0)
-        recent.write(to: &row)
-        #expect(row.bytes.count < 13 + 16 * 20)
-        var reader = RowReader(row.bytes)
-        #expect(RecentEvents(&reader) == recent && reader.isAtEnd)
-        var usual = RowWriter(capacity: 0)
-        filled(16).write(to: &usual)
-        #expect(usual.bytes.count <= RecentEvents.usualBytes)
-    }
-
-    @Test func scaledNumbersComeBackAndLongerOnesAreRefused() {
-        for value: UInt64 in [0, 1, 127, 128, 16_383, 16_384, 1 << 62, .max] {
-            var row = RowWriter(capacity: 10)
-            row.scaled(value)
-            var reader = RowReader(row.bytes)
-            #expect(reader.scaled() == value && reader.isAtEnd)
-        }
-        for bytes in [[], [0x80], [UInt8](repeating: 0xff, count: 11), [UInt8](repeating: 0xff, count: 9) + [2]] {
-            var reader = RowReader(bytes)
-            #expect(reader.scaled() == nil)
-        }
+        let bytes = Coder.encode { recent.code(&$0) }
+        #expect(bytes.count < 13 + 16 * 20)
+        var back = RecentEvents()
+        let isRead = Coder.decode(bytes) { back.code(&$0) }
+        #expect(isRead && back == recent)
+        var usual = filled(16)
+        let usualBytes = Coder.encode { usual.code(&$0) }
+        #expect(usualBytes.count <= RecentEvents.usualBytes)
     }
 }

@@ -1,5 +1,6 @@
 import LiveActivity
 import Testing
+import Wire
 
 @testable import Cluster
 
@@ -88,8 +89,8 @@ import Testing
             _ = TokenRow(bytes: noise)
             _ = TokenRow.destination(key: noise, apps: ["": 0])
             _ = ChannelEntry(row: noise, app: 0)
-            var reader = RowReader(noise)
-            _ = RecentEvents(&reader)
+            var damaged = RecentEvents()
+            _ = Coder.decode(noise) { damaged.code(&$0) }
             _ = DeviceRows.decodeTokenKey(noise, apps: ["": 0])
             _ = DeviceRows.decodeToken(key: noise, value: noise, apps: ["": 0])
             _ = DeviceRows.decodeStart(key: noise, value: noise)

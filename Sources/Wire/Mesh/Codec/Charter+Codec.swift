@@ -17,25 +17,22 @@ extension Charter {
 }
 
 extension Charter: MeshCoded {
-    init(_ reader: inout MeshReader) throws(MeshProblem) {
-        cluster = try reader.nodeID()
-        name = try reader.text(limit: Member.nameBytesMax)
-        shardSeed = try reader.list(limit: Self.shardSeedWords, smallest: 8) { (reader) throws(MeshProblem) in
-            try reader.long()
-        }
-        guard shardSeed.count == Self.shardSeedWords else { throw .outOfRange }
-        voters = try reader.list(limit: Self.votersMax, smallest: 18) { (reader) throws(MeshProblem) in
-            Voter(id: try reader.nodeID(), name: try reader.text(limit: Member.nameBytesMax))
-        }
-    }
+    static var blank: Self { Self(cluster: .none, name: "", shardSeed: [], voters: []) }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
-        sink.nodeID(cluster)
-        sink.text(name)
-        sink.list(shardSeed) { $1.long($0) }
-        sink.list(voters) { voter, sink in
-            sink.nodeID(voter.id)
-            sink.text(voter.name)
-        }
+    mutating func code(_ coder: inout Coder) {
+        cluster.code(&coder)
+        coder.text(&name, limit: Member.nameBytesMax)
+        coder.list(&shardSeed, limit: Self.shardSeedWords, smallest: 8, blank: 0) { $1.field(&$0) }
+        coder.require(shardSeed.count == Self.shardSeedWords)
+        coder.list(&voters, limit: Self.votersMax, smallest: 18)
+    }
+}
+
+extension Charter.Voter: MeshCoded {
+    static var blank: Self { Self(id: .none, name: "") }
+
+    mutating func code(_ coder: inout Coder) {
+        id.code(&coder)
+        coder.text(&name, limit: Member.nameBytesMax)
     }
 }

@@ -10,17 +10,13 @@ extension LogEntry: MeshCoded {
     /// Fewest bytes of an entry.
     static let smallest = 8 + 8 + 1 + 4
 
-    init(_ reader: inout MeshReader) throws(MeshProblem) {
-        self.init(
-            term: try reader.long(), index: try reader.long(), kind: try reader.choice(),
-            payload: try reader.longString(limit: Self.bytesMax))
-    }
+    static var blank: Self { Self(term: 0, index: 0, kind: .nothing) }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
-        sink.long(term)
-        sink.long(index)
-        sink.byte(kind.rawValue)
-        sink.longString(payload)
+    mutating func code(_ coder: inout Coder) {
+        coder.field(&term)
+        coder.field(&index)
+        coder.choice(&kind)
+        coder.bytes(&payload, limit: Self.bytesMax, prefix: .fourBytes)
     }
 }
 
@@ -37,72 +33,73 @@ extension ConsensusMessage: MeshMessage {
         }
     }
 
-    init?(_ kind: MeshKind, _ reader: inout MeshReader) throws(MeshProblem) {
+    init?(_ kind: MeshKind, _ coder: inout Coder) {
         switch kind {
         case .voteRequest:
             self = .voteRequest(
-                term: try reader.long(), lastIndex: try reader.long(), lastTerm: try reader.long(),
-                isTrial: try reader.flag(), isTransfer: try reader.flag())
+                term: coder.read(), lastIndex: coder.read(), lastTerm: coder.read(),
+                isTrial: coder.read(), isTransfer: coder.read())
         case .vote:
-            self = .vote(term: try reader.long(), isGranted: try reader.flag(), isTrial: try reader.flag())
-        case .append: self = try Self.append(&reader)
+            self = .vote(term: coder.read(), isGranted: coder.read(), isTrial: coder.read())
+        case .append:
+            self = .append(
+                term: coder.read(), previousIndex: coder.read(), previousTerm: coder.read(),
+                entries: coder.readList(limit: Self.entriesMax, smallest: LogEntry.smallest), committed: coder.read(),
+                round: coder.read())
         case .appended:
             self = .appended(
-                term: try reader.long(), matched: try reader.long(), isRejected: try reader.flag(),
-                hint: try reader.long(), round: try reader.long())
+                term: coder.read(), matched: coder.read(), isRejected: coder.read(),
+                hint: coder.read(), round: coder.read())
         case .snapshot:
             self = .snapshot(
-                term: try reader.long(), index: try reader.long(), lastTerm: try reader.long(),
-                voters: try VoterSet(&reader), offset: try reader.word(),
-                bytes: try reader.longString(limit: Self.snapshotBytesMax), isLast: try reader.flag())
+                term: coder.read(), index: coder.read(), lastTerm: coder.read(),
+                voters: coder.read(), offset: coder.read(),
+                bytes: coder.readBytes(limit: Self.snapshotBytesMax, prefix: .fourBytes), isLast: coder.read())
         case .snapshotTaken:
-            self = .snapshotTaken(term: try reader.long(), index: try reader.long(), offset: try reader.word())
-        case .transfer: self = .transfer(term: try reader.long())
+            self = .snapshotTaken(term: coder.read(), index: coder.read(), offset: coder.read())
+        case .transfer: self = .transfer(term: coder.read())
         default: return nil
         }
     }
 
-    private static func append(_ reader: inout MeshReader) throws(MeshProblem) -> ConsensusMessage {
-        .append(
-            term: try reader.long(), previousIndex: try reader.long(), previousTerm: try reader.long(),
-            entries: try reader.list(limit: entriesMax, smallest: LogEntry.smallest) {
-                (reader) throws(MeshProblem) in try LogEntry(&reader)
-            },
-            committed: try reader.long(), round: try reader.long())
-    }
-
-    func write<Sink: MeshSink>(to sink: inout Sink) {
+    func write(to coder: inout Coder) {
         switch self {
         case .voteRequest(let term, let lastIndex, let lastTerm, let isTrial, let isTransfer):
-            for number in [term, lastIndex, lastTerm] { sink.long(number) }
-            sink.flag(isTrial)
-            sink.flag(isTransfer)
+            coder.write(term)
+            coder.write(lastIndex)
+            coder.write(lastTerm)
+            coder.write(isTrial)
+            coder.write(isTransfer)
         case .vote(let term, let isGranted, let isTrial):
-            sink.long(term)
-            sink.flag(isGranted)
-            sink.flag(isTrial)
+            coder.write(term)
+            coder.write(isGranted)
+            coder.write(isTrial)
         case .append(let term, let previousIndex, let previousTerm, let entries, let committed, let round):
-            for number in [term, previousIndex, previousTerm] { sink.long(number) }
-            sink.list(entries) { $0.write(to: &$1) }
-            sink.long(committed)
-            sink.long(round)
+            coder.write(term)
+            coder.write(previousIndex)
+            coder.write(previousTerm)
+            coder.writeList(entries)
+            coder.write(committed)
+            coder.write(round)
         case .appended(let term, let matched, let isRejected, let hint, let round):
-            sink.long(term)
-            sink.long(matched)
-            sink.flag(isRejected)
-            sink.long(hint)
-            sink.long(round)
+            coder.write(term)
+            coder.write(matched)
+            coder.write(isRejected)
+            coder.write(hint)
+            coder.write(round)
         case .snapshot(let term, let index, let lastTerm, let voters, let offset, let bytes, let isLast):
-            for number in [term, index, lastTerm] { sink.long(number) }
-            voters.write(to: &sink)
-            sink.word(offset)
-            sink.longString(bytes)
-            sink.flag(isLast)
+            coder.write(term)
+            coder.write(index)
+            coder.write(lastTerm)
+            coder.write(voters)
+            coder.write(offset)
+            coder.writeBytes(bytes, prefix: .fourBytes)
+            coder.write(isLast)
         case .snapshotTaken(let term, let index, let offset):
-            sink.long(term)
-            sink.long(index)
-            sink.word(offset)
-        case .transfer(let term): sink.long(term)
+            coder.write(term)
+            coder.write(index)
+            coder.write(offset)
+        case .transfer(let term): coder.write(term)
         }
     }
 }

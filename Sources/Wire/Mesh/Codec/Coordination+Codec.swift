@@ -5,34 +5,31 @@ extension Progress: MeshCoded {
     /// Most entries of `synced`.
     public static let syncedMax = 4 * shardsMax
 
-    init(_ reader: inout MeshReader) throws(MeshProblem) {
-        let active = try Self.shards(&reader)
-        let synced = try reader.list(limit: Self.syncedMax, smallest: 26) { (reader) throws(MeshProblem) in
-            ShardMember(shard: try reader.shard(), epoch: try reader.long(), member: try reader.nodeID())
-        }
-        self.init(active: active, synced: synced, released: try Self.shards(&reader))
-    }
+    static var blank: Self { Self() }
 
-    /// A list of shards with their epochs.
-    static func shards(_ reader: inout MeshReader) throws(MeshProblem) -> [ShardEpoch] {
-        try reader.list(limit: shardsMax, smallest: 10) { (reader) throws(MeshProblem) in
-            ShardEpoch(shard: try reader.shard(), epoch: try reader.long())
-        }
+    mutating func code(_ coder: inout Coder) {
+        coder.list(&active, limit: Self.shardsMax, smallest: 10)
+        coder.list(&synced, limit: Self.syncedMax, smallest: 26)
+        coder.list(&released, limit: Self.shardsMax, smallest: 10)
     }
+}
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
-        sink.list(active) { Self.write($0, to: &$1) }
-        sink.list(synced) { entry, sink in
-            sink.short(entry.shard)
-            sink.long(entry.epoch)
-            sink.nodeID(entry.member)
-        }
-        sink.list(released) { Self.write($0, to: &$1) }
+extension Progress.ShardEpoch: MeshCoded {
+    static var blank: Self { Self(shard: 0, epoch: 0) }
+
+    mutating func code(_ coder: inout Coder) {
+        coder.shard(&shard)
+        coder.field(&epoch)
     }
+}
 
-    static func write<Sink: MeshSink>(_ entry: ShardEpoch, to sink: inout Sink) {
-        sink.short(entry.shard)
-        sink.long(entry.epoch)
+extension Progress.ShardMember: MeshCoded {
+    static var blank: Self { Self(shard: 0, epoch: 0, member: .none) }
+
+    mutating func code(_ coder: inout Coder) {
+        coder.shard(&shard)
+        coder.field(&epoch)
+        member.code(&coder)
     }
 }
 
@@ -58,84 +55,90 @@ extension CoordinationMessage: MeshMessage {
         }
     }
 
-    init?(_ kind: MeshKind, _ reader: inout MeshReader) throws(MeshProblem) {
+    init?(_ kind: MeshKind, _ coder: inout Coder) {
         switch kind {
         case .charter:
-            self = .charter(try reader.nested { (reader) throws(MeshProblem) in try Charter(&reader) })
+            var charter = Charter.blank
+            coder.nested { charter.code(&$0) }
+            self = .charter(charter)
         case .leaseRequest:
             self = .leaseRequest(
-                request: try reader.long(), try Member(&reader), wallMilliseconds: try reader.signed(),
-                isProven: try reader.flag())
+                request: coder.read(), coder.read(), wallMilliseconds: coder.read(),
+                isProven: coder.read())
         case .lease:
             self = .lease(
-                request: try reader.long(), term: try reader.long(), milliseconds: try reader.word(),
-                index: try reader.long())
+                request: coder.read(), term: coder.read(), milliseconds: coder.read(),
+                index: coder.read())
         case .leaseRefused:
-            self = .leaseRefused(request: try reader.long(), term: try reader.long(), try reader.choice())
+            self = .leaseRefused(request: coder.read(), term: coder.read(), coder.readChoice(blank: .removed))
         case .notCoordinator:
-            self = .notCoordinator(request: try reader.long(), coordinator: try reader.nodeID())
-        case .progress: self = .progress(try Progress(&reader))
+            self = .notCoordinator(request: coder.read(), coordinator: coder.read())
+        case .progress: self = .progress(coder.read())
         case .handOver:
-            self = .handOver(term: try reader.long(), try Progress.shards(&reader))
+            self = .handOver(term: coder.read(), Self.shards(&coder))
         case .acceptLoss:
-            self = .acceptLoss(term: try reader.long(), try Progress.shards(&reader))
-        case .waiting: self = .waiting(try Progress.shards(&reader))
-        case .served: self = .served(try Progress.shards(&reader))
+            self = .acceptLoss(term: coder.read(), Self.shards(&coder))
+        case .waiting: self = .waiting(Self.shards(&coder))
+        case .served: self = .served(Self.shards(&coder))
         case .directoryAsked: self = .directoryAsked
-        case .directoryKnown: self = .directoryKnown(try Incarnation(&reader), try reader.choice())
-        case .channelLost: self = .channelLost(name: try reader.longString(limit: Key.bytesMax))
-        case .channelOver: self = .channelOver(name: try reader.longString(limit: Key.bytesMax))
+        case .directoryKnown: self = .directoryKnown(coder.read(), coder.readChoice(blank: .unconfirmed))
+        case .channelLost: self = .channelLost(name: coder.readBytes(limit: Key.bytesMax, prefix: .fourBytes))
+        case .channelOver: self = .channelOver(name: coder.readBytes(limit: Key.bytesMax, prefix: .fourBytes))
         case .tokenRefused:
             self = .tokenRefused(
-                kind: try reader.byte(), app: try reader.text(limit: Key.appBytesMax),
-                address: try reader.longString(limit: CoordinationMessage.addressBytesMax), fault: try reader.byte())
+                kind: coder.read(), app: coder.readText(limit: Key.appBytesMax),
+                address: coder.readBytes(limit: Self.addressBytesMax, prefix: .fourBytes), fault: coder.read())
         case .tokenUsed:
             self = .tokenUsed(
-                kind: try reader.byte(), app: try reader.text(limit: Key.appBytesMax),
-                address: try reader.longString(limit: CoordinationMessage.addressBytesMax))
+                kind: coder.read(), app: coder.readText(limit: Key.appBytesMax),
+                address: coder.readBytes(limit: Self.addressBytesMax, prefix: .fourBytes))
         default: return nil
         }
     }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
+    private static func shards(_ coder: inout Coder) -> [Progress.ShardEpoch] {
+        coder.readList(limit: Progress.shardsMax, smallest: 10)
+    }
+
+    func write(to coder: inout Coder) {
         switch self {
-        case .charter(let charter): sink.nested({ charter.write(to: &$0) }, { charter.write(to: &$0) })
+        case .charter(let charter): coder.nested { $0.write(charter) }
         case .leaseRequest(let request, let member, let wallMilliseconds, let isProven):
-            sink.long(request)
-            member.write(to: &sink)
-            sink.signed(wallMilliseconds)
-            sink.flag(isProven)
+            coder.write(request)
+            coder.write(member)
+            coder.write(wallMilliseconds)
+            coder.write(isProven)
         case .lease(let request, let term, let milliseconds, let index):
-            sink.long(request)
-            sink.long(term)
-            sink.word(milliseconds)
-            sink.long(index)
+            coder.write(request)
+            coder.write(term)
+            coder.write(milliseconds)
+            coder.write(index)
         case .leaseRefused(let request, let term, let refusal):
-            sink.long(request)
-            sink.long(term)
-            sink.byte(refusal.rawValue)
+            coder.write(request)
+            coder.write(term)
+            coder.write(refusal.rawValue)
         case .notCoordinator(let request, let coordinator):
-            sink.long(request)
-            sink.nodeID(coordinator)
-        case .progress(let progress): progress.write(to: &sink)
+            coder.write(request)
+            coder.write(coordinator)
+        case .progress(let progress): coder.write(progress)
         case .handOver(let term, let shards), .acceptLoss(let term, let shards):
-            sink.long(term)
-            sink.list(shards) { Progress.write($0, to: &$1) }
-        case .waiting(let shards), .served(let shards): sink.list(shards) { Progress.write($0, to: &$1) }
+            coder.write(term)
+            coder.writeList(shards)
+        case .waiting(let shards), .served(let shards): coder.writeList(shards)
         case .directoryAsked: break
         case .directoryKnown(let mark, let standing):
-            mark.write(to: &sink)
-            sink.byte(standing.rawValue)
-        case .channelLost(let name), .channelOver(let name): sink.longString(name)
+            coder.write(mark)
+            coder.write(standing.rawValue)
+        case .channelLost(let name), .channelOver(let name): coder.writeBytes(name, prefix: .fourBytes)
         case .tokenRefused(let kind, let app, let address, let fault):
-            sink.byte(kind)
-            sink.text(app)
-            sink.longString(address)
-            sink.byte(fault)
+            coder.write(kind)
+            coder.writeText(app)
+            coder.writeBytes(address, prefix: .fourBytes)
+            coder.write(fault)
         case .tokenUsed(let kind, let app, let address):
-            sink.byte(kind)
-            sink.text(app)
-            sink.longString(address)
+            coder.write(kind)
+            coder.writeText(app)
+            coder.writeBytes(address, prefix: .fourBytes)
         }
     }
 }

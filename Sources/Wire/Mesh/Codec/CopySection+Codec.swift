@@ -6,33 +6,25 @@ extension CopySection: MeshCoded {
     static let smallest = 2 + 3 * 16 + 4
 
     /// How many bytes the section takes in a frame.
-    public var encodedByteCount: Int { byteCount }
+    public var encodedByteCount: Int { Coder.size { $0.write(self) } }
 
-    init(_ reader: inout MeshReader) throws(MeshProblem) {
-        let shard = try reader.shard()
-        let version = try ShardVersion(&reader)
-        self.init(
-            shard: shard, version: version, previous: try ShardVersion(&reader), purge: try ShardVersion(&reader),
-            rows: try reader.rows(limit: Self.rowsMax, version: version))
-    }
+    static var blank: Self { Self(shard: 0, version: .zero, previous: .zero, rows: []) }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
-        sink.short(shard)
-        version.write(to: &sink)
-        previous.write(to: &sink)
-        purge.write(to: &sink)
-        sink.rows(rows, withVersions: false)
+    mutating func code(_ coder: inout Coder) {
+        coder.shard(&shard)
+        version.code(&coder)
+        previous.code(&coder)
+        purge.code(&coder)
+        coder.rows(&rows, limit: Self.rowsMax, version: version)
     }
 }
 
 extension CopyRefusal: MeshCoded {
-    init(_ reader: inout MeshReader) throws(MeshProblem) {
-        self.init(shard: try reader.shard(), watermark: try ShardVersion(&reader), promised: try reader.long())
-    }
+    static var blank: Self { Self(shard: 0, watermark: .zero, promised: 0) }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
-        sink.short(shard)
-        watermark.write(to: &sink)
-        sink.long(promised)
+    mutating func code(_ coder: inout Coder) {
+        coder.shard(&shard)
+        watermark.code(&coder)
+        coder.field(&promised)
     }
 }

@@ -36,25 +36,23 @@ public struct DataFrameWriter: Sendable {
 
     /// Adds a message.
     public mutating func append(_ message: DataMessage) -> AppendResult {
-        var body = ByteCount()
-        message.write(to: &body)
-        let size = MeshFrame.messageHeadBytes + body.count
+        let size = Coder.size { MeshFrame.write(message, to: &$0) }
         guard MeshHeader.encodedByteCount + size <= MeshFrame.bytesMax else { return .tooLarge }
         guard isEmpty || bytes.count + size <= Self.bytesWanted, messageCount < MeshFrame.messagesMax else {
             return .full
         }
-        grow(size) { MeshFrame.write(message, bodyBytes: body.count, to: &$0) }
+        grow(size) { MeshFrame.write(message, to: &$0) }
         messageCount += 1
         return .taken
     }
 
-    private mutating func grow(_ size: Int, _ write: (inout ByteWriter) -> Void) {
+    private mutating func grow(_ size: Int, _ write: (inout Coder) -> Void) {
         bytes.append(addingCapacity: size) { (span: inout OutputSpan<UInt8>) in
             span.withUnsafeMutableBufferPointer { memory, count in
-                var writer = ByteWriter(
-                    UnsafeMutableRawBufferPointer(UnsafeMutableBufferPointer(rebasing: memory[count..<count + size])))
-                write(&writer)
-                count += writer.count
+                let free = UnsafeMutableBufferPointer(rebasing: memory[count..<count + size])
+                let written = Coder.encode(into: UnsafeMutableRawBufferPointer(free), write)
+                precondition(written == size, "counted \(size) bytes and wrote \(written)")
+                count += size
             }
         }
     }

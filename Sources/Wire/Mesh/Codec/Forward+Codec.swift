@@ -1,5 +1,5 @@
 /// The mesh encoding of forwarded requests and their answers.
-extension Forward: MeshCoded {
+extension Forward {
     /// Longest name of a caller in bytes.
     public static let userBytesMax = 255
     /// Most frames of a request or answer.
@@ -7,50 +7,43 @@ extension Forward: MeshCoded {
     /// Longest frame in bytes.
     public static let frameBytesMax = ProducerProtocol.documentBytesMax
 
-    init(_ reader: inout MeshReader) throws(MeshProblem) {
-        try self.init(&reader) { (reader) throws(MeshProblem) in .frames(try reader.frames()) }
+    /// Reads a request whose content is of the same case as `blank`. Only the message's kind tells which that is.
+    init(_ coder: inout Coder, blank: Content) {
+        self.init(request: 0, hops: 0, user: [], session: 0, content: blank)
+        code(&coder)
     }
 
-    /// Reads a request of the kind that `content` reads.
-    init(
-        _ reader: inout MeshReader, _ content: (inout MeshReader) throws(MeshProblem) -> Content
-    ) throws(MeshProblem) {
-        self.init(
-            request: try reader.long(), hops: try reader.byte(), user: try reader.string(limit: Self.userBytesMax),
-            session: try reader.long(), content: try content(&reader))
-    }
-
-    func write<Sink: MeshSink>(to sink: inout Sink) {
-        sink.long(request)
-        sink.byte(hops)
-        sink.string(user)
-        sink.long(session)
+    mutating func code(_ coder: inout Coder) {
+        coder.field(&request)
+        coder.field(&hops)
+        coder.bytes(&user, limit: Self.userBytesMax)
+        coder.field(&session)
         switch content {
-        case .event(let event): event.write(to: &sink)
-        case .frames(let frames): sink.list(frames) { $1.longString($0) }
+        case .event(var event):
+            event.code(&coder)
+            if coder.isReading { content = .event(event) }
+        case .frames(var frames):
+            coder.frames(&frames)
+            if coder.isReading { content = .frames(frames) }
         }
     }
 }
 
 extension Forwarded: MeshCoded {
-    init(_ reader: inout MeshReader) throws(MeshProblem) {
-        self.init(
-            request: try reader.long(), session: try reader.long(), isAnswer: try reader.flag(),
-            frames: try reader.frames())
-    }
+    static var blank: Self { Self(request: 0, session: 0, isAnswer: false, frames: []) }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
-        sink.long(request)
-        sink.long(session)
-        sink.flag(isAnswer)
-        sink.list(frames) { $1.longString($0) }
+    mutating func code(_ coder: inout Coder) {
+        coder.field(&request)
+        coder.field(&session)
+        coder.field(&isAnswer)
+        coder.frames(&frames)
     }
 }
 
-extension MeshReader {
-    fileprivate mutating func frames() throws(MeshProblem) -> [[UInt8]] {
-        try list(limit: Forward.framesMax, smallest: 4) { (reader) throws(MeshProblem) in
-            try reader.longString(limit: Forward.frameBytesMax)
+extension Coder {
+    fileprivate mutating func frames(_ frames: inout [[UInt8]]) {
+        list(&frames, limit: Forward.framesMax, smallest: 4, blank: []) { frame, coder in
+            coder.bytes(&frame, limit: Forward.frameBytesMax, prefix: .fourBytes)
         }
     }
 }

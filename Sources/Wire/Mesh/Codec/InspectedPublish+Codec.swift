@@ -1,91 +1,80 @@
-import LiveActivity
+public import LiveActivity
 
 /// The mesh encoding of a forwarded event.
 extension InspectedPublish: MeshCoded {
-    init(_ reader: inout MeshReader) throws(MeshProblem) {
-        let sequence = try reader.signed()
-        let target = try reader.target()
-        let activity = try reader.flag() ? try reader.target() : nil
+    static var blank: Self {
+        Self(publish: Publish(target: .blank, id: .blank, payload: []), event: .update, layout: .blank)
+    }
+
+    mutating func code(_ coder: inout Coder) {
+        coder.field(&publish.sequence)
+        publish.target.code(&coder)
+        coder.optional(&publish.activity, blank: .blank) { $0.code(&$1) }
         // Apply the producer protocol's rule to peers too: two names must be a channel and then an activity.
-        guard activity == nil || target.name.kind == .channel && activity?.name.kind == .activity else {
-            throw .outOfRange
-        }
-        guard let id = EventID(bytes: try reader.string(limit: EventID.bytesMax)) else { throw .badText }
-        event = try reader.choice()
-        var publish = Publish(sequence: sequence, target: target, id: id, payload: [], event: event, activity: activity)
-        publish.important = try reader.flag()
-        publish.receipts = try reader.flag()
-        publish.begin = try reader.flag()
-        publish.fallback = try reader.flag()
-        let priority = try reader.byte()
-        guard [0, 5, 10].contains(priority) else { throw .outOfRange }
+        coder.require(
+            publish.activity == nil || publish.target.name.kind == .channel && publish.activity?.name.kind == .activity)
+        publish.id.code(&coder)
+        coder.choice(&event)
+        publish.event = event
+        coder.field(&publish.important)
+        coder.field(&publish.receipts)
+        coder.field(&publish.begin)
+        coder.field(&publish.fallback)
+        var priority = publish.priority ?? 0
+        coder.field(&priority)
+        coder.require(priority == 0 || priority == 5 || priority == 10)
         publish.priority = priority == 0 ? nil : priority
-        publish.revision = try reader.optional()
-        publish.notBeforeMilliseconds = try reader.optional()
-        publish.expiresAtMilliseconds = try reader.optional()
-        publish.user = try reader.text(limit: ProducerProtocol.subjectBytesMax)
-        publish.device = try reader.text(limit: ProducerProtocol.subjectBytesMax)
-        attributesType = try reader.string(limit: ProducerProtocol.payloadBytesMax)
-        followsChannel = try reader.flag()
-        layout = PayloadLayout(
-            stampOffset: try reader.short(), stampLength: try reader.short(), stampInsertion: try reader.choice(),
-            alertOffset: try reader.short(), alertLength: try reader.short())
-        publish.payload = try reader.longString(limit: ProducerProtocol.payloadBytesMax)
+        coder.optional(&publish.revision)
+        coder.optional(&publish.notBeforeMilliseconds)
+        coder.optional(&publish.expiresAtMilliseconds)
+        coder.text(&publish.user, limit: ProducerProtocol.subjectBytesMax)
+        coder.text(&publish.device, limit: ProducerProtocol.subjectBytesMax)
+        coder.bytes(&attributesType, limit: ProducerProtocol.payloadBytesMax)
+        coder.field(&followsChannel)
+        layout.code(&coder)
+        coder.bytes(&publish.payload, limit: ProducerProtocol.payloadBytesMax, prefix: .fourBytes)
         // The code that inserts the stamp trusts these offsets.
-        guard layout.fits(payloadBytes: publish.payload.count) else { throw .outOfRange }
-        self.publish = publish
-    }
-
-    func write<Sink: MeshSink>(to sink: inout Sink) {
-        sink.signed(publish.sequence)
-        sink.target(publish.target)
-        sink.flag(publish.activity != nil)
-        if let activity = publish.activity { sink.target(activity) }
-        sink.string(publish.id.bytes)
-        sink.byte(event.rawValue)
-        sink.flag(publish.important)
-        sink.flag(publish.receipts)
-        sink.flag(publish.begin)
-        sink.flag(publish.fallback)
-        sink.byte(publish.priority ?? 0)
-        sink.optional(publish.revision)
-        sink.optional(publish.notBeforeMilliseconds)
-        sink.optional(publish.expiresAtMilliseconds)
-        sink.text(publish.user)
-        sink.text(publish.device)
-        sink.string(attributesType)
-        sink.flag(followsChannel)
-        sink.short(layout.stampOffset)
-        sink.short(layout.stampLength)
-        sink.byte(layout.stampInsertion.rawValue)
-        sink.short(layout.alertOffset)
-        sink.short(layout.alertLength)
-        sink.longString(publish.payload)
+        coder.require(layout.fits(payloadBytes: publish.payload.count))
     }
 }
 
-extension MeshReader {
-    /// A name and the instance asked for; 0 means the newest.
-    fileprivate mutating func target() throws(MeshProblem) -> Target {
-        // A name is written as its first instance, so that there is one way to write it.
-        guard let name = Key(bytes: try string(limit: Key.bytesMax)), name == name.with(instance: 1) else {
-            throw .outOfRange
+extension PayloadLayout: MeshCoded {
+    static var blank: Self { Self(stampOffset: 0, stampLength: 0, stampInsertion: .replace) }
+
+    /// Reads or writes the layout. The caller checks that it fits its payload.
+    public mutating func code(_ coder: inout Coder) {
+        coder.field(&stampOffset)
+        coder.field(&stampLength)
+        coder.choice(&stampInsertion)
+        coder.field(&alertOffset)
+        coder.field(&alertLength)
+    }
+}
+
+/// A name and the instance asked for; 0 means the newest.
+extension Target: MeshCoded {
+    static var blank: Self { Self(name: Key(checked: []), instance: nil) }
+
+    mutating func code(_ coder: inout Coder) {
+        guard coder.isReading else {
+            coder.writeBytes(self.name.bytes)
+            return coder.write(self.instance ?? 0)
         }
-        let instance = try word()
-        return Target(name: name, instance: instance == 0 ? nil : instance)
+        // A name is written as its first instance, so that there is one way to write it.
+        guard let name = Key(bytes: coder.readBytes(limit: Key.bytesMax)), name.instance == 1 else {
+            return coder.refuse()
+        }
+        let instance: UInt32 = coder.read()
+        self = Target(name: name, instance: instance == 0 ? nil : instance)
     }
-
-    fileprivate mutating func optional() throws(MeshProblem) -> Int64? { try flag() ? try signed() : nil }
 }
 
-extension MeshSink {
-    fileprivate mutating func target(_ value: Target) {
-        string(value.name.bytes)
-        word(value.instance ?? 0)
-    }
+extension EventID: MeshCoded {
+    static var blank: Self { Self(checked: []) }
 
-    fileprivate mutating func optional(_ value: Int64?) {
-        flag(value != nil)
-        if let value { signed(value) }
+    mutating func code(_ coder: inout Coder) {
+        guard coder.isReading else { return coder.writeBytes(bytes) }
+        guard let id = EventID(bytes: coder.readBytes(limit: Self.bytesMax)) else { return coder.refuse(.badText) }
+        self = id
     }
 }

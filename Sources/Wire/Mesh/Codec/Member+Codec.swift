@@ -1,50 +1,51 @@
 /// The mesh encoding of members and of gossip about them.
-extension Incarnation: MeshCoded {
-    init(_ reader: inout MeshReader) throws(MeshProblem) {
-        self.init(generation: try reader.long(), counter: try reader.word())
-    }
+extension NodeID: MeshCoded {
+    static var blank: Self { .none }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
-        sink.long(generation)
-        sink.word(counter)
+    /// Reads or writes the 16 bytes.
+    public mutating func code(_ coder: inout Coder) {
+        coder.field(&high)
+        coder.field(&low)
+    }
+}
+
+extension Incarnation: MeshCoded {
+    static var blank: Self { Self(generation: 0) }
+
+    /// Reads or writes the generation and the counter.
+    public mutating func code(_ coder: inout Coder) {
+        coder.field(&generation)
+        coder.field(&counter)
     }
 }
 
 /// A member is length-prefixed, because it is the structure most likely to gain fields in later versions.
 extension Member: MeshCoded {
-    init(_ reader: inout MeshReader) throws(MeshProblem) {
-        self = try reader.nested { (reader) throws(MeshProblem) in try Member(fields: &reader) }
+    /// A member for a `Coder` to fill in.
+    public static var blank: Self { Self(id: .none, incarnation: .blank, name: "", control: "", data: "") }
+
+    mutating func code(_ coder: inout Coder) {
+        coder.nested { coder in
+            id.code(&coder)
+            incarnation.code(&coder)
+            coder.text(&name, limit: Self.nameBytesMax)
+            coder.text(&zone, limit: Self.nameBytesMax)
+            coder.field(&weight)
+            coder.text(&control, limit: Self.endpointBytesMax)
+            coder.text(&data, limit: Self.endpointBytesMax)
+            coder.text(&producers, limit: Self.endpointBytesMax)
+            coder.field(&minor)
+            codeMarks(&coder)
+            coder.field(&mark)
+        }
     }
 
-    private init(fields reader: inout MeshReader) throws(MeshProblem) {
-        self.init(
-            id: try reader.nodeID(), incarnation: try Incarnation(&reader),
-            name: try reader.text(limit: Self.nameBytesMax), zone: try reader.text(limit: Self.nameBytesMax),
-            weight: try reader.short(), control: try reader.text(limit: Self.endpointBytesMax),
-            data: try reader.text(limit: Self.endpointBytesMax),
-            producers: try reader.text(limit: Self.endpointBytesMax), minor: try reader.byte())
-        let marks = try reader.byte()
-        guard Self.areMarks(marks) else { throw .outOfRange }
-        self.marks = marks
-        mark = try reader.word()
-    }
-
-    func write<Sink: MeshSink>(to sink: inout Sink) {
-        sink.nested({ writeFields(to: &$0) }, { writeFields(to: &$0) })
-    }
-
-    private func writeFields<Sink: MeshSink>(to sink: inout Sink) {
-        sink.nodeID(id)
-        incarnation.write(to: &sink)
-        sink.text(name)
-        sink.text(zone)
-        sink.short(weight)
-        sink.text(control)
-        sink.text(data)
-        sink.text(producers)
-        sink.byte(minor)
-        sink.byte(marks)
-        sink.word(mark)
+    /// Reads or writes the byte of `marks`.
+    public mutating func codeMarks(_ coder: inout Coder) {
+        var byte = marks
+        coder.field(&byte)
+        coder.require(Self.areMarks(byte))
+        marks = byte
     }
 }
 
@@ -52,38 +53,35 @@ extension MemberUpdate: MeshCoded {
     /// Fewest bytes of an update: a verdict.
     static let smallest = 1 + 16 + 12 + 16
 
-    init(_ reader: inout MeshReader) throws(MeshProblem) {
-        let state: MemberState = try reader.choice()
-        guard state != .alive else {
-            self = .alive(try Member(&reader))
-            return
+    static var blank: Self { .alive(.blank) }
+
+    mutating func code(_ coder: inout Coder) {
+        guard coder.isReading else { return write(to: &coder) }
+        switch coder.readChoice(blank: MemberState.alive) {
+        case .alive: self = .alive(coder.read())
+        case let state: self = .verdict(state, node: coder.read(), incarnation: coder.read(), by: coder.read())
         }
-        self = .verdict(
-            state, node: try reader.nodeID(), incarnation: try Incarnation(&reader), by: try reader.nodeID())
     }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
+    private func write(to coder: inout Coder) {
         switch self {
         case .alive(let member):
-            sink.byte(MemberState.alive.rawValue)
-            member.write(to: &sink)
+            coder.write(MemberState.alive.rawValue)
+            coder.write(member)
         case .verdict(let state, let node, let incarnation, let by):
-            sink.byte(state.rawValue)
-            sink.nodeID(node)
-            incarnation.write(to: &sink)
-            sink.nodeID(by)
+            coder.write(state.rawValue)
+            coder.write(node)
+            coder.write(incarnation)
+            coder.write(by)
         }
     }
 }
 
 extension MemberRow: MeshCoded {
-    init(_ reader: inout MeshReader) throws(MeshProblem) {
-        let state: MemberState = try reader.choice()
-        self.init(member: try Member(&reader), state: state)
-    }
+    static var blank: Self { Self(member: .blank, state: .alive) }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
-        sink.byte(state.rawValue)
-        member.write(to: &sink)
+    mutating func code(_ coder: inout Coder) {
+        coder.choice(&state)
+        member.code(&coder)
     }
 }

@@ -7,20 +7,13 @@ extension MembershipMessage {
 }
 
 extension Gossip: MeshCoded {
-    init(_ reader: inout MeshReader) throws(MeshProblem) {
-        let updates = try reader.list(limit: Self.updatesMax, smallest: MemberUpdate.smallest) {
-            (reader) throws(MeshProblem) in try MemberUpdate(&reader)
-        }
-        self.init(
-            updates: updates, stateIndex: try reader.long(), wallMilliseconds: try reader.signed(),
-            health: try reader.byte())
-    }
+    static var blank: Self { Self(wallMilliseconds: 0) }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
-        sink.list(updates) { $0.write(to: &$1) }
-        sink.long(stateIndex)
-        sink.signed(wallMilliseconds)
-        sink.byte(health)
+    mutating func code(_ coder: inout Coder) {
+        coder.list(&updates, limit: Self.updatesMax, smallest: MemberUpdate.smallest)
+        coder.field(&stateIndex)
+        coder.field(&wallMilliseconds)
+        coder.field(&health)
     }
 }
 
@@ -40,52 +33,50 @@ extension MembershipMessage: MeshMessage {
         }
     }
 
-    init?(_ kind: MeshKind, _ reader: inout MeshReader) throws(MeshProblem) {
+    init?(_ kind: MeshKind, _ coder: inout Coder) {
         switch kind {
-        case .ping: self = .ping(sequence: try reader.word(), try Gossip(&reader))
-        case .ack: self = .ack(sequence: try reader.word(), try Gossip(&reader))
+        case .ping: self = .ping(sequence: coder.read(), coder.read())
+        case .ack: self = .ack(sequence: coder.read(), coder.read())
         case .pingRequest:
-            self = .pingRequest(sequence: try reader.word(), node: try reader.nodeID(), try Gossip(&reader))
-        case .nack: self = .nack(sequence: try reader.word())
-        case .gossip: self = .gossip(try Gossip(&reader))
+            self = .pingRequest(sequence: coder.read(), node: coder.read(), coder.read())
+        case .nack: self = .nack(sequence: coder.read())
+        case .gossip: self = .gossip(coder.read())
         case .exchange:
-            let rows = try reader.list(limit: Self.rowsMax, smallest: 3) { (reader) throws(MeshProblem) in
-                try MemberRow(&reader)
-            }
-            self = .exchange(rows: rows, isReply: try reader.flag(), try Gossip(&reader))
+            self = .exchange(
+                rows: coder.readList(limit: Self.rowsMax, smallest: 3), isReply: coder.read(), coder.read())
         case .join:
-            self = .join(clusterName: try reader.text(limit: Member.nameBytesMax), try Member(&reader))
+            self = .join(clusterName: coder.readText(limit: Member.nameBytesMax), coder.read())
         case .refused:
-            self = .refused(code: try reader.choice(), detail: try reader.text(limit: Self.detailBytesMax))
-        case .leave: self = .leave(try Incarnation(&reader))
-        case .wrongGeneration: self = .wrongGeneration(try Member(&reader))
+            self = .refused(code: coder.readChoice(blank: .removed), detail: coder.readText(limit: Self.detailBytesMax))
+        case .leave: self = .leave(coder.read())
+        case .wrongGeneration: self = .wrongGeneration(coder.read())
         default: return nil
         }
     }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
+    func write(to coder: inout Coder) {
         switch self {
         case .ping(let sequence, let gossip), .ack(let sequence, let gossip):
-            sink.word(sequence)
-            gossip.write(to: &sink)
+            coder.write(sequence)
+            coder.write(gossip)
         case .pingRequest(let sequence, let node, let gossip):
-            sink.word(sequence)
-            sink.nodeID(node)
-            gossip.write(to: &sink)
-        case .nack(let sequence): sink.word(sequence)
-        case .gossip(let gossip): gossip.write(to: &sink)
+            coder.write(sequence)
+            coder.write(node)
+            coder.write(gossip)
+        case .nack(let sequence): coder.write(sequence)
+        case .gossip(let gossip): coder.write(gossip)
         case .exchange(let rows, let isReply, let gossip):
-            sink.list(rows) { $0.write(to: &$1) }
-            sink.flag(isReply)
-            gossip.write(to: &sink)
+            coder.writeList(rows)
+            coder.write(isReply)
+            coder.write(gossip)
         case .join(let clusterName, let member):
-            sink.text(clusterName)
-            member.write(to: &sink)
+            coder.writeText(clusterName)
+            coder.write(member)
         case .refused(let code, let detail):
-            sink.byte(code.rawValue)
-            sink.text(detail)
-        case .leave(let incarnation): incarnation.write(to: &sink)
-        case .wrongGeneration(let member): member.write(to: &sink)
+            coder.write(code.rawValue)
+            coder.writeText(detail)
+        case .leave(let incarnation): coder.write(incarnation)
+        case .wrongGeneration(let member): coder.write(member)
         }
     }
 }

@@ -2,45 +2,58 @@ import Codes
 
 /// A value that can be encoded in mesh messages.
 protocol MeshCoded {
-    /// Reads what `write` has written.
-    init(_ reader: inout MeshReader) throws(MeshProblem)
-    /// Writes the fields in their order.
-    func write<Sink: MeshSink>(to sink: inout Sink)
+    /// The value that reading fills in. Making it must not allocate.
+    static var blank: Self { get }
+    /// Reads or writes the fields in their order.
+    mutating func code(_ coder: inout Coder)
 }
 
 extension MeshCoded {
-    /// How many bytes `write` writes.
-    var byteCount: Int {
-        var size = ByteCount()
-        write(to: &size)
-        return size.count
-    }
-
-    /// The format number `form`, followed by the bytes of `write`.
+    /// The format number `form`, followed by the fields.
     func encoded(form: UInt8) -> [UInt8] {
-        let size = 1 + byteCount
-        return [UInt8](unsafeUninitializedCapacity: size) { memory, count in
-            var writer = ByteWriter(UnsafeMutableRawBufferPointer(memory))
-            writer.byte(form)
-            write(to: &writer)
-            count = writer.count
+        Coder.encode { coder in
+            coder.version(form)
+            coder.write(self)
         }
     }
 
     /// Decodes the output of `encoded`. Trailing bytes are an error.
     static func decode(_ bytes: [UInt8], form: UInt8, field: StaticString) -> Result<Self, WireFault> {
-        bytes.withUnsafeBytes { bytes in
-            var reader = MeshReader(bytes, skipsRest: false)
-            do throws(MeshProblem) {
-                guard try reader.byte() == form else {
-                    return .failure(WireFault(.unsupportedVersion, "unknown form", field: field.description))
-                }
-                let value = try Self(&reader)
-                try reader.finish()
-                return .success(value)
-            } catch {
-                return .failure(error.fault(in: field))
-            }
+        if let first = bytes.first, first != form {
+            return .failure(WireFault(.unsupportedVersion, "unknown form", field: field.description))
         }
+        var value = blank
+        let problem = Coder.problem(decoding: bytes) { coder in
+            coder.version(form)
+            value.code(&coder)
+        }
+        return problem.map { .failure($0.fault(in: field)) } ?? .success(value)
+    }
+}
+
+extension Coder {
+    mutating func list<Value: MeshCoded>(_ values: inout [Value], limit: Int, smallest: Int) {
+        list(&values, limit: limit, smallest: smallest, blank: .blank) { $0.code(&$1) }
+    }
+
+    mutating func read<Value: MeshCoded>() -> Value {
+        var value = Value.blank
+        value.code(&self)
+        return value
+    }
+
+    mutating func readList<Value: MeshCoded>(limit: Int, smallest: Int) -> [Value] {
+        var values: [Value] = []
+        list(&values, limit: limit, smallest: smallest)
+        return values
+    }
+
+    mutating func write(_ value: some MeshCoded) {
+        var value = value
+        value.code(&self)
+    }
+
+    mutating func writeList(_ values: [some MeshCoded]) {
+        for index in 0..<writeCount(values.count, .twoBytes) { write(values[index]) }
     }
 }

@@ -10,21 +10,14 @@ public enum MeshFrame {
     public static let bytesMax = 4 << 20
     /// Most messages of a data frame.
     public static let messagesMax = 4096
-    /// Bytes of a message before its body.
-    static let messageHeadBytes = 5
 
     // MARK: Control plane
 
     /// The frame of one control message.
     public static func encode(_ message: ControlMessage, _ header: MeshHeader) -> [UInt8] {
-        var body = ByteCount()
-        message.write(to: &body)
-        let size = MeshHeader.encodedByteCount + messageHeadBytes + body.count
-        return [UInt8](unsafeUninitializedCapacity: size) { memory, count in
-            var writer = ByteWriter(UnsafeMutableRawBufferPointer(memory))
-            header.write(to: &writer)
-            write(message, bodyBytes: body.count, to: &writer)
-            count = writer.count
+        Coder.encode { coder in
+            header.write(to: &coder)
+            write(message, to: &coder)
         }
     }
 
@@ -32,12 +25,12 @@ public enum MeshFrame {
     public static func decodeControl(_ bytes: [UInt8]) -> Result<(MeshHeader, ControlMessage), WireFault> {
         bytes.withUnsafeBytes { bytes in
             do throws(WireFault) {
-                var (header, reader) = try open(bytes)
-                guard let message = try next(ControlMessage.self, &reader) else {
+                var (header, coder) = try open(bytes)
+                guard let message = try next(ControlMessage.self, &coder) else {
                     throw WireFault(.unknownCommand, "unknown kind")
                 }
-                guard reader.remaining == 0 || header.minor > MeshHeader.minor else {
-                    throw MeshProblem.trailing.fault(in: "frame")
+                guard coder.remaining == 0 || header.minor > MeshHeader.minor else {
+                    throw CodingProblem.trailing.fault(in: "frame")
                 }
                 return .success((header, message))
             } catch {
@@ -52,13 +45,13 @@ public enum MeshFrame {
     public static func decodeData(_ bytes: [UInt8]) -> Result<(MeshHeader, [DataMessage]), WireFault> {
         bytes.withUnsafeBytes { bytes in
             do throws(WireFault) {
-                var (header, reader) = try open(bytes)
+                var (header, coder) = try open(bytes)
                 var messages: [DataMessage] = []
-                while reader.remaining > 0 {
+                while coder.remaining > 0 {
                     guard messages.count < messagesMax else {
                         throw WireFault(.tooLarge, "more than \(messagesMax) messages")
                     }
-                    if let message = try next(DataMessage.self, &reader) {
+                    if let message = try next(DataMessage.self, &coder) {
                         messages.append(message)
                     } else if header.minor <= MeshHeader.minor {
                         throw WireFault(.unknownCommand, "unknown kind")
@@ -73,31 +66,27 @@ public enum MeshFrame {
 
     // MARK: Parts
 
-    private static func open(_ bytes: UnsafeRawBufferPointer) throws(WireFault) -> (MeshHeader, MeshReader) {
+    private static func open(_ bytes: UnsafeRawBufferPointer) throws(WireFault) -> (MeshHeader, Coder) {
         guard bytes.count <= bytesMax else { throw WireFault(.tooLarge, "\(bytes.count) bytes") }
         return try MeshHeader.read(bytes)
     }
 
     /// Reads one message; nil when its kind is unknown or of the other plane.
     private static func next<Message: MeshMessage>(
-        _: Message.Type, _ reader: inout MeshReader
+        _: Message.Type, _ coder: inout Coder
     ) throws(WireFault) -> Message? {
-        var kind: MeshKind?
-        do throws(MeshProblem) {
-            kind = MeshKind(rawValue: try reader.byte())
-            let skipsRest = reader.skipsRest
-            var body = MeshReader(try reader.raw(Int(try reader.word())), skipsRest: skipsRest)
-            guard let kind, let message = try Message(kind, &body) else { return nil }
-            try body.finish()
-            return message
-        } catch {
-            throw error.fault(in: kind?.name ?? "frame")
+        let kind = MeshKind(rawValue: coder.read())
+        var message: Message?
+        coder.nested(prefix: .fourBytes) { body in
+            if let kind { message = Message(kind, &body) }
+            if message == nil { body.skipRest() }
         }
+        if let problem = coder.problem { throw problem.fault(in: kind?.name ?? "frame") }
+        return message
     }
 
-    static func write<Message: MeshMessage, Sink: MeshSink>(_ message: Message, bodyBytes: Int, to sink: inout Sink) {
-        sink.byte(message.kind.rawValue)
-        sink.word(UInt32(truncatingIfNeeded: bodyBytes))
-        message.write(to: &sink)
+    static func write(_ message: some MeshMessage, to coder: inout Coder) {
+        coder.write(message.kind.rawValue)
+        coder.nested(prefix: .fourBytes) { message.write(to: &$0) }
     }
 }

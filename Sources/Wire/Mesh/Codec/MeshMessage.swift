@@ -3,7 +3,7 @@ protocol MeshMessage {
     /// Which message it is.
     var kind: MeshKind { get }
     /// Reads the fields of a message of `kind`; nil when that is not of this family.
-    init?(_ kind: MeshKind, _ reader: inout MeshReader) throws(MeshProblem)
+    init?(_ kind: MeshKind, _ coder: inout Coder)
     /// Writes the fields.
-    func write<Sink: MeshSink>(to sink: inout Sink)
+    func write(to coder: inout Coder)
 }

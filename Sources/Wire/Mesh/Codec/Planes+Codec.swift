@@ -8,23 +8,23 @@ extension ControlMessage: MeshMessage {
         }
     }
 
-    init?(_ kind: MeshKind, _ reader: inout MeshReader) throws(MeshProblem) {
-        if let message = try MembershipMessage(kind, &reader) {
+    init?(_ kind: MeshKind, _ coder: inout Coder) {
+        if let message = MembershipMessage(kind, &coder) {
             self = .membership(message)
-        } else if let message = try ConsensusMessage(kind, &reader) {
+        } else if let message = ConsensusMessage(kind, &coder) {
             self = .consensus(message)
-        } else if let message = try CoordinationMessage(kind, &reader) {
+        } else if let message = CoordinationMessage(kind, &coder) {
             self = .coordination(message)
         } else {
             return nil
         }
     }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
+    func write(to coder: inout Coder) {
         switch self {
-        case .membership(let message): message.write(to: &sink)
-        case .consensus(let message): message.write(to: &sink)
-        case .coordination(let message): message.write(to: &sink)
+        case .membership(let message): message.write(to: &coder)
+        case .consensus(let message): message.write(to: &coder)
+        case .coordination(let message): message.write(to: &coder)
         }
     }
 }
@@ -42,24 +42,22 @@ extension DataMessage: MeshMessage {
         }
     }
 
-    init?(_ kind: MeshKind, _ reader: inout MeshReader) throws(MeshProblem) {
+    init?(_ kind: MeshKind, _ coder: inout Coder) {
         switch kind {
-        case .forward: self = .forward(try Forward(&reader))
-        case .forwardEvent:
-            self = .forward(
-                try Forward(&reader) { (reader) throws(MeshProblem) in .event(try InspectedPublish(&reader)) })
-        case .forwarded: self = .forwarded(try Forwarded(&reader))
+        case .forward: self = .forward(Forward(&coder, blank: .frames([])))
+        case .forwardEvent: self = .forward(Forward(&coder, blank: .event(.blank)))
+        case .forwarded: self = .forwarded(coder.read())
         default:
-            guard let message = try ReplicationMessage(kind, &reader) else { return nil }
+            guard let message = ReplicationMessage(kind, &coder) else { return nil }
             self = .replication(message)
         }
     }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
+    func write(to coder: inout Coder) {
         switch self {
-        case .replication(let message): message.write(to: &sink)
-        case .forward(let message): message.write(to: &sink)
-        case .forwarded(let message): message.write(to: &sink)
+        case .replication(let message): message.write(to: &coder)
+        case .forward(var message): message.code(&coder)
+        case .forwarded(var message): message.code(&coder)
         }
     }
 }

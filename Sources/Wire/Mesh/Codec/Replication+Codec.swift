@@ -25,58 +25,54 @@ extension ReplicationMessage: MeshMessage {
         }
     }
 
-    init?(_ kind: MeshKind, _ reader: inout MeshReader) throws(MeshProblem) {
+    init?(_ kind: MeshKind, _ coder: inout Coder) {
         switch kind {
         case .copies:
             self = .copies(
-                stream: try reader.long(), sections: try Self.list(&reader, smallest: CopySection.smallest))
-        case .copied: self = .copied(stream: try reader.long(), refused: try Self.list(&reader, smallest: 26))
-        case .promise: self = .promise(try Self.list(&reader, smallest: 10))
-        case .promised: self = .promised(try Self.list(&reader, smallest: 27))
-        case .rows: self = .rows(try RowsPiece(&reader))
+                stream: coder.read(), sections: Self.list(&coder, smallest: CopySection.smallest))
+        case .copied: self = .copied(stream: coder.read(), refused: Self.list(&coder, smallest: 26))
+        case .promise: self = .promise(Self.list(&coder, smallest: 10))
+        case .promised: self = .promised(Self.list(&coder, smallest: 27))
+        case .rows: self = .rows(coder.read())
         case .rowsTaken:
-            self = .rowsTaken(
-                shard: try reader.shard(), epoch: try reader.long(), piece: try reader.word(),
-                to: try ShardVersion(&reader))
-        case .rowsWanted: self = .rowsWanted(try Self.list(&reader, smallest: 26))
-        case .digests: self = .digests(try Self.list(&reader, smallest: 30))
+            var shard: UInt16 = 0
+            coder.shard(&shard)
+            self = .rowsTaken(shard: shard, epoch: coder.read(), piece: coder.read(), to: coder.read())
+        case .rowsWanted: self = .rowsWanted(Self.list(&coder, smallest: 26))
+        case .digests: self = .digests(Self.list(&coder, smallest: 30))
         case .linkAsked:
-            self = .linkAsked(number: try reader.long(), padding: try reader.string(limit: Self.paddingMax))
+            self = .linkAsked(number: coder.read(), padding: coder.readBytes(limit: Self.paddingMax))
         case .linkHeard:
-            self = .linkHeard(number: try reader.long(), padding: try reader.string(limit: Self.paddingMax))
+            self = .linkHeard(number: coder.read(), padding: coder.readBytes(limit: Self.paddingMax))
         default: return nil
         }
     }
 
-    private static func list<Element: MeshCoded>(
-        _ reader: inout MeshReader, smallest: Int
-    ) throws(MeshProblem) -> [Element] {
-        try reader.list(limit: sectionsMax, smallest: smallest) { (reader) throws(MeshProblem) in
-            try Element(&reader)
-        }
+    private static func list<Element: MeshCoded>(_ coder: inout Coder, smallest: Int) -> [Element] {
+        coder.readList(limit: sectionsMax, smallest: smallest)
     }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
+    func write(to coder: inout Coder) {
         switch self {
         case .copies(let stream, let sections):
-            sink.long(stream)
-            sink.list(sections) { $0.write(to: &$1) }
+            coder.write(stream)
+            coder.writeList(sections)
         case .copied(let stream, let refused):
-            sink.long(stream)
-            sink.list(refused) { $0.write(to: &$1) }
-        case .promise(let requests): sink.list(requests) { $0.write(to: &$1) }
-        case .promised(let answers): sink.list(answers) { $0.write(to: &$1) }
-        case .rows(let piece): piece.write(to: &sink)
+            coder.write(stream)
+            coder.writeList(refused)
+        case .promise(let requests): coder.writeList(requests)
+        case .promised(let answers): coder.writeList(answers)
+        case .rows(let piece): coder.write(piece)
         case .rowsTaken(let shard, let epoch, let piece, let to):
-            sink.short(shard)
-            sink.long(epoch)
-            sink.word(piece)
-            to.write(to: &sink)
-        case .rowsWanted(let requests): sink.list(requests) { $0.write(to: &$1) }
-        case .digests(let digests): sink.list(digests) { $0.write(to: &$1) }
+            coder.write(shard)
+            coder.write(epoch)
+            coder.write(piece)
+            coder.write(to)
+        case .rowsWanted(let requests): coder.writeList(requests)
+        case .digests(let digests): coder.writeList(digests)
         case .linkAsked(let number, let padding), .linkHeard(let number, let padding):
-            sink.long(number)
-            sink.string(padding)
+            coder.write(number)
+            coder.writeBytes(padding)
         }
     }
 }

@@ -7,54 +7,35 @@ extension ShardRow {
 }
 
 extension ShardVersion: MeshCoded {
-    init(_ reader: inout MeshReader) throws(MeshProblem) {
-        self.init(epoch: try reader.long(), count: try reader.long())
-    }
+    static var blank: Self { .zero }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
-        sink.long(epoch)
-        sink.long(count)
-    }
-}
-
-extension MeshReader {
-    mutating func shard() throws(MeshProblem) -> UInt16 {
-        let shard = try short()
-        guard shard <= Shard.registry else { throw .outOfRange }
-        return shard
-    }
-
-    /// Reads a four-byte count and the rows. If `version` is nil, each row carries its own.
-    mutating func rows(limit: Int, version: ShardVersion?) throws(MeshProblem) -> [ShardRow] {
-        let count = Int(try word())
-        guard count <= limit else { throw .tooLong }
-        guard count * (version == nil ? 20 : 4) <= remaining else { throw .short }
-        var rows: [ShardRow] = []
-        rows.reserveCapacity(count)
-        for _ in 0..<count { rows.append(try row(version: version)) }
-        return rows
-    }
-
-    private mutating func row(version: ShardVersion?) throws(MeshProblem) -> ShardRow {
-        let kind = try byte()
-        let hasValue = try flag()
-        let key = try string(limit: ShardRow.keyBytesMax)
-        var own = ShardVersion.zero
-        if let version { own = version } else { own = try ShardVersion(&self) }
-        let value = hasValue ? try longString(limit: ShardRow.valueBytesMax) : nil
-        return ShardRow(kind: kind, key: key, version: own, value: value)
+    /// Reads or writes the epoch and the count.
+    public mutating func code(_ coder: inout Coder) {
+        coder.field(&epoch)
+        coder.field(&count)
     }
 }
 
-extension MeshSink {
-    mutating func rows(_ rows: [ShardRow], withVersions: Bool) {
-        word(UInt32(truncatingIfNeeded: rows.count))
-        for row in rows {
-            byte(row.kind)
-            flag(row.value != nil)
-            string(row.key)
-            if withVersions { row.version.write(to: &self) }
-            if let value = row.value { longString(value) }
+extension Coder {
+    /// The number of a shard or of the registry.
+    public mutating func shard(_ shard: inout UInt16) {
+        field(&shard)
+        require(shard <= Shard.registry)
+    }
+
+    /// Rows that all have `version`. If that is nil, each row carries its own.
+    mutating func rows(_ rows: inout [ShardRow], limit: Int, version: ShardVersion?) {
+        let blank = ShardRow(kind: 0, key: [], version: version ?? .zero, value: nil)
+        list(&rows, limit: limit, smallest: version == nil ? 20 : 4, prefix: .fourBytes, blank: blank) { row, coder in
+            var hasValue = row.value != nil
+            coder.field(&row.kind)
+            coder.field(&hasValue)
+            coder.bytes(&row.key, limit: ShardRow.keyBytesMax)
+            if version == nil { row.version.code(&coder) }
+            guard hasValue else { return }
+            var value = row.value.take() ?? []
+            coder.bytes(&value, limit: ShardRow.valueBytesMax, prefix: .fourBytes)
+            row.value = value
         }
     }
 }

@@ -1,39 +1,31 @@
 /// The mesh encoding of promises, row transfers and digests.
 extension PromiseRequest: MeshCoded {
-    init(_ reader: inout MeshReader) throws(MeshProblem) {
-        self.init(shard: try reader.shard(), epoch: try reader.long())
-    }
+    static var blank: Self { Self(shard: 0, epoch: 0) }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
-        sink.short(shard)
-        sink.long(epoch)
+    mutating func code(_ coder: inout Coder) {
+        coder.shard(&shard)
+        coder.field(&epoch)
     }
 }
 
 extension PromiseAnswer: MeshCoded {
-    init(_ reader: inout MeshReader) throws(MeshProblem) {
-        self.init(
-            shard: try reader.shard(), epoch: try reader.long(), watermark: try ShardVersion(&reader),
-            isValid: try reader.flag())
-    }
+    static var blank: Self { Self(shard: 0, epoch: 0, watermark: .zero, isValid: false) }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
-        sink.short(shard)
-        sink.long(epoch)
-        watermark.write(to: &sink)
-        sink.flag(isValid)
+    mutating func code(_ coder: inout Coder) {
+        coder.shard(&shard)
+        coder.field(&epoch)
+        watermark.code(&coder)
+        coder.field(&isValid)
     }
 }
 
 extension RowsRequest: MeshCoded {
-    init(_ reader: inout MeshReader) throws(MeshProblem) {
-        self.init(shard: try reader.shard(), epoch: try reader.long(), watermark: try ShardVersion(&reader))
-    }
+    static var blank: Self { Self(shard: 0, epoch: 0, watermark: .zero) }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
-        sink.short(shard)
-        sink.long(epoch)
-        watermark.write(to: &sink)
+    mutating func code(_ coder: inout Coder) {
+        coder.shard(&shard)
+        coder.field(&epoch)
+        watermark.code(&coder)
     }
 }
 
@@ -41,39 +33,33 @@ extension RowsPiece: MeshCoded {
     /// Most rows of a piece.
     public static let rowsMax = 65_536
 
-    init(_ reader: inout MeshReader) throws(MeshProblem) {
-        self.init(
-            shard: try reader.shard(), epoch: try reader.long(), from: try ShardVersion(&reader),
-            to: try ShardVersion(&reader), base: try ShardVersion(&reader), isWhole: try reader.flag(),
-            piece: try reader.word(), isLast: try reader.flag(), purge: try ShardVersion(&reader),
-            rows: try reader.rows(limit: Self.rowsMax, version: nil))
+    static var blank: Self {
+        Self(
+            shard: 0, epoch: 0, from: .zero, to: .zero, base: .zero, isWhole: false, piece: 0, isLast: false,
+            purge: .zero, rows: [])
     }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
-        sink.short(shard)
-        sink.long(epoch)
-        from.write(to: &sink)
-        to.write(to: &sink)
-        base.write(to: &sink)
-        sink.flag(isWhole)
-        sink.word(piece)
-        sink.flag(isLast)
-        purge.write(to: &sink)
-        sink.rows(rows, withVersions: true)
+    mutating func code(_ coder: inout Coder) {
+        coder.shard(&shard)
+        coder.field(&epoch)
+        from.code(&coder)
+        to.code(&coder)
+        base.code(&coder)
+        coder.field(&isWhole)
+        coder.field(&piece)
+        coder.field(&isLast)
+        purge.code(&coder)
+        coder.rows(&rows, limit: Self.rowsMax, version: nil)
     }
 }
 
 extension ShardDigest: MeshCoded {
-    init(_ reader: inout MeshReader) throws(MeshProblem) {
-        self.init(
-            shard: try reader.shard(), watermark: try ShardVersion(&reader), count: try reader.word(),
-            hash: try reader.long())
-    }
+    static var blank: Self { Self(shard: 0, watermark: .zero, count: 0, hash: 0) }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
-        sink.short(shard)
-        watermark.write(to: &sink)
-        sink.word(count)
-        sink.long(hash)
+    mutating func code(_ coder: inout Coder) {
+        coder.shard(&shard)
+        watermark.code(&coder)
+        coder.field(&count)
+        coder.field(&hash)
     }
 }

@@ -17,15 +17,12 @@ extension VoterSet {
 }
 
 extension VoterSet: MeshCoded {
-    init(_ reader: inout MeshReader) throws(MeshProblem) {
-        let node = { (reader: inout MeshReader) throws(MeshProblem) in try reader.nodeID() }
-        let voters = try reader.list(limit: Self.votersMax, smallest: NodeID.byteCount, node)
-        self.init(
-            voters: voters, learners: try reader.list(limit: Self.learnersMax, smallest: NodeID.byteCount, node))
-    }
+    static var blank: Self { Self(voters: []) }
 
-    func write<Sink: MeshSink>(to sink: inout Sink) {
-        sink.list(voters) { $1.nodeID($0) }
-        sink.list(learners) { $1.nodeID($0) }
+    mutating func code(_ coder: inout Coder) {
+        coder.list(&voters, limit: Self.votersMax, smallest: NodeID.byteCount)
+        coder.list(&learners, limit: Self.learnersMax, smallest: NodeID.byteCount)
+        // The initialiser sorts both lists.
+        if coder.isReading { self = Self(voters: voters, learners: learners) }
     }
 }

@@ -1,7 +1,7 @@
 import Codes
 
-/// What is wrong with the bytes of a mesh message; small, because the reader throws it from every field.
-enum MeshProblem: Error {
+/// What is wrong with the bytes of a message or a row.
+public enum CodingProblem: Sendable {
     /// The bytes end within a field.
     case short
     /// Bytes are left although the sender speaks no higher minor version.

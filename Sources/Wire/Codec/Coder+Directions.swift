@@ -1,0 +1,103 @@
+/// Fields in one direction, for enums and other forms that have separate code for reading and for writing.
+extension Coder {
+    // MARK: Reading
+
+    /// Reads an integer; 0 after a problem.
+    @inlinable
+    public mutating func read<Number: FixedWidthInteger & BitwiseCopyable>() -> Number {
+        var value = Number.zero
+        field(&value)
+        return value
+    }
+
+    mutating func read() -> Bool {
+        var value = false
+        field(&value)
+        return value
+    }
+
+    mutating func readChoice<Choice: RawRepresentable<UInt8>>(blank: Choice) -> Choice {
+        var value = blank
+        choice(&value)
+        return value
+    }
+
+    /// Reads bytes behind their count; empty after a problem.
+    public mutating func readBytes(limit: Int, prefix: Prefix = .twoBytes) -> [UInt8] {
+        readCopy(readCount(prefix, limit: limit, smallest: 1))
+    }
+
+    mutating func readText(limit: Int) -> String {
+        let text = String(validating: readRaw(readCount(.twoBytes, limit: limit, smallest: 1)), as: UTF8.self)
+        if text == nil { refuse(.badText) }
+        return text ?? ""
+    }
+
+    /// Reads the count of elements that take at least `smallest` bytes each; 0 after a problem.
+    public mutating func readCount(_ prefix: Prefix, limit: Int, smallest: Int) -> Int {
+        let count =
+            switch prefix {
+            case .oneByte: Int(read() as UInt8)
+            case .twoBytes: Int(read() as UInt16)
+            case .fourBytes: Int(read() as UInt32)
+            }
+        if count > limit { refuse(.tooLong) } else if count * smallest > remaining { refuse(.short) }
+        return problem == nil ? count : 0
+    }
+
+    mutating func readCopy(_ count: Int) -> [UInt8] {
+        let source = readRaw(count)
+        return [UInt8](unsafeUninitializedCapacity: source.count) { memory, count in
+            UnsafeMutableRawBufferPointer(memory).copyMemory(from: source)
+            count = source.count
+        }
+    }
+
+    private mutating func readRaw(_ count: Int) -> UnsafeRawBufferPointer {
+        guard let offset = advance(count) else { return UnsafeRawBufferPointer(start: nil, count: 0) }
+        return UnsafeRawBufferPointer(rebasing: memory[offset..<offset + count])
+    }
+
+    // MARK: Writing
+
+    /// Writes an integer in the size of its type.
+    @inlinable
+    public mutating func write<Number: FixedWidthInteger & BitwiseCopyable>(_ value: Number) {
+        var value = value
+        field(&value)
+    }
+
+    mutating func write(_ value: Bool) { write(value ? 1 : 0 as UInt8) }
+
+    /// Writes bytes behind their count.
+    public mutating func writeBytes(_ value: [UInt8], prefix: Prefix = .twoBytes) {
+        value.withUnsafeBytes { writeRaw($0, count: writeCount($0.count, prefix)) }
+    }
+
+    mutating func writeText(_ value: String) {
+        var value = value
+        value.withUTF8 { writeRaw(UnsafeRawBufferPointer($0), count: writeCount($0.count, .twoBytes)) }
+    }
+
+    /// Writes a count, clamped to what the prefix can hold, and returns what it wrote.
+    @discardableResult
+    public mutating func writeCount(_ count: Int, _ prefix: Prefix) -> Int {
+        switch prefix {
+        case .oneByte: writeCount(UInt8(clamping: count))
+        case .twoBytes: writeCount(UInt16(clamping: count))
+        case .fourBytes: writeCount(UInt32(clamping: count))
+        }
+    }
+
+    private mutating func writeCount(_ count: some FixedWidthInteger & BitwiseCopyable) -> Int {
+        write(count)
+        return Int(count)
+    }
+
+    mutating func writeRaw(_ bytes: UnsafeRawBufferPointer, count: Int) {
+        precondition(!isReading, "a reader's memory must not be changed")
+        guard let offset = advance(count) else { return }
+        UnsafeMutableRawBufferPointer(rebasing: memory[offset...])
+            .copyMemory(from: UnsafeRawBufferPointer(rebasing: bytes[..<count]))
+    }
+}

@@ -1,0 +1,132 @@
+/// Reads or writes the binary form of mesh messages and stored rows (Docs/Decisions/0013).
+///
+/// A type lists its fields once, in a method that serves both directions:
+///
+///     mutating func code(_ coder: inout Coder) {
+///         coder.field(&term)
+///         coder.require(term > 0)
+///         coder.bytes(&payload, limit: 4096)
+///     }
+///
+/// Reading fills in a blank value and never traps. The coder remembers the first problem and reads nothing after it, so
+/// the remaining fields stay blank or zero and the caller discards the value. Writing checks nothing.
+public struct Coder {
+    /// Whether fields are filled from bytes, rather than written to them.
+    public let isReading: Bool
+    /// The first thing that was wrong with the bytes read.
+    public private(set) var problem: CodingProblem?
+    /// Whether the bytes come from a later version, which may append fields that this program does not know.
+    private let skipsRest: Bool
+
+    @usableFromInline let memory: UnsafeMutableRawBufferPointer
+    /// The offset of the next field. A writer that runs out of memory goes on counting, so this may exceed `end`.
+    @usableFromInline var position = 0
+    @usableFromInline var end: Int
+
+    /// Reads `bytes`, which must outlive the coder.
+    init(reading bytes: UnsafeRawBufferPointer, skipsRest: Bool = false) {
+        isReading = true
+        self.skipsRest = skipsRest
+        memory = UnsafeMutableRawBufferPointer(mutating: bytes)
+        end = bytes.count
+    }
+
+    private init(writing memory: UnsafeMutableRawBufferPointer) {
+        isReading = false
+        skipsRest = false
+        self.memory = memory
+        end = memory.count
+    }
+
+    // MARK: Whole values
+
+    /// Reads `fields` from `bytes`. Returns false if they are refused or bytes are left over.
+    public static func decode(_ bytes: [UInt8], _ fields: (inout Coder) -> Void) -> Bool {
+        problem(decoding: bytes, fields) == nil
+    }
+
+    static func problem(decoding bytes: [UInt8], _ fields: (inout Coder) -> Void) -> CodingProblem? {
+        bytes.withUnsafeBytes { bytes in
+            var coder = Coder(reading: bytes)
+            fields(&coder)
+            if coder.remaining > 0 { coder.refuse(.trailing) }
+            return coder.problem
+        }
+    }
+
+    /// The bytes of `fields`. If they need more than `capacity`, the first run of `fields` only measures them and a
+    /// second one writes them, so it must write the same both times.
+    public static func encode(capacity: Int = 0, _ fields: (inout Coder) -> Void) -> [UInt8] {
+        var size = 0
+        let bytes = [UInt8](unsafeUninitializedCapacity: capacity) { memory, count in
+            size = encode(into: UnsafeMutableRawBufferPointer(memory), fields)
+            count = size <= capacity ? size : 0
+        }
+        return size <= capacity ? bytes : encode(capacity: size, fields)
+    }
+
+    /// Writes `fields` as far as they fit into `memory`, and returns the size of all of them.
+    static func encode(into memory: UnsafeMutableRawBufferPointer, _ fields: (inout Coder) -> Void) -> Int {
+        var coder = Coder(writing: memory)
+        fields(&coder)
+        return coder.position
+    }
+
+    /// How many bytes `fields` take.
+    static func size(of fields: (inout Coder) -> Void) -> Int {
+        encode(into: UnsafeMutableRawBufferPointer(start: nil, count: 0), fields)
+    }
+
+    // MARK: Refusing
+
+    /// Refuses the bytes that are being read.
+    public mutating func refuse(_ problem: CodingProblem = .outOfRange) {
+        guard isReading, self.problem == nil else { return }
+        self.problem = problem
+        end = position
+    }
+
+    /// Refuses the bytes unless `condition` holds. It is evaluated only if all fields before it have been read.
+    @inlinable
+    public mutating func require(_ condition: @autoclosure () -> Bool) {
+        if isReading, problem == nil, !condition() { refuse() }
+    }
+
+    // MARK: Position
+
+    @inlinable var remaining: Int { end - position }
+
+    /// Steps over `count` bytes and returns their offset; nil if they lie beyond the end.
+    @inlinable @inline(__always)
+    mutating func advance(_ count: Int) -> Int? {
+        let start = position
+        let fits = count <= remaining
+        if fits || !isReading { position += count } else { refuse(.short) }
+        return fits ? start : nil
+    }
+
+    /// Ignores the bytes that have not been read.
+    public mutating func skipRest() {
+        if isReading { position = end }
+    }
+
+    /// Fields behind their total length, so that a later version may append to them.
+    mutating func nested(prefix: Prefix = .twoBytes, _ fields: (inout Coder) -> Void) {
+        guard isReading else {
+            // The length is known only afterwards. A copy of the coder stays behind to fill it in.
+            var length = self
+            writeCount(0, prefix)
+            let start = position
+            fields(&self)
+            length.writeCount(position - start, prefix)
+            return
+        }
+        let count = readCount(prefix, limit: .max, smallest: 1)
+        let outerEnd = end
+        end = position + count
+        fields(&self)
+        if remaining > 0, !skipsRest { refuse(.trailing) }
+        skipRest()
+        if problem == nil { end = outerEnd }
+    }
+}
