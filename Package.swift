@@ -40,13 +40,14 @@ let bindings: [Target] = [
 
 let pure: [Target] = [
     module("Codes"),
+    module("Randomness"),
     module("LiveActivity", ["Codes"]),
     module("Wire", ["Codes", "LiveActivity"]),
     module("API", ["Codes", "LiveActivity", "Wire"]),
-    module("Delivery", ["Codes", "LiveActivity"]),
-    module("Cluster", ["Codes", "LiveActivity", "Wire", "Delivery"]),
+    module("Delivery", ["Codes", "Randomness", "LiveActivity"]),
+    module("Cluster", ["Codes", "Randomness", "LiveActivity", "Wire", "Delivery"]),
     module("Gateway", ["Codes", "LiveActivity", "Wire", "Delivery", "Cluster"]),
-    module("SimulatedAPNs", ["LiveActivity"]),
+    module("SimulatedAPNs", ["Randomness", "LiveActivity"]),
     module("Overview", ["Codes", "LiveActivity"]),
     .target(
         name: "Pages", dependencies: ["Codes", "LiveActivity", "Wire", "API", "Overview"],
@@ -80,7 +81,8 @@ let shells: [Target] = [
 
 let doubles: [Target] = [
     module(
-        "SimulatedCluster", ["Codes", "LiveActivity", "Wire", "Delivery", "Cluster", "Gateway", "SimulatedAPNs"]),
+        "SimulatedCluster",
+        ["Codes", "Randomness", "LiveActivity", "Wire", "Delivery", "Cluster", "Gateway", "SimulatedAPNs"]),
     module(
         "LocalCluster",
         [
@@ -121,24 +123,25 @@ let suites: [Target] = [
     tests("API", ["Codes", "LiveActivity", "Wire"]),
     tests("Pages", ["Codes", "LiveActivity", "Wire", "API", "Overview"]),
     tests("Cluster", ["Codes", "LiveActivity", "Wire", "Delivery"], resources: [.copy("Golden")]),
-    tests("Delivery", ["Codes", "LiveActivity"]),
+    tests("Delivery", ["Codes", "Randomness", "LiveActivity"]),
     tests("Gateway", ["Codes", "LiveActivity", "Wire", "Delivery", "Cluster"]),
-    tests("SimulatedAPNs", ["LiveActivity"]),
+    tests("SimulatedAPNs", ["Randomness", "LiveActivity"]),
     tests("SimulatedCluster", ["Codes", "LiveActivity", "Wire", "Delivery", "Cluster"]),
     tests("Loops", ["CLinux"]),
-    tests("Telemetry", ["Codes", "Loops", "CLinux"]),
-    tests("Configuration", ["Codes", "CLinux"]),
-    tests("Terminal", ["Codes", "LiveActivity", "CLinux"]),
+    tests("Telemetry", ["Codes", "Randomness", "Loops", "CLinux"]),
+    tests("Configuration", ["Codes", "Randomness", "CLinux"]),
+    tests("Terminal", ["Codes", "Randomness", "LiveActivity", "CLinux"]),
     tests("Messaging", ["Codes", "Loops", "CZeroMQ", "CLinux"]),
     tests("HTTP2", ["Codes", "Loops", "COpenSSL", "CLinux"]),
     tests("Storage", ["Codes", "Loops", "CSQLite", "CLinux"]),
     tests("Web", ["Codes", "LiveActivity", "Wire", "API", "Loops", "HTTP2", "COpenSSL", "CLinux"]),
     tests(
-        "APNs", ["Codes", "LiveActivity", "Delivery", "Loops", "Telemetry", "HTTP2", "COpenSSL", "CLinux"],
+        "APNs",
+        ["Codes", "Randomness", "LiveActivity", "Delivery", "Loops", "Telemetry", "HTTP2", "COpenSSL", "CLinux"],
         resources: [.copy("Golden")]),
     tests(
         "APNsSimulator",
-        ["Codes", "LiveActivity", "SimulatedAPNs", "Loops", "HTTP2", "COpenSSL", "CLinux"]),
+        ["Codes", "Randomness", "LiveActivity", "SimulatedAPNs", "Loops", "HTTP2", "COpenSSL", "CLinux"]),
     tests("CarillonClient", ["Codes", "LiveActivity", "Wire", "Loops", "Messaging"]),
     tests(
         "Node",
@@ -185,7 +188,7 @@ let benchmarks: [Target] =
             dependencies: [
                 "Codes", "LiveActivity", "Wire", "Cluster", "Delivery", "Loops", "Telemetry", "Configuration",
                 "Messaging", "HTTP2", "Storage", "APNs", "SimulatedAPNs", "APNsSimulator", "CarillonClient",
-                "LocalCluster", "Web", "CLinux", "COpenSSL", "CBaseline",
+                "LocalCluster", "Web", "CLinux", "COpenSSL", "CBaseline", "Randomness",
             ],
             path: "Tests/Benchmarks/carillon-bench", swiftSettings: strict),
     ]

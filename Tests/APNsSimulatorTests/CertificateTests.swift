@@ -1,5 +1,6 @@
 import HTTP2
 import LiveActivity
+import Randomness
 import SimulatedAPNs
 import Testing
 

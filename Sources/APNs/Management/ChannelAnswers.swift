@@ -1,6 +1,7 @@
 internal import Codes
 internal import Delivery
 internal import HTTP2
+internal import LiveActivity
 
 extension ChannelJob {
     /// Reads a successful response; fails if a required header or member is missing.
@@ -16,7 +17,7 @@ extension ChannelJob {
             return .success(.created(channelID: channelID))
         case .read:
             guard let number = AnswerBody.storagePolicy(in: response.body),
-                let policy = UInt8(exactly: number).flatMap(ChannelStoragePolicy.init)
+                let policy = UInt8(exactly: number).flatMap(StoragePolicy.init)
             else { return unreadable("no message-storage-policy of 0 or 1") }
             return .success(.policy(policy))
         case .delete: return .success(.deleted(existed: response.status < 300))

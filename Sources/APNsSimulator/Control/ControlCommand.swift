@@ -64,7 +64,7 @@ enum ControlCommand {
         case "device": self = .device(try Self.lookup(members))
         case "add-devices": self = .addDevices(try Self.deviceOrder(members))
         case "create-channel":
-            guard let policy = StoragePolicy(rawValue: try members.count("policy")) else {
+            guard let policy = UInt8(exactly: try members.count("policy")).flatMap(StoragePolicy.init) else {
                 throw Fault(.simulatorCommand, "0 or 1", at: "policy")
             }
             self = .createChannel(bundleID: try members.string("app"), policy)

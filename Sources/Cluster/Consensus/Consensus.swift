@@ -1,4 +1,5 @@
 public import Codes
+import Randomness
 public import Wire
 
 /// Agreement of the voters on one log: Raft with trial votes, a leader who resigns without a majority, single steps of
@@ -46,7 +47,7 @@ public struct Consensus: Sendable {
     var saving: [(mark: UInt64, index: UInt64)] = []
 
     // Elections.
-    private var random: UInt64
+    private var random: SplitMix64
     var electionDeadline: Int64
     /// When a leader was last heard from. This node refuses votes for the shortest election time-out after that.
     /// Start-up counts too, because the node may have heard from a leader just before it.
@@ -101,7 +102,7 @@ public struct Consensus: Sendable {
         let found = stored.found()
         self.settings = settings
         self.me = me
-        self.random = random
+        self.random = SplitMix64(seed: random)
         ballot = found.ballot
         log = found.log
         snapshot = found.snapshot
@@ -268,13 +269,8 @@ public struct Consensus: Sendable {
     }
 
     mutating func drawElection() -> Int64 {
-        random &+= 0x9e37_79b9_7f4a_7c15
-        var mixed = random
-        mixed = (mixed ^ (mixed >> 30)) &* 0xbf58_476d_1ce4_e5b9
-        mixed = (mixed ^ (mixed >> 27)) &* 0x94d0_49bb_1331_11eb
-        mixed ^= mixed >> 31
         let range = settings.electionMilliseconds
-        return range.lowerBound + Int64(mixed % UInt64(range.upperBound - range.lowerBound + 1))
+        return range.lowerBound + random.below(range.upperBound - range.lowerBound + 1)
     }
 }
 

@@ -1,4 +1,5 @@
 import Codes
+import LiveActivity
 import Wire
 
 /// Tracks the former channels of names. A wrong environment or a brief fault at APNs can make a channel look lost. It

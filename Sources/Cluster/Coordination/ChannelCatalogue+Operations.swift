@@ -1,4 +1,5 @@
 import Codes
+import LiveActivity
 import Wire
 
 /// Starts channel operations at APNs and handles their answers.

@@ -1,4 +1,5 @@
 import Codes
+import LiveActivity
 import Wire
 
 /// The coordinator's catalogue of the channels of all apps, and their pending operations.

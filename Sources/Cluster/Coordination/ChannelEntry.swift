@@ -1,3 +1,4 @@
+public import LiveActivity
 import Wire
 
 /// One channel of the catalogue.

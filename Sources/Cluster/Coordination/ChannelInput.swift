@@ -1,3 +1,4 @@
+public import LiveActivity
 public import Wire
 
 /// What happens to the catalogue of channels, at the coordinator. `origin` names the caller's connection and request.

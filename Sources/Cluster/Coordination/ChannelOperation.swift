@@ -1,10 +1,4 @@
-/// What APNs does with a channel's messages for offline devices; immutable after creation (Docs/APNs.md 3.3).
-public enum StoragePolicy: UInt8, Sendable, CaseIterable {
-    /// Nothing is stored.
-    case none = 0
-    /// The most recent message is stored for up to 8 hours.
-    case mostRecent = 1
-}
+public import LiveActivity
 
 /// A request to APNs' management host.
 public enum ChannelOperation: Hashable, Sendable {

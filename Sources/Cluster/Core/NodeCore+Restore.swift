@@ -1,5 +1,6 @@
 public import Codes
 public import Delivery
+import Randomness
 import Wire
 
 /// Restores the core from the stored rows at startup, and bootstraps a new cluster.

@@ -1,5 +1,6 @@
 import Codes
 public import Delivery
+import Randomness
 public import Wire
 
 /// The core of a node: it joins membership, consensus, placement, replication and the keys that the node owns. It is

@@ -1,4 +1,5 @@
 public import Delivery
+import Randomness
 import Wire
 
 /// Runs the periodic work: probes, gossip, table exchanges and joins through seeds.

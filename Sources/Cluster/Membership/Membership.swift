@@ -1,4 +1,5 @@
 public import Delivery
+import Randomness
 public import Wire
 
 /// Tracks which nodes are alive, using SWIM (Das, Gupta, Motivala 2002) with suspicion, and Lifeguard (arXiv

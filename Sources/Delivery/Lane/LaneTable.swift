@@ -1,4 +1,5 @@
 internal import LiveActivity
+internal import Randomness
 
 /// All lanes of one apns loop: the way of every destination to APNs.
 ///

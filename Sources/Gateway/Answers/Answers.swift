@@ -1,5 +1,6 @@
 import Cluster
 import Codes
+import LiveActivity
 import Wire
 
 /// Converts the core's replies to messages of the producer protocol (Docs/Protocol/Producer.md).

@@ -125,7 +125,7 @@ private struct HeaderRules {
             }
             return
         }
-        if kind == .broadcast, headers.policy == RequestHeaders.StoragePolicy.none {
+        if kind == .broadcast, headers.policy == StoragePolicy.none {
             return add(.headerExpirationPolicy, .error, "apns-expiration")
         }
         let hours: Int64 = kind == .broadcast ? 8 : 30 * 24

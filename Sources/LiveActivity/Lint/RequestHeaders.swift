@@ -1,13 +1,5 @@
 /// The headers that go with a payload, as names and values; names are compared without regard to case.
 public struct RequestHeaders: Sendable, Hashable {
-    /// What APNs keeps for devices that are offline (Docs/APNs.md 3.3).
-    public enum StoragePolicy: UInt8, Sendable {
-        /// No Message Stored.
-        case none = 0
-        /// Most Recent Message Stored.
-        case mostRecent = 1
-    }
-
     /// One header.
     public struct Field: Sendable, Hashable {
         /// In lower case.

@@ -78,7 +78,7 @@ struct ChannelResult: Sendable {
 extension APNs.ChannelOperation {
     init(_ operation: Cluster.ChannelOperation) {
         switch operation {
-        case .create(let policy): self = .create(policy == .mostRecent ? .mostRecent : .none)
+        case .create(let policy): self = .create(policy)
         case .read(let channelID): self = .read(channelID: String(decoding: channelID, as: UTF8.self))
         case .delete(let channelID): self = .delete(channelID: String(decoding: channelID, as: UTF8.self))
         case .list: self = .list
@@ -90,7 +90,7 @@ extension Cluster.ChannelAnswer {
     init(_ answer: APNs.ChannelAnswer) {
         switch answer {
         case .created(let channelID): self = .created(channelID: Array(channelID.utf8))
-        case .policy(let policy): self = .policy(policy == .mostRecent ? .mostRecent : .none)
+        case .policy(let policy): self = .policy(policy)
         case .missing: self = .missing
         case .deleted(let existed): self = existed ? .deleted : .missing
         case .channels(let channelIDs): self = .listed(channelIDs.map { Array($0.utf8) })

@@ -1,10 +1,4 @@
-/// Whether APNs keeps the most recent message of a channel for devices that are offline (Docs/APNs.md 3.3, section 6).
-public enum StoragePolicy: Int, Hashable, Sendable, CaseIterable {
-    /// No Message Stored.
-    case none = 0
-    /// Most Recent Message Stored.
-    case mostRecent = 1
-}
+internal import LiveActivity
 
 /// A broadcast channel at APNs.
 struct Channel: Sendable {

@@ -1,3 +1,5 @@
+public import LiveActivity
+
 /// A summary of what the activities of one channel, or of one app's tokens, show.
 public struct ShownStates: Hashable, Sendable {
     /// Activities that show the same stamp and content.

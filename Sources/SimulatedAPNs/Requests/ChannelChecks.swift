@@ -27,7 +27,7 @@ extension SimulatedAPNs {
         for member in members {
             switch member.name {
             case "message-storage-policy":
-                policy = member.value.integer.flatMap { Int(exactly: $0) }.flatMap(StoragePolicy.init)
+                policy = member.value.integer.flatMap { UInt8(exactly: $0) }.flatMap(StoragePolicy.init)
                 if policy == nil { throw Refusal(.badRequestParams) }
             case "push-type":
                 guard let name = member.value.string else { throw Refusal(.invalidPushType) }

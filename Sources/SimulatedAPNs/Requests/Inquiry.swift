@@ -1,3 +1,5 @@
+internal import LiveActivity
+
 /// A request while it is judged: what the checks found so far.
 struct Inquiry {
     let request: Request

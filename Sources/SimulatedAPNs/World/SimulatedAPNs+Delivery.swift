@@ -1,3 +1,6 @@
+internal import LiveActivity
+internal import Randomness
+
 /// Delivers accepted messages to devices, or stores them for devices that are offline.
 extension SimulatedAPNs {
     /// Sends a message to a channel's online followers. Offline followers later get the stored message, if there is

@@ -1,3 +1,5 @@
+public import LiveActivity
+
 /// Why a device, activity or token cannot be added.
 public enum PopulationFault: Error, Hashable, Sendable {
     /// No app of this bundle ID.

@@ -1,5 +1,6 @@
 internal import Cluster
 internal import Delivery
+internal import LiveActivity
 
 /// Passes requests to the simulated APNs, returns its answers to the nodes, and checks what devices show.
 extension World {

@@ -1,5 +1,6 @@
 internal import APNsSimulator
 internal import Codes
+internal import LiveActivity
 internal import SimulatedAPNs
 internal import Terminal
 
@@ -17,7 +18,7 @@ struct ChannelMemory {
         guard case .success(let bytes) = CommandFiles.read(path, bytesMax: Self.bytesMax) else { return [] }
         return String(decoding: bytes, as: UTF8.self).split(separator: "\n").compactMap { line in
             let words = line.split(separator: " ").map(String.init)
-            guard words.count == 3, let policy = Int(words[2]).flatMap({ StoragePolicy(rawValue: $0) }) else {
+            guard words.count == 3, let policy = UInt8(words[2]).flatMap({ StoragePolicy(rawValue: $0) }) else {
                 return nil
             }
             return KnownChannel(id: words[0], bundleID: words[1], policy: policy)

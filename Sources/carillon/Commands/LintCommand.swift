@@ -117,7 +117,7 @@ struct LintRun {
         let texts = invocation.all("header")
         guard !texts.isEmpty else { return nil }
         var headers = RequestHeaders(
-            policy: invocation.integer("policy").flatMap { RequestHeaders.StoragePolicy(rawValue: UInt8($0)) })
+            policy: invocation.integer("policy").flatMap { StoragePolicy(rawValue: UInt8($0)) })
         for text in texts {
             // `:path` begins with a colon of its own.
             guard let colon = text.dropFirst().firstIndex(of: ":") else {

@@ -1,3 +1,4 @@
+import Randomness
 import Testing
 
 @testable import APNs
@@ -46,7 +47,7 @@ import Testing
     }
 
     @Test func garbageNeverTraps() {
-        var random = SmallRandom(seed: 11)
+        var random = SplitMix64(seed: 11)
         let seeds = [
             #"{"channels":["dHN0LXNyY2gtY2hubA==","YWJj"],"x":{"y":[1,2,null,true]}}"#,
             #"{"reason":"Unreg\u0041istered\n","timestamp":-1789999000123}"#,
@@ -65,20 +66,5 @@ import Testing
             _ = AnswerBody.channels(in: bytes)
             _ = AnswerBody.storagePolicy(in: bytes)
         }
-    }
-}
-
-/// SplitMix64, so that every run reads the same garbage.
-struct SmallRandom {
-    private var state: UInt64
-
-    init(seed: UInt64) { state = seed }
-
-    mutating func next() -> UInt64 {
-        state &+= 0x9E37_79B9_7F4A_7C15
-        var mixed = state
-        mixed = (mixed ^ (mixed >> 30)) &* 0xBF58_476D_1CE4_E5B9
-        mixed = (mixed ^ (mixed >> 27)) &* 0x94D0_49BB_1331_11EB
-        return mixed ^ (mixed >> 31)
     }
 }

@@ -1,5 +1,6 @@
 import Codes
 import HTTP2
+import LiveActivity
 import Loops
 import Testing
 
@@ -274,7 +275,7 @@ private struct Bench {
             for number in 0..<200 {
                 group.addTask {
                     let answer = try? await loop.perform(.read(channelID: "A\(number)"), app: 0)
-                    return answer == .policy(ChannelStoragePolicy.none)
+                    return answer == .policy(StoragePolicy.none)
                 }
             }
             return await group.reduce(into: 0) { $0 += $1 ? 1 : 0 }

@@ -1,4 +1,5 @@
 import Codes
+import LiveActivity
 import Testing
 
 @testable import APNs

@@ -1,4 +1,5 @@
 import Delivery
+import Randomness
 import Testing
 
 @testable import APNs
@@ -39,7 +40,7 @@ import Testing
     }
 
     @Test func agreesWithAPlainModel() {
-        var random = SmallRandom(seed: 5)
+        var random = SplitMix64(seed: 5)
         var table = FlightTable()
         var model: [(tag: UInt64, started: Int64)] = []
         for time in Int64(0)..<5000 {

@@ -1,5 +1,6 @@
 import Cluster
 import Delivery
+import LiveActivity
 import Testing
 import Wire
 

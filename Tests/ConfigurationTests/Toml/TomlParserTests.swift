@@ -1,4 +1,5 @@
 import Codes
+import Randomness
 import Testing
 
 @testable import Configuration
@@ -91,7 +92,7 @@ import Testing
 
     @Test func damagedFilesNeverTrap() {
         let original = Array(Settings.defaultFile.utf8)
-        var random = SplitMix64(state: 42)
+        var random = SplitMix64(seed: 42)
         for _ in 0..<150 {
             var bytes = original
             for _ in 0..<Int(1 + random.next() % 8) {
@@ -106,16 +107,5 @@ import Testing
                 #expect(!problems.faults.isEmpty)
             }
         }
-    }
-}
-
-struct SplitMix64 {
-    var state: UInt64
-    mutating func next() -> UInt64 {
-        state &+= 0x9E37_79B9_7F4A_7C15
-        var z = state
-        z = (z ^ (z >> 30)) &* 0xBF58_476D_1CE4_E5B9
-        z = (z ^ (z >> 27)) &* 0x94D0_49BB_1331_11EB
-        return z ^ (z >> 31)
     }
 }

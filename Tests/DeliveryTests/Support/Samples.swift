@@ -1,4 +1,5 @@
 import LiveActivity
+import Randomness
 
 @testable import Delivery
 

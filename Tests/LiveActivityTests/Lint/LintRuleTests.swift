@@ -38,7 +38,7 @@ import Testing
             let colon = line.dropFirst().firstIndex(of: ":") ?? line.endIndex
             return (String(line[..<colon]), String(line[colon...].dropFirst(2)))
         }
-        return RequestHeaders(fields, policy: RequestHeaders.StoragePolicy.none)
+        return RequestHeaders(fields, policy: StoragePolicy.none)
     }
 
     @Test func theHeadersOfTheExamplePayloadsAreRight() throws {

@@ -1,3 +1,4 @@
+import Randomness
 import Telemetry
 import Testing
 
@@ -38,7 +39,7 @@ import Testing
     }
 
     @Test func countsRecordedAgainGiveTheSameBuckets() {
-        var random = SplitMix64(state: 9)
+        var random = SplitMix64(seed: 9)
         var histogram = LatencyHistogram()
         for _ in 0..<500 { histogram.record(Int64(random.next() >> (20 + random.next() % 40))) }
         var again = LatencyHistogram()
@@ -62,7 +63,7 @@ import Testing
     }
 
     @Test func mergingIsTheSameAsRecordingTogether() {
-        var random = SplitMix64(state: 7)
+        var random = SplitMix64(seed: 7)
         var all = LatencyHistogram()
         var parts = [LatencyHistogram(), LatencyHistogram(), LatencyHistogram()]
         for round in 0..<3000 {
@@ -73,16 +74,5 @@ import Testing
         var merged = LatencyHistogram()
         for part in parts { merged.merge(part) }
         #expect(merged == all)
-    }
-}
-
-struct SplitMix64 {
-    var state: UInt64
-    mutating func next() -> UInt64 {
-        state &+= 0x9E37_79B9_7F4A_7C15
-        var z = state
-        z = (z ^ (z >> 30)) &* 0xBF58_476D_1CE4_E5B9
-        z = (z ^ (z >> 27)) &* 0x94D0_49BB_1331_11EB
-        return z ^ (z >> 31)
     }
 }

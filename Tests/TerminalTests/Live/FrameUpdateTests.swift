@@ -1,3 +1,4 @@
+import Randomness
 import Testing
 
 @testable import Terminal
@@ -97,7 +98,7 @@ private struct FakeTerminal {
     }
 
     @Test func randomFramesAlwaysShowWhatWasAsked() {
-        var random = SplitMix64(state: 11)
+        var random = SplitMix64(seed: 11)
         var frame = FrameUpdate()
         var terminal = FakeTerminal()
         for _ in 0..<300 {

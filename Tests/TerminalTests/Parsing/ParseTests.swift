@@ -1,4 +1,5 @@
 import Codes
+import Randomness
 import Testing
 
 @testable import Terminal
@@ -118,7 +119,7 @@ import Testing
     }
 
     @Test func anythingAtAllIsUnderstoodOrRefused() {
-        var random = SplitMix64(state: 3)
+        var random = SplitMix64(seed: 3)
         let tokens = [
             "channel", "list", "create", "publish", "-", "--", "-n", "--limit", "--limit=", "7", "-o", "json", "", "-",
             "--app", "=", "--=x", "-=", "help", "-\u{301}", "é", "--config", "-iq", "-i7",
@@ -130,16 +131,5 @@ import Testing
                 #expect(fault.code.exit == .usage)
             }
         }
-    }
-}
-
-struct SplitMix64 {
-    var state: UInt64
-    mutating func next() -> UInt64 {
-        state &+= 0x9E37_79B9_7F4A_7C15
-        var z = state
-        z = (z ^ (z >> 30)) &* 0xBF58_476D_1CE4_E5B9
-        z = (z ^ (z >> 27)) &* 0x94D0_49BB_1331_11EB
-        return z ^ (z >> 31)
     }
 }

@@ -1,5 +1,6 @@
 import Cluster
 import Delivery
+import Randomness
 import Wire
 
 /// What is done to a `LeaseWorld`: kills, and nodes that stall.

@@ -1,5 +1,6 @@
 import Cluster
 import Delivery
+import Randomness
 import Wire
 
 /// The cores of some nodes in virtual time: a network of a millisecond, disks of some, and nodes that can be killed,

@@ -1,5 +1,5 @@
 /// A small seeded generator, so that jitter and choices are the same in every replay of a seed.
-public struct SplitMix64: Sendable, Hashable {
+public struct SplitMix64: RandomNumberGenerator, Hashable, Sendable {
     private var state: UInt64
 
     /// Makes a generator; equal seeds give equal numbers.
