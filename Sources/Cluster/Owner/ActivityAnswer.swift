@@ -60,19 +60,17 @@ extension OwnerCore {
 
     /// The tokens and starts of a name's newest instance.
     func activity(_ slot: Int) -> ActivityAnswer {
-        let instance = slots[slot].instance
-        let group = slots[slot].groups.first { $0.instance == instance }
-        return ActivityAnswer(
+        ActivityAnswer(
             key: slots[slot].instanceKey, event: slots[slot].record?.event,
-            tokenCount: group?.destinations.count ?? 0,
-            tokens: Array(views(slot, group).prefix(ActivityAnswer.entriesMax)),
+            tokenCount: slots[slot].tokenCount,
+            tokens: Array(views(slot).prefix(ActivityAnswer.entriesMax)),
             starts: (starts[slot]?.all ?? []).suffix(ActivityAnswer.entriesMax).map {
                 ActivityStart($0)
             })
     }
 
     /// Quarantined tokens come first, since they are the likely reason for the query.
-    private func views(_ slot: Int, _ group: AudienceGroup?) -> [ActivityToken] {
+    private func views(_ slot: Int) -> [ActivityToken] {
         let app = slots[slot].account.app
         var views = (quarantinedBySlot[slot] ?? []).prefix(ActivityAnswer.entriesMax).compactMap { destination in
             quarantined[destination].map { view(destination, $0.row, app) }
@@ -83,7 +81,7 @@ extension OwnerCore {
             }
         }
         return views
-            + (group?.destinations ?? []).prefix(ActivityAnswer.entriesMax).compactMap { destination in
+            + slots[slot].tokens.prefix(ActivityAnswer.entriesMax).compactMap { destination in
                 tokens[destination].map { view(destination, $0, app) }
             }
     }

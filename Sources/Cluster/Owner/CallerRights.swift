@@ -56,12 +56,15 @@ extension OwnerCore {
         // The usual case: the record was accepted on this node under the current rights.
         if place == nil, let accepted = slots[slot].acceptedHereAt, accepted > rightsSince { return false }
         var isHeld = (important: false, newest: false)
-        if let place, !place.isHanded || catchUps[slot]?.wholeImportant == true, isUnsettled(place.record, slot) {
+        if let place, !place.isHanded || catchUps[slot]?.important.isForAll == true,
+            slots[slot].isUnsettled(place.record)
+        {
             isHeld.important = !mayLeave(place.record, slot)
             guard isHeld.important else { return false }
         }
-        let newestIsDue = isTime(slot, now) && (!slots[slot].isHanded || catchUps[slot]?.wholeNewest == true)
-        if newestIsDue, let record = slots[slot].record, isUnsettled(record, slot) {
+        let newestIsDue =
+            slots[slot].isDue(now: now) && (!slots[slot].isHanded || catchUps[slot]?.newest.isForAll == true)
+        if newestIsDue, let record = slots[slot].record, slots[slot].isUnsettled(record) {
             isHeld.newest = !mayLeave(record, slot)
         }
         guard isHeld.important || isHeld.newest else {
@@ -79,32 +82,22 @@ extension OwnerCore {
         return false
     }
 
-    private func isUnsettled(_ record: Record, _ slot: Int) -> Bool {
-        slots[slot].active.index(of: record.version.sequence) != nil
-    }
-
     private static let notAllowed = EventOutcome.failed(reason: Code.notAllowed.slug)
 
     private mutating func giveUpImportant(_ slot: Int, into effects: inout [CoreEffect]) {
         guard let record = importants[slot]?.record else { return }
-        catchUps[slot]?.important = []
-        catchUps[slot]?.wholeImportant = false
+        catchUps[slot]?.important.clear()
         clearImportant(slot)
-        guard let active = slots[slot].active.index(of: record.version.sequence) else { return }
-        conclude(slot, active, Self.notAllowed, afterWrites: true, into: &effects)
+        conclude(slot, eventOf: record, Self.notAllowed, afterWrites: true, into: &effects)
     }
 
     /// Fails the newest record. It stays stored but expires, so tokens that register later do not get it.
     private mutating func giveUpNewest(_ slot: Int, into effects: inout [CoreEffect]) {
         guard let record = slots[slot].record else { return }
-        catchUps[slot]?.newest = []
-        catchUps[slot]?.wholeNewest = false
-        slots[slot].isHanded = true
-        slots[slot].record!.expiresAtMilliseconds = min(
-            record.expiresAtMilliseconds ?? .max, record.acceptedAtMilliseconds)
+        catchUps[slot]?.newest.clear()
+        slots[slot].expireNewest()
         touchRecord(slot)
-        guard let active = slots[slot].active.index(of: record.version.sequence) else { return }
-        conclude(slot, active, Self.notAllowed, afterWrites: true, into: &effects)
+        conclude(slot, eventOf: record, Self.notAllowed, afterWrites: true, into: &effects)
     }
 
     // MARK: Tokens
@@ -117,7 +110,7 @@ extension OwnerCore {
         guard rights != nil, let slot = tokens[destination]?.slot ?? held?.slot, slots[slot].isUsed,
             !mayUse(slot, producer)
         else { return false }
-        let holders = [slots[slot].beginner, tokens[destination]?.producer ?? held?.row.producer ?? []]
+        let holders = [slots[slot].creator, tokens[destination]?.producer ?? held?.row.producer ?? []]
         return holders.contains { !$0.isEmpty && $0 != producer && mayUse(slot, $0) }
     }
 

@@ -7,32 +7,20 @@ extension OwnerCore {
     /// Names forgotten in one turn: some milliseconds' work.
     private static let forgottenPerTurn = 256
 
-    /// How long ago a name had its last event or registration, in milliseconds, here or elsewhere.
-    private func ageOfUse(_ slot: Int, now: Moment) -> Int64 {
-        if let used = slots[slot].usedHereAt { return max(0, now.bootMilliseconds - used) }
-        return now.age(ofStored: slots[slot].usedAtMilliseconds)
-    }
-
     /// Records an event or a registration as the name's last use.
     mutating func noteUse(_ slot: Int, now: Moment, notBefore: Int64? = nil) {
-        let wait = max(0, Moment.bounded(milliseconds: notBefore ?? 0) - now.wallMilliseconds)
-        slots[slot].usedHereAt = max(slots[slot].usedHereAt ?? .min, now.bootMilliseconds + wait)
-        if !slots[slot].isAging { watchAge(slot, now: now) }
-    }
-
-    /// Records a time of use that was loaded from a row.
-    mutating func noteUse(_ slot: Int, stored milliseconds: Int64) {
-        slots[slot].usedAtMilliseconds = max(slots[slot].usedAtMilliseconds, milliseconds)
+        slots[slot].lifetime.noteUse(now: now, notBefore: notBefore)
+        if !slots[slot].lifetime.isWatched { watchAge(slot, now: now) }
     }
 
     /// How long a name is kept after its last use; nil: until its channel is deleted.
     private func keepMilliseconds(_ slot: Int) -> Int64? {
         guard isKnownChannel(slot) else { return settings.activityKeepMilliseconds }
-        return slots[slot].record?.event == .end ? settings.endedChannelMilliseconds[slots[slot].account.app] : nil
+        return slots[slot].hasEnded ? settings.endedChannelMilliseconds[slots[slot].account.app] : nil
     }
 
     private func isKnownChannel(_ slot: Int) -> Bool {
-        slots[slot].key.kind == .channel && channels[slots[slot].key] != nil
+        slots[slot].isChannel && channels[slots[slot].key] != nil
     }
 
     /// The minimum time for which an adopted name is kept before its age is checked. By then a wrong clock has been
@@ -41,17 +29,17 @@ extension OwnerCore {
 
     /// Schedules the name's next age check: when it could expire, or in an hour for a channel, which may end meanwhile.
     mutating func watchAge(_ slot: Int, now: Moment) {
-        slots[slot].isAging = true
+        slots[slot].lifetime.isWatched = true
         if aging.count > 2 * index.count + 1024 {
             // Drop obsolete entries, left by names that were handed over and adopted again.
             let known = slots
-            aging.keep { known[$0.slot].isUsed && known[$0.slot].firstTicket == $0.ticket }
+            aging.keep { known[$0.slot].holdsName(firstTicket: $0.ticket) }
         }
-        var wait = keepMilliseconds(slot).map { $0 - ageOfUse(slot, now: now) } ?? 3_600_000
-        wait = max(wait, slots[slot].usedHereAt == nil ? secondLookMilliseconds : 1_000)
+        var wait = keepMilliseconds(slot).map { $0 - slots[slot].lifetime.idleMilliseconds(now: now) } ?? 3_600_000
+        wait = max(wait, slots[slot].lifetime.wasUsedHere ? 1_000 : secondLookMilliseconds)
         aging.append(
             TimeLine.Entry(
-                slot: slot, ticket: slots[slot].firstTicket, milliseconds: now.bootMilliseconds + wait))
+                slot: slot, ticket: slots[slot].tickets.first, milliseconds: now.bootMilliseconds + wait))
     }
 
     /// Forgets unused names and device tokens. A node without a lease forgets nothing, because its clock may be wrong.
@@ -63,39 +51,22 @@ extension OwnerCore {
             guard let first = aging.first, first.milliseconds <= now.bootMilliseconds else { return }
             aging.removeFirst()
             let slot = first.slot
-            guard slots[slot].isUsed, slots[slot].firstTicket == first.ticket else { continue }
-            let isOver = keepMilliseconds(slot).map { ageOfUse(slot, now: now) >= $0 } ?? false
+            guard slots[slot].holdsName(firstTicket: first.ticket) else { continue }
+            let isOver = keepMilliseconds(slot).map { slots[slot].lifetime.idleMilliseconds(now: now) >= $0 } ?? false
             if isOver, hasLeft(slot) {
                 guard isKnownChannel(slot) else {
                     forget(slot, into: &effects)
                     continue
                 }
-                askForDeletion(slot, now: now, into: &effects)
+                if slots[slot].lifetime.requestDeletion(now: now) { effects.append(.channelOver(slots[slot].key)) }
             }
             watchAge(slot, now: now)
         }
     }
 
-    /// Between two requests to delete a channel, in milliseconds.
-    private static let deletionMilliseconds: Int64 = 60_000
-    /// How long such a request may be under way.
-    private static let deletionPauseMilliseconds: Int64 = 10_000
-
-    private mutating func askForDeletion(_ slot: Int, now: Moment, into effects: inout [CoreEffect]) {
-        let (boot, last) = (now.bootMilliseconds, slots[slot].overAt)
-        guard last.map({ boot - $0 >= Self.deletionMilliseconds }) ?? true else { return }
-        slots[slot].overAt = boot
-        effects.append(.channelOver(slots[slot].key))
-    }
-
-    /// Whether the coordinator may be about to delete the name's channel. A new instance would be deleted with it.
-    func isAboutToGo(_ slot: Int, now: Moment) -> Bool {
-        slots[slot].overAt.map { now.bootMilliseconds - $0 < Self.deletionPauseMilliseconds } ?? false
-    }
-
     /// Whether all of the name's records have been released.
     private func hasLeft(_ slot: Int) -> Bool {
-        (slots[slot].isHanded || slots[slot].record?.version == nil) && importants[slot]?.isHanded != false
+        !slots[slot].newestWaits && importants[slot]?.isHanded != false
     }
 
     /// Handles a request to forget a name, even one that is in use.
@@ -116,10 +87,10 @@ extension OwnerCore {
     ) {
         counters.forgotten += 1
         keepStamp(slot)
-        let tickets = lanesKnow(slot)
+        let tickets = slots[slot].ticketsInLanes
         if !tickets.isEmpty { effects.append(.withdraw(tickets: tickets)) }
         catchUps[slot] = nil
-        admission.withdraw(ticket: slots[slot].firstTicket)
+        admission.withdraw(ticket: slots[slot].tickets.first)
         importants[slot] = nil
         if !newcomers.isEmpty { newcomers = newcomers.filter { $0.slot != slot } }
         fallbacks.keep { $0 != slot }
@@ -129,9 +100,9 @@ extension OwnerCore {
         rest.quarantined = quarantinedBySlot.removeValue(forKey: slot) ?? []
         rest.starts = takeStarts(slot)
         rest.answer = answer
-        let groups = slots[slot].groups
+        let groups = slots[slot].followers.groups
         vacate(slot)
-        slots[slot].groups = groups
+        slots[slot].followers.groups = groups
         leave(rest, into: &effects)
     }
 
@@ -151,11 +122,5 @@ extension OwnerCore {
         var rest = Remains(name: Array(slots[slot].key.nameBytes), shard: slots[slot].shard)
         rest.starts = takeStarts(slot)
         leave(rest, into: &effects)
-    }
-
-    /// The tickets by which lanes may know the name.
-    func lanesKnow(_ slot: Int) -> [UInt64] {
-        guard slots[slot].record?.version != nil else { return [] }
-        return slots[slot].formerTickets + [slots[slot].ticket]
     }
 }

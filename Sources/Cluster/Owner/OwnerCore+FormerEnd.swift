@@ -10,34 +10,26 @@ extension OwnerCore {
     /// is blocked for ever.
     static let lateTokensMilliseconds: Int64 = 60_000
 
-    /// Whether the record beside the newest is the end of an earlier instance.
-    func isForeignEnd(_ record: Record, _ slot: Int) -> Bool {
-        record.event == .end && slots[slot].key.kind == .activity
-            && record.version.sequence != slots[slot].record?.version.sequence
-    }
-
     /// Whether the record is unsettled, or is an end that some tokens have not been sent yet.
     func isAwaited(_ record: Record, _ slot: Int) -> Bool {
-        slots[slot].active.index(of: record.version.sequence) != nil
-            || record.event == .end && hasTokensBehind(slot, record.instance)
+        slots[slot].isUnsettled(record) || record.event == .end && hasTokensBehind(slot, record.instance)
     }
 
     /// Whether the place beside the newest is held by an end that may not yield it.
     func holdsEnd(_ slot: Int, now: Moment) -> Bool {
         guard let held = importants[slot]?.record, held.event == .end else { return false }
-        return slots[slot].active.index(of: held.version.sequence) != nil
+        return slots[slot].isUnsettled(held)
             || now.isWithin(Self.lateTokensMilliseconds, ofStored: held.acceptedAtMilliseconds)
     }
 
     /// Whether tokens of an instance have registered and not been sent the state.
     func hasTokensBehind(_ slot: Int, _ instance: UInt32) -> Bool {
-        guard let group = slots[slot].groups.first(where: { $0.instance == instance }) else { return false }
-        return group.destinations.contains { tokens[$0]?.isBehind == true }
+        slots[slot].followers.tokens(of: instance).contains { tokens[$0]?.isBehind == true }
     }
 
     /// Frees the place of an end that is settled and that no token waits for any more.
     mutating func clearServedEnd(_ slot: Int) {
-        guard !importants.isEmpty, let held = importants[slot]?.record, isForeignEnd(held, slot),
+        guard !importants.isEmpty, let held = importants[slot]?.record, slots[slot].isFormerEnd(held),
             !isAwaited(held, slot)
         else { return }
         clearImportant(slot)
@@ -46,10 +38,9 @@ extension OwnerCore {
     /// Settles an end beside the newest that was never offered and that no token waits for. No lane will report on it,
     /// so it would otherwise keep its place and block further instances for ever.
     mutating func settleForsakenEnd(_ slot: Int, into effects: inout [CoreEffect]) {
-        guard !importants.isEmpty, let place = importants[slot], place.isHanded, isForeignEnd(place.record, slot),
+        guard !importants.isEmpty, let place = importants[slot], place.isHanded, slots[slot].isFormerEnd(place.record),
             catchUps[slot]?.wantsImportant != true, !hasTokensBehind(slot, place.record.instance),
-            let active = slots[slot].active.index(of: place.record.version.sequence),
-            slots[slot].active[active].tally.offered == 0
+            let active = slots[slot].active.index(ofUnoffered: place.record.version.sequence)
         else { return }
         conclude(slot, active, .superseded, afterWrites: true, into: &effects)
     }
@@ -57,9 +48,7 @@ extension OwnerCore {
     /// Queues the end for one token of its instance, unless it goes to all tokens anyway. `stale` is the version that
     /// the token's lane found too old.
     mutating func offerEndAgain(to destination: Destination, _ slot: Int, stale: UInt64?) {
-        guard catchUps[slot]?.wholeImportant != true else { return }
-        catchUps[slot, default: CatchUp()].important.append(
-            CatchUp.Target(destination: destination, isQuiet: true, isCounted: false))
-        if let stale { catchUps[slot]!.staleImportant = stale }
+        guard catchUps[slot]?.important.isForAll != true else { return }
+        catchUps[slot, default: CatchUp()].important.add(.stateOnly(destination), stale: stale)
     }
 }

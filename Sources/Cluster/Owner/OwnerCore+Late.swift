@@ -57,20 +57,12 @@ extension OwnerCore {
     /// How many destinations have no outcome for the last offered event; all followers if no event is in flight.
     private func unservedCount(_ slot: Int) -> Int {
         if let found = stragglers[slot], found.areOvertaken { return found.since.count }
-        if let event = slots[slot].active.last(where: { $0.tally.offered > 0 }) { return Int(event.tally.outstanding) }
-        let instance = slots[slot].instance
-        return slots[slot].groups.first { $0.instance == instance }?.destinations.count ?? 0
+        return slots[slot].unservedCount
     }
 
     /// The latest reason why a state of the name was deferred or refused; empty if APNs has accepted one since.
     private func obstacle(_ slot: Int) -> String {
-        if let event = slots[slot].deferredEvent { return event.deferral }
-        if let reason = stragglers[slot]?.reason { return reason }
-        for event in slots[slot].recent.entries.reversed() {
-            if case .failed(let reason) = event.outcome { return reason }
-            if event.outcome == .apnsAccepted { break }
-        }
-        return ""
+        slots[slot].active.lastDeferred?.deferral ?? stragglers[slot]?.reason ?? slots[slot].recent.lastFailure
     }
 
     /// How long the devices of the worst key have lacked its newest state, in milliseconds; 0 when all have it.
@@ -94,10 +86,10 @@ extension OwnerCore {
 
     private mutating func holds(_ entry: TimeLine.Entry, _ now: Moment) -> Bool {
         let slot = entry.slot
-        guard slots[slot].isUsed, slots[slot].unsentSinceMilliseconds == entry.milliseconds else { return false }
+        guard slots[slot].isUnsent(since: entry.milliseconds) else { return false }
         guard slots[slot].record?.isExpired(atMilliseconds: now.wallMilliseconds) != true else {
             inputAtMilliseconds = now.wallMilliseconds
-            if let sequence = slots[slot].record?.version.sequence { noteOutcome(slot, sequence, .expired) }
+            if let sequence = slots[slot].newestSequence { noteOutcome(slot, sequence, .expired) }
             slots[slot].unsentSinceMilliseconds = nil
             return false
         }

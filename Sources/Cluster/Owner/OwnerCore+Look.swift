@@ -52,7 +52,7 @@ extension OwnerCore {
     /// The names whose devices have lacked the newest state for longest.
     public func worstNames(atMost count: Int, now: Moment) -> [NameRow] {
         unsent.earliest(count, lookingAt: 2_000) { entry in
-            slots[entry.slot].isUsed && slots[entry.slot].unsentSinceMilliseconds == entry.milliseconds
+            slots[entry.slot].isUnsent(since: entry.milliseconds)
         }.map { nameRow($0.slot, now) }
     }
 
@@ -114,9 +114,9 @@ extension OwnerCore {
         of name: Key, holding text: [UInt8], from first: Int, atMost count: Int
     ) -> (rows: [ActivityToken], next: Int?) {
         guard let slot = index[name.base] else { return ([], nil) }
-        let (app, instance) = (slots[slot].account.app, slots[slot].instance)
+        let app = slots[slot].account.app
         let held: [Destination] = quarantinedBySlot[slot] ?? []
-        let used: [Destination] = slots[slot].groups.first(where: { $0.instance == instance })?.destinations ?? []
+        let used: [Destination] = slots[slot].tokens
         let started: [DeviceStart] = starts[slot]?.all ?? []
         let total: Int = held.count + used.count + started.count
         var place = min(max(0, first), total)
@@ -148,12 +148,12 @@ extension OwnerCore {
     public func view(of name: Key, now: Moment) -> NameView? {
         guard let slot = index[name.base] else { return nil }
         return NameView(
-            row: nameRow(slot, now), record: slots[slot].record, ticket: slots[slot].ticket,
+            row: nameRow(slot, now), record: slots[slot].record, ticket: slots[slot].tickets.current,
             events: zip(slots[slot].recent.items, slots[slot].recent.entries).map {
                 ($0.mark, $1.instance, $1.outcome)
             },
             activity: activity(slot), channelID: channels[name.base]?.channelID,
-            allowance: admission.allowance(of: slots[slot].firstTicket, slots[slot].account, now: now))
+            allowance: admission.allowance(of: slots[slot].tickets.first, slots[slot].account, now: now))
     }
 
     func nameRow(_ slot: Int, _ now: Moment) -> NameRow {
@@ -164,7 +164,7 @@ extension OwnerCore {
             acceptedAtMilliseconds: slots[slot].record?.acceptedAtMilliseconds,
             unsentMilliseconds: since.map { max(0, now.bootMilliseconds - $0) },
             delay: since == nil ? nil : delay(slot), outcome: lastOutcome(slot), isTokenless: tokenless.contains(slot),
-            isPartial: misses[slot]?.isPartial ?? false, deferral: slots[slot].deferredEvent?.deferral ?? "",
+            isPartial: misses[slot]?.isPartial ?? false, deferral: slots[slot].active.lastDeferred?.deferral ?? "",
             newChannelID: isReplaced ? channels[slots[slot].key]?.channelID : nil)
     }
 
@@ -173,10 +173,10 @@ extension OwnerCore {
         if storeIsFailing { return .disk }
         let shard = shards[Int(slots[slot].shard)]
         if shard.isPaused { return .move }
-        if slots[slot].key.kind == .channel, slots[slot].channel == nil { return .channel }
+        if slots[slot].lacksChannel { return .channel }
         guard slots[slot].isHanded else {
             if lanesAreFull { return .lanes }
-            return admission.deferral(of: slots[slot].firstTicket).map { .budget($0) } ?? .turn
+            return admission.deferral(of: slots[slot].tickets.first).map { .budget($0) } ?? .turn
         }
         if slots[slot].offeredBatch > shard.committed { return .copies }
         // The name keeps a channel that APNs has rejected until the loss is confirmed.
@@ -185,7 +185,7 @@ extension OwnerCore {
         {
             return .channel
         }
-        return slots[slot].deferredEvent != nil ? .apns : .answer
+        return slots[slot].active.lastDeferred != nil ? .apns : .answer
     }
 }
 

@@ -43,12 +43,9 @@ extension OwnerCore {
     mutating func noteOutcome(_ slot: Int, _ sequence: UInt64, _ outcome: EventOutcome, isRefusal: Bool = false) {
         if outcome == .apnsAccepted { return clearMiss(slot, upTo: sequence) }
         guard outcome.isMiss, sequence >= (misses[slot]?.sequence ?? 0) else { return }
-        let taken = EventOutcome.apnsAccepted.code
-        if slots[slot].recent.items.contains(where: { $0.sequence >= sequence && $0.code == taken }) { return }
-        let instance = slots[slot].instance
-        let hasTokens = slots[slot].groups.contains { $0.instance == instance && !$0.destinations.isEmpty }
+        if slots[slot].recent.hasAccepted(where: { $0 >= sequence }) { return }
         // Tokens die whenever users close activities, and then no phone shows anything wrong.
-        guard isRefusal || hasTokens || slots[slot].key.kind == .channel else { return noteTokenless(slot) }
+        guard isRefusal || slots[slot].tokenCount > 0 || slots[slot].isChannel else { return noteTokenless(slot) }
         misses[slot] = Miss(sequence: sequence, outcome: outcome, at: inputAtMilliseconds)
         latestMiss = slot
     }
@@ -56,8 +53,7 @@ extension OwnerCore {
     /// An event counts as accepted when APNs took it for one device, which says nothing of the others.
     mutating func notePartialMiss(_ slot: Int, _ event: ActiveEvent) {
         guard event.tally.failed > 0 || event.tally.expired > 0, misses[slot] == nil else { return }
-        let taken = EventOutcome.apnsAccepted.code
-        if slots[slot].recent.items.contains(where: { $0.sequence > event.sequence && $0.code == taken }) { return }
+        if slots[slot].recent.hasAccepted(where: { $0 > event.sequence }) { return }
         let outcome: EventOutcome = event.tally.failed > 0 ? .failed(reason: event.refusal) : .expired
         misses[slot] = Miss(sequence: event.sequence, outcome: outcome, at: inputAtMilliseconds, isPartial: true)
         latestMiss = slot
@@ -78,10 +74,8 @@ extension OwnerCore {
 
     /// Rebuilds a name's miss from its stored outcome after a take-over.
     mutating func resumeMiss(_ slot: Int) {
-        guard let sequence = slots[slot].recent.items.last?.sequence,
-            let outcome = slots[slot].recent.outcome(ofSequence: sequence)
-        else { return }
-        noteOutcome(slot, sequence, outcome)
+        guard let last = slots[slot].recent.last else { return }
+        noteOutcome(slot, last.sequence, last.outcome)
         // The time of the miss is not stored. Use the record's, so that a take-over does not make the miss recent
         // again.
         if let accepted = slots[slot].record?.acceptedAtMilliseconds { misses[slot]?.at = accepted }
@@ -89,9 +83,7 @@ extension OwnerCore {
 
     func lastOutcome(_ slot: Int) -> EventOutcome? {
         if let miss = misses[slot] { return miss.outcome }
-        guard let sequence = slots[slot].recent.items.last?.sequence,
-            let outcome = slots[slot].recent.outcome(ofSequence: sequence)
-        else { return nil }
+        guard let outcome = slots[slot].recent.last?.outcome else { return nil }
         // An event's outcome stays a miss even if its state later reaches a new token or channel, so do not show it
         // then.
         return outcome.isMiss && !tokenless.contains(slot) ? nil : outcome

@@ -87,7 +87,9 @@ extension OwnerCore {
         guard Int(event.app) < settings.apps.count else { return .failure(Fault(.unknownApp)) }
         if slot == nil, let fault = refusalToBegin(event.producer, event.namesMax) { return .failure(fault) }
         if key.kind == .channel, channels[key]?.takesEvents != true { return .failure(Fault(.unknownChannel)) }
-        if let slot, isAboutToGo(slot, now: now) { return .failure(Fault(.overloaded, "its channel is being deleted")) }
+        if let slot, slots[slot].lifetime.isBeingDeleted(now: now) {
+            return .failure(Fault(.overloaded, "its channel is being deleted"))
+        }
         if let fault = EventTimes.fault(event, now: now.wallMilliseconds) { return .failure(fault) }
         if let audience = event.audience, !audience.isShort {
             return .failure(Fault(.badField, "has more than \(DeviceName.bytesMax) bytes", at: "attributes-type"))
@@ -98,15 +100,8 @@ extension OwnerCore {
     /// Promise 8: a repeated event ID gets the same answer and nothing is sent again. The same ID with a different
     /// payload is refused, because acknowledging it would silently drop a new state.
     private func repeated(_ event: PublishInput, _ slot: Int, now: Moment) -> Result<Acknowledgement, Fault>? {
-        guard let known = slots[slot].recent.find(id: event.eventID, instance: event.instance),
-            !isForNext(event, slot, now: now), settings.mutant != .repeatsForgotten
+        guard settings.mutant != .repeatsForgotten, let known = slots[slot].earlierEvent(withIDOf: event, now: now)
         else { return nil }
-        // A new instance may reuse the event IDs of an earlier one, such as "goal-1" in the next match.
-        if event.instance == nil, known.instance < slots[slot].instance,
-            now.bootMilliseconds >= slots[slot].formerRepeatsUntil
-        {
-            return nil
-        }
         guard known.content == RecentEvents.content(of: event.payload, event.layout) else {
             return .failure(Fault(.reusedID))
         }
@@ -117,57 +112,29 @@ extension OwnerCore {
                 instance: known.instance, copies: place.copies, isRepeated: true, outcome: known.outcome))
     }
 
-    /// How long after an end its instance's event IDs still count as repeats, even in events for the next instance, in
-    /// milliseconds. A producer that lost its connection resends every unanswered event.
-    static let repetitionMilliseconds: Int64 = 60_000
-
-    /// Whether the event begins a new instance even if its ID was used before.
-    private func isForNext(_ event: PublishInput, _ slot: Int, now: Moment) -> Bool {
-        guard event.begins || event.event == .start, event.instance == nil, slots[slot].record?.event == .end else {
-            return false
-        }
-        return now.age(ofStored: slots[slot].record!.acceptedAtMilliseconds) >= Self.repetitionMilliseconds
-    }
-
-    /// The instance that an event is for, or why it is refused. An end is final: only a start, an event with `begins`,
-    /// or one that names the next instance may follow it. A late update never does.
+    /// The instance that an event is for, or why it is refused.
     private func instance(for event: PublishInput, _ slot: Int?, now: Moment) -> Result<UInt32, Fault> {
         if let asked = event.instance, asked == 0 {
             return .failure(Fault(.badField, "counts from 1", at: "instance"))
         }
-        guard let slot, let newest = slots[slot].record?.instance else {
-            let registered = slot.flatMap { slots[$0].instance } ?? 1
-            return .success(event.instance ?? registered)
-        }
-        let ended = slots[slot].record!.event == .end
-        if ended, settings.mutant == .endNotFinal { return .success(newest) }
-        if let asked = event.instance, asked != newest {
-            guard asked > newest else { return .failure(Fault(.ended, "instance \(asked) was followed")) }
-            guard ended, asked == newest + 1 else {
-                return .failure(Fault(.badField, "instance \(newest) has not ended", at: "instance"))
-            }
-            return next(asked, slot, now: now)
-        }
-        guard ended else {
-            if event.event == .start, event.key.kind == .activity {
-                if wasDismissed(slot, event) { return .failure(Fault(.dismissed)) }
-                return .failure(Fault(.superseded, "it has started already"))
-            }
-            if let revision = event.revision, let bar = slots[slot].record!.revision, revision < bar {
-                return .failure(Fault(.superseded, "revision \(revision) is below \(bar)"))
-            }
+        guard let slot else { return .success(event.instance ?? 1) }
+        if settings.mutant == .endNotFinal, slots[slot].hasEnded { return .success(slots[slot].record!.instance) }
+        switch slots[slot].chooseInstance(for: event) {
+        case .refused(let fault): return .failure(fault)
+        case .startedAlready:
+            return .failure(
+                wasDismissed(slot, event) ? Fault(.dismissed) : Fault(.superseded, "it has started already"))
+        case .first(let instance): return .success(instance)
+        case .next(let instance): return next(instance, slot, now: now)
+        case .running(let instance):
             if event.event == .update, hasStartWithoutPlace(slot, now: now) {
                 return .failure(Fault(.overloaded, "the start waits for the end of the instance before"))
             }
             if event.waits(now), hasStateWithoutPlace(slot, now: now) {
                 return .failure(Fault(.overloaded, "what came before the state that stands until then has not left"))
             }
-            return .success(newest)
+            return .success(instance)
         }
-        guard event.event == .start || event.begins, event.instance == nil, newest < .max else {
-            return .failure(Fault(.ended))
-        }
-        return next(newest + 1, slot, now: now)
     }
 
     /// Refuses a new instance while two ends are undelivered: only one fits beside the newest record, and an end is
@@ -181,9 +148,7 @@ extension OwnerCore {
     /// Whether the newest record is an unreleased start and the place beside the newest is taken. An update accepted
     /// now would replace the start, which would then never be sent.
     private func hasStartWithoutPlace(_ slot: Int, now: Moment) -> Bool {
-        guard !importants.isEmpty, let held = importants[slot], !slots[slot].isHanded,
-            slots[slot].record?.event == .start, slots[slot].record?.audience.isEmpty == false
-        else { return false }
+        guard !importants.isEmpty, let held = importants[slot], slots[slot].hasWaitingStart else { return false }
         let isWaiting = !held.isHanded || catchUps[slot]?.wantsImportant == true
         return holdsEnd(slot, now: now)
             || isWaiting && !held.record.isExpired(atMilliseconds: now.wallMilliseconds)
@@ -204,10 +169,8 @@ extension OwnerCore {
     }
 
     /// Records the producer that created the name, unless one is recorded already.
-    mutating func noteBeginner(_ slot: Int, _ producer: [UInt8]) {
-        guard slots[slot].beginner.isEmpty else { return }
-        slots[slot].beginner = producer
-        slots[slot].payer = StartTime.number(of: producer)
+    mutating func noteCreator(_ slot: Int, _ producer: [UInt8]) {
+        guard slots[slot].setCreator(producer) else { return }
         namesBegun.add(producer)
         dismissalsNoted.add(producer, starts[slot]?.dismissals ?? 0)
     }
@@ -223,10 +186,9 @@ extension OwnerCore {
     mutating func makeSlot(_ key: Key, app: UInt16, _ shard: UInt16) -> Int {
         let place = freeSlots.popLast() ?? slots.count
         let ticket = makeTicket(slot: place)
-        var slot = KeySlot(
-            key: key, account: account(of: key, app: app), shard: shard, ticket: ticket, firstTicket: ticket)
-        slot.channel = liveChannel(key, app: app)
-        slot.formerChannels = formerChannels(key, app: app)
+        var slot = KeySlot(key: key, account: account(of: key, app: app), shard: shard, tickets: Tickets(first: ticket))
+        slot.followers.channel = liveChannel(key, app: app)
+        slot.followers.formerChannels = formerChannels(key, app: app)
         slot.lastStamp = shards[Int(shard)].forgottenStamp
         slot.position = shards[Int(shard)].slots.count
         if place == slots.count { slots.append(slot) } else { slots[place] = slot }
@@ -247,10 +209,8 @@ extension OwnerCore {
         tokenless.remove(slot)
         withheld[slot] = nil
         index[slots[slot].key] = nil
-        namesBegun.remove(slots[slot].beginner)
-        slots[slot] = KeySlot(
-            key: slots[slot].key, account: slots[slot].account, shard: slots[slot].shard, ticket: 0, firstTicket: 0)
-        slots[slot].isUsed = false
+        namesBegun.remove(slots[slot].creator)
+        slots[slot].vacate()
     }
 
     /// A new, unique ticket: a serial number in the high 32 bits and the slot's number in the low 32.
@@ -262,43 +222,21 @@ extension OwnerCore {
     private mutating func accept(
         _ event: PublishInput, _ slot: Int, instance: UInt32, now: Moment, into effects: inout [CoreEffect]
     ) -> Acknowledgement {
-        let isNext = instance != slots[slot].instance && slots[slot].record != nil
+        let isNext = instance != slots[slot].instance && slots[slot].hasRecord
         if isNext { forgetStarts(slot, into: &effects) }
         if !withheld.isEmpty { withheld[slot] = nil }
         if event.event == .end, !importants.isEmpty { dropWaitingStart(slot, into: &effects) }
         let unhanded = makeWay(slot, for: event, now: now, into: &effects)
         counters.accepted += 1
-        noteBeginner(slot, event.producer)
-        slots[slot].lastSequence += 1
-        let sequence = slots[slot].lastSequence
+        noteCreator(slot, event.producer)
         let stamp = nextStamp(slot, unhanded: unhanded, now: now)
         let place = Int(slots[slot].shard)
-        let version = Version(epoch: shards[place].epoch, sequence: sequence)
-        // Reads the one field: `record?.revision` copies the whole record.
-        let hasFormer = !isNext && slots[slot].record?.version != nil
-        let floor = hasFormer ? slots[slot].record!.revision : nil
-        if isNext {
-            slots[slot].renew(ticket: makeTicket(slot: slot))
-            let age = now.age(ofStored: slots[slot].record!.acceptedAtMilliseconds)
-            slots[slot].formerRepeatsUntil = now.bootMilliseconds + max(0, Self.repetitionMilliseconds - age)
-        }
-        slots[slot].instance = instance
-        noteStamp(slot, stamp)
-        slots[slot].record = Record(
-            version: version, born: sequence, instance: instance,
-            stampSeconds: stamp, event: event.event, important: event.important, quiet: false,
-            priority: event.priority, revision: event.revision ?? floor,
-            notBeforeMilliseconds: event.notBeforeMilliseconds, expiresAtMilliseconds: event.expiresAtMilliseconds,
-            acceptedAtMilliseconds: now.wallMilliseconds, eventID: event.eventID, producer: event.producer,
-            audience: event.audience, layout: event.layout, payload: event.payload)
-        slots[slot].isHanded = false
+        if isNext { slots[slot].closeInstance(nextTicket: makeTicket(slot: slot), now: now) }
+        let version = slots[slot].accept(event, instance: instance, epoch: shards[place].epoch, stamp: stamp, now: now)
         if isNext { settleForsakenEnd(slot, into: &effects) }
-        slots[slot].recent.append(
-            id: event.eventID, content: RecentEvents.content(of: event.payload, event.layout), sequence: sequence,
-            instance: instance)
-        follow(slot, sequence, event)
+        let droppedOldest = slots[slot].track(event, sequence: version.sequence)
+        if droppedOldest { counters.followingDropped += 1 }
         touchRecord(slot)
-        slots[slot].acceptedHereAt = now.bootMilliseconds
         noteUse(slot, now: now, notBefore: event.notBeforeMilliseconds)
         noteUnsent(slot, since: now.bootMilliseconds)
         ask(slot, now: now)
@@ -317,32 +255,19 @@ extension OwnerCore {
         leavePlace(slot, place, into: &effects)
     }
 
-    private mutating func follow(_ slot: Int, _ sequence: UInt64, _ event: PublishInput) {
-        if slots[slot].active.count >= RecentEvents.countMax {
-            // Stop tracking the oldest event. Its reports will not match, and `status` says `unknown`.
-            let oldest = slots[slot].active.removeFirst()
-            slots[slot].recent.settle(oldest.sequence, .unknown)
-            counters.followingDropped += 1
-        }
-        slots[slot].active.append(
-            ActiveEvent(
-                sequence: sequence, instance: slots[slot].instance, eventID: event.eventID,
-                producer: event.producer, origin: event.origin, wantsReceipts: event.wantsReceipts))
-    }
-
     /// Moves or drops the record that is about to be replaced. Returns a stamp that the new record may reuse, if any.
     private mutating func makeWay(
         _ slot: Int, for next: PublishInput, now: Moment, into effects: inout [CoreEffect]
     ) -> Int64? {
-        guard let newest = slots[slot].newest() else { return nil }
+        guard let newest = slots[slot].newest else { return nil }
         let handed = slots[slot].isHanded
         let hasWaited = !handed && (newest.notBeforeMilliseconds ?? .min) > now.wallMilliseconds
         let waits = next.waits(now)
         let freed = waits ? nil : endStanding(slot, into: &effects)
         let stands = waits && !hasWaited && newest.event == .update
         // A start must reach the devices before the updates that follow it, unless the end comes first.
-        let isStart = newest.event == .start
-        if stands || newest.keepsPlace && !(isStart && next.event == .end && !handed) && !(handed && isNobodys(slot)) {
+        let isCancelledStart = newest.event == .start && next.event == .end && !handed
+        if stands || newest.keepsPlace && !isCancelledStart && !(handed && isNobodys(slot)) {
             let old = slots[slot].record!
             // Only a new instance can follow an end, so an end scheduled for later is kept and sent early.
             if !old.isExpired(atMilliseconds: now.wallMilliseconds), !hasWaited || old.event == .end,
@@ -358,7 +283,7 @@ extension OwnerCore {
             conclude(slot, active, .superseded, afterWrites: true, into: &effects)
             // Reuse the stamp of a record that was never sent, or a fast producer would push stamps ahead of the clock.
             if let freed { slots[slot].lastStamp = freed }
-            return freed ?? unhandedStamp(slot)
+            return freed ?? slots[slot].unhandedStamp
         }
         // The record was released without followers, so no lane will report on it.
         if slots[slot].active[active].tally.offered == 0 {
@@ -369,11 +294,9 @@ extension OwnerCore {
 
     /// Whether the newest record was released without followers, so that no lane will report on it. Tokens registered
     /// since need only the latest state, unless this record is the end of their instance.
-    private mutating func isNobodys(_ slot: Int) -> Bool {
-        guard let record = slots[slot].record, let active = slots[slot].active.index(of: record.version.sequence),
-            slots[slot].active[active].tally.offered == 0
-        else { return false }
-        guard record.event == .end else { return catchUps[slot]?.wholeNewest != true }
+    private func isNobodys(_ slot: Int) -> Bool {
+        guard let record = slots[slot].record, slots[slot].isUnoffered(record) else { return false }
+        guard record.event == .end else { return catchUps[slot]?.newest.isForAll != true }
         return catchUps[slot] == nil && slots[slot].destinations(of: record).isEmpty
     }
 
@@ -390,18 +313,14 @@ extension OwnerCore {
             guard !holdsEnd(slot, now: now), old.event == .end || isOver && (stands || !handed) else { return false }
             leavePlace(slot, held, into: &effects)
         }
-        let isForeignEnd = old.event == .end && slots[slot].key.kind == .activity
+        let isFormerEnd = old.event == .end && slots[slot].key.kind == .activity
         importants[slot] = ImportantPlace(
-            record: old, ticket: slots[slot].ticket, isHanded: handed,
+            record: old, ticket: slots[slot].tickets.current, isHanded: handed,
             handedAtMilliseconds: slots[slot].handedAtMilliseconds, batch: openBatch,
-            isStored: !handed || isForeignEnd || stands, stands: stands)
+            isStored: !handed || isFormerEnd || stands, stands: stands)
         if var catchUp = catchUps[slot] {
             // Newly registered tokens skip the older record, unless it is their instance's end or the standing state.
-            catchUp.important = catchUp.newest.filter { $0.isCounted || isForeignEnd || stands }
-            catchUp.wholeImportant = catchUp.wholeNewest
-            catchUp.staleImportant = catchUp.staleNewest
-            catchUp.newest = []
-            catchUp.wholeNewest = false
+            catchUp.moveNewestAside(keepingUncounted: isFormerEnd || stands)
             catchUps[slot] = catchUp.isEmpty ? nil : catchUp
         }
         writeImportant(slot)
@@ -410,18 +329,11 @@ extension OwnerCore {
 
     /// Evicts the record beside the newest. Sends of it that have not reached a lane count as superseded.
     mutating func leavePlace(_ slot: Int, _ held: ImportantPlace, into effects: inout [CoreEffect]) {
-        let whole = catchUps[slot]?.wholeImportant ?? false
-        let missed = catchUps[slot]?.important.count { $0.isCounted } ?? 0
-        catchUps[slot]?.important = []
-        catchUps[slot]?.wholeImportant = false
-        guard let active = slots[slot].active.index(of: held.record.version.sequence) else {
-            return clearImportant(slot)
-        }
-        if whole || !held.isHanded {
-            conclude(slot, active, .superseded, afterWrites: true, into: &effects)
-        } else if missed > 0 {
-            slots[slot].active[active].tally.superseded += UInt32(missed)
-            concludeIfAnswered(slot, active, into: &effects)
+        let dropped = catchUps[slot]?.important.take() ?? CatchUp.Queue()
+        if dropped.isForAll || !held.isHanded {
+            conclude(slot, eventOf: held.record, .superseded, afterWrites: true, into: &effects)
+        } else {
+            skip(dropped.counted, as: .superseded, slot, sequence: held.record.version.sequence, into: &effects)
         }
         clearImportant(slot)
     }
@@ -441,30 +353,24 @@ extension OwnerCore {
     /// Destinations that were to catch up with the old record get the new one like all others.
     private mutating func dropCatchUp(_ slot: Int, into effects: inout [CoreEffect]) {
         guard var catchUp = catchUps[slot], let record = slots[slot].record else { return }
-        let counted = catchUp.newest.count { $0.isCounted }
-        let whole = catchUp.wholeNewest
-        catchUp.newest = []
-        catchUp.wholeNewest = false
+        let dropped = catchUp.newest.take()
         catchUps[slot] = catchUp.isEmpty ? nil : catchUp
-        guard let active = slots[slot].active.index(of: record.version.sequence) else { return }
-        if whole {
-            conclude(slot, active, .superseded, afterWrites: true, into: &effects)
-        } else if counted > 0 {
-            slots[slot].active[active].tally.superseded += UInt32(counted)
-            concludeIfAnswered(slot, active, into: &effects)
+        if dropped.isForAll {
+            conclude(slot, eventOf: record, .superseded, afterWrites: true, into: &effects)
+        } else {
+            skip(dropped.counted, as: .superseded, slot, sequence: record.version.sequence, into: &effects)
         }
     }
 
     // MARK: Times
 
     mutating func noteUnsent(_ slot: Int, since milliseconds: Int64) {
-        if let known = slots[slot].unsentSinceMilliseconds, known <= milliseconds { return }
-        slots[slot].unsentSinceMilliseconds = milliseconds
+        guard slots[slot].markUnsent(since: milliseconds) else { return }
         if unsent.count > 2 * index.count + 1024 {
             let known = slots
             unsent.keep { known[$0.slot].unsentSinceMilliseconds == $0.milliseconds }
         }
-        unsent.append(TimeLine.Entry(slot: slot, ticket: slots[slot].ticket, milliseconds: milliseconds))
+        unsent.append(TimeLine.Entry(slot: slot, ticket: slots[slot].tickets.current, milliseconds: milliseconds))
     }
 
     mutating func leaveShard(_ slot: Int) {

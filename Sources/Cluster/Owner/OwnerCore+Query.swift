@@ -16,15 +16,10 @@ extension OwnerCore {
     }
 
     mutating func status(_ origin: UInt64, _ eventID: [UInt8], _ key: Key?, into effects: inout [CoreEffect]) {
-        guard let slot = find(eventID, key), let known = slots[slot].recent.find(id: eventID) else {
+        guard let slot = find(eventID, key), let answer = slots[slot].status(of: eventID) else {
             return refuseUnknown(
                 origin, key, "no such event among the last 16 of its key", into: &effects)
         }
-        let active = slots[slot].active.index(of: known.sequence).map { slots[slot].active[$0] }
-        let deferred = active?.isDeferred == true && known.outcome == .accepted
-        let answer = StatusAnswer(
-            eventID: eventID, key: slots[slot].key.with(instance: known.instance), sequence: known.sequence,
-            outcome: deferred ? .deferred : known.outcome, tally: active?.tally ?? Tally())
         answerAfterWrites(slots[slot].shard, origin, .status(answer), into: &effects)
     }
 

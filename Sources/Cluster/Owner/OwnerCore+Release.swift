@@ -14,16 +14,16 @@ extension OwnerCore {
         guard slots[slot].isUsed else { return }
         let importantWaits = !importants.isEmpty && importants[slot]?.isHanded == false
         let catchUp = catchUps.isEmpty ? nil : catchUps[slot]
-        let newestWaits = !slots[slot].isHanded && slots[slot].record != nil
+        let newestWaits = slots[slot].newestWaits
         guard importantWaits || newestWaits || catchUp != nil else {
             if slots[slot].asked != .nothing {
                 slots[slot].asked = .nothing
-                admission.withdraw(ticket: slots[slot].firstTicket)
+                admission.withdraw(ticket: slots[slot].tickets.first)
             }
             return
         }
         let urgent =
-            importantWaits && importants[slot]?.record.keepsPlace == true || newestWaits && newestKeepsPlace(slot)
+            importantWaits && importants[slot]?.record.keepsPlace == true || newestWaits && slots[slot].newestIsUrgent
         let onlyNewest = newestWaits && !importantWaits && catchUp?.wantsImportant != true
         let notBefore =
             !withheld.isEmpty && withheld[slot] != nil
@@ -38,34 +38,23 @@ extension OwnerCore {
         guard asked != slots[slot].asked else { return }
         slots[slot].asked = asked
         admission.request(
-            ticket: slots[slot].firstTicket, account: slots[slot].account, payer: slots[slot].payer, cost: cost,
+            ticket: slots[slot].tickets.first, account: slots[slot].account, payer: slots[slot].payer, cost: cost,
             urgent: urgent,
             notBeforeMilliseconds: notBefore, now: now)
     }
 
-    private func newestKeepsPlace(_ slot: Int) -> Bool {
-        slots[slot].record!.important || slots[slot].record!.event == .end
-    }
-
     /// How many APNs requests the next release causes; 0 without followers. Chooses the record as `release` does.
     private func cost(_ slot: Int, importantWaits: Bool, newestWaits: Bool, _ catchUp: CatchUp?) -> Int {
-        guard slots[slot].account.scope == .activity else { return slots[slot].channelCount }
+        guard slots[slot].account.scope == .activity else { return slots[slot].followers.channelCount }
         let catchesUp = catchUp?.wantsImportant == true
         if importantWaits || catchesUp, let place = importants[slot] {
-            guard importantWaits || catchUp?.wholeImportant == true else { return catchUp?.important.count ?? 1 }
-            return cost(slot, place.record.event, place.record.instance)
+            guard importantWaits || catchUp?.important.isForAll == true else {
+                return catchUp?.important.targets.count ?? 1
+            }
+            return slots[slot].cost(of: place.record.event, instance: place.record.instance)
         }
-        if !newestWaits, let catchUp, !catchUp.wholeNewest { return max(1, catchUp.newest.count) }
-        return cost(slot, slots[slot].record?.event ?? .start, slots[slot].instance)
-    }
-
-    private func cost(_ slot: Int, _ event: EventKind, _ instance: UInt32) -> Int {
-        // A start's devices are looked up only at release. A user has few, so the start is charged as one request.
-        guard event != .start else { return 1 }
-        for index in slots[slot].groups.indices where slots[slot].groups[index].instance == instance {
-            return slots[slot].groups[index].destinations.count
-        }
-        return 0
+        if !newestWaits, let catchUp, !catchUp.newest.isForAll { return max(1, catchUp.newest.targets.count) }
+        return slots[slot].cost(of: slots[slot].record?.event ?? .start, instance: slots[slot].instance)
     }
 
     /// The key's turn: the important record first, then the newest, then destinations that have to catch up.
@@ -86,7 +75,7 @@ extension OwnerCore {
                 catchUps[slot]?.wantsImportant == true && catchUpImportant(slot, now: now, into: &effects)
             if !sent, slots[slot].isHanded {
                 catchUpNewest(slot, now: now, into: &effects)
-            } else if !sent, isTime(slot, now) {
+            } else if !sent, slots[slot].isDue(now: now) {
                 releaseNewest(slot, now: now, into: &effects)
             }
         }
@@ -112,23 +101,17 @@ extension OwnerCore {
     private mutating func dropExpired(_ slot: Int, now: Moment, into effects: inout [CoreEffect]) {
         if let place = importants[slot], !place.isHanded, place.record.isExpired(atMilliseconds: now.wallMilliseconds) {
             clearImportant(slot)
-            if let active = slots[slot].active.index(of: place.record.version.sequence) {
-                conclude(slot, active, .expired, afterWrites: false, into: &effects)
-            }
+            conclude(slot, eventOf: place.record, .expired, afterWrites: false, into: &effects)
         }
         if let record = slots[slot].record, record.isExpired(atMilliseconds: now.wallMilliseconds) {
-            let missed = catchUps[slot]?.newest.count { $0.isCounted } ?? 0
-            catchUps[slot]?.newest = []
-            catchUps[slot]?.wholeNewest = false
+            let missed = catchUps[slot]?.newest.take().counted ?? 0
             if catchUps[slot]?.isEmpty == true { catchUps[slot] = nil }
             let wasHanded = slots[slot].isHanded
             slots[slot].isHanded = true
-            guard let active = slots[slot].active.index(of: record.version.sequence) else { return }
-            if !wasHanded || slots[slot].active[active].tally.offered == 0 {
-                conclude(slot, active, .expired, afterWrites: false, into: &effects)
-            } else if missed > 0 {
-                slots[slot].active[active].tally.expired += UInt32(missed)
-                concludeIfAnswered(slot, active, into: &effects)
+            if !wasHanded || slots[slot].isUnoffered(record) {
+                conclude(slot, eventOf: record, .expired, afterWrites: false, into: &effects)
+            } else {
+                skip(missed, as: .expired, slot, sequence: record.version.sequence, into: &effects)
             }
         }
     }
@@ -145,24 +128,23 @@ extension OwnerCore {
         let isFollowed = offerToAll(
             slot, current.record, current.ticket, current.batch, now: now, into: &effects)
         // Without followers no lane will report on the record, so settle it here.
-        if !isFollowed,
-            let active = slots[slot].active.index(of: current.record.version.sequence)
-        {
-            conclude(slot, active, .superseded, afterWrites: true, into: &effects)
-        }
+        if !isFollowed { conclude(slot, eventOf: current.record, .superseded, afterWrites: true, into: &effects) }
     }
 
     private mutating func releaseNewest(_ slot: Int, now: Moment, into effects: inout [CoreEffect]) {
         guard let record = slots[slot].record else { return }
-        if isStale(record, 0, now), isFollowed(slot, record) { restampNewest(slot, now: now) }
-        slots[slot].isHanded = true
-        slots[slot].outBorn = max(slots[slot].outBorn, record.born)
-        slots[slot].handedAtMilliseconds = now.wallMilliseconds
+        if isStale(record, 0, now), slots[slot].hasRecipients(record) { restampNewest(slot, now: now) }
+        slots[slot].markHanded(now: now)
         endStanding(slot, into: &effects)
         // The record goes to all destinations, including those that had to catch up.
         catchUps[slot] = nil
+        offerNewestToAll(slot, now: now, into: &effects)
+    }
+
+    private mutating func offerNewestToAll(_ slot: Int, now: Moment, into effects: inout [CoreEffect]) {
         guard let current = slots[slot].record else { return }
-        let isFollowed = offerToAll(slot, current, slots[slot].ticket, slots[slot].batch, now: now, into: &effects)
+        let isFollowed = offerToAll(
+            slot, current, slots[slot].tickets.current, slots[slot].batch, now: now, into: &effects)
         if !isFollowed, !awaitsChannel(slot) { slots[slot].unsentSinceMilliseconds = nil }
     }
 
@@ -175,10 +157,8 @@ extension OwnerCore {
             record.event == .start
             ? startDestinations(slot, record, ticket, now: now, into: &effects)
             : slots[slot].destinations(of: record)
-        if let active = slots[slot].active.index(of: record.version.sequence) {
-            slots[slot].active[active].tally.offered += UInt32(destinations.count)
-        }
-        let besideNewest = record.version.sequence != slots[slot].record?.version.sequence
+        slots[slot].countOffers(destinations.count, of: record)
+        let besideNewest = record.version.sequence != slots[slot].newestSequence
         if destinations.isEmpty, !besideNewest, record.event == .update { noteTokenless(slot) }
         offer(
             slot, record, ticket, batch, destinations, isQuiet: false, needsIntent: besideNewest, into: &effects)
@@ -195,14 +175,12 @@ extension OwnerCore {
         if !tokenless.isEmpty { tokenless.remove(slot) }
         var batch = batch
         let rings = record.event == .start || record.layout.hasAlert && !record.quiet && !isQuiet
-        if rings || needsIntent, slots[slot].intended < record.born {
+        if rings || needsIntent, !slots[slot].hasIntent(for: record) {
             slots[slot].intended = record.born
             writeNamed(slot, .intent, SmallRows.encodeIntent(born: record.born))
             batch = openBatch
         }
-        // On a slow disk an earlier record of this name may still wait for its intent: this one must not pass it.
-        batch = max(batch, slots[slot].offeredBatch)
-        slots[slot].offeredBatch = batch
+        batch = slots[slot].queueOffer(after: batch)
         counters.offered += UInt64(destinations.count)
         var item = PushItem(
             ticket: ticket, sequence: record.version.sequence, stampSeconds: record.stampSeconds,
@@ -210,7 +188,7 @@ extension OwnerCore {
             priority: record.priority, expirationSeconds: expiration(of: record, slot),
             expiresAtMilliseconds: record.expiresAtMilliseconds, payload: record.payload, layout: record.layout)
         if settings.traces {
-            let cause = admission.lastDeferral(of: slots[slot].firstTicket)
+            let cause = admission.lastDeferral(of: slots[slot].tickets.first)
             let stage: TraceStage = cause.map { TraceStage.admittedAfter($0) } ?? TraceStage.admitted
             effects.append(.stage(eventID: record.eventID, stage))
             if record.version.sequence != record.born { effects.append(.stage(eventID: record.eventID, .restamped)) }
@@ -265,35 +243,22 @@ extension OwnerCore {
         return stale == record.version.sequence || Stamp.isStale(record.stampSeconds, clockSeconds: now.wallSeconds)
     }
 
-    /// Whether the record has any recipient. If not, its stamp may stay stale, since a later follower gets a fresh one.
-    /// This saves a take-over from rewriting every record without followers.
-    private mutating func isFollowed(_ slot: Int, _ record: Record) -> Bool {
-        record.event == .start || !slots[slot].destinations(of: record).isEmpty
-    }
-
     /// Rule S1.
     func nextStamp(_ slot: Int, unhanded: Int64?, now: Moment) -> Int64 {
         if settings.mutant == .stampFromClockOnly { return now.wallSeconds }
         return Stamp.next(clockSeconds: now.wallSeconds, last: slots[slot].lastStamp, unhanded: unhanded)
     }
 
-    /// Keeps the highest stamp. A reused stamp may be lower than that of an earlier instance's end, which went to
-    /// separate tokens, and the next stamp must exceed both.
-    mutating func noteStamp(_ slot: Int, _ stamp: Int64) {
-        slots[slot].lastStamp = max(slots[slot].lastStamp, stamp)
-    }
-
-    private func lastVersion(_ slot: Int) -> Version {
-        Version(epoch: shards[Int(slots[slot].shard)].epoch, sequence: slots[slot].lastSequence)
-    }
+    private func epoch(_ slot: Int) -> UInt64 { shards[Int(slots[slot].shard)].epoch }
 
     private mutating func restampNewest(_ slot: Int, now: Moment) {
-        guard let record = slots[slot].record else { return }
-        let stamp = nextStamp(slot, unhanded: unhandedStamp(slot), now: now)
-        renumber(slot, record.version.sequence)
-        noteStamp(slot, stamp)
-        slots[slot].record!.version = lastVersion(slot)
-        slots[slot].record!.stampSeconds = stamp
+        restampNewest(slot, to: nextStamp(slot, unhanded: slots[slot].unhandedStamp, now: now))
+    }
+
+    private mutating func restampNewest(_ slot: Int, to stamp: Int64) {
+        guard slots[slot].hasRecord else { return }
+        counters.restamped += 1
+        slots[slot].restampNewest(stamp, epoch: epoch(slot))
         touchRecord(slot)
     }
 
@@ -306,30 +271,14 @@ extension OwnerCore {
     /// The newest must stay newer than the important one, so it gets a new version as well.
     private mutating func restampImportant(_ slot: Int, now: Moment) {
         guard let place = importants[slot] else { return }
-        let stamp = nextStamp(slot, unhanded: isApart(slot) ? nil : unhandedStamp(slot), now: now)
-        renumber(slot, place.record.version.sequence)
-        importants[slot]!.record.version = lastVersion(slot)
+        let stamp = nextStamp(slot, unhanded: isApart(slot) ? nil : slots[slot].unhandedStamp, now: now)
+        counters.restamped += 1
+        let version = slots[slot].nextVersion(replacing: place.record.version, stamp: stamp, epoch: epoch(slot))
+        importants[slot]!.record.version = version
         importants[slot]!.record.stampSeconds = stamp
         importants[slot]!.batch = openBatch
         writeImportant(slot)
-        noteStamp(slot, stamp)
-        guard let newest = slots[slot].record, !isApart(slot) else { return }
-        renumber(slot, newest.version.sequence)
-        noteStamp(slot, stamp + 1)
-        slots[slot].record!.version = lastVersion(slot)
-        slots[slot].record!.stampSeconds = stamp + 1
-        touchRecord(slot)
-    }
-
-    private mutating func renumber(_ slot: Int, _ old: UInt64) {
-        counters.restamped += 1
-        slots[slot].lastSequence += 1
-        let new = slots[slot].lastSequence
-        slots[slot].recent.renumber(old, to: new)
-        guard let active = slots[slot].active.index(of: old) else { return }
-        slots[slot].active[active].older.append(old)
-        if slots[slot].active[active].older.count > 64 { slots[slot].active[active].older.removeFirst() }
-        slots[slot].active[active].sequence = new
+        if !isApart(slot) { restampNewest(slot, to: stamp + 1) }
     }
 
     // MARK: Catching up
@@ -338,18 +287,15 @@ extension OwnerCore {
         guard let catchUp = catchUps[slot], let record = slots[slot].record else { return }
         catchUps[slot] = nil
         // If the important record was just restamped, the newest got a fresh version with it and needs no other.
-        let isStale = isStale(record, catchUp.staleNewest, now)
-        if isStale, !catchUp.wholeNewest || isFollowed(slot, record) { restampNewest(slot, now: now) }
+        let isStale = isStale(record, catchUp.newest.staleSequence, now)
+        if isStale, !catchUp.newest.isForAll || slots[slot].hasRecipients(record) { restampNewest(slot, now: now) }
+        if catchUp.newest.isForAll {
+            slots[slot].handedAtMilliseconds = now.wallMilliseconds
+            return offerNewestToAll(slot, now: now, into: &effects)
+        }
         guard let current = slots[slot].record else { return }
         slots[slot].handedAtMilliseconds = min(slots[slot].handedAtMilliseconds, now.wallMilliseconds)
-        if catchUp.wholeNewest {
-            slots[slot].handedAtMilliseconds = now.wallMilliseconds
-            let isFollowed = offerToAll(
-                slot, current, slots[slot].ticket, slots[slot].batch, now: now, into: &effects)
-            if !isFollowed, !awaitsChannel(slot) { slots[slot].unsentSinceMilliseconds = nil }
-            return
-        }
-        offerTo(catchUp.newest, slot, current, slots[slot].ticket, slots[slot].batch, into: &effects)
+        offerTo(catchUp.newest.targets, slot, current, slots[slot].tickets.current, slots[slot].batch, into: &effects)
     }
 
     private mutating func offerTo(
@@ -372,39 +318,28 @@ extension OwnerCore {
         _ slot: Int, now: Moment, into effects: inout [CoreEffect]
     ) -> Bool {
         guard var catchUp = catchUps[slot] else { return false }
-        let targets = catchUp.important
-        let whole = catchUp.wholeImportant
-        let staleSequence = catchUp.staleImportant
-        catchUp.important = []
-        catchUp.wholeImportant = false
+        let queue = catchUp.important.take()
         catchUps[slot] = catchUp.isEmpty ? nil : catchUp
         guard let place = importants[slot] else { return false }
-        let isStale = isStale(place.record, staleSequence, now)
+        let isStale = isStale(place.record, queue.staleSequence, now)
         // Even if the newest record is unsent, one between it and the important record may have been sent. A start is
         // exempt: it goes to push-to-start tokens and cannot overwrite a newer state.
         let newestIsOut =
-            slots[slot].outBorn > place.record.born && !catchUp.wholeNewest && !isApart(slot)
+            slots[slot].outBorn > place.record.born && !catchUp.newest.isForAll && !isApart(slot)
             && place.record.event != .start
-        let waiting = Set(catchUp.newest.map(\.destination))
-        let chosen = newestIsOut ? targets.filter { waiting.contains($0.destination) } : targets
-        leaveOut(
-            targets.count { $0.isCounted } - chosen.count { $0.isCounted }, slot, place.record.version.sequence,
-            into: &effects)
-        guard whole || !chosen.isEmpty else { return false }
+        let waiting = Set(catchUp.newest.targets.map(\.destination))
+        let chosen = newestIsOut ? queue.targets.filter { waiting.contains($0.destination) } : queue.targets
+        let skipped = queue.counted - chosen.count { $0.isCounted }
+        skip(skipped, as: .superseded, slot, sequence: place.record.version.sequence, into: &effects)
+        guard queue.isForAll || !chosen.isEmpty else { return false }
         if isStale { restampImportant(slot, now: now) }
         guard let current = importants[slot] else { return false }
-        if whole {
+        if queue.isForAll {
             importants[slot]!.isHanded = false
             releaseImportant(slot, importants[slot]!, now: now, into: &effects)
         } else {
             offerTo(chosen, slot, current.record, current.ticket, current.batch, into: &effects)
         }
         return true
-    }
-
-    private mutating func leaveOut(_ count: Int, _ slot: Int, _ sequence: UInt64, into effects: inout [CoreEffect]) {
-        guard count > 0, let active = slots[slot].active.index(of: sequence) else { return }
-        slots[slot].active[active].tally.superseded += UInt32(count)
-        concludeIfAnswered(slot, active, into: &effects)
     }
 }

@@ -89,13 +89,8 @@ extension OwnerCore {
     private mutating func restoreRecord(_ shard: UInt16, _ name: [UInt8], _ value: [UInt8]) -> Fault? {
         guard let (record, recent) = RecordCodec.decode(value), let slot = slot(for: name, in: shard)
         else { return unreadable(.record, value) }
-        slots[slot].record = record
-        noteBeginner(slot, record.producer)
-        slots[slot].recent = recent
-        slots[slot].instance = record.instance
-        slots[slot].lastSequence = record.version.sequence
-        slots[slot].lastStamp = record.stampSeconds
-        noteUse(slot, stored: max(record.acceptedAtMilliseconds, record.notBeforeMilliseconds ?? .min))
+        slots[slot].restore(record, recent: recent)
+        noteCreator(slot, record.producer)
         return nil
     }
 
@@ -124,7 +119,7 @@ extension OwnerCore {
                 resumeMiss(Int(slot))
                 watchAge(Int(slot), now: now)
                 // The time of the previous instance's end is unknown, and producers resend unanswered events.
-                slots[Int(slot)].formerRepeatsUntil = now.bootMilliseconds + Self.repetitionMilliseconds
+                slots[Int(slot)].formerRepeatsUntil = now.bootMilliseconds + KeySlot.repetitionMilliseconds
             }
         }
         summary.tokensBehind = resumeTokens(rows.behind, now: now)
@@ -143,11 +138,7 @@ extension OwnerCore {
         }
         for (shard, name, record) in rows.importants {
             guard let slot = slot(ofName: name, in: shard) else { continue }
-            importants[slot] = ImportantPlace(
-                record: record, ticket: slots[slot].ticket, isHanded: true, handedAtMilliseconds: .min, batch: 0,
-                isStored: true)
-            slots[slot].lastSequence = max(slots[slot].lastSequence, record.version.sequence)
-            slots[slot].lastStamp = max(slots[slot].lastStamp, record.stampSeconds)
+            importants[slot] = slots[slot].restoreImportant(record)
         }
     }
 
@@ -156,8 +147,8 @@ extension OwnerCore {
     ) {
         for (shard, destination, row) in rows.tokens {
             guard let slot = slot(for: row.activity, in: shard) else { continue }
-            if slots[slot].record == nil { slots[slot].instance = max(slots[slot].instance, row.instance) }
-            noteUse(slot, stored: row.registeredAtMilliseconds)
+            slots[slot].noteToken(of: row.instance)
+            slots[slot].lifetime.noteUse(stored: row.registeredAtMilliseconds)
             guard isNewest(destination, slot, row, into: &effects) else { continue }
             guard row.fault == nil else {
                 restoreQuarantined(destination, slot, row, rows.doubts[destination], now: now)
@@ -203,7 +194,7 @@ extension OwnerCore {
             resumeImportant(slot, record, &summary)
         }
         resumeNewest(slot, record, isReassertion, &summary, now: now)
-        forgetLost(slot, record)
+        if slots[slot].settleUntracked() { touchSettlement(slot) }
         ask(slot, now: now)
     }
 
@@ -211,15 +202,13 @@ extension OwnerCore {
     /// would overwrite that state. The expiry also applies to new tokens and later owners; the next event is sent as
     /// usual.
     private mutating func retire(_ slot: Int, _ summary: inout RecoverySummary, now: Moment) {
-        guard let record = slots[slot].record else { return }
+        guard slots[slot].hasRecord else { return }
         summary.records += 1
-        slots[slot].isHanded = true
-        slots[slot].outBorn = record.born
-        slots[slot].record!.expiresAtMilliseconds = min(
-            record.expiresAtMilliseconds ?? .max, record.acceptedAtMilliseconds)
+        slots[slot].assumeHanded()
+        slots[slot].expireNewest()
         touchRecord(slot)
         clearImportant(slot)
-        forgetLost(slot, record)
+        if slots[slot].settleUntracked() { touchSettlement(slot) }
     }
 
     /// Resends the record beside the newest only if neither can have been sent: an older state must not follow a newer
@@ -228,12 +217,12 @@ extension OwnerCore {
     private mutating func resumeImportant(_ slot: Int, _ newest: Record, _ summary: inout RecoverySummary) {
         guard var place = importants[slot] else { return }
         let sequence = place.record.version.sequence
-        let isForeignEnd = isForeignEnd(place.record, slot)
-        let mayHaveLeft = slots[slot].intended >= place.record.born
+        let isFormerEnd = slots[slot].isFormerEnd(place.record)
+        let mayHaveLeft = slots[slot].hasIntent(for: place.record)
         // Settling deletes the row, so a record that is no longer among the 16 recent events counts as unsettled.
         let isSettled = slots[slot].recent.outcome(ofSequence: sequence)?.isFinal ?? false
-        let isOwed = isForeignEnd && hasTokensBehind(slot, place.record.instance)
-        guard isOwed || !isSettled, isForeignEnd || sequence < newest.version.sequence && !mayHaveLeft
+        let isOwed = isFormerEnd && hasTokensBehind(slot, place.record.instance)
+        guard isOwed || !isSettled, isFormerEnd || sequence < newest.version.sequence && !mayHaveLeft
         else {
             return clearImportant(slot)
         }
@@ -242,14 +231,14 @@ extension OwnerCore {
         if mayHaveLeft, settings.mutant != .reassertionRings { place.record.quiet = true }
         importants[slot] = place
         guard !isSettled else { return }
-        followAgain(slot, place.record)
-        catchUps[slot, default: CatchUp()].wholeImportant = true
+        slots[slot].trackAgain(place.record)
+        catchUps[slot, default: CatchUp()].important.isForAll = true
     }
 
     /// A ticket below the slot's own, for the end of an earlier instance.
     private mutating func ticketBefore(_ slot: Int) -> UInt64 {
-        let before = slots[slot].ticket
-        slots[slot].renew(ticket: makeTicket(slot: slot))
+        let before = slots[slot].tickets.current
+        slots[slot].tickets.renew(makeTicket(slot: slot))
         return before
     }
 
@@ -258,17 +247,16 @@ extension OwnerCore {
     ) {
         guard !isStillToCome(slot, now: now) else {
             slots[slot].isHanded = false
-            followAgain(slot, record)
+            slots[slot].trackAgain(record)
             return noteUnsent(slot, since: now.bootMilliseconds(ofStored: record.acceptedAtMilliseconds))
         }
-        slots[slot].isHanded = true
-        slots[slot].outBorn = record.born
+        slots[slot].assumeHanded()
         guard slots[slot].recent.isPending(record.version.sequence) else {
             if isReassertion { reassert(slot, record, &summary, now: now) }
             return
         }
         summary.unsettled += 1
-        let mayHaveRung = slots[slot].intended >= record.born
+        let mayHaveRung = slots[slot].hasIntent(for: record)
         if record.event == .start, mayHaveRung, settings.mutant != .startSentAgain {
             summary.startsUnknown += 1
             slots[slot].recent.settle(record.version.sequence, .unknown)
@@ -280,8 +268,8 @@ extension OwnerCore {
             summary.quieted += 1
             slots[slot].record!.quiet = true
         }
-        followAgain(slot, record)
-        catchUps[slot, default: CatchUp()].wholeNewest = true
+        slots[slot].trackAgain(record)
+        catchUps[slot, default: CatchUp()].newest.isForAll = true
         noteUnsent(slot, since: now.bootMilliseconds(ofStored: record.acceptedAtMilliseconds))
     }
 
@@ -296,23 +284,7 @@ extension OwnerCore {
         else { return }
         summary.reasserted += 1
         if settings.mutant != .reassertionRings { slots[slot].record!.quiet = true }
-        catchUps[slot, default: CatchUp()].wholeNewest = true
-    }
-
-    mutating func followAgain(_ slot: Int, _ record: Record) {
-        slots[slot].active.append(
-            ActiveEvent(
-                sequence: record.version.sequence, instance: record.instance, eventID: record.eventID,
-                producer: record.producer, origin: nil))
-    }
-
-    /// Settles older events without a stored outcome as `unknown`, since they may have been sent.
-    private mutating func forgetLost(_ slot: Int, _ newest: Record) {
-        let followed = Set(slots[slot].active.map(\.sequence))
-        for entry in slots[slot].recent.entries where !entry.outcome.isFinal && !followed.contains(entry.sequence) {
-            slots[slot].recent.settle(entry.sequence, .unknown)
-            touchSettlement(slot)
-        }
+        catchUps[slot, default: CatchUp()].newest.isForAll = true
     }
 
     /// Queues the current state for tokens that have not had it since they registered, unless it goes to all tokens
@@ -324,12 +296,11 @@ extension OwnerCore {
             if let record = slots[token.slot].record, record.instance == token.instance, record.event != .start {
                 if !slots[token.slot].isHanded {
                     offerStanding(to: destination, token.slot, now: now)
-                } else if catchUps[token.slot]?.wholeNewest != true {
-                    catchUps[token.slot, default: CatchUp()].newest.append(
-                        CatchUp.Target(destination: destination, isQuiet: true, isCounted: false))
+                } else if catchUps[token.slot]?.newest.isForAll != true {
+                    catchUps[token.slot, default: CatchUp()].newest.add(.stateOnly(destination))
                 }
             } else if let end = importants[token.slot]?.record, end.instance == token.instance,
-                isForeignEnd(end, token.slot)
+                slots[token.slot].isFormerEnd(end)
             {
                 offerEndAgain(to: destination, token.slot, stale: nil)
             } else {

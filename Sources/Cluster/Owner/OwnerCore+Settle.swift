@@ -7,9 +7,7 @@ extension OwnerCore {
     mutating func settle(_ report: LaneReport, now: Moment, into effects: inout [CoreEffect]) {
         counters.reports += 1
         let slot = Int(report.ticket & 0xffff_ffff)
-        guard slot < slots.count, slots[slot].isUsed, slots[slot].firstTicket <= report.ticket,
-            report.ticket <= slots[slot].ticket
-        else {
+        guard slot < slots.count, slots[slot].isUsed, slots[slot].tickets.covers(report.ticket) else {
             counters.reportsUnmatched += 1
             return
         }
@@ -51,22 +49,10 @@ extension OwnerCore {
     private mutating func count(
         _ report: LaneReport, _ slot: Int, _ active: Int, into effects: inout [CoreEffect]
     ) {
-        switch report.outcome {
-        case .accepted: slots[slot].active[active].tally.accepted += 1
-        case .superseded: slots[slot].active[active].tally.superseded += 1
-        case .expired: slots[slot].active[active].tally.expired += 1
-        case .unknown: slots[slot].active[active].tally.unknown += 1
-        case .failed(let status, let reason):
-            slots[slot].active[active].tally.failed += 1
-            if slots[slot].active[active].refusal.isEmpty {
-                effects.append(.notice(.refused(app: report.destination.app, status: status, reason: reason)))
-            }
-            slots[slot].active[active].refusal = reason
-        case .gone(_, let reason, _):
-            slots[slot].active[active].tally.gone += 1
-            if slots[slot].active[active].refusal.isEmpty { slots[slot].active[active].refusal = reason }
-        case .stale, .overloaded, .deferred: break
+        if case .failed(let status, let reason) = report.outcome, slots[slot].active[active].refusal.isEmpty {
+            effects.append(.notice(.refused(app: report.destination.app, status: status, reason: reason)))
         }
+        slots[slot].active[active].count(report.outcome)
         switch report.outcome {
         case .accepted, .unknown, .failed, .expired: caughtUp(report, slot)
         case .superseded, .gone, .stale, .overloaded, .deferred: break
@@ -78,18 +64,16 @@ extension OwnerCore {
     private mutating func sendAgain(
         _ report: LaneReport, _ slot: Int, _ active: Int, now: Moment, into effects: inout [CoreEffect]
     ) {
-        let event = slots[slot].active[active]
-        let isStale = report.outcome == .stale
-        if let record = slots[slot].record, record.version.sequence == event.sequence {
+        let sequence = slots[slot].active[active].sequence
+        let stale = report.outcome == .stale ? report.sequence : nil
+        if slots[slot].newestSequence == sequence {
             let target = target(report, slot, handedAt: slots[slot].handedAtMilliseconds)
-            catchUps[slot, default: CatchUp()].newest.append(target)
-            if isStale { catchUps[slot]!.staleNewest = report.sequence }
-        } else if let place = importants[slot], place.record.version.sequence == event.sequence {
+            catchUps[slot, default: CatchUp()].newest.add(target, stale: stale)
+        } else if let place = importants[slot], place.record.version.sequence == sequence {
             let target = target(report, slot, handedAt: place.handedAtMilliseconds)
-            catchUps[slot, default: CatchUp()].important.append(target)
-            if isStale { catchUps[slot]!.staleImportant = report.sequence }
+            catchUps[slot, default: CatchUp()].important.add(target, stale: stale)
         } else {
-            slots[slot].active[active].tally.superseded += 1
+            slots[slot].active[active].skip(1, as: .superseded)
             return concludeIfAnswered(slot, active, into: &effects)
         }
         ask(slot, now: now)
@@ -114,39 +98,45 @@ extension OwnerCore {
             effects.append(.stage(eventID: slots[slot].active[active].eventID, .retried(reason: reason)))
         }
         guard !isKnown, slots[slot].active[active].wantsReceipts else { return }
-        effects.append(.receipt(receipt(slot, slots[slot].active[active], .deferred)))
+        effects.append(.receipt(slots[slot].receipt(for: slots[slot].active[active], .deferred)))
     }
 
     // MARK: Outcomes
 
     mutating func concludeIfAnswered(_ slot: Int, _ active: Int, into effects: inout [CoreEffect]) {
-        let tally = slots[slot].active[active].tally
-        guard tally.offered > 0, tally.outstanding == 0 else { return }
-        conclude(slot, active, Self.outcome(of: slots[slot].active[active]), afterWrites: false, into: &effects)
+        guard slots[slot].active[active].isAnswered else { return }
+        conclude(slot, active, slots[slot].active[active].outcome, afterWrites: false, into: &effects)
     }
 
-    /// One outcome for many destinations: accepted if APNs took the event for any; else unknown if it may have; else
-    /// superseded or expired if that kept it from being sent; else failed, with the recorded refusal.
-    static func outcome(of event: ActiveEvent) -> EventOutcome {
-        let tally = event.tally
-        if tally.accepted > 0 { return .apnsAccepted }
-        if tally.unknown > 0 { return .unknown }
-        if tally.superseded > 0 { return .superseded }
-        if tally.expired > 0 { return .expired }
-        return .failed(reason: event.refusal)
+    /// Counts destinations that will not be sent a version after all, and settles its event if they were the last.
+    mutating func skip(
+        _ count: Int, as reason: ActiveEvent.SkipReason, _ slot: Int, sequence: UInt64?,
+        into effects: inout [CoreEffect]
+    ) {
+        guard count > 0, let sequence, let active = slots[slot].active.index(of: sequence) else { return }
+        slots[slot].active[active].skip(count, as: reason)
+        concludeIfAnswered(slot, active, into: &effects)
+    }
+
+    /// Settles a record's event, unless it is settled already.
+    mutating func conclude(
+        _ slot: Int, eventOf record: Record, _ outcome: EventOutcome, afterWrites: Bool,
+        into effects: inout [CoreEffect]
+    ) {
+        guard let active = slots[slot].active.index(of: record.version.sequence) else { return }
+        conclude(slot, active, outcome, afterWrites: afterWrites, into: &effects)
     }
 
     /// Settles the event. `afterWrites` holds the receipt back until the shard's pending writes are committed.
     mutating func conclude(
         _ slot: Int, _ active: Int, _ outcome: EventOutcome, afterWrites: Bool, into effects: inout [CoreEffect]
     ) {
-        let event = slots[slot].active.remove(at: active)
-        slots[slot].recent.settle(event.sequence, outcome)
+        let event = slots[slot].settle(at: active, outcome)
         noteOutcome(slot, event.sequence, outcome, isRefusal: event.tally.failed > 0)
         if outcome == .apnsAccepted { notePartialMiss(slot, event) }
         touchSettlement(slot)
         if event.wantsReceipts {
-            let receipt = CoreEffect.receipt(receipt(slot, event, outcome))
+            let receipt = CoreEffect.receipt(slots[slot].receipt(for: event, outcome))
             if afterWrites {
                 self.afterWrites(slots[slot].shard, receipt, into: &effects)
             } else {
@@ -159,30 +149,14 @@ extension OwnerCore {
         {
             clearImportant(slot)
         }
-        // APNs does not know the channel, so the devices lack the state until there is a channel again.
-        if slots[slot].key.kind == .channel, event.tally.gone > 0, event.tally.accepted == 0 { return }
-        // A superseded event delivered nothing either, so the name stays marked as unsent.
-        guard outcome != .superseded, let since = slots[slot].unsentSinceMilliseconds,
-            let newest = slots[slot].record?.version.sequence
-        else { return }
-        // An event whose answer was lost may not have arrived. The outcome of the pending newest event decides.
-        if outcome == .unknown, newest != event.sequence, slots[slot].recent.isPending(newest) { return }
-        slots[slot].unsentSinceMilliseconds = nil
-        // An older event was settled while the newest is pending, so measure the delay from the newest.
-        if newest != event.sequence, slots[slot].recent.isPending(newest) {
-            noteUnsent(slot, since: slots[slot].acceptedHereAt ?? since)
+        switch slots[slot].clearUnsent(after: event, outcome) {
+        case .unchanged: break
+        case .newestIsPending(let since):
+            noteUnsent(slot, since: since)
             keepLateForStragglers(slot, after: event)
-        } else if !stragglers.isEmpty {
-            stragglers[slot] = nil
+        case .cleared:
+            if !stragglers.isEmpty { stragglers[slot] = nil }
         }
-    }
-
-    private func receipt(_ slot: Int, _ event: ActiveEvent, _ outcome: EventOutcome) -> Receipt {
-        let key = slots[slot].key
-        return Receipt(
-            producer: event.producer, origin: event.origin,
-            key: event.instance == 1 ? key : key.with(instance: event.instance), eventID: event.eventID,
-            outcome: outcome, tally: event.tally)
     }
 
     // MARK: Tokens that catch up
@@ -209,7 +183,7 @@ extension OwnerCore {
 
     private mutating func again(_ destination: Destination, _ slot: Int, stale: Bool, now: Moment) {
         if destination.kind == .token, let end = importants[slot]?.record, tokens[destination]?.slot == slot,
-            tokens[destination]?.instance == end.instance, isForeignEnd(end, slot)
+            tokens[destination]?.instance == end.instance, slots[slot].isFormerEnd(end)
         {
             offerEndAgain(to: destination, slot, stale: stale ? end.version.sequence : nil)
             return ask(slot, now: now)
@@ -221,22 +195,21 @@ extension OwnerCore {
             return offerStanding(to: destination, slot, isStale: stale, now: now)
         }
         if destination.kind == .channel {
-            guard slots[slot].follows(destination) else { return }
+            guard slots[slot].followers.hasChannel(destination) else { return }
         } else {
             guard tokens[destination]?.slot == slot, tokens[destination]?.instance == record.instance else { return }
         }
-        let target = CatchUp.Target(destination: destination, isQuiet: true, isCounted: false)
-        catchUps[slot, default: CatchUp()].newest.append(target)
-        if stale { catchUps[slot]!.staleNewest = record.version.sequence }
+        let staleSequence = stale ? record.version.sequence : nil
+        catchUps[slot, default: CatchUp()].newest.add(.stateOnly(destination), stale: staleSequence)
         ask(slot, now: now)
     }
 
     /// Settles an event that was released without followers, once APNs accepts it for the first token that registers.
     private mutating func settleLonely(_ slot: Int, _ report: LaneReport, into effects: inout [CoreEffect]) {
         // After a restart the event may still be waiting to go to all other tokens.
-        let othersWait = catchUps[slot].map { $0.wholeNewest || $0.wholeImportant } ?? false
-        guard report.outcome == .accepted, !othersWait, let active = slots[slot].active.index(of: report.sequence),
-            slots[slot].active[active].tally.offered == 0
+        let othersWait = catchUps[slot].map { $0.newest.isForAll || $0.important.isForAll } ?? false
+        guard report.outcome == .accepted, !othersWait,
+            let active = slots[slot].active.index(ofUnoffered: report.sequence)
         else { return }
         slots[slot].active[active].tally.offered = 1
         slots[slot].active[active].tally.accepted = 1
@@ -251,31 +224,21 @@ extension OwnerCore {
         switch report.outcome {
         case .accepted, .unknown:
             caughtUp(report, slot)
-            if report.outcome == .accepted { noteServed(report, slot) }
-        case .failed: noteServed(report, slot)
+            if report.outcome == .accepted { slots[slot].clearUnsent(afterResend: report) }
+        case .failed: slots[slot].clearUnsent(afterResend: report)
         case .stale, .overloaded:
             // A token of an earlier instance may still be owed its end, which was resent to all while it was the
             // newest.
             let owesEnd =
                 tokens[report.destination].map { $0.isBehind && $0.instance != slots[slot].instance } ?? false
-            guard owesEnd || slots[slot].destinations(of: slots[slot].record).contains(report.destination)
-            else { return }
+            guard owesEnd || slots[slot].newestGoes(to: report.destination) else { return }
             // For a channel, retry only a re-assertion of the newest version. For a token any version causes a retry.
-            guard report.destination.kind != .channel || slots[slot].record?.version.sequence == report.sequence else {
+            guard report.destination.kind != .channel || slots[slot].newestSequence == report.sequence else {
                 return
             }
             again(report.destination, slot, stale: owesEnd && report.outcome == .stale, now: now)
         case .superseded, .expired, .gone, .deferred: break
         }
-    }
-
-    /// Clears the unsent mark once APNs has accepted or finally refused the state that was resent after a channel's
-    /// loss.
-    private mutating func noteServed(_ report: LaneReport, _ slot: Int) {
-        guard report.destination.kind == .channel, report.sequence == slots[slot].record?.version.sequence else {
-            return
-        }
-        slots[slot].unsentSinceMilliseconds = nil
     }
 
     /// Clears `isBehind`: the token has had a state since it registered, or will get none. If the answer was lost and
@@ -321,7 +284,7 @@ extension OwnerCore {
     ) {
         guard case .gone(let status, let reason, let since) = report.outcome else { return }
         guard report.destination.kind != .channel else {
-            guard slots[slot].follows(report.destination) else { return }
+            guard slots[slot].followers.hasChannel(report.destination) else { return }
             return effects.append(.channelLost(slots[slot].key))
         }
         let registeredAt =
@@ -341,20 +304,5 @@ extension OwnerCore {
             refused(report.destination, .dead, now: now, into: &effects)
         }
         effects.append(.notice(.tokenGone(app: report.destination.app, status: status, reason: reason)))
-    }
-}
-
-extension KeySlot {
-    mutating func destinations(of record: Record?) -> [Destination] {
-        guard let record else { return [] }
-        return destinations(of: record)
-    }
-}
-
-extension RecentEvents {
-    /// Whether the event of this version is known and not settled.
-    func isPending(_ sequence: UInt64) -> Bool {
-        guard let outcome = outcome(ofSequence: sequence) else { return false }
-        return !outcome.isFinal
     }
 }

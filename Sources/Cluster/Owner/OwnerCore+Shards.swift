@@ -66,25 +66,31 @@ extension OwnerCore {
     }
 
     private mutating func letGo(_ slot: Int, _ tickets: inout [UInt64]) {
-        tickets += lanesKnow(slot)
-        for group in slots[slot].groups {
-            for destination in group.destinations { letGo(of: destination) }
-        }
+        tickets += slots[slot].ticketsInLanes
+        letGoOfTokens(slot)
         for destination in quarantinedBySlot[slot] ?? [] { letGo(ofQuarantined: destination) }
         quarantinedBySlot[slot] = nil
         _ = takeStarts(slot)
         importants[slot] = nil
         catchUps[slot] = nil
-        admission.withdraw(ticket: slots[slot].firstTicket)
+        admission.withdraw(ticket: slots[slot].tickets.first)
         freeSlot(slot)
     }
 
-    mutating func letGo(of destination: Destination) {
-        guard let entry = tokens.removeValue(forKey: destination) else { return }
+    mutating func letGoOfTokens(_ slot: Int) {
+        for group in slots[slot].followers.groups {
+            for destination in group.destinations { letGo(of: destination) }
+        }
+    }
+
+    /// Removes a token from the owner's tables. Its rows and the name's followers are left to the caller.
+    @discardableResult mutating func letGo(of destination: Destination) -> TokenEntry? {
+        guard let entry = tokens.removeValue(forKey: destination) else { return nil }
         tokensBrought.remove(entry.producer)
-        guard !entry.device.isEmpty else { return }
+        guard !entry.device.isEmpty else { return entry }
         let owner = TokenOwner(slot: entry.slot, instance: entry.instance, user: entry.user, device: entry.device)
         if owners[owner] == destination { owners[owner] = nil }
+        return entry
     }
 
     private mutating func letGoOfTimes() {
@@ -110,9 +116,7 @@ extension OwnerCore {
     public func isQuiet(_ shard: UInt16) -> Bool {
         guard owns(shard) else { return true }
         guard gate.count(of: shard) == 0, !hasRemains(of: shard) else { return false }
-        return shards[Int(shard)].slots.allSatisfy { slot in
-            slots[Int(slot)].active.allSatisfy { $0.tally.offered == 0 || $0.tally.outstanding == 0 }
-        }
+        return shards[Int(shard)].slots.allSatisfy { !slots[Int($0)].active.awaitsReports }
     }
 
     /// Raises the number of the open batch to at least `batch`.

@@ -38,10 +38,10 @@ extension OwnerCore {
             counters.startsByType.sent(
                 destinations.count, app: slots[slot].account.app, audience.attributesType, now: now)
         }
-        if destinations.isEmpty, let active = slots[slot].active.index(of: record.version.sequence) {
+        if destinations.isEmpty {
             // No lane will report on the event, so settle it here.
             let reason = (vain ?? .tokenless).name
-            conclude(slot, active, .failed(reason: reason), afterWrites: true, into: &effects)
+            conclude(slot, eventOf: record, .failed(reason: reason), afterWrites: true, into: &effects)
         }
         return destinations
     }
@@ -91,7 +91,7 @@ extension OwnerCore {
         let awaited = starts[slot]?.awaited ?? 0
         change(&starts[slot, default: StartList()])
         startsPendingCount += (starts[slot]?.awaited ?? 0) - awaited
-        dismissalsNoted.add(slots[slot].beginner, (starts[slot]?.dismissals ?? 0) - before)
+        dismissalsNoted.add(slots[slot].creator, (starts[slot]?.dismissals ?? 0) - before)
     }
 
     private mutating func writeStart(_ slot: Int, _ start: DeviceStart) {
@@ -121,7 +121,7 @@ extension OwnerCore {
     /// Removes and returns a name's starts. Deleting their rows is up to the caller.
     mutating func takeStarts(_ slot: Int) -> [DeviceStart] {
         guard let list = starts.removeValue(forKey: slot) else { return [] }
-        dismissalsNoted.add(slots[slot].beginner, -list.dismissals)
+        dismissalsNoted.add(slots[slot].creator, -list.dismissals)
         startsPendingCount -= list.awaited
         return list.all
     }
@@ -153,7 +153,7 @@ extension OwnerCore {
 
     /// The start's record, as long as it is kept: until a newer event has come and the start was settled.
     private func startRecord(_ slot: Int, _ sequence: UInt64) -> Record? {
-        let active = slots[slot].active.index(of: sequence).map { slots[slot].active[$0].sequence } ?? sequence
+        let active = slots[slot].active.event(of: sequence)?.sequence ?? sequence
         if let record = slots[slot].record, record.version.sequence == active, record.event == .start { return record }
         guard let place = importants[slot], place.record.version.sequence == active, place.record.event == .start
         else { return nil }
@@ -193,10 +193,10 @@ extension OwnerCore {
     /// Bounds dismissals, which are kept as long as the name. One that replaces a token counts against the token limit.
     /// Those of unknown devices have their own limit, because a producer could invent any number.
     private func mayNoteDismissal(_ slot: Int, _ input: RegisterInput, hadToken: Bool) -> Bool {
-        let beginner = slots[slot].beginner
-        let count = dismissalsNoted[beginner]
+        let creator = slots[slot].creator
+        let count = dismissalsNoted[creator]
         guard hadToken else { return count < settings.strangeDismissalsMax }
-        return !hasReached(input.tokensMax, tokensBrought[beginner] + count)
+        return !hasReached(input.tokensMax, tokensBrought[creator] + count)
     }
 
     /// Whether the user took this instance off the screen of a device that the start is for.

@@ -98,12 +98,12 @@ extension OwnerCore {
         // Settlements go first, while `recordIsDirty` still shows which can be skipped: a record's row includes them.
         for slot in dirtySettlements {
             slots[slot].settlementIsDirty = false
-            guard slots[slot].isUsed, !slots[slot].recordIsDirty, slots[slot].record?.version != nil else { continue }
+            guard slots[slot].isUsed, !slots[slot].recordIsDirty, slots[slot].hasRecord else { continue }
             writeNamed(slot, .settlement, SmallRows.encodeSettlement(slots[slot].recent))
         }
         for slot in dirtyRecords {
             slots[slot].recordIsDirty = false
-            guard slots[slot].isUsed, slots[slot].record?.version != nil else { continue }
+            guard slots[slot].isUsed, slots[slot].hasRecord else { continue }
             writeNamed(slot, .record, RecordCodec.encode(slots[slot].record!, recent: slots[slot].recent))
         }
         dirtyRecords.removeAll(keepingCapacity: true)

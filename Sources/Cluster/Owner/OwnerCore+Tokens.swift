@@ -44,11 +44,11 @@ extension OwnerCore {
             return refuse(input.origin, .overloaded, "as many tokens as may be", into: &effects)
         }
         leaveQuarantine(destination)
-        noteBeginner(slot, input.producer)
+        noteCreator(slot, input.producer)
         removeToken(destination, into: &effects)
         let owner = TokenOwner(slot: slot, instance: instance, user: input.user, device: input.device)
         if !mayBeLate { replaceToken(of: owner, &effects) }
-        if slots[slot].record == nil, instance > slots[slot].instance { slots[slot].instance = instance }
+        slots[slot].noteToken(of: instance)
         var row = TokenRow(
             activity: Array(key.nameBytes), instance: instance, registeredAtMilliseconds: now.wallMilliseconds,
             user: input.user, device: input.device)
@@ -71,7 +71,7 @@ extension OwnerCore {
     }
 
     private func registered(_ isNew: Bool, _ slot: Int, _ instance: UInt32) -> Reply {
-        .registered(isNew: isNew, instance: instance, tokens: tokenCount(slot, instance))
+        .registered(isNew: isNew, instance: instance, tokens: slots[slot].followers.tokenCount(of: instance))
     }
 
     /// Renews a token's registration, which overrides APNs reports that the token was dead at an earlier time.
@@ -92,19 +92,12 @@ extension OwnerCore {
         return row
     }
 
-    /// How many tokens follow an instance.
-    private func tokenCount(_ slot: Int, _ instance: UInt32) -> Int {
-        slots[slot].groups.first { $0.instance == instance }?.destinations.count ?? 0
-    }
-
     /// The instance that a token belongs to; nil if it takes no tokens. A known token keeps its instance: each activity
     /// on a phone has its own token, and a late repeat must not replace the device's current one.
     private func instance(for input: RegisterInput, _ slot: Int?) -> UInt32? {
         guard let slot else { return input.instance ?? 1 }
         guard let asked = input.instance ?? knownInstance(input.destination, slot) else { return slots[slot].instance }
-        guard let record = slots[slot].record else { return asked }
-        let next = record.state == .ended && asked > record.instance && asked - 1 == record.instance
-        return asked == record.instance || next ? asked : nil
+        return slots[slot].takesTokens(of: asked) ? asked : nil
     }
 
     /// Whether the token could be a late first registration for the previous instance rather than the device's next
@@ -125,51 +118,32 @@ extension OwnerCore {
         return known.row.instance
     }
 
-    /// Most instances of a name whose tokens are kept.
-    private static let groupsMax = 8
-
-    /// At `groupsMax`, makes room for a new instance by dropping the tokens of the oldest finished one.
+    /// If need be, makes room for a new instance by dropping the tokens of the oldest finished one.
     private mutating func forgetFollowed(_ slot: Int, for instance: UInt32, into effects: inout [CoreEffect]) {
-        guard slots[slot].groups.count >= Self.groupsMax, tokenCount(slot, instance) == 0,
-            !slots[slot].groups.contains(where: \.isLeaving)
-        else { return }
-        let ending = importants[slot]?.record.instance
-        let newest = slots[slot].instance
-        let over = slots[slot].groups.filter { $0.instance < min(newest, instance) && $0.instance != ending }
-        guard let oldest = over.min(by: { $0.instance < $1.instance })?.instance,
-            let group = slots[slot].groups.firstIndex(where: { $0.instance == oldest })
-        else { return }
-        slots[slot].groups[group].isLeaving = true
+        let (newest, ending) = (slots[slot].instance, importants[slot]?.record.instance)
+        guard let oldest = slots[slot].followers.evictInstance(for: instance, newest: newest, ending: ending) else {
+            return
+        }
         var rest = Remains(name: Array(slots[slot].key.nameBytes), shard: slots[slot].shard, slot: slot)
-        rest.instance = (oldest, slots[slot].firstTicket)
+        rest.instance = (oldest, slots[slot].tickets.first)
         leave(rest, into: &effects)
     }
 
     private func hasRoom(for destination: Destination, _ slot: Int?, _ instance: UInt32) -> Bool {
         let others = tokens.count + quarantined.count - (quarantined[destination] == nil ? 0 : 1)
         guard others < settings.tokensMax else { return false }
-        guard let slot, let group = slots[slot].groups.first(where: { $0.instance == instance }) else {
-            return (slot.flatMap { slots[$0].groups.count } ?? 0) < Self.groupsMax
-        }
-        return group.destinations.count < settings.tokensPerActivityMax
+        guard let slot else { return true }
+        return slots[slot].followers.hasRoom(in: instance, tokensMax: settings.tokensPerActivityMax)
     }
 
     mutating func addToken(_ destination: Destination, _ slot: Int, _ row: TokenRow) {
         let instance = row.instance
-        let group: Int
-        if let found = slots[slot].groups.firstIndex(where: { $0.instance == instance }) {
-            group = found
-        } else {
-            group = slots[slot].groups.count
-            slots[slot].groups.append(AudienceGroup(instance: instance))
-        }
+        let position = slots[slot].followers.add(destination, to: instance)
         tokens[destination] = TokenEntry(
-            slot: slot, instance: instance, position: slots[slot].groups[group].destinations.count,
-            registeredAtMilliseconds: row.registeredAtMilliseconds,
+            slot: slot, instance: instance, position: position, registeredAtMilliseconds: row.registeredAtMilliseconds,
             followsSinceMilliseconds: row.registeredAtMilliseconds, user: row.user, device: row.device,
             producer: row.producer, isBehind: false)
         tokensBrought.add(row.producer)
-        slots[slot].groups[group].destinations.append(destination)
         guard !row.device.isEmpty else { return }
         owners[TokenOwner(slot: slot, instance: instance, user: row.user, device: row.device)] = destination
     }
@@ -194,9 +168,8 @@ extension OwnerCore {
         write(slot, .behind, tokenKey(destination), [1])
         // A record that is not yet released will go to this token along with all others.
         guard slots[slot].isHanded else { return offerStanding(to: destination, slot, now: now) }
-        catchUps[slot, default: CatchUp()].newest.append(
-            CatchUp.Target(destination: destination, isQuiet: true, isCounted: false))
-        if slots[slot].mayHaveLeft(destination) { catchUps[slot]!.staleNewest = record.version.sequence }
+        let stale = slots[slot].followers.mayHaveLeft(destination) ? record.version.sequence : nil
+        catchUps[slot, default: CatchUp()].newest.add(.stateOnly(destination), stale: stale)
         ask(slot, now: now)
     }
 
@@ -216,19 +189,13 @@ extension OwnerCore {
         if let end { noteEnd(end, input, known, hadToken: known != nil || isQuarantined, now: now) }
         let reply = Reply.unregistered(
             wasKnown: known != nil || isQuarantined, instance: known?.instance ?? 0,
-            tokens: known.map { tokenCount($0.slot, $0.instance) } ?? 0)
+            tokens: known.map { slots[$0.slot].followers.tokenCount(of: $0.instance) } ?? 0)
         answerAfterWrites(shard, input.origin, reply, into: &effects)
     }
 
     /// Forgets a token and its rows; nothing when it is not known.
     mutating func removeToken(_ destination: Destination, into effects: inout [CoreEffect]) {
-        guard let entry = tokens.removeValue(forKey: destination) else { return }
-        tokensBrought.remove(entry.producer)
-        if !entry.device.isEmpty {
-            let owner = TokenOwner(
-                slot: entry.slot, instance: entry.instance, user: entry.user, device: entry.device)
-            if owners[owner] == destination { owners[owner] = nil }
-        }
+        guard let entry = letGo(of: destination) else { return }
         if settings.mutant != .tokenStaysStored { write(entry.slot, .token, tokenKey(destination), nil) }
         if entry.isBehind { write(entry.slot, .behind, tokenKey(destination), nil) }
         dropTargets(destination, entry.slot, into: &effects)
@@ -236,18 +203,9 @@ extension OwnerCore {
             clearServedEnd(entry.slot)
             settleForsakenEnd(entry.slot, into: &effects)
         }
-        if slots[entry.slot].active.isEmpty {
-            slots[entry.slot].departed = []
-        } else if slots[entry.slot].departed.count < KeySlot.departedMax {
-            slots[entry.slot].departed.append(destination)
-        }
-        guard let group = slots[entry.slot].groups.firstIndex(where: { $0.instance == entry.instance }) else { return }
-        let last = slots[entry.slot].groups[group].destinations.removeLast()
-        if last != destination {
-            slots[entry.slot].groups[group].destinations[entry.position] = last
-            tokens[last]?.position = entry.position
-        } else if slots[entry.slot].groups[group].destinations.isEmpty {
-            slots[entry.slot].groups.remove(at: group)
+        slots[entry.slot].followers.noteDeparture(of: destination, eventsAreInFlight: !slots[entry.slot].active.isEmpty)
+        if let moved = slots[entry.slot].followers.remove(destination, at: entry.position, of: entry.instance) {
+            tokens[moved]?.position = entry.position
         }
     }
 
@@ -256,21 +214,11 @@ extension OwnerCore {
         _ destination: Destination, _ slot: Int, into effects: inout [CoreEffect]
     ) {
         guard var catchUp = catchUps[slot] else { return }
-        let counted = catchUp.newest.count { $0.destination == destination && $0.isCounted }
-        let countedImportant = catchUp.important.count { $0.destination == destination && $0.isCounted }
-        catchUp.newest.removeAll { $0.destination == destination }
-        catchUp.important.removeAll { $0.destination == destination }
+        let ofNewest = catchUp.newest.remove(destination)
+        let ofImportant = catchUp.important.remove(destination)
         catchUps[slot] = catchUp.isEmpty ? nil : catchUp
-        countGone(counted, slot, slots[slot].record?.version.sequence, into: &effects)
-        countGone(countedImportant, slot, importants[slot]?.record.version.sequence, into: &effects)
-    }
-
-    private mutating func countGone(
-        _ count: Int, _ slot: Int, _ sequence: UInt64?, into effects: inout [CoreEffect]
-    ) {
-        guard count > 0, let sequence, let active = slots[slot].active.index(of: sequence) else { return }
-        slots[slot].active[active].tally.gone += UInt32(count)
-        concludeIfAnswered(slot, active, into: &effects)
+        skip(ofNewest, as: .gone, slot, sequence: slots[slot].newestSequence, into: &effects)
+        skip(ofImportant, as: .gone, slot, sequence: importants[slot]?.record.version.sequence, into: &effects)
     }
 
     func tokenKey(_ destination: Destination) -> [UInt8] {

@@ -250,42 +250,26 @@ public struct OwnerCore: Sendable {
         // A new channel of this name has other followers, and begins afresh.
         guard !wasDeleted else { return forget(slot, into: &effects) }
         let app = slots[slot].account.app
-        let former = slots[slot].channel
+        let former = slots[slot].followers.channel
         let channel = liveChannel(key, app: app)
         let account = account(of: key, app: app)
-        slots[slot].channel = channel
-        slots[slot].formerChannels = formerChannels(key, app: app)
+        slots[slot].followers.channel = channel
+        slots[slot].followers.formerChannels = formerChannels(key, app: app)
         slots[slot].account = account
         // A channel that has left the catalogue has no followers to be late for.
         if entry == nil { slots[slot].unsentSinceMilliseconds = nil }
         guard channel != nil, let record = slots[slot].record, slots[slot].isHanded else { return }
         // Resend the record if it was released before the channel was known, or APNs did not accept it for the channel.
-        let isUnsent =
-            former == nil
-            && slots[slot].active.index(of: record.version.sequence).map {
-                slots[slot].active[$0].tally.offered == 0
-            } ?? false
-        guard isUnsent || mustSendAgain && isLacking(slot, record, isSame: former == channel) else { return }
-        catchUps[slot, default: CatchUp()].wholeNewest = true
+        let isUnsent = former == nil && slots[slot].isUnoffered(record)
+        guard isUnsent || mustSendAgain && slots[slot].prepareResend(toSameChannel: former == channel) else { return }
+        catchUps[slot, default: CatchUp()].newest.isForAll = true
         ask(slot, now: now)
-    }
-
-    /// Whether to resend the newest record to a channel that APNs had temporarily lost, or to its replacement. A
-    /// refused record has not rung and keeps its alert; any other record that is resent is marked quiet.
-    private mutating func isLacking(_ slot: Int, _ record: Record, isSame: Bool) -> Bool {
-        switch slots[slot].recent.outcome(ofSequence: record.version.sequence) {
-        case .failed?: return true
-        // APNs has already accepted the record for this channel, or its answer is pending.
-        case .apnsAccepted? where isSame, .accepted? where isSame, .deferred? where isSame: return false
-        default: slots[slot].record!.quiet = true
-        }
-        return true
     }
 
     /// Whether the name's channel is being made, or made again because APNs has lost it: devices lack what is released
     /// meanwhile.
     func awaitsChannel(_ slot: Int) -> Bool {
-        guard slots[slot].key.kind == .channel, slots[slot].channel == nil else { return false }
+        guard slots[slot].lacksChannel else { return false }
         return channels[slots[slot].key].map { $0.state != .deleting } ?? false
     }
 

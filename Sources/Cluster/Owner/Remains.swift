@@ -46,9 +46,8 @@ extension OwnerCore {
 
     private func tokenCount(_ rest: Remains) -> Int {
         guard let slot = rest.slot else { return 0 }
-        return slots[slot].groups.reduce(0) { count, group in
-            rest.instance.map { $0.number == group.instance } ?? true ? count + group.destinations.count : count
-        }
+        guard let instance = rest.instance else { return slots[slot].followers.totalTokenCount }
+        return slots[slot].followers.tokenCount(of: instance.number)
     }
 
     /// Deletes the next piece when it is due.
@@ -91,9 +90,9 @@ extension OwnerCore {
 
     private func lastToken(_ rest: Remains) -> Destination? {
         guard let slot = rest.slot else { return nil }
-        guard let instance = rest.instance else { return slots[slot].groups.last?.destinations.last }
-        guard slots[slot].isUsed, slots[slot].firstTicket == instance.ticket else { return nil }
-        return slots[slot].groups.first { $0.instance == instance.number }?.destinations.last
+        guard let instance = rest.instance else { return slots[slot].followers.groups.last?.destinations.last }
+        guard slots[slot].holdsName(firstTicket: instance.ticket) else { return nil }
+        return slots[slot].followers.tokens(of: instance.number).last
     }
 
     /// Whether rows of a shard are still to be deleted.
@@ -114,13 +113,11 @@ extension OwnerCore {
             }
             if let answer = rest.answer { refuseMoved(answer.origin, into: &effects) }
             guard let slot = rest.slot, rest.instance == nil else { continue }
-            for group in slots[slot].groups {
-                for destination in group.destinations { letGo(of: destination) }
-            }
+            letGoOfTokens(slot)
             for destination in rest.quarantined where quarantined[destination]?.slot == slot {
                 letGo(ofQuarantined: destination)
             }
-            slots[slot].groups = []
+            slots[slot].followers.groups = []
             freeSlots.append(slot)
         }
     }

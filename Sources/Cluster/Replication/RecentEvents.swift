@@ -108,6 +108,26 @@ struct RecentEvents: Hashable, Sendable {
     /// What became of the event whose newest version is `sequence`; nil when it is no longer remembered.
     func outcome(ofSequence sequence: UInt64) -> EventOutcome? { place(of: sequence).map { entry(items[$0]).outcome } }
 
+    /// Whether the event of this version is known and not settled.
+    func isPending(_ sequence: UInt64) -> Bool { outcome(ofSequence: sequence)?.isFinal == false }
+
+    /// The latest event.
+    var last: Entry? { items.last.map(entry) }
+
+    /// Whether APNs has accepted an event whose sequence satisfies `isIncluded`.
+    func hasAccepted(where isIncluded: (UInt64) -> Bool) -> Bool {
+        items.contains { isIncluded($0.sequence) && $0.code == EventOutcome.apnsAccepted.code }
+    }
+
+    /// The reason for the latest failure; empty if APNs has accepted an event since.
+    var lastFailure: String {
+        for event in entries.reversed() {
+            if case .failed(let reason) = event.outcome { return reason }
+            if event.outcome == .apnsAccepted { break }
+        }
+        return ""
+    }
+
     /// Remembers a new event and forgets the oldest above 16.
     mutating func append(id: [UInt8], content: UInt16 = 0, sequence: UInt64, instance: UInt32) {
         if items.count == Self.countMax {

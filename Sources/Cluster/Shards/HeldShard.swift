@@ -45,15 +45,22 @@ struct HeldShard: Sendable {
     /// Equals `ShardSet.serial` if the acknowledgement being processed refuses this shard.
     var refusalTurn: UInt64 = 0
 
-    var epoch: UInt64 { entry.epoch }
+    // Frequent queries are inlined, because a call would copy the whole shard out of `ShardSet.shards`.
+
+    @inline(__always) var epoch: UInt64 { entry.epoch }
     /// Whether this node leads the shard, or is about to.
-    var isLeading: Bool { stage != nil && stage != .closed }
-    var isOpen: Bool { stage == .opening || stage == .active }
+    @inline(__always) var isLeading: Bool { stage != nil && stage != .closed }
+    @inline(__always) var isOpen: Bool { stage == .opening || stage == .active }
 
     /// Remembers a change's batch until it is committed. At `limit`, the change replaces the newest entry.
     mutating func note(count: UInt64, batch: UInt64, limit: Int) {
         let change = Uncommitted(count: count, batch: batch)
         if uncommitted.count >= limit { uncommitted.replaceLast(change) } else { uncommitted.append(change) }
+    }
+
+    /// Raises `committed` to the last change that is durable on enough replicas.
+    mutating func advanceCommitted(copiesNeeded: Int) {
+        committed = max(committed, members.durable(on: copiesNeeded, own: ownDurable))
     }
 
     /// The latest batch whose changes are all committed now; nil when none is.
@@ -119,10 +126,27 @@ struct ShardMember: Sendable {
     var isReported = false
 
     var isInStep: Bool { state == .streaming && matched > 0 }
+    /// False for a former replica, which is only read.
+    var getsCopies: Bool { isReplica || isLearner }
+    /// Whether a take-over may fetch rows from the member.
+    var isSource: Bool { hasPromised && isValid && (isReplica || isFormer) }
+
+    mutating func notePromise(_ answer: PromiseAnswer) {
+        hasPromised = true
+        watermark = answer.watermark
+        isValid = answer.isValid
+        state = .answered
+    }
+
+    mutating func noteDurable(upTo count: UInt64) { matched = max(matched, count) }
+
+    /// Stops streaming to the member until it has reported its watermark again.
+    mutating func forgetWatermark() {
+        state = .unknown
+        isReported = false
+    }
 }
 
-/// These run for every change. They extend the array because calling a method of `HeldShard` would copy the whole shard
-/// out of `ShardSet.shards`.
 extension [ShardMember] {
     /// The index of the member with this peer index.
     func place(of peer: Int) -> Int? { firstIndex { $0.peer == peer } }
@@ -146,7 +170,7 @@ extension [ShardMember] {
     /// The highest change count that is durable on the owner and on every replica and learner.
     func durableOnAll(own: UInt64) -> UInt64 {
         reduce(own) { lowest, member in
-            guard member.isReplica || member.isLearner else { return lowest }
+            guard member.getsCopies else { return lowest }
             return Swift.min(lowest, member.state == .streaming ? member.matched : 0)
         }
     }

@@ -18,7 +18,7 @@ extension ShardSet {
             entry.replicas == [me] && !entry.former.contains(me) && shards[index].entry.replicas.count > 1
         leave(index, stage: nil, into: &effects)
         shards[index].entry = entry
-        found(index)
+        shards[index].trustFreshTable(me: me)
         if entry.owner == me {
             take(index, batch: batch, now: now)
             shards[index].isPartial = isPartial
@@ -32,21 +32,13 @@ extension ShardSet {
         entry.owner == me && shards[index].stage != .closed ? stateRow(index) : nil
     }
 
-    /// Marks a replica's never-used table as valid if there are no former replicas to read. That is safe: either the
-    /// shard never had a change, or W replicas of this same set have its changes.
-    private mutating func found(_ index: Int) {
-        let entry = shards[index].entry
-        guard shards[index].table.validity == .fresh, entry.former.isEmpty, entry.replicas.contains(me) else { return }
-        shards[index].table.validity = .valid
-    }
-
     /// Applies a change within the same epoch: the learners changed, or the former replicas were cleared.
     private mutating func amend(
         _ index: Int, _ entry: ShardEntry, now: Int64, into effects: inout [ShardEffect]
     ) {
         guard entry.replicas == shards[index].entry.replicas else { return }
         shards[index].entry = entry
-        found(index)
+        shards[index].trustFreshTable(me: me)
         guard shards[index].isLeading else {
             if entry.owner != me { forgetIfUnneeded(index, into: &effects) }
             return
@@ -82,10 +74,10 @@ extension ShardSet {
     /// Begins the take-over of a shard that was placed on this node.
     private mutating func take(_ index: Int, batch: UInt64, now: Int64) {
         let epoch = shards[index].epoch
-        makeDo(index)
+        shards[index].trustOnlyCopy(me: me)
         let used = max(shards[index].promised, shards[index].table.watermark.epoch)
         if settings.mutant == .countReusedAfterRestart, shards[index].table.watermark.epoch == epoch {
-            return goOn(index)
+            return reuseEpoch(index)
         }
         // The disk may have lost a promise or versions of this very epoch, so the epoch is not safe to use.
         guard shards[index].table.validity != .distrusted else { return shards[index].stage = .closed }
@@ -106,18 +98,8 @@ extension ShardSet {
         evaluate(index)
     }
 
-    /// Accepts a damaged table as valid if no other node has a copy of the shard.
-    private mutating func makeDo(_ index: Int) {
-        let entry = shards[index].entry
-        let validity = shards[index].table.validity
-        guard validity == .spoilt || validity == .distrusted, entry.replicas == [me],
-            entry.former.allSatisfy({ $0 == me })
-        else { return }
-        shards[index].table.validity = .valid
-    }
-
     /// The fault `countReusedAfterRestart`.
-    private mutating func goOn(_ index: Int) {
+    private mutating func reuseEpoch(_ index: Int) {
         shards[index].stage = .opening
         shards[index].members = members(of: shards[index].entry)
         shards[index].ownDurable = shards[index].table.watermark.count

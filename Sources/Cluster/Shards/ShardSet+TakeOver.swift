@@ -99,10 +99,7 @@ extension ShardSet {
                 continue
             }
             guard answer.epoch == shards[index].epoch, shards[index].members[member].state == .unknown else { continue }
-            shards[index].members[member].hasPromised = true
-            shards[index].members[member].watermark = answer.watermark
-            shards[index].members[member].isValid = answer.isValid
-            shards[index].members[member].state = .answered
+            shards[index].members[member].notePromise(answer)
             if shards[index].isOpen { bringInStep(index, member) } else { evaluate(index) }
         }
     }
@@ -121,25 +118,25 @@ extension ShardSet {
         var writes: [StoreWrite] = []
         for index in indices {
             shards[index].isToEvaluate = false
-            goOn(index, batch: batch, now: now, writes: &writes)
+            advanceTakeOver(index, batch: batch, now: now, writes: &writes)
         }
         if !writes.isEmpty { effects.append(.store(writes)) }
     }
 
-    private mutating func goOn(_ index: Int, batch: UInt64, now: Int64, writes: inout [StoreWrite]) {
+    private mutating func advanceTakeOver(_ index: Int, batch: UInt64, now: Int64, writes: inout [StoreWrite]) {
         switch shards[index].stage {
         case .promising:
-            guard readsNobodyElse(index) else { return }
+            guard shards[index].readsNobodyElse(mutant: settings.mutant) else { return }
         case .asking, .fetching:
             break
         default:
             return
         }
-        guard hasReadEnough(index) else {
+        guard shards[index].hasReadEnough(me: me, mutant: settings.mutant) else {
             shards[index].stage = shards[index].stage == .promising ? .promising : .asking
             return
         }
-        if let source = whoIsAhead(index) {
+        if let source = shards[index].memberAhead(mutant: settings.mutant) {
             fetch(index, from: source, now: now)
         } else {
             open(index, batch: batch, now: now, writes: &writes)
@@ -156,53 +153,6 @@ extension ShardSet {
         shards[index].acceptsLoss = true
         shards[index].isPartial = true
         evaluate(index)
-    }
-
-    private func readsNobodyElse(_ index: Int) -> Bool {
-        shards[index].table.isValid
-            && (settings.mutant == .noQuorumRead || shards[index].members.allSatisfy { $0.isLearner })
-    }
-
-    /// Whether every change that was ever committed is in one of the tables that were read.
-    private func hasReadEnough(_ index: Int) -> Bool {
-        guard settings.mutant != .noQuorumRead, !shards[index].acceptsLoss else { return true }
-        let entry = shards[index].entry
-        let mine = shards[index].table.isValid ? 1 : 0
-        let read = shards[index].members.filter { $0.hasPromised && $0.isValid }
-        let ofReplicas = mine + read.reduce(0) { $0 + ($1.isReplica ? 1 : 0) }
-        guard ofReplicas >= ShardEntry.readsNeeded(of: entry.replicas.count) else { return false }
-        guard !entry.former.isEmpty, settings.mutant != .formerNotRead else { return true }
-        let ofFormer =
-            (entry.former.contains(me) ? mine : 0) + read.reduce(0) { $0 + ($1.isFormer ? 1 : 0) }
-        return ofFormer >= ShardEntry.readsNeeded(of: entry.former.count)
-    }
-
-    /// The member with the highest watermark; nil when nobody has more than this node.
-    private func whoIsAhead(_ index: Int) -> Int? {
-        let mine = shards[index].table
-        var best: Int?
-        if settings.mutant == .lowestWatermarkWins { return lowest(index) }
-        var highest = mine.isValid ? mine.watermark : .zero
-        var isNeeded = !mine.isValid
-        for (offset, member) in shards[index].members.enumerated()
-        where member.hasPromised && member.isValid && (member.isReplica || member.isFormer) {
-            guard isNeeded || member.watermark > highest else { continue }
-            isNeeded = false
-            highest = member.watermark
-            best = offset
-        }
-        return best
-    }
-
-    /// The fault `lowestWatermarkWins`.
-    private func lowest(_ index: Int) -> Int? {
-        let read = shards[index].members.indices.filter {
-            let member = shards[index].members[$0]
-            return member.hasPromised && member.isValid && (member.isReplica || member.isFormer)
-        }
-        let best = read.min { shards[index].members[$0].watermark < shards[index].members[$1].watermark }
-        guard let best, shards[index].members[best].watermark < shards[index].table.watermark else { return nil }
-        return best
     }
 
     private mutating func fetch(_ index: Int, from member: Int, now: Int64) {
@@ -225,14 +175,7 @@ extension ShardSet {
     /// Writes the first change of the epoch. From here on this node's table is authoritative.
     private mutating func open(_ index: Int, batch: UInt64, now: Int64, writes: inout [StoreWrite]) {
         let epoch = shards[index].epoch
-        shards[index].table.base = shards[index].table.watermark
-        shards[index].table.watermark = ShardVersion(epoch: epoch, count: 1)
-        shards[index].table.validity = .valid
-        shards[index].source = nil
-        shards[index].stage = .opening
-        shards[index].ownDurable = 0
-        shards[index].committed = 0
-        shards[index].note(count: 1, batch: batch, limit: settings.uncommittedMax)
+        shards[index].openEpoch(batch: batch, uncommittedMax: settings.uncommittedMax)
         ownChanges.append(
             OwnChange(batch: batch, shard: UInt16(truncatingIfNeeded: index), epoch: epoch, count: 1))
         writes.append(stateRow(index))
@@ -248,7 +191,7 @@ extension ShardSet {
 
     /// Sends a member whose watermark is known the rows that it lacks, then streams every change to it.
     mutating func bringInStep(_ index: Int, _ member: Int) {
-        guard shards[index].members[member].isReplica || shards[index].members[member].isLearner else { return }
+        guard shards[index].members[member].getsCopies else { return }
         let held = shards[index].members[member]
         let watermark = shards[index].table.watermark
         let fits = held.isValid && !held.needsWhole
@@ -275,12 +218,8 @@ extension ShardSet {
 
     // MARK: Committed
 
-    /// Whether this node assigns versions in this epoch. Runs for every change, so it reads single fields to avoid
-    /// copying the shard.
-    func isOpen(_ index: Int, _ epoch: UInt64) -> Bool {
-        let stage = shards[index].stage
-        return (stage == .opening || stage == .active) && shards[index].entry.epoch == epoch
-    }
+    /// Whether this node assigns versions in this epoch.
+    func isOpen(_ index: Int, _ epoch: UInt64) -> Bool { shards[index].isOpen && shards[index].epoch == epoch }
 
     /// Puts a shard on the list of those whose changes may have become committed.
     mutating func lookAt(_ index: Int) {
@@ -295,8 +234,7 @@ extension ShardSet {
         toCheck = []
         for index in indices {
             shards[index].isToCheck = false
-            let stage = shards[index].stage
-            guard stage == .opening || stage == .active else { continue }
+            guard shards[index].isOpen else { continue }
             check(index, into: &effects)
             reportMembers(index)
         }
@@ -304,8 +242,7 @@ extension ShardSet {
 
     private mutating func check(_ index: Int, into effects: inout [ShardEffect]) {
         let needed = settings.mutant == .copiesOnOwnerOnly ? 1 : shards[index].entry.copiesNeeded
-        let durable = shards[index].members.durable(on: needed, own: shards[index].ownDurable)
-        shards[index].committed = max(shards[index].committed, durable)
+        shards[index].advanceCommitted(copiesNeeded: needed)
         guard shards[index].committed > 0 else { return }
         let shard = UInt16(truncatingIfNeeded: index)
         let batch = shards[index].takeCommitted()

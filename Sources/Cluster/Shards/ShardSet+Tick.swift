@@ -178,40 +178,13 @@ extension ShardSet {
                 shards[index].tombstonesSince = nil
                 continue
             }
-            let purge = purgeDue(index, now: now)
+            let purge = shards[index].purgeDue(now: now, keepMilliseconds: settings.tombstoneMilliseconds)
             guard purge > shards[index].table.purge else { continue }
             change(index, purge: purge, batch: batch, writes: &writes)
         }
         if sweepPlace < shards.count { sweepAt = now + Self.sweepPauseMilliseconds } else { sweepPlace = 0 }
         if !writes.isEmpty { effects.append(.store(writes)) }
     }
-
-    private mutating func purgeDue(_ index: Int, now: Int64) -> ShardVersion {
-        let watermark = shards[index].table.watermark
-        let passed = shards[index].members.durableOnAll(own: shards[index].ownDurable)
-        if passed > 0 { return ShardVersion(epoch: watermark.epoch, count: passed) }
-        guard let since = shards[index].tombstonesSince else {
-            shards[index].tombstonesSince = (watermark, now)
-            return .zero
-        }
-        guard now - since.time >= settings.tombstoneMilliseconds || isCheaperWhole(index, since.version) else {
-            return .zero
-        }
-        shards[index].tombstonesSince = (watermark, now)
-        return since.version
-    }
-
-    /// Whether to drop tombstones early. They are kept while a replica is away, to spare it a transfer of the whole
-    /// shard. Once they outnumber the live rows that costs more than it saves, and a producer that keeps creating and
-    /// deleting rows could fill the memory of all nodes.
-    private func isCheaperWhole(_ index: Int, _ version: ShardVersion) -> Bool {
-        let table = shards[index].table
-        return table.tombstoneCount > max(Self.tombstonesWorthKeeping, table.rows.count - table.tombstoneCount)
-            && version.epoch == shards[index].epoch && version.count <= shards[index].committed
-            && !shards[index].members.contains { $0.state == .syncing }
-    }
-
-    private static let tombstonesWorthKeeping = 64
 
     private mutating func change(_ index: Int, purge: ShardVersion, batch: UInt64, writes: inout [StoreWrite]) {
         var sections: [CopySection] = []

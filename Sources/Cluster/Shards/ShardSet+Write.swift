@@ -39,24 +39,9 @@ extension ShardSet {
         shards[index].note(count: version.count, batch: batch, limit: settings.uncommittedMax)
         let shard = UInt16(truncatingIfNeeded: index)
         ownChanges.append(OwnChange(batch: batch, shard: shard, epoch: version.epoch, count: version.count))
-        sections.append(
-            CopySection(
-                shard: shard, version: version, previous: previous, purge: purgeWithWrite(index), rows: []))
+        let purge = shards[index].purgeWithWrite(mutant: settings.mutant)
+        sections.append(CopySection(shard: shard, version: version, previous: previous, purge: purge, rows: []))
     }
-
-    /// The version up to which this change drops tombstones. Once `tombstonesKept` have accumulated, it covers those
-    /// that every replica and learner has stored.
-    private func purgeWithWrite(_ index: Int) -> ShardVersion {
-        let purge = shards[index].table.purge
-        guard shards[index].table.tombstoneCount >= Self.tombstonesKept, settings.mutant != .tombstonesDroppedEarly
-        else { return purge }
-        let passed = shards[index].members.durableOnAll(own: shards[index].ownDurable)
-        guard passed > 0 else { return purge }
-        return max(purge, ShardVersion(epoch: shards[index].table.watermark.epoch, count: passed))
-    }
-
-    /// How many tombstones accumulate before a write drops them together.
-    static let tombstonesKept = 16
 
     mutating func finish(_ section: CopySection, rows: inout [StoreWrite]) {
         let index = Int(section.shard)
@@ -176,8 +161,7 @@ extension ShardSet {
 
     /// Marks a member's watermark as unknown, so that the member is asked again.
     mutating func forget(_ index: Int, _ member: Int) {
-        shards[index].members[member].state = .unknown
-        shards[index].members[member].isReported = false
+        shards[index].members[member].forgetWatermark()
         peers[shards[index].members[member].peer].mayBeUnknown = true
     }
 
@@ -203,7 +187,7 @@ extension ShardSet {
             guard isOpen(index, copy.epoch), shards[index].refusalTurn != serial,
                 let member = shards[index].members.place(of: place)
             else { continue }
-            shards[index].members[member].matched = max(shards[index].members[member].matched, copy.count)
+            shards[index].members[member].noteDurable(upTo: copy.count)
             lookAt(index)
         }
         for refusal in refused { refusedBy(place, refusal, stream: stream, into: &effects) }

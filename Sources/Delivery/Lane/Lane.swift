@@ -108,8 +108,6 @@ struct Lane: Sendable {
     var destination: Destination { key.destination }
     var hasWaiting: Bool { important != nil || newest != nil }
 
-    // These methods are all `mutating` so that they access the lane in the table without copying it.
-
     /// Ends whatever phase the lane is in; returns whether it has work left.
     mutating func pause() -> Bool {
         phase = .idle
@@ -140,8 +138,8 @@ struct Lane: Sendable {
     /// APNs has answered.
     mutating func noteAnswer() { silences = 0 }
 
-    /// Whether this is the request that is out.
-    mutating func isFlying(_ flight: UInt64) -> Bool {
+    /// Whether this is the request that is out. It is inlined, because a call would copy the lane out of its table.
+    @inline(__always) func isFlying(_ flight: UInt64) -> Bool {
         guard self.flight == flight, case .flying = phase else { return false }
         return true
     }

@@ -1,0 +1,49 @@
+import Delivery
+
+/// When a name was last used, which decides when it is forgotten.
+struct Lifetime: Sendable {
+    /// The least time between two requests to delete a channel, in milliseconds.
+    private static let deletionIntervalMilliseconds: Int64 = 60_000
+    /// How long such a request may be under way.
+    private static let deletionUnderWayMilliseconds: Int64 = 10_000
+
+    /// The last event or registration, in milliseconds since boot; nil if that was before the name was served here.
+    private var usedHereAt: Int64?
+    /// When the coordinator was last asked to delete the name's channel, in milliseconds since boot.
+    private var deletionRequestedAt: Int64?
+    /// The last event or registration according to the stored rows, in milliseconds since 1970.
+    private var storedUseAt = Int64.min
+    /// Whether an age check is scheduled in `OwnerCore.aging`.
+    var isWatched = false
+
+    var wasUsedHere: Bool { usedHereAt != nil }
+
+    /// How long ago the name had its last event or registration, here or elsewhere.
+    func idleMilliseconds(now: Moment) -> Int64 {
+        if let usedHereAt { return max(0, now.bootMilliseconds - usedHereAt) }
+        return now.age(ofStored: storedUseAt)
+    }
+
+    /// Records an event or a registration. A scheduled event counts from when it is due.
+    mutating func noteUse(now: Moment, notBefore: Int64?) {
+        let wait = max(0, Moment.bounded(milliseconds: notBefore ?? 0) - now.wallMilliseconds)
+        usedHereAt = max(usedHereAt ?? .min, now.bootMilliseconds + wait)
+    }
+
+    /// Records a time of use that was loaded from a row.
+    mutating func noteUse(stored milliseconds: Int64) { storedUseAt = max(storedUseAt, milliseconds) }
+
+    /// Records a request to delete the name's channel. Returns false if it is too early for another one.
+    mutating func requestDeletion(now: Moment) -> Bool {
+        if let last = deletionRequestedAt, now.bootMilliseconds - last < Self.deletionIntervalMilliseconds {
+            return false
+        }
+        deletionRequestedAt = now.bootMilliseconds
+        return true
+    }
+
+    /// Whether the coordinator may be about to delete the name's channel. A new instance would be deleted with it.
+    func isBeingDeleted(now: Moment) -> Bool {
+        deletionRequestedAt.map { now.bootMilliseconds - $0 < Self.deletionUnderWayMilliseconds } ?? false
+    }
+}

@@ -1,0 +1,72 @@
+import Wire
+
+/// Which tables a new owner may rely on, and when it may open its epoch.
+extension HeldShard {
+    /// Marks a replica's never-used table as valid if there are no former replicas to read. That is safe: either the
+    /// shard never had a change, or W replicas of this same set have its changes.
+    mutating func trustFreshTable(me: NodeID) {
+        guard table.validity == .fresh, entry.former.isEmpty, entry.replicas.contains(me) else { return }
+        table.validity = .valid
+    }
+
+    /// Accepts a damaged table as valid if no other node has a copy of the shard.
+    mutating func trustOnlyCopy(me: NodeID) {
+        let validity = table.validity
+        guard validity == .spoilt || validity == .distrusted, entry.replicas == [me],
+            entry.former.allSatisfy({ $0 == me })
+        else { return }
+        table.validity = .valid
+    }
+
+    /// Whether the epoch can be opened without reading another replica.
+    func readsNobodyElse(mutant: Mutant?) -> Bool {
+        table.isValid && (mutant == .noQuorumRead || members.allSatisfy { $0.isLearner })
+    }
+
+    /// Whether every change that was ever committed is in one of the tables that were read.
+    func hasReadEnough(me: NodeID, mutant: Mutant?) -> Bool {
+        guard mutant != .noQuorumRead, !acceptsLoss else { return true }
+        let mine = table.isValid ? 1 : 0
+        let read = members.filter { $0.hasPromised && $0.isValid }
+        let ofReplicas = mine + read.reduce(0) { $0 + ($1.isReplica ? 1 : 0) }
+        guard ofReplicas >= ShardEntry.readsNeeded(of: entry.replicas.count) else { return false }
+        guard !entry.former.isEmpty, mutant != .formerNotRead else { return true }
+        let ofFormer = (entry.former.contains(me) ? mine : 0) + read.reduce(0) { $0 + ($1.isFormer ? 1 : 0) }
+        return ofFormer >= ShardEntry.readsNeeded(of: entry.former.count)
+    }
+
+    /// The member with the highest watermark; nil when nobody has more than this node.
+    func memberAhead(mutant: Mutant?) -> Int? {
+        var best: Int?
+        if mutant == .lowestWatermarkWins { return memberBehind() }
+        var highest = table.isValid ? table.watermark : .zero
+        var isNeeded = !table.isValid
+        for (offset, member) in members.enumerated() where member.isSource {
+            guard isNeeded || member.watermark > highest else { continue }
+            isNeeded = false
+            highest = member.watermark
+            best = offset
+        }
+        return best
+    }
+
+    /// The fault `lowestWatermarkWins`.
+    private func memberBehind() -> Int? {
+        let read = members.indices.filter { members[$0].isSource }
+        let best = read.min { members[$0].watermark < members[$1].watermark }
+        guard let best, members[best].watermark < table.watermark else { return nil }
+        return best
+    }
+
+    /// Makes the first change of the epoch, which has no rows.
+    mutating func openEpoch(batch: UInt64, uncommittedMax: Int) {
+        table.base = table.watermark
+        table.watermark = ShardVersion(epoch: epoch, count: 1)
+        table.validity = .valid
+        source = nil
+        stage = .opening
+        ownDurable = 0
+        committed = 0
+        note(count: 1, batch: batch, limit: uncommittedMax)
+    }
+}
