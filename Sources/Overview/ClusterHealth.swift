@@ -45,7 +45,7 @@ public struct ClusterHealth: Sendable {
         for answer in answers {
             if let document = answer.document { check(document, answer.name, among: answers) }
         }
-        nameTellers(answers)
+        attributeCounts(answers)
         checkAgreement(answers)
         checkConfigurations(answers)
         leaveOutConsequences(silent)
@@ -56,8 +56,8 @@ public struct ClusterHealth: Sendable {
     /// Classifies a node that did not answer: not a member, silent, or running but not answering this caller.
     private static func silence(of name: String, _ fault: Fault, among answers: [NodeAnswer]) -> Trouble {
         let text = "\(name) does not answer (\(fault.code.slug))"
-        let admitted = answers.compactMap { $0.document?["cluster"]?["admitted"]?.array }.filter { !$0.isEmpty }
-        if !admitted.isEmpty, !admitted.joined().contains(where: { $0.string == name }) {
+        let enrolled = answers.compactMap { $0.document?["cluster"]?["admitted"]?.array }.filter { !$0.isEmpty }
+        if !enrolled.isEmpty, !enrolled.joined().contains(where: { $0.string == name }) {
             return Trouble(.nodeAbsent, about: name, "\(name) is no member of the cluster")
         }
         let rows = answers.flatMap { $0.document?["members"]?.array ?? [] }.filter { $0["name"]?.string == name }
@@ -110,7 +110,7 @@ public struct ClusterHealth: Sendable {
     /// Adds node names to an APNs trouble that only some nodes report. Each node has its own network path and key file,
     /// so the cause is probably on those nodes.
     /// Where a trouble counts names or tokens, says whose count it is.
-    private mutating func nameTellers(_ answers: [NodeAnswer]) {
+    private mutating func attributeCounts(_ answers: [NodeAnswer]) {
         let told = answers.compactMap { answer in answer.document.map { (answer.name, Self.troubles(toldBy: $0)) } }
         for (index, trouble) in troubles.enumerated() {
             let names = told.filter { $0.1.contains { $0.code == trouble.code && $0.about == trouble.about } }.map(\.0)

@@ -13,7 +13,7 @@ enum DirectoryName {
         let file = crl_open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
         guard file >= 0 else { throw Fault(.storageUnusable, "cannot open: \(DirectoryLock.reason())", at: path) }
         defer { close(file) }
-        guard try !bears(name, file, directory) else { return }
+        guard try !containsName(name, file, directory) else { return }
         let text = Array("\(name)\n".utf8)
         // A full disk is reported when the database is opened, and the next start writes the name.
         if pwrite(file, text, text.count, 0) == text.count { fsync(file) } else { ftruncate(file, 0) }
@@ -24,11 +24,11 @@ enum DirectoryName {
         let file = crl_open(directory + "/node.name", O_RDONLY | O_CLOEXEC, 0)
         guard file >= 0 else { return }
         defer { close(file) }
-        _ = try bears(name, file, directory)
+        _ = try containsName(name, file, directory)
     }
 
     /// False when the file is empty; fails when it has another name.
-    private static func bears(_ name: String, _ file: Int32, _ directory: String) throws(Fault) -> Bool {
+    private static func containsName(_ name: String, _ file: Int32, _ directory: String) throws(Fault) -> Bool {
         let path = directory + "/node.name"
         var bytes = [UInt8](repeating: 0, count: bytesMax)
         let count = pread(file, &bytes, bytes.count, 0)

@@ -141,7 +141,7 @@ public final class Store: Sendable {
             } else if stopping {
                 return writer.finish()
             } else {
-                let rest = writer.keepHouse()
+                let rest = writer.doMaintenance()
                 poller.wait(milliseconds: rest < 0 ? Self.lookMilliseconds : min(rest, Self.lookMilliseconds)) { _ in }
                 thread.wakeup.clear()
             }

@@ -110,7 +110,7 @@ struct StoreWriter {
 
     /// Does one step of idle housekeeping if it is due. Returns the milliseconds until the next step, or -1 if there is
     /// nothing to do before the next commit.
-    mutating func keepHouse() -> Int32 {
+    mutating func doMaintenance() -> Int32 {
         if resting {
             let left = failedAt + Self.restMilliseconds - Clock.bootMilliseconds()
             guard left <= 0 else { return Int32(clamping: left) }

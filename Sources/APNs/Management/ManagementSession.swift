@@ -143,7 +143,7 @@ final class ManagementSession {
         let boot = now.bootMilliseconds
         guard phase == .open, endsAt == nil, trust.mayReplaceAt(boot) <= boot else { return }
         replace(reason, now)
-        if let address { memory.note(endpoint) { $0.disappointed(address, now: now) } }
+        if let address { memory.note(endpoint) { $0.noteNotServing(address, now: now) } }
         retire(now)
     }
 

@@ -104,7 +104,7 @@ final class Opening {
         // Prefer the fault of a peer that responded, which is more informative.
         if isHeard || trouble.code == .apnsUnreachable { trouble = fault }
         memory.note(endpoint) { book in
-            if isHeard { book.disappointed(address, now: now) } else { book.failed(address, now: now) }
+            if isHeard { book.noteNotServing(address, now: now) } else { book.failed(address, now: now) }
         }
         race?.failed(address, isHeard: isHeard)
     }

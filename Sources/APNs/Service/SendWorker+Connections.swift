@@ -68,7 +68,7 @@ extension SendWorker {
             case .ping(let id):
                 guard let link = origins[index].link(id) else { continue }
                 link.connection.ping()
-                soil(link)
+                markForFlush(link)
             case .drain: break
             case .report(.replaced(let id, let sickness, let answer)): noteReplaced(index, id, sickness, answer)
             case .report(let report): say(report, origins[index])
@@ -87,7 +87,7 @@ extension SendWorker {
         // On a connection for stuck lanes, the request is to blame rather than the address.
         guard origins[index].trust != .stuck else { return }
         if let address = origins[index].link(id)?.address {
-            resolver.memory.note(origins[index].endpoint) { $0.disappointed(address, now: now) }
+            resolver.memory.note(origins[index].endpoint) { $0.noteNotServing(address, now: now) }
         }
         let reason = sickness.text + (answer.map { " (\($0))" } ?? "")
         origins[index].lastReplaced = APNsStatistics.Replacement(
@@ -120,7 +120,7 @@ extension SendWorker {
         link.connection.ready(readable: readiness.readable, writable: readiness.writable, into: &link.events)
         if readiness.readable, link.isOpen { origins[link.origin].pool.heard(link.id, now: now) }
         note(link)
-        soil(link)
+        markForFlush(link)
     }
 
     /// The last lease check before writing. Without a lease, a connection with unsent or undelivered requests is reset:
@@ -158,7 +158,7 @@ extension SendWorker {
     }
 
     /// Marks a link for the next flush.
-    mutating func soil(_ link: Link) {
+    mutating func markForFlush(_ link: Link) {
         guard !link.isDirty else { return }
         link.isDirty = true
         dirty.append(link)
@@ -189,7 +189,7 @@ extension SendWorker {
         case .connected:
             link.isOpen = true
             isUnpublished = true
-            soil(link)
+            markForFlush(link)
             origins[at].opened(link.id, now)
             guard !origins[at].isDoubtful else { return }
             let context = origins[at].context

@@ -73,7 +73,7 @@ extension SendWorker {
         links[tag] = link
         poller.add(link.connection.descriptor, tag: tag, writable: link.waitsForWrite)
         note(link)
-        soil(link)
+        markForFlush(link)
     }
 
     /// Cancels a connection that is being opened; returns false if `id` is not being opened.

@@ -80,7 +80,7 @@ extension SendWorker {
             return
         }
         turnCount += 1
-        soil(link)
+        markForFlush(link)
     }
 
     mutating func answered(_ response: ClientResponse, _ link: Link, _ at: Int) {
@@ -149,7 +149,7 @@ extension SendWorker {
             origins[flight.outlet].figures.timeouts += 1
             guard let link = links[flight.connection] else { continue }
             link.connection.cancel(tag: tag)
-            soil(link)
+            markForFlush(link)
         }
     }
 }

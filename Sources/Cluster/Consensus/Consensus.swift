@@ -125,7 +125,7 @@ public struct Consensus: Sendable {
 
     // MARK: Inputs
 
-    /// Handles a message from an admitted node. No message can cause a trap.
+    /// Handles a message from an enrolled node. No message can cause a trap.
     public mutating func handle(
         _ message: ConsensusMessage, from: NodeID, now: Int64, into effects: inout [ConsensusEffect]
     ) {

@@ -87,7 +87,7 @@ struct ChannelCatalogue: Sendable {
 
     /// Apps were added or changed. Where a wrong bundle ID was put right, APNs may know a name's former channels again.
     mutating func use(_ new: CoreSettings) {
-        let changed = settings.appsWithOtherGround(in: new)
+        let changed = settings.appsWithOtherChecksum(in: new)
         settings = new
         for key in formers.keys {
             guard let app = entries[key]?.app, changed.contains(app) else { continue }

@@ -14,7 +14,7 @@ public struct ClusterState: Hashable, Sendable {
     /// Version of the stored form.
     static let layoutVersion: UInt8 = 2
 
-    /// Everybody who was ever admitted, removed ones among them.
+    /// Everybody who was ever enrolled, removed ones among them.
     public private(set) var members: [NodeID: AdmittedMember] = [:]
     /// The owner and replicas of each shard.
     public private(set) var placement = Placement()
@@ -66,7 +66,7 @@ public struct ClusterState: Hashable, Sendable {
         else { return }
         members[member.id] = AdmittedMember(
             number: number, generation: member.incarnation.generation, member: member)
-        changes.append(.admitted(member.id))
+        changes.append(.enrolled(member.id))
     }
 
     /// Assigns the next member number, or the lowest free one once all have been used. There are far more numbers than
@@ -209,7 +209,7 @@ public struct ClusterState: Hashable, Sendable {
 /// What an entry of the log has changed.
 public enum ClusterChange: Hashable, Sendable {
     /// A new member.
-    case admitted(NodeID)
+    case enrolled(NodeID)
     /// A member is gone for good.
     case removed(NodeID)
     /// A member's attributes changed.

@@ -2,12 +2,12 @@ public import Codes
 public import Delivery
 public import Wire
 
-/// Admits and removes members, and chooses the voters.
+/// Enrols and removes members, and chooses the voters.
 extension Coordinator {
     /// How long a lease request is remembered, in milliseconds.
     private static let askMilliseconds: Int64 = 10_000
 
-    /// Admits nodes that ask for a lease, records new generations and descriptions, and removes members that have left.
+    /// Enrols nodes that ask for a lease, records new generations and descriptions, and removes members that have left.
     mutating func reconcileMembers(
         _ situation: Situation, _ voters: VoterSet, into commands: inout [ClusterCommand]
     ) {
@@ -33,7 +33,7 @@ extension Coordinator {
         removeLeavers(situation, voters, into: &commands)
     }
 
-    /// Admits a new node. If a dead member has the same name, its disk is taken to be lost and the new node replaces
+    /// Enrols a new node. If a dead member has the same name, its disk is taken to be lost and the new node replaces
     /// it.
     private mutating func admit(
         _ member: Member, _ situation: Situation, into commands: inout [ClusterCommand]
@@ -108,7 +108,7 @@ extension Coordinator {
         return spare.first { !situation.isAlive($0) } ?? spare.first
     }
 
-    /// Whether a voter is no member any more. One that the charter names and that has not asked to be admitted yet is
+    /// Whether a voter is no member any more. One that the charter names and that has not asked to be enrolled yet is
     /// only late, unless another node has its name.
     private func isGone(_ voter: NodeID, _ situation: Situation, _ charter: Charter) -> Bool {
         if let member = situation.state.members[voter] {

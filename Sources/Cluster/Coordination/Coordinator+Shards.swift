@@ -2,7 +2,7 @@ import Wire
 
 /// Moves the placement towards the plan, one step per shard at a time.
 extension Coordinator {
-    /// Whether shards may be placed. The first placement waits until all of the charter's voters are admitted and
+    /// Whether shards may be placed. The first placement waits until all of the charter's voters are enrolled and
     /// alive.
     func canPlace(_ situation: Situation, _ charter: Charter) -> Bool {
         situation.state.placement.version > 0

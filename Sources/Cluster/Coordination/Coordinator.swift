@@ -1,7 +1,7 @@
 public import Delivery
 public import Wire
 
-/// The consensus leader's duties: admits members, grants leases and decides the placement.
+/// The consensus leader's duties: enrols members, grants leases and decides the placement.
 ///
 /// Exists on every voter and acts only while its node leads with a quorum. Every decision is recomputed periodically
 /// from the applied state, the granted leases and the members' reports, so a new leader needs nothing from the old

@@ -58,8 +58,8 @@ public struct LeaseClient: Sendable {
     /// When to give up on a silent coordinator and ask the voters in turn.
     private var patientUntil = Int64.min
 
-    /// When to ask again while being admitted, in milliseconds; doubles up to the heartbeat.
-    private var admissionPause: Int64 = 20
+    /// When to ask again while being enrolled, in milliseconds; doubles up to the heartbeat.
+    private var enrolmentPause: Int64 = 20
 
     /// When the lease ends, in milliseconds since boot; a past time when there is none.
     public private(set) var until = Int64.min
@@ -164,11 +164,11 @@ public struct LeaseClient: Sendable {
         case .leaseRefused(let request, let term, let reason):
             guard take(request, from: node) != nil, accept(term) else { return }
             follow(node, now: now)
-            // Retry soon: admission takes one log entry, and a new coordinator only needs to see a few more clocks.
-            // Back off, because a node whose name is taken is never admitted.
+            // Retry soon: enrolment takes one log entry, and a new coordinator only needs to see a few more clocks.
+            // Back off, because a node whose name is taken is never enrolled.
             if reason == .notAdmitted || reason == .tooEarly {
-                nextRequest = min(nextRequest, now + admissionPause)
-                admissionPause = min(2 * admissionPause, settings.heartbeatMilliseconds)
+                nextRequest = min(nextRequest, now + enrolmentPause)
+                enrolmentPause = min(2 * enrolmentPause, settings.heartbeatMilliseconds)
             }
             effects.append(.refused(reason))
         case .notCoordinator(let request, let other):

@@ -94,11 +94,11 @@ extension Coordinator {
     /// Marks members as draining that have been unable to serve for the grace period, if another member can take over.
     private func relieveHindered(_ abilities: inout [NodeID: Situation.Ability], _ now: Int64) {
         guard !hindered.isEmpty else { return }
-        let hasHeir = abilities.contains { node, ability in
+        let hasSuccessor = abilities.contains { node, ability in
             ability.contains([.mayAct, .takesShards]) && ability.isDisjoint(with: [.draining, .hindered])
                 && watch.isSettled(node, now: now)
         }
-        guard hasHeir else { return }
+        guard hasSuccessor else { return }
         for (node, since) in hindered where now - since >= settings.hinderedGraceMilliseconds {
             abilities[node]?.insert(.draining)
         }

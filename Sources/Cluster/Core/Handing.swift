@@ -59,7 +59,7 @@ struct Handing: Sendable {
     }
 
     /// Removes a request that was started or is obsolete.
-    mutating func unwant(_ shard: UInt16) { wanted[shard] = nil }
+    mutating func removeRequest(_ shard: UInt16) { wanted[shard] = nil }
 
     mutating func add(_ shard: UInt16, names: Int, until: Int64) {
         guard shards[shard] == nil else { return }

@@ -63,7 +63,7 @@ extension NodeCore {
         }
         guard handing.isDraining else { return }
         let hasMore = state.placement.entries.contains {
-            $0.owner == record.id && (handing.isFinal || hasHeir($0))
+            $0.owner == record.id && (handing.isFinal || hasSuccessor($0))
         }
         let hasHanded = !hasMore && handing.count == 0 && !(handing.isFinal && holdsCopies)
         if hasHanded, handing.isFinal { resign(now: now, into: &effects) }
@@ -85,14 +85,14 @@ extension NodeCore {
         guard handing.isDraining else {
             for (shard, epoch) in handing.wanted.sorted(by: { $0.key < $1.key }) {
                 guard hasRoom else { return }
-                handing.unwant(shard)
+                handing.removeRequest(shard)
                 if isMine(Progress.ShardEpoch(shard: shard, epoch: epoch)) { begin(shard, now: now) }
             }
             return
         }
         for shard in 0...Shard.registry where state.placement[shard].owner == record?.id {
             guard hasRoom else { return }
-            if !handing.contains(shard), hasHeir(state.placement[shard]) { begin(shard, now: now) }
+            if !handing.contains(shard), hasSuccessor(state.placement[shard]) { begin(shard, now: now) }
         }
     }
 
@@ -110,7 +110,7 @@ extension NodeCore {
 
     /// Whether a live replica that is not draining can take the shard. Without this check, nodes that all drain at once
     /// would pass it back and forth until they time out.
-    private func hasHeir(_ entry: ShardEntry) -> Bool {
+    private func hasSuccessor(_ entry: ShardEntry) -> Bool {
         entry.replicas.contains { node in
             guard node != record?.id, let row = membership?.row(node) else { return false }
             return row.state == .alive && !row.member.isDraining

@@ -115,7 +115,7 @@ extension NodeCore {
             for shard in shards { place(shard, before: before[shard], now: now) }
         case .channel(let key, _): showChannel(key, now: now, into: &effects)
         case .removed: noteMembers()
-        case .admitted(let node): noteAdmitted(node, now: now)
+        case .enrolled(let node): noteEnrolled(node, now: now)
         case .described, .generation: break
         }
     }
@@ -125,18 +125,18 @@ extension NodeCore {
     }
 
     /// Tells membership which nodes the log has removed. Once a lease has shown the log to be current, also gives it
-    /// the full list of admitted nodes.
+    /// the full list of enrolled nodes.
     mutating func noteMembers() {
         let removed = Set(state.members.filter(\.value.isRemoved).keys)
         membership?.setRemoved(removed)
-        guard hadLease || membership?.knowsAdmitted == true else { return }
-        membership?.setAdmitted(Set(state.members.keys).subtracting(removed))
+        guard hadLease || membership?.knowsEnrolled == true else { return }
+        membership?.setEnrolled(Set(state.members.keys).subtracting(removed))
     }
 
-    /// Introduces a newly admitted node to membership, which has ignored gossip about it so far.
-    private mutating func noteAdmitted(_ node: NodeID, now: Moment) {
+    /// Introduces a newly enrolled node to membership, which has ignored gossip about it so far.
+    private mutating func noteEnrolled(_ node: NodeID, now: Moment) {
         noteMembers()
-        guard membership?.knowsAdmitted == true, let charter, let member = state.members[node]?.member else { return }
+        guard membership?.knowsEnrolled == true, let charter, let member = state.members[node]?.member else { return }
         membership?.meet(member, cluster: charter.cluster, now: clock.uncorrected(now), into: &membershipEffects)
     }
 

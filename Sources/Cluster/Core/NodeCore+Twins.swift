@@ -9,7 +9,7 @@ extension NodeCore {
     /// Extra processes that use the name of a running member.
     public var twins: [Twin] { membership?.provenTwins ?? [] }
 
-    /// Why peers refuse to admit this node; nil if it is admitted or was not refused recently.
+    /// Why peers refuse to accept this node; nil if it is accepted or was not refused recently.
     public func refusal(now: Moment) -> (reason: RefusalReason, detail: String)? {
         guard let refusal, !takesPart || charter == nil || isShutOut(now: now),
             now.bootMilliseconds - refusal.bootMilliseconds < Self.refusalMilliseconds
@@ -22,7 +22,7 @@ extension NodeCore {
     private var hasHeardOfLaterRun: Bool { laterRun > 0 }
     private func isShutOut(now: Moment) -> Bool { !maySend(now: now) }
 
-    /// Records a peer's refusal to admit this node.
+    /// Records a peer's refusal to accept this node.
     ///
     /// If another process is running as this node and the directory check is not done, this directory is an outdated
     /// copy. That is stored, so that later starts distrust it too. The node keeps asking to join, so peers see it

@@ -87,7 +87,7 @@ public struct NodeCore: ~Copyable, Sendable {
     var laterRun: UInt64 = 0
     /// The batch that stores `laterRun`.
     var laterRunBatch: UInt64 = 0
-    /// Why and when a peer last refused to admit this node.
+    /// Why and when a peer last refused to accept this node.
     var refusal: (reason: RefusalReason, detail: String, bootMilliseconds: Int64)?
     var knownCoordinator: NodeID?
 

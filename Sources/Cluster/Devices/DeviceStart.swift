@@ -45,7 +45,7 @@ public enum StartState: UInt8, Hashable, Sendable {
     /// Whether the app's update token is still awaited.
     var awaitsToken: Bool { self == .pending || self == .unknown }
     /// Whether the start certainly created no activity on the device.
-    var isVain: Bool { self == .refused || self == .limited || self == .tokenless }
+    var hasFailed: Bool { self == .refused || self == .limited || self == .tokenless }
 }
 
 /// The start of one instance of an activity on one device: there is never a second.

@@ -128,7 +128,7 @@ struct DeviceTable: Sendable {
         }
     }
 
-    mutating func acquit(_ destination: Destination) { change(destination) { ($0.fault, $0.refusal) = (nil, nil) } }
+    mutating func clearFault(_ destination: Destination) { change(destination) { ($0.fault, $0.refusal) = (nil, nil) } }
 
     /// Renews the token's registration time and clears any dispute.
     mutating func renew(_ destination: Destination, atMilliseconds now: Int64) -> DeviceToken? {

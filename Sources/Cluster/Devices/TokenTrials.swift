@@ -56,7 +56,7 @@ struct TokenTrials: Sendable {
     // MARK: Refused tokens
 
     /// Queues a token that may well be valid. The first scouts are sent after `wait`.
-    mutating func hope(for destination: Destination, after wait: Int64, now: Int64, until end: Int64 = .max) {
+    mutating func retrySoon(_ destination: Destination, after wait: Int64, now: Int64, until end: Int64 = .max) {
         if hopeful.isEmpty {
             // Where scouts have just been refused, the pause goes on growing.
             if now >= nextAt { (failures, batch) = (0, Self.scouts) }
@@ -182,7 +182,7 @@ struct TokenTrials: Sendable {
                 doubted.append(entry.destination)
                 continue
             }
-            hope(for: entry.destination, after: Self.pauses.lowerBound, now: now, until: now + Self.deadMilliseconds)
+            retrySoon(entry.destination, after: Self.pauses.lowerBound, now: now, until: now + Self.deadMilliseconds)
         }
         return isNews
     }
@@ -195,7 +195,7 @@ struct TokenTrials: Sendable {
                 doubted.append(destination)
                 continue
             }
-            hope(for: destination, after: Self.pauses.lowerBound, now: now, until: now + Self.deadMilliseconds)
+            retrySoon(destination, after: Self.pauses.lowerBound, now: now, until: now + Self.deadMilliseconds)
         }
     }
 

@@ -28,7 +28,7 @@ extension Membership {
             if reason == .running || reason == .nameTaken { calledTwinAt = now.bootMilliseconds }
             noteRefusal(reason, by: header.sender, detail, now: now, into: &effects)
         default:
-            guard admits(header, into: &effects) else { return }
+            guard allows(header, into: &effects) else { return }
             bind(to: header.cluster)
             takeFromMember(message, header, now: now, into: &effects)
         }
@@ -49,7 +49,7 @@ extension Membership {
     }
 
     /// Whether to process a message other than a join or a refusal.
-    private mutating func admits(_ header: MeshHeader, into effects: inout [MembershipEffect]) -> Bool {
+    private mutating func allows(_ header: MeshHeader, into effects: inout [MembershipEffect]) -> Bool {
         guard header.target == me.id else {
             counters.misaddressed += 1
             return false

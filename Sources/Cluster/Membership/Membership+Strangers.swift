@@ -1,24 +1,24 @@
 public import Delivery
 public import Wire
 
-/// Handles strangers: nodes that the coordinator's log has not admitted. A stranger enters the table only by announcing
+/// Handles strangers: nodes that the coordinator's log has not enrolled. A stranger enters the table only by announcing
 /// itself, over a connection with its own certificate. Otherwise gossip could fill the table with nodes that do not
 /// exist.
 extension Membership {
-    /// Sets the members that the log has admitted. Call it only once this run has caught up, since a stale log may lack
+    /// Sets the members that the log has enrolled. Call it only once this run has caught up, since a stale log may lack
     /// current members. Until then gossip about any node is accepted.
-    public mutating func setAdmitted(_ nodes: Set<NodeID>) {
-        guard nodes != admitted else { return }
-        let wasCredulous = admitted == nil
-        admitted = nodes
-        if wasCredulous { forgetStrangers { $0.isPresent && !$0.isOnlyTalkedAbout } }
+    public mutating func setEnrolled(_ nodes: Set<NodeID>) {
+        guard nodes != enrolled else { return }
+        let acceptedAllGossip = enrolled == nil
+        enrolled = nodes
+        if acceptedAllGossip { forgetStrangers { $0.isPresent && !$0.isOnlyTalkedAbout } }
         recount()
     }
 
-    /// Whether `setAdmitted` has been called.
-    public var knowsAdmitted: Bool { admitted != nil }
+    /// Whether `setEnrolled` has been called.
+    public var knowsEnrolled: Bool { enrolled != nil }
 
-    /// Records a node as alive that has described itself to the coordinator, or that the log has just admitted.
+    /// Records a node as alive that has described itself to the coordinator, or that the log has just enrolled.
     public mutating func meet(
         _ member: Member, cluster: NodeID, now: Moment, into effects: inout [MembershipEffect]
     ) {
@@ -28,13 +28,13 @@ extension Membership {
     }
 
     /// Whether a report from `teller` is enough to add `node` to the table.
-    func mayCome(_ node: NodeID, by teller: NodeID) -> Bool { teller == node || admitted?.contains(node) ?? true }
+    func mayCome(_ node: NodeID, by teller: NodeID) -> Bool { teller == node || enrolled?.contains(node) ?? true }
 
-    /// Drops dead strangers, which announce themselves again if they are alive. Admitted members are probed for ever.
+    /// Drops dead strangers, which announce themselves again if they are alive. Enrolled members are probed for ever.
     mutating func forgetDeadStrangers() { forgetStrangers(except: \.isPresent) }
 
     private mutating func forgetStrangers(except isKept: (Peer) -> Bool) {
-        guard let admitted else { return }
-        table.removeAll { !admitted.contains($0.id) && !isKept($0) }
+        guard let enrolled else { return }
+        table.removeAll { !enrolled.contains($0.id) && !isKept($0) }
     }
 }

@@ -27,8 +27,8 @@ public struct Membership: Sendable {
     /// The first cluster that contacted this node while it had no charter. Other clusters are ignored.
     var bound = NodeID.none
     var removed: Set<NodeID> = []
-    /// The members that the coordinator's log has admitted; nil until they are known.
-    var admitted: Set<NodeID>?
+    /// The members that the coordinator's log has enrolled; nil until they are known.
+    var enrolled: Set<NodeID>?
     /// Removed members, the latest last. Their addresses are kept to tell them of their removal.
     var gone: [Member] = []
     var stateIndex: UInt64 = 0

@@ -38,7 +38,7 @@ public struct MembershipCounters: Hashable, Sendable {
     public var unknownSenders: UInt64 = 0
     /// Updates that no honest member can have made.
     public var malformed: UInt64 = 0
-    /// Third-party reports that were ignored because the log has not admitted the node.
+    /// Third-party reports that were ignored because the log has not enrolled the node.
     public var hearsay: UInt64 = 0
     /// Rows and relays for which there was no room.
     public var overflow: UInt64 = 0

@@ -28,7 +28,7 @@ extension OwnerCore {
         rightsSince = now.bootMilliseconds
         let held = withheld.keys.sorted()
         withheld = [:]
-        for slot in held { ask(slot, now: now) }
+        for slot in held { requestRelease(slot, now: now) }
     }
 
     private func mayUse(_ slot: Int, _ producer: [UInt8]) -> Bool {
@@ -105,7 +105,7 @@ extension OwnerCore {
     /// Whether the token follows a name that another producer may use and the caller may not. Each activity on a phone
     /// has its own token, so a token never needs to change producers. Without this check, any caller that learned a
     /// token could take the phone over.
-    func isAnothers(_ destination: Destination, for producer: [UInt8]) -> Bool {
+    func belongsToOtherProducer(_ destination: Destination, for producer: [UInt8]) -> Bool {
         let held = quarantined[destination]
         guard rights != nil, let slot = tokens[destination]?.slot ?? held?.slot, slots[slot].isUsed,
             !mayUse(slot, producer)
@@ -116,7 +116,7 @@ extension OwnerCore {
 
     /// Whether the token belongs to a user whose devices the caller may not manage. A phone can change users, but only
     /// a caller that could unregister its token may move it.
-    func isAnotherUsers(_ input: DeviceTokenInput) -> Bool {
+    func belongsToOtherUser(_ input: DeviceTokenInput) -> Bool {
         guard let rights, !input.producer.isEmpty, let holder = deviceTable.owner(of: input.destination),
             holder.user != input.name.user
         else { return false }

@@ -18,7 +18,7 @@ public struct CoreSettings: Hashable, Sendable {
     public var startsPerActivityMax = 10_000
     /// Most dismissals recorded on one producer's names for devices with neither a token nor a start; further ones are
     /// dropped.
-    public var strangeDismissalsMax = 1_000
+    public var unknownDeviceDismissalsMax = 1_000
     /// Most answers waiting for the disk; further events are refused as overloaded.
     public var pendingRepliesMax = 65_536
     /// Most waiting answers of one shard, so that a shard without quorum leaves room for the others.
@@ -58,9 +58,9 @@ public struct CoreSettings: Hashable, Sendable {
     public var channelRetryMilliseconds: ClosedRange<Int64> = 1_000...60_000
     /// At a take-over, records sent within this many milliseconds are sent again.
     public var reassertMilliseconds: Int64 = 60_000
-    /// A checksum (see `ground`) of each app's settings that decide whether APNs accepts a token. Tokens that were
+    /// A checksum (see `appChecksum`) of each app's settings that decide whether APNs accepts a token. Tokens that were
     /// refused under other settings are tried again.
-    public var grounds: [UInt16: UInt32] = [:]
+    public var appChecksums: [UInt16: UInt32] = [:]
     /// Whether `stage` effects are wanted.
     public var traces = false
     /// A fault that the simulation has switched on; nil everywhere else.
@@ -70,7 +70,7 @@ public struct CoreSettings: Hashable, Sendable {
     public init(apps: [String]) { self.apps = apps }
 
     /// A checksum of settings, which almost certainly changes when one of them does.
-    public static func ground(_ settings: [String]) -> UInt32 {
+    public static func appChecksum(_ settings: [String]) -> UInt32 {
         Checksum.crc32c(Array(settings.joined(separator: "\n").utf8))
     }
 }

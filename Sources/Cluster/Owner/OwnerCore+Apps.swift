@@ -8,12 +8,12 @@ extension OwnerCore {
     /// Takes what `new` says of apps. The apps known so far must come first in it, in their order.
     mutating func useApps(of new: CoreSettings, now: Moment) {
         precondition(new.apps.starts(with: settings.apps), "apps keep their numbers")
-        let changed = settings.appsWithOtherGround(in: new)
+        let changed = settings.appsWithOtherChecksum(in: new)
         for number in settings.apps.count..<new.apps.count {
             appIndex[new.apps[number]] = UInt16(truncatingIfNeeded: number)
         }
         settings.apps = new.apps
-        settings.grounds = new.grounds
+        settings.appChecksums = new.appChecksums
         settings.exclusiveApps = new.exclusiveApps
         settings.endedChannelMilliseconds = new.endedChannelMilliseconds
         retryQuarantined(of: changed, now: now)
@@ -69,7 +69,7 @@ extension OwnerCore {
 
 extension CoreSettings {
     /// The apps whose tokens and channels APNs may judge differently under `new`.
-    func appsWithOtherGround(in new: CoreSettings) -> Set<UInt16> {
-        Set(grounds.keys.filter { grounds[$0] != new.grounds[$0] })
+    func appsWithOtherChecksum(in new: CoreSettings) -> Set<UInt16> {
+        Set(appChecksums.keys.filter { appChecksums[$0] != new.appChecksums[$0] })
     }
 }

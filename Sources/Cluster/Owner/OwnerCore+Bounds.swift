@@ -14,30 +14,30 @@ extension OwnerCore {
     }
 
     /// A stamp more than this many seconds ahead comes from wrong clocks or from a node that sent false data.
-    private static let leapSeconds: Int64 = 3_600
+    private static let futureSeconds: Int64 = 3_600
     /// Most such names that are remembered: an operator needs to know that it is many, not how many.
-    private static let leaptMax = 1_000
+    private static let futureStampedMax = 1_000
 
-    private func hasLeapt(_ slot: Int, now: Moment) -> Bool {
-        slot < slots.count && slots[slot].isUsed && slots[slot].lastStamp > now.wallSeconds + Self.leapSeconds
+    private func hasFutureStamp(_ slot: Int, now: Moment) -> Bool {
+        slot < slots.count && slots[slot].isUsed && slots[slot].lastStamp > now.wallSeconds + Self.futureSeconds
     }
 
     /// Records adopted names whose stamps are far in the future. The stamps stay in force, because devices may have
     /// received them and would drop any lower one.
-    mutating func noteLeaps(_ adoptions: [Adoption], now: Moment) {
-        var found: Set<Int> = leapt.filter { hasLeapt($0, now: now) }
+    mutating func noteFutureStamps(_ adoptions: [Adoption], now: Moment) {
+        var found: Set<Int> = futureStamped.filter { hasFutureStamp($0, now: now) }
         for adoption in adoptions where owns(adoption.shard) {
-            for slot in shards[Int(adoption.shard)].slots where found.count < Self.leaptMax {
-                if hasLeapt(Int(slot), now: now) { found.insert(Int(slot)) }
+            for slot in shards[Int(adoption.shard)].slots where found.count < Self.futureStampedMax {
+                if hasFutureStamp(Int(slot), now: now) { found.insert(Int(slot)) }
             }
         }
-        leapt = found
+        futureStamped = found
     }
 
     /// How many adopted names still have stamps far in the future, with one example and its lead; nil if there are
     /// none.
     public func stampsAhead(now: Moment) -> (names: Int, first: String, seconds: Int64)? {
-        let found: Set<Int> = leapt.filter { hasLeapt($0, now: now) }
+        let found: Set<Int> = futureStamped.filter { hasFutureStamp($0, now: now) }
         guard let slot = found.min() else { return nil }
         return (found.count, slots[slot].key.name, slots[slot].lastStamp - now.wallSeconds)
     }

@@ -10,7 +10,7 @@ extension OwnerCore {
         }
         guard !storeIsFailing else { return refuseNotStored(input.origin, into: &effects) }
         guard owns(Shard.registry) else { return refuseMoved(input.origin, into: &effects) }
-        guard !isAnotherUsers(input) else {
+        guard !belongsToOtherUser(input) else {
             let detail = "the token belongs to a user of another producer"
             return refuse(input.origin, .notAllowed, detail, at: "token", into: &effects)
         }
@@ -114,7 +114,7 @@ extension OwnerCore {
         else { return }
         if token.fault != nil { startTrials[destination.app]?.answered(isTaken: true, now: now.bootMilliseconds) }
         startTrials[destination.app]?.trust(destination)
-        deviceTable.acquit(destination)
+        deviceTable.clearFault(destination)
         guard owns(Shard.registry) else { return effects.append(.deviceTokenUsed(destination)) }
         guard let name = deviceTable.owner(of: destination),
             let renewed = deviceTable.renew(destination, atMilliseconds: now.wallMilliseconds)
@@ -238,7 +238,8 @@ extension OwnerCore {
     }
 
     /// Removes a device token a minute after APNs reported it dead, unless the report is in doubt.
-    mutating func bury(ofDevice destination: Destination, now: Moment, into effects: inout [CoreEffect]) {
+    mutating func removeIfStillDead(deviceToken destination: Destination, now: Moment, into effects: inout [CoreEffect])
+    {
         guard let token = deviceTable.token(destination), token.fault == .dead, token.refusal?.isDoubted != true,
             token.refusal.map({ now.bootMilliseconds - $0.triedAt >= TokenTrials.lookMilliseconds }) ?? true
         else { return }

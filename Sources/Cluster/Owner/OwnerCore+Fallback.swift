@@ -18,7 +18,7 @@ extension OwnerCore {
             ticket: ticket, sequence: record.version.sequence, stampSeconds: record.stampSeconds, event: .start,
             important: true, quiet: false, priority: record.priority, expirationSeconds: expiration(of: record, slot),
             expiresAtMilliseconds: record.expiresAtMilliseconds, payload: payload.bytes, layout: payload.layout)
-        item.warrantor = warrantor(of: token.destination)
+        item.registrant = registrant(of: token.destination)
         // No newer event will replace a fallback, so it needs an expiry to end its lane's retries.
         if item.expiresAtMilliseconds == nil {
             item.expiresAtMilliseconds = (record.stampSeconds + settings.storedSeconds) * 1000

@@ -53,7 +53,7 @@ extension OwnerCore {
             let slot = first.slot
             guard slots[slot].holdsName(firstTicket: first.ticket) else { continue }
             let isOver = keepMilliseconds(slot).map { slots[slot].lifetime.idleMilliseconds(now: now) >= $0 } ?? false
-            if isOver, hasLeft(slot) {
+            if isOver, hasReleasedAll(slot) {
                 guard isKnownChannel(slot) else {
                     forget(slot, into: &effects)
                     continue
@@ -65,7 +65,7 @@ extension OwnerCore {
     }
 
     /// Whether all of the name's records have been released.
-    private func hasLeft(_ slot: Int) -> Bool {
+    private func hasReleasedAll(_ slot: Int) -> Bool {
         !slots[slot].newestWaits && importants[slot]?.isHanded != false
     }
 
@@ -103,7 +103,7 @@ extension OwnerCore {
         let groups = slots[slot].followers.groups
         vacate(slot)
         slots[slot].followers.groups = groups
-        leave(rest, into: &effects)
+        scheduleDeletion(rest, into: &effects)
     }
 
     /// A forgotten name's stamp is not kept if it is more than this many seconds ahead of the clock. Forgetting a name
@@ -121,6 +121,6 @@ extension OwnerCore {
         guard starts[slot] != nil else { return }
         var rest = Remains(name: Array(slots[slot].key.nameBytes), shard: slots[slot].shard)
         rest.starts = takeStarts(slot)
-        leave(rest, into: &effects)
+        scheduleDeletion(rest, into: &effects)
     }
 }

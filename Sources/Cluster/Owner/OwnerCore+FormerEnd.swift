@@ -37,7 +37,7 @@ extension OwnerCore {
 
     /// Settles an end beside the newest that was never offered and that no token waits for. No lane will report on it,
     /// so it would otherwise keep its place and block further instances for ever.
-    mutating func settleForsakenEnd(_ slot: Int, into effects: inout [CoreEffect]) {
+    mutating func settleUnofferedEnd(_ slot: Int, into effects: inout [CoreEffect]) {
         guard !importants.isEmpty, let place = importants[slot], place.isHanded, slots[slot].isFormerEnd(place.record),
             catchUps[slot]?.wantsImportant != true, !hasTokensBehind(slot, place.record.instance),
             let active = slots[slot].active.index(ofUnoffered: place.record.version.sequence)

@@ -78,13 +78,13 @@ extension OwnerCore {
         var known: Set<Int> = []
         while found.count < count, let first = unsent.first, first.milliseconds < limit {
             unsent.removeFirst()
-            if holds(first, now), known.insert(first.slot).inserted { found.append(first) }
+            if confirmUnsent(first, now), known.insert(first.slot).inserted { found.append(first) }
         }
         for entry in found { unsent.append(entry) }
         return found
     }
 
-    private mutating func holds(_ entry: TimeLine.Entry, _ now: Moment) -> Bool {
+    private mutating func confirmUnsent(_ entry: TimeLine.Entry, _ now: Moment) -> Bool {
         let slot = entry.slot
         guard slots[slot].isUnsent(since: entry.milliseconds) else { return false }
         guard slots[slot].record?.isExpired(atMilliseconds: now.wallMilliseconds) != true else {

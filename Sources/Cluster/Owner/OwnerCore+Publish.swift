@@ -164,15 +164,15 @@ extension OwnerCore {
 
     /// The refusal for a producer that has reached its limit of names on this node; nil below the limit.
     func refusalToBegin(_ producer: [UInt8], _ most: Int) -> Fault? {
-        guard hasReached(most, namesBegun[producer]) else { return nil }
+        guard hasReached(most, namesByProducer[producer]) else { return nil }
         return Fault(.producerLimit, "it has begun \(most) names that are kept here", at: "names")
     }
 
     /// Records the producer that created the name, unless one is recorded already.
     mutating func noteCreator(_ slot: Int, _ producer: [UInt8]) {
         guard slots[slot].setCreator(producer) else { return }
-        namesBegun.add(producer)
-        dismissalsNoted.add(producer, starts[slot]?.dismissals ?? 0)
+        namesByProducer.add(producer)
+        dismissalsByProducer.add(producer, starts[slot]?.dismissals ?? 0)
     }
 
     /// Allocates a slot for a new name; nil when the node is full or does not own the name's shard.
@@ -209,7 +209,7 @@ extension OwnerCore {
         tokenless.remove(slot)
         withheld[slot] = nil
         index[slots[slot].key] = nil
-        namesBegun.remove(slots[slot].creator)
+        namesByProducer.remove(slots[slot].creator)
         slots[slot].vacate()
     }
 
@@ -233,13 +233,13 @@ extension OwnerCore {
         let place = Int(slots[slot].shard)
         if isNext { slots[slot].closeInstance(nextTicket: makeTicket(slot: slot), now: now) }
         let version = slots[slot].accept(event, instance: instance, epoch: shards[place].epoch, stamp: stamp, now: now)
-        if isNext { settleForsakenEnd(slot, into: &effects) }
+        if isNext { settleUnofferedEnd(slot, into: &effects) }
         let droppedOldest = slots[slot].track(event, sequence: version.sequence)
         if droppedOldest { counters.followingDropped += 1 }
         touchRecord(slot)
         noteUse(slot, now: now, notBefore: event.notBeforeMilliseconds)
         noteUnsent(slot, since: now.bootMilliseconds)
-        ask(slot, now: now)
+        requestRelease(slot, now: now)
         if settings.traces {
             let stage = TraceStage.replicated(copies: shards[place].copies)
             afterWrites(slots[slot].shard, .stage(eventID: event.eventID, stage), into: &effects)
@@ -267,7 +267,7 @@ extension OwnerCore {
         let stands = waits && !hasWaited && newest.event == .update
         // A start must reach the devices before the updates that follow it, unless the end comes first.
         let isCancelledStart = newest.event == .start && next.event == .end && !handed
-        if stands || newest.keepsPlace && !isCancelledStart && !(handed && isNobodys(slot)) {
+        if stands || newest.keepsPlace && !isCancelledStart && !(handed && wasReleasedToNobody(slot)) {
             let old = slots[slot].record!
             // Only a new instance can follow an end, so an end scheduled for later is kept and sent early.
             if !old.isExpired(atMilliseconds: now.wallMilliseconds), !hasWaited || old.event == .end,
@@ -294,7 +294,7 @@ extension OwnerCore {
 
     /// Whether the newest record was released without followers, so that no lane will report on it. Tokens registered
     /// since need only the latest state, unless this record is the end of their instance.
-    private func isNobodys(_ slot: Int) -> Bool {
+    private func wasReleasedToNobody(_ slot: Int) -> Bool {
         guard let record = slots[slot].record, slots[slot].isUnoffered(record) else { return false }
         guard record.event == .end else { return catchUps[slot]?.newest.isForAll != true }
         return catchUps[slot] == nil && slots[slot].destinations(of: record).isEmpty

@@ -34,7 +34,7 @@ extension OwnerCore {
             removeToken(destination, into: &effects)
             return nil
         }
-        var doubt = TokenDoubt(fault: fault, ground: ground(destination), sinceMilliseconds: now.wallMilliseconds)
+        var doubt = TokenDoubt(fault: fault, ground: appChecksum(destination), sinceMilliseconds: now.wallMilliseconds)
         doubt.wasServed = entry.wasServed
         if let former = entry.doubt {
             _ = trials[destination.app]?.tried(isTaken: false, now: now.bootMilliseconds)
@@ -56,14 +56,14 @@ extension OwnerCore {
         quarantined[destination] = held
         if !row.device.isEmpty { quarantinedOwners[held.owner, default: []].append(destination) }
         if doubt.fault == .dead { deadKept[destination.app, default: 0] += 1 }
-        tokensBrought.add(row.producer)
+        tokensByProducer.add(row.producer)
         quarantinedBySlot[slot, default: []].append(destination)
     }
 
     /// Removes a token from the quarantine in memory. Its rows and `quarantinedBySlot` are left to the caller.
     @discardableResult mutating func letGo(ofQuarantined destination: Destination) -> QuarantinedToken? {
         guard let token = quarantined.removeValue(forKey: destination) else { return nil }
-        tokensBrought.remove(token.row.producer)
+        tokensByProducer.remove(token.row.producer)
         if !token.row.device.isEmpty {
             quarantinedOwners[token.owner]?.removeAll { $0 == destination }
             if quarantinedOwners[token.owner]?.isEmpty == true { quarantinedOwners[token.owner] = nil }
@@ -97,7 +97,7 @@ extension OwnerCore {
     // MARK: Trials
 
     /// A checksum of the app's settings that decide whether APNs accepts a token.
-    private func ground(_ destination: Destination) -> UInt32 { settings.grounds[destination.app] ?? 0 }
+    private func appChecksum(_ destination: Destination) -> UInt32 { settings.appChecksums[destination.app] ?? 0 }
 
     /// How often a token that APNs had served is tried with growing pauses of ten seconds and more before it has to
     /// wait like any other: APNs may be wrong for a while.
@@ -109,11 +109,11 @@ extension OwnerCore {
         let pause = TokenTrials.pauses.lowerBound
         if doubt.fault == .dead {
             let end = boot + max(0, TokenTrials.deadMilliseconds - age)
-            trials[destination.app, default: TokenTrials()].hope(for: destination, after: pause, now: boot, until: end)
-        } else if doubt.ground != ground(destination) {
-            trials[destination.app, default: TokenTrials()].hope(for: destination, after: 1_000, now: boot)
+            trials[destination.app, default: TokenTrials()].retrySoon(destination, after: pause, now: boot, until: end)
+        } else if doubt.ground != appChecksum(destination) {
+            trials[destination.app, default: TokenTrials()].retrySoon(destination, after: 1_000, now: boot)
         } else if doubt.wasServed, doubt.tries < Self.servedTries {
-            trials[destination.app, default: TokenTrials()].hope(for: destination, after: pause, now: boot)
+            trials[destination.app, default: TokenTrials()].retrySoon(destination, after: pause, now: boot)
         } else {
             trials[destination.app, default: TokenTrials()].wait(
                 for: destination, tries: Int(doubt.tries), age: age, now: boot)
@@ -126,7 +126,7 @@ extension OwnerCore {
         for (_, destinations) in quarantinedBySlot.sorted(by: { $0.key < $1.key }) {
             for destination in destinations where apps.contains(destination.app) {
                 guard let doubt = quarantined[destination]?.doubt, doubt.fault != .dead else { continue }
-                if doubt.ground != ground(destination) { wait(for: destination, doubt, now: now) }
+                if doubt.ground != appChecksum(destination) { wait(for: destination, doubt, now: now) }
             }
         }
     }
@@ -139,7 +139,7 @@ extension OwnerCore {
         let doubt =
             known
             ?? TokenDoubt(
-                fault: row.fault ?? .wrongEnvironment, ground: ~ground(destination),
+                fault: row.fault ?? .wrongEnvironment, ground: ~appChecksum(destination),
                 sinceMilliseconds: row.registeredAtMilliseconds)
         var row = row
         row.fault = doubt.fault
@@ -158,7 +158,7 @@ extension OwnerCore {
             for destination in trials[app]!.takeDoubted() { doubt(ofDevice: destination, now: now, into: &effects) }
             for destination in trials[app]!.takeDead(now: now.bootMilliseconds) {
                 if quarantined[destination]?.doubt.fault == .dead { removeQuarantined(destination) }
-                bury(ofDevice: destination, now: now, into: &effects)
+                removeIfStillDead(deviceToken: destination, now: now, into: &effects)
             }
             var due = trials[app]!
             let chosen = due.takeDue(now: now.bootMilliseconds) { quarantined[$0] != nil }
@@ -211,7 +211,7 @@ extension OwnerCore {
 
     /// Handles an update token that APNs reports dead. If its phone may still show the activity, the token is kept for
     /// a minute: when most others die too, an APNs fault is likelier than thousands of users deleting the app.
-    mutating func bury(_ destination: Destination, now: Moment, into effects: inout [CoreEffect]) {
+    mutating func handleDeadToken(_ destination: Destination, now: Moment, into effects: inout [CoreEffect]) {
         guard let entry = tokens[destination] else { return }
         let record = slots[entry.slot].record
         // Keep the token even if the record is an end: a phone that misses the end shows the activity for hours.

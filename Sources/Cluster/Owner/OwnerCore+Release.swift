@@ -9,7 +9,7 @@ extension OwnerCore {
     private static let devicesPauseMilliseconds: Int64 = 100
 
     /// Requests a release from Admit, or withdraws the request if the name has nothing to send.
-    mutating func ask(_ slot: Int, now: Moment) {
+    mutating func requestRelease(_ slot: Int, now: Moment) {
         // Called for every event: reads single fields and copies no record.
         guard slots[slot].isUsed else { return }
         let importantWaits = !importants.isEmpty && importants[slot]?.isHanded == false
@@ -65,7 +65,7 @@ extension OwnerCore {
         counters.released += 1
         dropExpired(slot, now: now, into: &effects)
         guard !waitsForDevices(slot, now), !withhold(slot, now: now, into: &effects) else {
-            return ask(slot, now: now)
+            return requestRelease(slot, now: now)
         }
         if let place = importants[slot], !place.isHanded {
             releaseImportant(slot, place, now: now, into: &effects)
@@ -79,7 +79,7 @@ extension OwnerCore {
                 releaseNewest(slot, now: now, into: &effects)
             }
         }
-        ask(slot, now: now)
+        requestRelease(slot, now: now)
     }
 
     /// Whether the next record is a start that must wait for the device registry, or for scouts to show whether APNs
@@ -195,30 +195,30 @@ extension OwnerCore {
             // The item carries the mark, because an effect of its own would take a place in the gate.
             item.traceMark = RecentEvents.mark(record.eventID)
         }
-        for group in byWarrantor(destinations) {
-            item.warrantor = group.warrantor
+        for group in byRegistrant(destinations) {
+            item.registrant = group.registrant
             after(slots[slot].shard, batch, .offer(item, group.destinations), into: &effects)
             item.traceMark = 0
         }
     }
 
-    /// Groups destinations by warrantor: the producer that registered a token that is not yet proven. Bad tokens then
+    /// Groups destinations by registrant: the producer that registered a token that is not yet proven. Bad tokens then
     /// affect only that producer, not other publishers of the name or phones that were served before.
-    private func byWarrantor(_ destinations: [Destination]) -> [(warrantor: UInt32, destinations: [Destination])] {
+    private func byRegistrant(_ destinations: [Destination]) -> [(registrant: UInt32, destinations: [Destination])] {
         guard destinations.first?.kind != .channel else { return [(0, destinations)] }
-        var groups: [(warrantor: UInt32, destinations: [Destination])] = []
+        var groups: [(registrant: UInt32, destinations: [Destination])] = []
         for destination in destinations {
-            let warrantor = warrantor(of: destination)
-            if let at = groups.firstIndex(where: { $0.warrantor == warrantor }) {
+            let registrant = registrant(of: destination)
+            if let at = groups.firstIndex(where: { $0.registrant == registrant }) {
                 groups[at].destinations.append(destination)
             } else {
-                groups.append((warrantor, [destination]))
+                groups.append((registrant, [destination]))
             }
         }
         return groups
     }
 
-    func warrantor(of destination: Destination) -> UInt32 {
+    func registrant(of destination: Destination) -> UInt32 {
         if let entry = tokens[destination] { return entry.wasServed ? 0 : StartTime.number(of: entry.producer) }
         return deviceTable.token(destination)?.warrantor ?? StartTime.number(of: [])
     }
@@ -325,7 +325,7 @@ extension OwnerCore {
         // Even if the newest record is unsent, one between it and the important record may have been sent. A start is
         // exempt: it goes to push-to-start tokens and cannot overwrite a newer state.
         let newestIsOut =
-            slots[slot].outBorn > place.record.born && !catchUp.newest.isForAll && !isApart(slot)
+            slots[slot].lastHandedBorn > place.record.born && !catchUp.newest.isForAll && !isApart(slot)
             && place.record.event != .start
         let waiting = Set(catchUp.newest.targets.map(\.destination))
         let chosen = newestIsOut ? queue.targets.filter { waiting.contains($0.destination) } : queue.targets

@@ -101,7 +101,7 @@ extension OwnerCore {
         now: Moment, into effects: inout [CoreEffect]
     ) {
         apply(rows)
-        noteLeaps(adoptions, now: now)
+        noteFutureStamps(adoptions, now: now)
         restoreTokens(rows, &summary, now: now, into: &effects)
         for (shard, destination) in rows.behind where tokens[destination].map({ slots[$0.slot].shard }) == shard {
             tokens[destination]!.isBehind = true
@@ -195,7 +195,7 @@ extension OwnerCore {
         }
         resumeNewest(slot, record, isReassertion, &summary, now: now)
         if slots[slot].settleUntracked() { touchSettlement(slot) }
-        ask(slot, now: now)
+        requestRelease(slot, now: now)
     }
 
     /// Expires a record because devices may show a newer state that the cluster has lost. With a fresh stamp the record
@@ -308,7 +308,7 @@ extension OwnerCore {
                 continue
             }
             count += 1
-            ask(token.slot, now: now)
+            requestRelease(token.slot, now: now)
         }
         return count
     }

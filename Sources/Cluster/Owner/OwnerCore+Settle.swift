@@ -14,7 +14,7 @@ extension OwnerCore {
         watchStragglers(report, slot, now: now)
         var report = report
         // The destination still lacks the record. Reporting it as stale resends it as a new version.
-        if isOutlived(report, slot) { report.outcome = .stale }
+        if disputeDeath(report, slot) { report.outcome = .stale }
         if report.outcome == .accepted, report.destination.kind == .token {
             noteServed(report.destination, now: now, into: &effects)
         }
@@ -33,7 +33,7 @@ extension OwnerCore {
         if isCatchUp { return }
         if report.destination.kind == .startToken { noteStart(report, slot, now: now, into: &effects) }
         guard let active = slots[slot].active.index(of: report.sequence) else {
-            return settleUnfollowed(report, slot, now: now, into: &effects)
+            return settleUntracked(report, slot, now: now, into: &effects)
         }
         switch report.outcome {
         case .stale, .overloaded:
@@ -76,7 +76,7 @@ extension OwnerCore {
             slots[slot].active[active].skip(1, as: .superseded)
             return concludeIfAnswered(slot, active, into: &effects)
         }
-        ask(slot, now: now)
+        requestRelease(slot, now: now)
     }
 
     /// A resend rings only if the alert certainly did not arrive and the token already followed when the record was
@@ -170,23 +170,23 @@ extension OwnerCore {
         guard newcomers.contains(newcomer) else { return false }
         switch report.outcome {
         case .deferred: return true
-        case .stale, .overloaded: again(report.destination, slot, stale: report.outcome == .stale, now: now)
+        case .stale, .overloaded: resendState(report.destination, slot, stale: report.outcome == .stale, now: now)
         case .accepted, .unknown, .failed, .expired, .gone:
             caughtUp(report, slot)
-            settleLonely(slot, report, into: &effects)
+            settleWithFirstToken(slot, report, into: &effects)
         case .superseded: break
         }
         newcomers.remove(newcomer)
-        settleForsakenEnd(slot, into: &effects)
+        settleUnofferedEnd(slot, into: &effects)
         return true
     }
 
-    private mutating func again(_ destination: Destination, _ slot: Int, stale: Bool, now: Moment) {
+    private mutating func resendState(_ destination: Destination, _ slot: Int, stale: Bool, now: Moment) {
         if destination.kind == .token, let end = importants[slot]?.record, tokens[destination]?.slot == slot,
             tokens[destination]?.instance == end.instance, slots[slot].isFormerEnd(end)
         {
             offerEndAgain(to: destination, slot, stale: stale ? end.version.sequence : nil)
-            return ask(slot, now: now)
+            return requestRelease(slot, now: now)
         }
         guard let record = slots[slot].record, record.event != .start else { return }
         // A newer record that has not left yet will go to this token as well.
@@ -201,11 +201,11 @@ extension OwnerCore {
         }
         let staleSequence = stale ? record.version.sequence : nil
         catchUps[slot, default: CatchUp()].newest.add(.stateOnly(destination), stale: staleSequence)
-        ask(slot, now: now)
+        requestRelease(slot, now: now)
     }
 
     /// Settles an event that was released without followers, once APNs accepts it for the first token that registers.
-    private mutating func settleLonely(_ slot: Int, _ report: LaneReport, into effects: inout [CoreEffect]) {
+    private mutating func settleWithFirstToken(_ slot: Int, _ report: LaneReport, into effects: inout [CoreEffect]) {
         // After a restart the event may still be waiting to go to all other tokens.
         let othersWait = catchUps[slot].map { $0.newest.isForAll || $0.important.isForAll } ?? false
         guard report.outcome == .accepted, !othersWait,
@@ -217,7 +217,7 @@ extension OwnerCore {
     }
 
     /// Handles a report on an event that is settled or no longer tracked. It still updates the destination's state.
-    private mutating func settleUnfollowed(
+    private mutating func settleUntracked(
         _ report: LaneReport, _ slot: Int, now: Moment, into effects: inout [CoreEffect]
     ) {
         counters.reportsUnmatched += 1
@@ -236,7 +236,7 @@ extension OwnerCore {
             guard report.destination.kind != .channel || slots[slot].newestSequence == report.sequence else {
                 return
             }
-            again(report.destination, slot, stale: owesEnd && report.outcome == .stale, now: now)
+            resendState(report.destination, slot, stale: owesEnd && report.outcome == .stale, now: now)
         case .superseded, .expired, .gone, .deferred: break
         }
     }
@@ -259,7 +259,7 @@ extension OwnerCore {
     /// Whether APNs reports a token dead as of a time before its registration. The answer and the registration may have
     /// crossed, so the token is tried once more. A second such answer counts for the event, but the token stays,
     /// because the app's registration is more recent.
-    private mutating func isOutlived(_ report: LaneReport, _ slot: Int) -> Bool {
+    private mutating func disputeDeath(_ report: LaneReport, _ slot: Int) -> Bool {
         guard case .gone(_, _, let since?) = report.outcome else { return false }
         if report.destination.kind == .token {
             guard let token = tokens[report.destination], token.slot == slot, token.registeredAtMilliseconds > since,
@@ -299,7 +299,7 @@ extension OwnerCore {
         if reason == "ExpiredToken" { counters.tokensExpired += 1 }
         if reason == "Unregistered" { counters.tokensUnregistered += 1 }
         if report.destination.kind == .token {
-            bury(report.destination, now: now, into: &effects)
+            handleDeadToken(report.destination, now: now, into: &effects)
         } else {
             refused(report.destination, .dead, now: now, into: &effects)
         }

@@ -86,7 +86,7 @@ extension OwnerCore {
     /// Removes a token from the owner's tables. Its rows and the name's followers are left to the caller.
     @discardableResult mutating func letGo(of destination: Destination) -> TokenEntry? {
         guard let entry = tokens.removeValue(forKey: destination) else { return nil }
-        tokensBrought.remove(entry.producer)
+        tokensByProducer.remove(entry.producer)
         guard !entry.device.isEmpty else { return entry }
         let owner = TokenOwner(slot: entry.slot, instance: entry.instance, user: entry.user, device: entry.device)
         if owners[owner] == destination { owners[owner] = nil }

@@ -46,7 +46,7 @@ extension OwnerCore {
         else { return }
         let stale = isStale || slots[slot].followers.mayHaveLeft(destination) ? place.record.version.sequence : nil
         catchUps[slot, default: CatchUp()].important.add(.stateOnly(destination), stale: stale)
-        ask(slot, now: now)
+        requestRelease(slot, now: now)
     }
 
     // MARK: After a take-over

@@ -11,11 +11,11 @@ extension OwnerCore {
     ) -> [Destination] {
         guard let audience = StartAudience(packed: record.audience) else { return [] }
         var destinations: [Destination] = []
-        var vain: StartState?
+        var firstFailure: StartState?
         let mayTry = mayTryDevices(slots[slot].account.app, now: now)
         for name in deviceTable.devices(of: audience, app: slots[slot].account.app) {
             if let known = startIndex(slot, name, record.instance) {
-                vain = vain ?? starts[slot]?.all[known].state
+                firstFailure = firstFailure ?? starts[slot]?.all[known].state
                 continue
             }
             guard hasRoomForStart(slot) else { continue }
@@ -23,11 +23,11 @@ extension OwnerCore {
             if let destination = start.destination {
                 destinations.append(destination)
             } else {
-                vain = vain ?? start.state
+                firstFailure = firstFailure ?? start.state
             }
             putStart(slot, start)
             // A fallback alert rings like a start, so it counts towards the hourly limit and is subject to it.
-            if start.state.isVain, !isLimited(name, StartTime.number(of: record.producer), now: now),
+            if start.state.hasFailed, !isLimited(name, StartTime.number(of: record.producer), now: now),
                 sendFallback(slot, name, record, ticket, audience, now: now, into: &effects)
             {
                 countStart(slots[slot].shard, name, StartTime.number(of: record.producer), now: now)
@@ -40,7 +40,7 @@ extension OwnerCore {
         }
         if destinations.isEmpty {
             // No lane will report on the event, so settle it here.
-            let reason = (vain ?? .tokenless).name
+            let reason = (firstFailure ?? .tokenless).name
             conclude(slot, eventOf: record, .failed(reason: reason), afterWrites: true, into: &effects)
         }
         return destinations
@@ -91,7 +91,7 @@ extension OwnerCore {
         let awaited = starts[slot]?.awaited ?? 0
         change(&starts[slot, default: StartList()])
         startsPendingCount += (starts[slot]?.awaited ?? 0) - awaited
-        dismissalsNoted.add(slots[slot].creator, (starts[slot]?.dismissals ?? 0) - before)
+        dismissalsByProducer.add(slots[slot].creator, (starts[slot]?.dismissals ?? 0) - before)
     }
 
     private mutating func writeStart(_ slot: Int, _ start: DeviceStart) {
@@ -121,7 +121,7 @@ extension OwnerCore {
     /// Removes and returns a name's starts. Deleting their rows is up to the caller.
     mutating func takeStarts(_ slot: Int) -> [DeviceStart] {
         guard let list = starts.removeValue(forKey: slot) else { return [] }
-        dismissalsNoted.add(slots[slot].creator, -list.dismissals)
+        dismissalsByProducer.add(slots[slot].creator, -list.dismissals)
         startsPendingCount -= list.awaited
         return list.all
     }
@@ -194,9 +194,9 @@ extension OwnerCore {
     /// Those of unknown devices have their own limit, because a producer could invent any number.
     private func mayNoteDismissal(_ slot: Int, _ input: RegisterInput, hadToken: Bool) -> Bool {
         let creator = slots[slot].creator
-        let count = dismissalsNoted[creator]
-        guard hadToken else { return count < settings.strangeDismissalsMax }
-        return !hasReached(input.tokensMax, tokensBrought[creator] + count)
+        let count = dismissalsByProducer[creator]
+        guard hadToken else { return count < settings.unknownDeviceDismissalsMax }
+        return !hasReached(input.tokensMax, tokensByProducer[creator] + count)
     }
 
     /// Whether the user took this instance off the screen of a device that the start is for.
@@ -305,7 +305,7 @@ extension OwnerCore {
         guard isWhole else { return count }
         // The former owner stopped before it had finished deleting these starts.
         for name in ownerless.keys.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
-            leave(ownerless[name]!, into: &effects)
+            scheduleDeletion(ownerless[name]!, into: &effects)
         }
         return count
     }

@@ -27,17 +27,17 @@ extension OwnerCore {
             return refuse(input.origin, fault.code, fault.detail, at: fault.place, into: &effects)
         }
         guard
-            !hasReached(input.tokensMax, tokensBrought[input.producer])
+            !hasReached(input.tokensMax, tokensByProducer[input.producer])
                 || !mayBeLate && replaces(input, index[key], instance)
         else {
             let detail = "it has registered \(input.tokensMax) update tokens that are kept here"
             return refuse(input.origin, .producerLimit, detail, at: "update_tokens", into: &effects)
         }
-        guard !isAnothers(destination, for: input.producer) else {
+        guard !belongsToOtherProducer(destination, for: input.producer) else {
             let detail = "the token follows a name of another producer"
             return refuse(input.origin, .notAllowed, detail, at: "token", into: &effects)
         }
-        if let slot = index[key] { forgetFollowed(slot, for: instance, into: &effects) }
+        if let slot = index[key] { evictOldestInstance(slot, for: instance, into: &effects) }
         guard hasRoom(for: destination, index[key], instance),
             let slot = index[key] ?? makeSlot(key, app: destination.app)
         else {
@@ -59,7 +59,7 @@ extension OwnerCore {
         write(slot, .token, tokenKey(destination), row.bytes)
         sendState(to: destination, slot, now: now)
         // The new token raises the cost of the pending release.
-        if !slots[slot].isHanded { ask(slot, now: now) }
+        if !slots[slot].isHanded { requestRelease(slot, now: now) }
         answerAfterWrites(slots[slot].shard, input.origin, registered(true, slot, instance), into: &effects)
     }
 
@@ -119,14 +119,14 @@ extension OwnerCore {
     }
 
     /// If need be, makes room for a new instance by dropping the tokens of the oldest finished one.
-    private mutating func forgetFollowed(_ slot: Int, for instance: UInt32, into effects: inout [CoreEffect]) {
+    private mutating func evictOldestInstance(_ slot: Int, for instance: UInt32, into effects: inout [CoreEffect]) {
         let (newest, ending) = (slots[slot].instance, importants[slot]?.record.instance)
         guard let oldest = slots[slot].followers.evictInstance(for: instance, newest: newest, ending: ending) else {
             return
         }
         var rest = Remains(name: Array(slots[slot].key.nameBytes), shard: slots[slot].shard, slot: slot)
         rest.instance = (oldest, slots[slot].tickets.first)
-        leave(rest, into: &effects)
+        scheduleDeletion(rest, into: &effects)
     }
 
     private func hasRoom(for destination: Destination, _ slot: Int?, _ instance: UInt32) -> Bool {
@@ -143,7 +143,7 @@ extension OwnerCore {
             slot: slot, instance: instance, position: position, registeredAtMilliseconds: row.registeredAtMilliseconds,
             followsSinceMilliseconds: row.registeredAtMilliseconds, user: row.user, device: row.device,
             producer: row.producer, isBehind: false)
-        tokensBrought.add(row.producer)
+        tokensByProducer.add(row.producer)
         guard !row.device.isEmpty else { return }
         owners[TokenOwner(slot: slot, instance: instance, user: row.user, device: row.device)] = destination
     }
@@ -170,7 +170,7 @@ extension OwnerCore {
         guard slots[slot].isHanded else { return offerStanding(to: destination, slot, now: now) }
         let stale = slots[slot].followers.mayHaveLeft(destination) ? record.version.sequence : nil
         catchUps[slot, default: CatchUp()].newest.add(.stateOnly(destination), stale: stale)
-        ask(slot, now: now)
+        requestRelease(slot, now: now)
     }
 
     mutating func unregister(
@@ -201,7 +201,7 @@ extension OwnerCore {
         dropTargets(destination, entry.slot, into: &effects)
         if entry.isBehind {
             clearServedEnd(entry.slot)
-            settleForsakenEnd(entry.slot, into: &effects)
+            settleUnofferedEnd(entry.slot, into: &effects)
         }
         slots[entry.slot].followers.noteDeparture(of: destination, eventsAreInFlight: !slots[entry.slot].active.isEmpty)
         if let moved = slots[entry.slot].followers.remove(destination, at: entry.position, of: entry.instance) {

@@ -41,7 +41,7 @@ public struct OwnerCore: Sendable {
     var slots: [KeySlot] = []
     var freeSlots: [Int] = []
     /// How many names each producer has created. After a restart a name counts against its last publisher.
-    var namesBegun = Holdings()
+    var namesByProducer = Holdings()
     var index: [Key: Int] = [:]
     var lastTicketSerial: UInt64 = 0
     var importants: [Int: ImportantPlace] = [:]
@@ -50,7 +50,7 @@ public struct OwnerCore: Sendable {
     var owners: [TokenOwner: Destination] = [:]
     /// How many update tokens each producer has registered since this node adopted their names, including quarantined
     /// tokens.
-    var tokensBrought = Holdings()
+    var tokensByProducer = Holdings()
     /// Update tokens that APNs has refused, and an index of them by slot.
     var quarantined: [Destination: QuarantinedToken] = [:]
     var quarantinedBySlot: [Int: [Destination]] = [:]
@@ -70,7 +70,7 @@ public struct OwnerCore: Sendable {
     /// On which devices a name was started.
     var starts: [Int: StartList] = [:]
     /// How many dismissals are recorded on the names that each producer has created.
-    var dismissalsNoted = Holdings()
+    var dismissalsByProducer = Holdings()
     /// Deletions queued for later turns, the one in progress, and when the next piece is due.
     var remains = FIFO<Remains>()
     var openRemains: Remains?
@@ -94,7 +94,7 @@ public struct OwnerCore: Sendable {
     var aging = TimeLine()
     var unsent = TimeLine()
     /// Names whose stamps were far in the future at take-over.
-    var leapt: Set<Int> = []
+    var futureStamped: Set<Int> = []
     /// Names whose devices lack a state that is not sent again.
     var misses: [Int: Miss] = [:]
     /// The destinations whose pushes are being retried, by slot.
@@ -263,7 +263,7 @@ public struct OwnerCore: Sendable {
         let isUnsent = former == nil && slots[slot].isUnoffered(record)
         guard isUnsent || mustSendAgain && slots[slot].prepareResend(toSameChannel: former == channel) else { return }
         catchUps[slot, default: CatchUp()].newest.isForAll = true
-        ask(slot, now: now)
+        requestRelease(slot, now: now)
     }
 
     /// Whether the name's channel is being made, or made again because APNs has lost it: devices lack what is released

@@ -35,7 +35,7 @@ extension OwnerCore {
     var remainsDeadline: Int64? { remains.isEmpty && openRemains == nil || storeIsFailing ? nil : remainsAt }
 
     /// Deletes the rows now, if they are few, or in turns to come.
-    mutating func leave(_ rest: Remains, into effects: inout [CoreEffect]) {
+    mutating func scheduleDeletion(_ rest: Remains, into effects: inout [CoreEffect]) {
         let count = rest.starts.count + rest.quarantined.count + tokenCount(rest)
         guard count <= deletionsLeft else { return remains.append(rest) }
         deletionsLeft -= count

@@ -30,7 +30,7 @@ extension KeySlot {
     /// Treats the newest record as released, because a former owner may have sent it.
     mutating func assumeHanded() {
         isHanded = true
-        outBorn = record?.born ?? 0
+        lastHandedBorn = record?.born ?? 0
     }
 
     /// Tracks the event of a loaded record that is to be sent again.

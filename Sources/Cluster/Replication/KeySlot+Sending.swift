@@ -27,7 +27,7 @@ extension KeySlot {
     /// Records that Admit has released the newest record.
     mutating func markHanded(now: Moment) {
         isHanded = true
-        outBorn = max(outBorn, record?.born ?? 0)
+        lastHandedBorn = max(lastHandedBorn, record?.born ?? 0)
         handedAtMilliseconds = now.wallMilliseconds
     }
 

@@ -33,7 +33,7 @@ struct KeySlot: Sendable {
     var isHanded = true
     var handedAtMilliseconds = Int64.min
     /// `born` of the last record that was handed as the newest. Older records must not be sent after it.
-    var outBorn: UInt64 = 0
+    var lastHandedBorn: UInt64 = 0
     /// The batch that makes the newest record durable.
     var batch: UInt64 = 0
     /// The batch that the last offer waited for.

@@ -52,7 +52,7 @@ extension ShardSet {
             return old
         }
         if shards[index].stage != .promising { ask(index) }
-        lookAt(index)
+        scheduleCheck(index)
         evaluate(index)
     }
 
@@ -105,7 +105,7 @@ extension ShardSet {
         shards[index].ownDurable = shards[index].table.watermark.count
         shards[index].note(count: shards[index].table.watermark.count, batch: 0, limit: 1)
         ask(index)
-        lookAt(index)
+        scheduleCheck(index)
     }
 
     /// Stops acting as the shard's owner.

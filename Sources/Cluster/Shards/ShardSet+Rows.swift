@@ -160,7 +160,7 @@ extension ShardSet {
             let member = shards[index].members.place(of: place), shards[index].members[member].state != .unknown
         else { return }
         shards[index].members[member].matched = max(shards[index].members[member].matched, transfer.to.count)
-        lookAt(index)
+        scheduleCheck(index)
         guard shards[index].members[member].state == .syncing else { return }
         shards[index].members[member].needsWhole = false
         shards[index].members[member].isValid = true

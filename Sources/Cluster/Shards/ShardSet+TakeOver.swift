@@ -10,7 +10,7 @@ extension ShardSet {
             let index = Int(change.shard)
             guard isOpen(index, change.epoch) else { continue }
             shards[index].ownDurable = max(shards[index].ownDurable, change.count)
-            lookAt(index)
+            scheduleCheck(index)
         }
         while let promise = promises.first, promise.batch <= batch {
             promises.removeFirst()
@@ -186,7 +186,7 @@ extension ShardSet {
             shards[index].ownDurable = 1
             shards[index].committed = 1
         }
-        lookAt(index)
+        scheduleCheck(index)
     }
 
     /// Sends a member whose watermark is known the rows that it lacks, then streams every change to it.
@@ -198,7 +198,7 @@ extension ShardSet {
         if fits, held.watermark == watermark {
             shards[index].members[member].matched = watermark.count
             stream(index, member)
-            lookAt(index)
+            scheduleCheck(index)
         } else if fits, watermark.count == 1, held.watermark == shards[index].table.base {
             stream(index, member)
             peers[held.peer].sections.append(
@@ -222,7 +222,7 @@ extension ShardSet {
     func isOpen(_ index: Int, _ epoch: UInt64) -> Bool { shards[index].isOpen && shards[index].epoch == epoch }
 
     /// Puts a shard on the list of those whose changes may have become committed.
-    mutating func lookAt(_ index: Int) {
+    mutating func scheduleCheck(_ index: Int) {
         guard !shards[index].isToCheck else { return }
         shards[index].isToCheck = true
         toCheck.append(index)

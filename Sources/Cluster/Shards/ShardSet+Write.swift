@@ -188,7 +188,7 @@ extension ShardSet {
                 let member = shards[index].members.place(of: place)
             else { continue }
             shards[index].members[member].noteDurable(upTo: copy.count)
-            lookAt(index)
+            scheduleCheck(index)
         }
         for refusal in refused { refusedBy(place, refusal, stream: stream, into: &effects) }
         if !refused.isEmpty { peers[place].isRefused = true }

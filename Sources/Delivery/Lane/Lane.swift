@@ -69,8 +69,8 @@ struct Lane: Sendable {
     var phase = Phase.idle
     /// The index of the lane's outlet, chosen each time the lane becomes ready.
     var outlet: Int
-    /// `PushItem.warrantor` of the item offered last.
-    var warrantor: UInt32 = 0
+    /// `PushItem.registrant` of the item offered last.
+    var registrant: UInt32 = 0
     /// Whether APNs has accepted a request of this lane.
     var isProven = false
     var flight: UInt64 = 0

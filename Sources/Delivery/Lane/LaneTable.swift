@@ -81,7 +81,7 @@ public struct LaneTable: Sendable {
             return reject(item, destination, .overloaded, &effects)
         }
         trust.advance(now)
-        slots[slot].warrantor = item.warrantor
+        slots[slot].registrant = item.registrant
         let placement = slots[slot].place(item, now: now, into: &reports)
         switch placement {
         case .placed: wake(slot, now)
@@ -134,7 +134,7 @@ public struct LaneTable: Sendable {
             conclude(slot, .accepted)
             outlets[Outlet(slots[slot].destination).index].refusals.accept(now)
             if troubledCount > 0 { noteSuccess(outlet, now) }
-        case .dropToken, .channelGone: bury(slot, verdict.answer)
+        case .dropToken, .channelGone: dropDeadDestination(slot, verdict.answer)
         case .fix, .channelLimit: refuse(slot, verdict.answer, now)
         case .unclear: doubt(slot, verdict, now)
         case .signAgain, .reconnect, .configuration, .later: postpone(slot, verdict, now)
@@ -202,7 +202,7 @@ public struct LaneTable: Sendable {
     /// Handles the answer for a withdrawn key. It matters only to other items that wait for the destination.
     private mutating func endWithdrawn(_ slot: Int, _ verdict: Verdict, _ now: Moment) {
         switch verdict.reaction {
-        case .dropToken, .channelGone: bury(slot, verdict.answer)
+        case .dropToken, .channelGone: dropDeadDestination(slot, verdict.answer)
         case .later, .configuration:
             slots[slot].current = nil
             guard slots[slot].hasWaiting, let pace = backOff(verdict.pace) else { return goOnWithout(slot) }
@@ -217,7 +217,7 @@ public struct LaneTable: Sendable {
     }
 
     /// The destination is dead.
-    private mutating func bury(_ slot: Int, _ answer: Answer) {
+    private mutating func dropDeadDestination(_ slot: Int, _ answer: Answer) {
         let outcome = LaneReport.Outcome.gone(
             status: answer.status, reason: answer.text, sinceMilliseconds: answer.sinceMilliseconds)
         slots[slot].finish(outcome, &reports)

@@ -5,7 +5,7 @@ public struct PushItem: Sendable, Hashable {
     /// The core's identifier for the key; opaque here.
     public var ticket: UInt64
     /// Identifies the producer that supplied the destinations' tokens; 0 if APNs has accepted them before.
-    public var warrantor: UInt32 = 0
+    public var registrant: UInt32 = 0
     /// The hash of the event's ID, used to trace its arrival at the lanes; 0 if it is not traced.
     public var traceMark: UInt64 = 0
     /// Sequence number of the version within the key: a higher one is newer.

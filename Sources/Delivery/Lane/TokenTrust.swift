@@ -1,10 +1,10 @@
-/// Tracks which tokens APNs has accepted and which producers (warrantors) supply bad ones, to choose a lane's outlet.
+/// Tracks which tokens APNs has accepted and which producers (registrants) supply bad ones, to choose a lane's outlet.
 ///
 /// APNs closes a connection after some tens of bad tokens, and treats frequent reconnecting as an attack. So a token
 /// uses separate connections until APNs has accepted it, and new tokens from producers with many bad ones use a third
 /// set of connections.
 struct TokenTrust: Sendable {
-    private struct Warrantor {
+    private struct Registrant {
         /// How many more bad tokens are tolerated from this producer.
         var patience: TokenBucket
         var doubtedUntil = Int64.min
@@ -16,12 +16,12 @@ struct TokenTrust: Sendable {
     static let doubtMilliseconds: Int64 = 600_000
     /// The most tokens remembered in each of the two generations.
     static let provenMax = 1 << 19
-    static let warrantorsMax = 4096
+    static let registrantsMax = 4096
 
     /// Hashes of accepted tokens. A collision merely lets an unproven token use the proven outlet.
     private var proven: Set<Int> = []
     private var formerlyProven: Set<Int> = []
-    private var warrantors: [UInt32: Warrantor] = [:]
+    private var registrants: [UInt32: Registrant] = [:]
     /// The latest time passed in, in milliseconds since boot.
     private var now = Int64.min
     /// When false, all tokens are treated as proven.
@@ -38,17 +38,17 @@ struct TokenTrust: Sendable {
             let isChannel = lane.destination.kind == .channel
             return Outlet(app: lane.destination.app, broadcast: isChannel, trust: .stuck).index
         }
-        guard isUsed, !lane.isProven, lane.warrantor != 0, lane.destination.kind != .channel else {
+        guard isUsed, !lane.isProven, lane.registrant != 0, lane.destination.kind != .channel else {
             return Outlet(lane.destination).index
         }
-        let trust = level(of: lane.destination, by: lane.warrantor)
+        let trust = level(of: lane.destination, by: lane.registrant)
         return Outlet(app: lane.destination.app, broadcast: false, trust: trust).index
     }
 
-    private func level(of destination: Destination, by warrantor: UInt32) -> Outlet.Trust {
+    private func level(of destination: Destination, by registrant: UInt32) -> Outlet.Trust {
         let mark = destination.hashValue
         if proven.contains(mark) || formerlyProven.contains(mark) { return .proven }
-        return warrantors[warrantor].map { now < $0.doubtedUntil } ?? false ? .doubtful : .new
+        return registrants[registrant].map { now < $0.doubtedUntil } ?? false ? .doubtful : .new
     }
 
     /// Takes note of what APNs said to a request of a lane.
@@ -60,7 +60,7 @@ struct TokenTrust: Sendable {
             lane.isProven = true
             accepted(lane.destination)
         } else if case .dropToken = verdict.reaction, verdict.burden == .heavy {
-            refused(by: lane.warrantor)
+            refused(by: lane.registrant)
         }
     }
 
@@ -71,17 +71,17 @@ struct TokenTrust: Sendable {
         proven = []
     }
 
-    private mutating func refused(by warrantor: UInt32) {
-        if warrantors[warrantor] == nil, warrantors.count >= Self.warrantorsMax {
-            warrantors = warrantors.filter { now < $0.value.doubtedUntil }
+    private mutating func refused(by registrant: UInt32) {
+        if registrants[registrant] == nil, registrants.count >= Self.registrantsMax {
+            registrants = registrants.filter { now < $0.value.doubtedUntil }
         }
-        var account = warrantors[warrantor] ?? Warrantor(patience: TokenBucket(Self.patience, bootMilliseconds: now))
+        var account = registrants[registrant] ?? Registrant(patience: TokenBucket(Self.patience, bootMilliseconds: now))
         account.patience.refill(bootMilliseconds: now)
         if account.patience.holds(1) {
             account.patience.take(1)
         } else {
             account.doubtedUntil = now + Self.doubtMilliseconds
         }
-        warrantors[warrantor] = account
+        registrants[registrant] = account
     }
 }

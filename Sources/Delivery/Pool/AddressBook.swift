@@ -53,7 +53,7 @@ public struct AddressBook<Address: Hashable & Sendable>: Sendable {
     }
 
     /// Notes that connections to the address open but do not serve requests, so that other addresses go first.
-    public mutating func disappointed(_ address: Address, now: Moment) {
+    public mutating func noteNotServing(_ address: Address, now: Moment) {
         if best == address { best = nil }
         failed(address, now: now)
     }

@@ -49,7 +49,7 @@ struct ConnectionHealth: Sendable {
     private(set) var servedInARow = 0
     private var cause = Sickness.serverErrors
     /// Expected resets after the peer lowered its stream limit. They do not count as failures (Docs/APNs.md 1.3).
-    private var pardons = 0
+    private var expectedResets = 0
 
     // Late requests are detected without a timestamp per request. Time is divided into laps. If more requests had
     // started before the previous lap than have ended by now, at least that many have waited longer than a lap.
@@ -114,7 +114,7 @@ struct ConnectionHealth: Sendable {
 
     mutating func fail(_ sickness: Sickness, _ now: Moment, _ settings: PoolSettings) {
         end(now, settings)
-        if sickness == .resets, pardons > 0 { return pardons -= 1 }
+        if sickness == .resets, expectedResets > 0 { return expectedResets -= 1 }
         if failures == 0 { failedSince = now.bootMilliseconds }
         failures += 1
         failed.now += 1
@@ -123,7 +123,7 @@ struct ConnectionHealth: Sendable {
     }
 
     /// The peer allows fewer streams than are open: it may reset those above.
-    mutating func pardon(_ resets: Int) { pardons = max(0, resets) }
+    mutating func expectResets(_ resets: Int) { expectedResets = max(0, resets) }
 
     /// What is wrong with the connection, if anything.
     mutating func diagnose(_ now: Moment, _ settings: PoolSettings) -> Sickness? {

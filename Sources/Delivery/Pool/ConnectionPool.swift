@@ -253,7 +253,7 @@ public struct ConnectionPool: Sendable {
         connections[at].heard(now)
         guard connections[at].isLive else { return counters.ignored += 1 }
         counters.goAways += 1
-        if calm || !connections[at].isProven { noteFailure(now, isReached: true) } else { reward(at, now) }
+        if calm || !connections[at].isProven { noteFailure(now, isReached: true) } else { refundOpening(at, now) }
         connections[at].phase = .draining(deadline: now.bootMilliseconds + settings.drainTimeoutMilliseconds)
         if let reason { considerGoAway(reason, now, &effects) }
         closeIfDrained(id, &effects)
@@ -265,7 +265,7 @@ public struct ConnectionPool: Sendable {
         _ id: ConnectionID, _ cause: CloseCause, now: Moment, into effects: inout [PoolEffect]
     ) {
         guard let at = find(id) else { return counters.ignored += 1 }
-        if connections[at].isOpen { reward(at, now) }
+        if connections[at].isOpen { refundOpening(at, now) }
         let connection = connections.remove(at: at)
         noteLoss(now.bootMilliseconds)
         // Only a connection that ends before its first answer indicates trouble at the peer.
@@ -273,7 +273,7 @@ public struct ConnectionPool: Sendable {
             noteFailure(now, isReached: connection.isOpen)
             let reason = connection.isConnecting ? Self.unreachable : "connections end before they serve"
             // Use `started`, not `inUse`: the requests may already have been reported as finished.
-            suffer(reason, now, metRequests: connection.started > 0)
+            noteTrouble(reason, now, metRequests: connection.started > 0)
         }
         if cause == .credentialsRefused { refuse("certificate refused", now, atOnce: true, &effects) }
         grow(now, &effects)
@@ -395,16 +395,18 @@ public struct ConnectionPool: Sendable {
             if circuit.believed() { effects.append(.report(.credentialsAccepted)) }
         }
         if verdict.isServed {
-            thank(at, now)
+            noteServed(at, now)
         } else if verdict.pace == .serverError {
             blame(at, .serverErrors, verdict.answer, now, &effects)
         } else {
             connections[at].health.end(now, settings)
         }
-        if verdict.reaction == .signAgain { suffer("APNs refuses the provider token: \(verdict.answer.text)", now) }
+        if verdict.reaction == .signAgain {
+            noteTrouble("APNs refuses the provider token: \(verdict.answer.text)", now)
+        }
         if verdict.closesConnection, connections[at].isOpen { drain(at, now, &effects) }
         if case .configuration(let reach) = verdict.reaction {
-            suffer("APNs refuses: \(verdict.answer.text)", now)
+            noteTrouble("APNs refuses: \(verdict.answer.text)", now)
             if reach == .credentials { refuse(verdict.answer.text, now, atOnce: false, &effects) }
         }
     }
@@ -422,7 +424,7 @@ public struct ConnectionPool: Sendable {
         guard let wait = circuit.refused(now, at: atOnce, settings: settings, random: &random) else { return }
         counters.refusals += 1
         effects.append(.report(.credentialsRefused(reason: reason, retryInMilliseconds: wait)))
-        suffer("APNs refuses the credentials: \(reason)", now)
+        noteTrouble("APNs refuses the credentials: \(reason)", now)
         // Prefer a new connection for the trial, but back off so as not to reconnect every few seconds for days.
         guard now.bootMilliseconds >= replaceNotBefore else { return }
         pauseReplacement(now)
@@ -432,7 +434,7 @@ public struct ConnectionPool: Sendable {
     // MARK: Sick connections
 
     /// A request was served.
-    private mutating func thank(_ at: Int, _ now: Moment) {
+    private mutating func noteServed(_ at: Int, _ now: Moment) {
         let isInTime = connections[at].health.serve(now, settings)
         guard connections[at].isOpen, isInTime else { return }
         if connections[at].sickness != nil { connections[at].sickness = nil }
@@ -445,7 +447,7 @@ public struct ConnectionPool: Sendable {
     }
 
     /// Refunds a rate limit token for a connection that served well: only unused connections look like an attack.
-    private mutating func reward(_ at: Int, _ now: Moment) {
+    private mutating func refundOpening(_ at: Int, _ now: Moment) {
         guard !connections[at].isRewarded, connections[at].health.servedCount >= settings.proofOfHealth else { return }
         connections[at].isRewarded = true
         guard now.bootMilliseconds >= earnNotBefore else { return }
@@ -461,11 +463,11 @@ public struct ConnectionPool: Sendable {
         // A draining or closing connection needs no diagnosis.
         guard connections[at].isOpen else { return connections[at].health.end(now, settings) }
         connections[at].health.fail(sickness, now, settings)
-        suffer(answer.map { "APNs answers \($0.named(now: now))" } ?? sickness.trouble, now)
+        noteTrouble(answer.map { "APNs answers \($0.named(now: now))" } ?? sickness.trouble, now)
         examine(at, answer?.text, now, &effects)
     }
 
-    private mutating func suffer(_ reason: String, _ now: Moment, metRequests: Bool = true) {
+    private mutating func noteTrouble(_ reason: String, _ now: Moment, metRequests: Bool = true) {
         let former = trouble.flatMap { $0.isRecent(bootMilliseconds: now.bootMilliseconds) ? $0 : nil }
         trouble = PoolTrouble(
             sinceBootMilliseconds: former?.sinceBootMilliseconds ?? now.bootMilliseconds, reason: reason,
@@ -477,8 +479,8 @@ public struct ConnectionPool: Sendable {
         guard connections[at].isOpen, !circuit.isOpen, !isShuttingDown else { return }
         if let found = connections[at].health.diagnose(now, settings) { connections[at].sickness = found }
         guard let sickness = connections[at].sickness else { return }
-        suffer(trouble?.reason ?? sickness.trouble, now)
-        reward(at, now)
+        noteTrouble(trouble?.reason ?? sickness.trouble, now)
+        refundOpening(at, now)
         churn.refill(bootMilliseconds: now.bootMilliseconds)
         guard mayReplaceAt <= now.bootMilliseconds else { return }
         pauseReplacement(now)
@@ -515,7 +517,9 @@ public struct ConnectionPool: Sendable {
     private func find(_ id: ConnectionID) -> Int? { connections.firstIndex { $0.id == id } }
 
     private mutating func setLimit(_ at: Int, _ limit: Int?, _ now: Moment) {
-        if let limit, limit < connections[at].inUse { connections[at].health.pardon(connections[at].inUse - limit) }
+        if let limit, limit < connections[at].inUse {
+            connections[at].health.expectResets(connections[at].inUse - limit)
+        }
         connections[at].peerLimit = limit.map { max(0, $0) }
         let starved = connections[at].peerLimit == 0
         connections[at].starvedSince = starved ? connections[at].starvedSince ?? now.bootMilliseconds : nil
@@ -553,7 +557,7 @@ public struct ConnectionPool: Sendable {
         switch connections[at].phase {
         case .connecting(let deadline) where deadline <= now.bootMilliseconds:
             noteFailure(now, isReached: false)
-            suffer(Self.unreachable, now, metRequests: false)
+            noteTrouble(Self.unreachable, now, metRequests: false)
             close(at, .connectTimeout, &effects)
         case .draining(let deadline) where deadline <= now.bootMilliseconds: close(at, .drainTimeout, &effects)
         case .draining where takeBackDeadline(connections[at]).map { $0 <= now.bootMilliseconds } ?? false:
@@ -576,7 +580,7 @@ public struct ConnectionPool: Sendable {
         guard let deadline = connections[at].lifeDeadline(settings), deadline <= now.bootMilliseconds else { return }
         if let askedAt = connections[at].pingedAt {
             close(at, .silent, &effects)
-            suffer("connections fall silent", now, metRequests: connections[at].inUse > 0)
+            noteTrouble("connections fall silent", now, metRequests: connections[at].inUse > 0)
             return noteLoss(askedAt)
         }
         connections[at].pingedAt = now.bootMilliseconds

@@ -40,7 +40,7 @@ final class Session {
 }
 
 extension Session {
-    /// Readers and admins are admitted even when producers have filled the table. The limit per user still applies.
+    /// Readers and admins are allowed even when producers have filled the table. The limit per user still applies.
     fileprivate var hasReservedPlace: Bool { role != .producer && !user.isEmpty }
 }
 

@@ -25,7 +25,7 @@ public struct Visitor: Sendable {
     public var user: String
     /// The name and its proof, by which `Gateway.judgeAgain` looks up the role.
     public var credential: String
-    /// The caller's role; nil if the caller is not admitted.
+    /// The caller's role; nil if the caller is not allowed.
     public var role: Role?
     /// The remote address without a port; empty if unknown.
     public var address: String

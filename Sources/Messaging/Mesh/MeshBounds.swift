@@ -26,7 +26,7 @@ struct MeshBounds {
     /// Most bytes that a connection may send without completing its first message. The longest message has 4 MiB.
     static let unheardBytesMax = 2 * MeshPort.messageBytesMax
     /// Most connections per node that have delivered a message. An honest node has one, but connections lost in the
-    /// network take some seconds to be noticed. Silent connections are limited at admission instead.
+    /// network take some seconds to be noticed. Silent connections are limited in the handshake instead.
     static let connectionsMax = 16
 
     /// Most unread bytes per node.

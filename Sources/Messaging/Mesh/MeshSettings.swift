@@ -25,7 +25,7 @@ public struct MeshSettings: Sendable {
     public var whenRefused: @Sendable (RefusedConnection) -> Void = { _ in }
 
     /// Called ten times a second with the connection changes and the accept times (milliseconds since boot) of
-    /// connections that have sent no message yet. Admission control counts connections from these. It is not called
+    /// connections that have sent no message yet. The handshake counts connections from these. It is not called
     /// without encryption.
     public var whenLooked: @Sendable (_ changes: [ProducerPort.Change], _ silentSince: [Int64]) -> Void = { _, _ in }
 

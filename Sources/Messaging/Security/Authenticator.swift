@@ -7,23 +7,23 @@ import Loops
 ///
 /// Start it before any server socket binds. Its thread also looks every second whether the directories have changed.
 public final class Authenticator: Sendable {
-    /// The admission rules for the sockets of one ZAP domain.
+    /// The access rules for the sockets of one ZAP domain.
     public struct Domain: Sendable {
         let name: [UInt8]
         let allowList: AllowList
         let roles: Set<Certificate.Role>
-        let admits: @Sendable (Certificate, UInt64) -> Bool
+        let allows: @Sendable (Certificate, UInt64) -> Bool
 
-        /// Admits certificates in `allowList` that have one of `roles`. `admits` is called on the handler's thread with
+        /// Allows certificates in `allowList` that have one of `roles`. `allows` is called on the handler's thread with
         /// the certificate and the connection number, and returns false to refuse a connection over a limit.
         public init(
             _ name: String, _ allowList: AllowList, roles: Set<Certificate.Role> = Set(Certificate.Role.allCases),
-            admits: @escaping @Sendable (Certificate, UInt64) -> Bool = { _, _ in true }
+            allows: @escaping @Sendable (Certificate, UInt64) -> Bool = { _, _ in true }
         ) {
             self.name = Array(name.utf8)
             self.allowList = allowList
             self.roles = roles
-            self.admits = admits
+            self.allows = allows
         }
     }
 
@@ -201,7 +201,7 @@ public final class Authenticator: Sendable {
             return state.connections
         }
         // Status 300 closes the connection silently, and the client's libzmq retries by itself.
-        guard domain.admits(certificate, number) else {
+        guard domain.allows(certificate, number) else {
             return Decision(
                 status: "300", text: "too many", counter: \.tooMany, refused: Self.refusal(of: certificate, frames))
         }

@@ -138,7 +138,7 @@ struct ClusterView {
         json.endArray()
     }
 
-    private static let admittedShown = 1_000
+    private static let enrolledShown = 1_000
 
     private func writeCluster(_ core: borrowing NodeCore, _ troubles: [Trouble], _ json: inout JSONWriter) {
         json.member("name", settings.cluster.name)
@@ -156,10 +156,10 @@ struct ClusterView {
         json.beginArray()
         for voter in core.voters { json.string(core.knownName(of: voter) ?? "\(voter)") }
         json.endArray()
-        // A stopped node is still admitted, even if the membership protocol does not list it.
+        // A stopped node is still enrolled, even if the membership protocol does not list it.
         json.name("admitted")
         json.beginArray()
-        for admitted in core.state.present.prefix(Self.admittedShown) { json.string(admitted.member.name) }
+        for enrolled in core.state.present.prefix(Self.enrolledShown) { json.string(enrolled.member.name) }
         json.endArray()
         json.count("state_index", core.stateIndex)
         json.count("channels", core.state.channels.count)

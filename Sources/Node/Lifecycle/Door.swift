@@ -55,7 +55,7 @@ struct Door {
         let producers = Authenticator.Domain(Self.domain, list, roles: [.producer, .reader, .admin]) {
             certificate, connection in
             book.withLock {
-                $0.admits(
+                $0.allows(
                     connection, of: certificate.name, as: certificate.userID, now: Clock.bootMilliseconds())
             }
         }
@@ -66,7 +66,7 @@ struct Door {
                 Authenticator.Domain(MeshSettings.Security.domain, nodes, roles: [.node]) {
                     [members] certificate, connection in
                     members.withLock {
-                        $0.admits(
+                        $0.allows(
                             connection, of: certificate.name, as: certificate.userID, now: Clock.bootMilliseconds())
                     }
                 })

@@ -26,7 +26,7 @@ extension CoreSettings {
         for (index, app) in settings.apps.enumerated() {
             // A wrong key is refused itself, and no token for it.
             let host = settings.environments[app.environment].sendHost
-            grounds[UInt16(index)] = Self.ground([app.environment.rawValue, host, app.bundleID, app.teamID])
+            appChecksums[UInt16(index)] = Self.appChecksum([app.environment.rawValue, host, app.bundleID, app.teamID])
         }
         traces = true
     }

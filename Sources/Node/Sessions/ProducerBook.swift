@@ -32,7 +32,7 @@ struct ProducerBook {
         let waitingBytes: Int
     }
 
-    /// An admitted connection that has sent no message. libzmq does not reveal its descriptor, so the entry is kept
+    /// An allowed connection that has sent no message. libzmq does not reveal its descriptor, so the entry is kept
     /// while any silent connection accepted at about the same time is open, even another caller's.
     private struct Silent {
         let connection: UInt64
@@ -78,7 +78,7 @@ struct ProducerBook {
 
     /// The longest time from accepting a connection to its ZAP request.
     static let handshakeMilliseconds: Int64 = 6_000
-    /// The longest time until an admitted connection appears in the port's list.
+    /// The longest time until an allowed connection appears in the port's list.
     private static let noticeMilliseconds: Int64 = 2_000
     /// The most bytes buffered for a connection before its first message. The longest message has 192 KiB.
     static let unheardBytesMax = 1 << 20
@@ -115,12 +115,12 @@ struct ProducerBook {
 
     // MARK: Connections
 
-    /// Decides during the handshake whether to admit a connection. `userID` identifies its key.
+    /// Decides during the handshake whether to allow a connection. `userID` identifies its key.
     ///
     /// A silent connection may stay open: libzmq reconnects by itself after a node restarts, and an idle producer sends
     /// nothing. But it may have claimed an identity that libzmq will assign later, which only its first message would
     /// reveal (Docs/Security.md). So the silent connections of each name are limited.
-    mutating func admits(_ connection: UInt64, of name: String, as userID: String = "", now: Int64) -> Bool {
+    mutating func allows(_ connection: UInt64, of name: String, as userID: String = "", now: Int64) -> Bool {
         let seenBefore = seenBefore
         return with(name) { account in
             guard now >= account.suspendedUntil else { return account.refuse(.hostile) }
@@ -216,7 +216,7 @@ struct ProducerBook {
         forgetEnded(silentSince: silentSince, now: now)
     }
 
-    /// Connections admitted before this time were either listed by the port at the last check or had closed.
+    /// Connections allowed before this time were either listed by the port at the last check or had closed.
     private var seenBefore: Int64 { lookedAt - Self.noticeMilliseconds }
 
     /// Drops silent entries that match no open connection, and estimates how many remain open per name. Only bounds are
@@ -311,7 +311,7 @@ extension ProducerBook.Limit {
 
 extension [Int64] {
     /// Whether this sorted array has a time within `handshakeMilliseconds` of `time`, so that the two could be the
-    /// accept time and the admission time of one connection.
+    /// accept time and the handshake time of one connection.
     fileprivate func hasNeighbour(of time: Int64) -> Bool {
         var (low, high) = (0, count)
         while low < high {

@@ -82,7 +82,7 @@ extension SimulatedAPNs {
 
     /// Applies the connection's illness to a request. Returns false if the request still has to be checked and
     /// answered.
-    mutating func suffer(_ request: Request, _ effects: inout [Effect]) -> Bool {
+    mutating func applyIllness(_ request: Request, _ effects: inout [Effect]) -> Bool {
         let number = request.id.connection
         guard let connection = connections[number] else { return false }
         let illness = ward.illness(

@@ -17,7 +17,7 @@ extension SimulatedAPNs {
         }
         if faults.sick == nil {
             connections[number]?.illness = nil
-        } else if suffer(request, &effects) {
+        } else if applyIllness(request, &effects) {
             return
         }
         let (answer, refusal) = answer(to: request, idle: idle, now)

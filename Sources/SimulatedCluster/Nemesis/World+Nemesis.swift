@@ -12,7 +12,7 @@ extension World {
         case 3: strike(dice.below(nodes.count), within: 0)
         default:
             let node = nemesis.leader ?? dice.below(nodes.count)
-            if faults.contains(.cuts) { befall(.cut(someCut(node), milliseconds: dice.between(1_000, 9_000))) }
+            if faults.contains(.cuts) { inject(.cut(someCut(node), milliseconds: dice.between(1_000, 9_000))) }
         }
     }
 

@@ -61,12 +61,12 @@ struct Seat: Sendable {
         settings.shards.digestMilliseconds = 10_000
         settings.logEntriesKept = 64
         settings.mutant = mutant
-        suit(&settings)
+        adjustToPlan(&settings)
         return settings
     }
 
     /// Adjusts the settings so that the situations which the plan targets occur more often.
-    private func suit(_ settings: inout NodeCoreSettings) {
+    private func adjustToPlan(_ settings: inout NodeCoreSettings) {
         switch plan {
         case .tails:
             settings.logEntriesKept = 3

@@ -91,7 +91,7 @@ final class SimulatedNode {
     var commitsFrom: Int64 { max(frozenUntil, diskHangsUntil) }
 
     /// Counts a commit, and returns true if it is the one planned to fail.
-    func stumbles() -> Bool {
+    func countCommitAndCheckFailure() -> Bool {
         guard let left = commitsBeforeFailure else { return false }
         commitsBeforeFailure = left > 0 ? left - 1 : nil
         return left == 0

@@ -18,7 +18,7 @@ extension World {
             let step = abs(step) < 3_600_000 ? step * 3_600 : step
             for node in nodes.indices { set(node, by: step, after: scheme.dice.between(0, 1_500), for: length + 1_500) }
         } else if scheme.dice.chance(perMille: 300) {
-            befall(.suspend(node, milliseconds: length))
+            inject(.suspend(node, milliseconds: length))
         } else {
             set(node, by: step, after: 0, for: length)
         }

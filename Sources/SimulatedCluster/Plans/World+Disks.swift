@@ -27,12 +27,12 @@ extension World {
         scheme.sickness = Scheme.Sickness(
             node: node, run: nodes[node].run, since: time, until: time + length,
             isAlone: disturbedUntil <= time && isWhole)
-        befall(.sickenDisk(node, states[scheme.dice.below(states.count)], milliseconds: length - 200))
+        inject(.sickenDisk(node, states[scheme.dice.below(states.count)], milliseconds: length - 200))
         // Sometimes all disks fail. No shard can move then, and the cluster must recover by itself afterwards.
         guard scheme.dice.chance(perMille: 200) else { return }
         scheme.sickness?.isAlone = false
         for other in nodes.indices where other != node {
-            befall(.sickenDisk(other, .full, milliseconds: scheme.dice.between(3_000, length)))
+            inject(.sickenDisk(other, .full, milliseconds: scheme.dice.between(3_000, length)))
         }
     }
 

@@ -9,9 +9,9 @@ extension World {
     mutating func plotVotes() {
         guard mayBegin(restMilliseconds: 2_500), let leader else { return }
         if scheme.dice.chance(perMille: 700) {
-            befall(.crash(leader, downMilliseconds: scheme.dice.between(0, 60)))
+            inject(.crash(leader, downMilliseconds: scheme.dice.between(0, 60)))
         } else {
-            befall(.cut(links(leader, Array(nodes.indices)), milliseconds: scheme.dice.between(1_300, 2_000)))
+            inject(.cut(links(leader, Array(nodes.indices)), milliseconds: scheme.dice.between(1_300, 2_000)))
         }
     }
 
@@ -25,12 +25,12 @@ extension World {
             scheme.candidacy = Scheme.Candidacy(candidate: node, confidant: target, term: term)
             scheme.restsUntil = time + 7_000
             let others = nodes.indices.filter { $0 != target }
-            befall(.cut(links(node, others), milliseconds: 3_500))
+            inject(.cut(links(node, others), milliseconds: 3_500))
         case .vote(let term, isGranted: true, isTrial: false):
             guard let candidacy = scheme.candidacy, candidacy.candidate == target, candidacy.confidant == node,
                 candidacy.term == term
             else { return }
-            befall(.cut(links(target, [node]), milliseconds: 3_500))
+            inject(.cut(links(target, [node]), milliseconds: 3_500))
             plan(.fault(.crash(node, downMilliseconds: scheme.dice.between(0, 60))), after: 0)
         default: break
         }
@@ -52,7 +52,7 @@ extension World {
         }
         var others = nodes.indices.filter { $0 != leader }
         if nodes.count > 4, scheme.dice.chance(perMille: 400) { others.remove(at: scheme.dice.below(others.count)) }
-        befall(.cut(links(leader, others), milliseconds: scheme.dice.between(1_500, 3_500)))
+        inject(.cut(links(leader, others), milliseconds: scheme.dice.between(1_500, 3_500)))
         churnChannels(leader, 1 + scheme.dice.below(8))
         guard scheme.dice.chance(perMille: 300) else { return }
         plan(.fault(.crash(leader, downMilliseconds: scheme.dice.between(0, 60))), after: scheme.dice.between(20, 800))
@@ -65,9 +65,9 @@ extension World {
     mutating func chainElections(_ node: Int) {
         guard scheme.chain > 0 else { return }
         scheme.chain -= 1
-        if let former = scheme.cutOff, former != node { befall(.mend(cutPairs(former))) }
+        if let former = scheme.cutOff, former != node { inject(.mend(cutPairs(former))) }
         scheme.cutOff = node
-        befall(.cut(cutPairs(node), milliseconds: 8_000))
+        inject(.cut(cutPairs(node), milliseconds: 8_000))
         churnChannels(node, 1 + scheme.dice.below(2))
     }
 
@@ -76,8 +76,8 @@ extension World {
     mutating func overhearEarlierTerm(_ node: Int) {
         guard hasPlan, scheme.plan == .tails else { return }
         trace(nil, "plan: entries of an earlier term are committed")
-        if let former = scheme.cutOff, former != node { befall(.mend(cutPairs(former))) }
-        befall(.cut(cutPairs(node), milliseconds: 5_000))
+        if let former = scheme.cutOff, former != node { inject(.mend(cutPairs(former))) }
+        inject(.cut(cutPairs(node), milliseconds: 5_000))
         scheme.chain = 0
     }
 
@@ -94,7 +94,7 @@ extension World {
         guard case .append(_, _, _, let entries, _, _) = message else { return }
         for entry in entries where entry.kind == .voters && scheme.voterEntries.insert(entry.index).inserted {
             let length = scheme.dice.between(1_200, 3_000)
-            for node in nodes.indices { befall(.failDisk(node, milliseconds: length)) }
+            for node in nodes.indices { inject(.failDisk(node, milliseconds: length)) }
         }
     }
 }

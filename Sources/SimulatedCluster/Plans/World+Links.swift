@@ -24,10 +24,10 @@ extension World {
         let others = nodes.indices.filter { $0 != node }
         let pairs = isEverywhere ? nodes.indices.flatMap { links($0, Array(nodes.indices)) } : links(node, others)
         switch scheme.dice.below(4) {
-        case 0: befall(.cutData(pairs.filter { $0.1 == node }, milliseconds: length - 200))
-        case 1: befall(.cutData(pairs.filter { $0.0 == node }, milliseconds: length - 200))
-        case 2: befall(.cutData(pairs, milliseconds: length - 200))
-        default: befall(.narrow(pairs, bytesMax: Self.narrowBytes, milliseconds: length - 200))
+        case 0: inject(.cutData(pairs.filter { $0.1 == node }, milliseconds: length - 200))
+        case 1: inject(.cutData(pairs.filter { $0.0 == node }, milliseconds: length - 200))
+        case 2: inject(.cutData(pairs, milliseconds: length - 200))
+        default: inject(.narrow(pairs, bytesMax: Self.narrowBytes, milliseconds: length - 200))
         }
     }
 

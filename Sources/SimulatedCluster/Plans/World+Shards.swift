@@ -20,7 +20,7 @@ extension World {
             scheme.siege = Scheme.Siege(
                 owner: owner, replica: others[scheme.dice.below(others.count)], until: time + 5_500)
             // The chosen replica is cut off from the owner too: the plan needs copies that arrive after its promise.
-            return befall(.cut(links(owner, Array(nodes.indices)), milliseconds: 8_000))
+            return inject(.cut(links(owner, Array(nodes.indices)), milliseconds: 8_000))
         }
     }
 
@@ -35,7 +35,7 @@ extension World {
         case .copies where node == siege.heir && target == siege.replica:
             scheme.siege = nil
             let others = nodes.indices.filter { $0 != siege.owner && $0 != siege.replica }
-            befall(.cut(links(siege.replica, others), milliseconds: scheme.dice.between(1_500, 4_000)))
+            inject(.cut(links(siege.replica, others), milliseconds: scheme.dice.between(1_500, 4_000)))
             if scheme.dice.chance(perMille: 500) {
                 plan(.fault(.crash(siege.replica, downMilliseconds: scheme.dice.between(0, 60))), after: 0)
             }
@@ -49,7 +49,7 @@ extension World {
     /// Keeps a node down long enough for its copies to be rebuilt elsewhere.
     mutating func plotMoves() {
         guard mayBegin(restMilliseconds: scheme.dice.between(12_000, 15_000)) else { return }
-        befall(.crash(scheme.dice.below(nodes.count), downMilliseconds: scheme.dice.between(6_500, 8_500)))
+        inject(.crash(scheme.dice.below(nodes.count), downMilliseconds: scheme.dice.between(6_500, 8_500)))
     }
 
     /// When a replica set is about to change, leaves the owner connected only to the outgoing replica. That replica is
@@ -61,10 +61,10 @@ extension World {
             let others = nodes.indices.filter { $0 != owner && $0 != leaver }
             let length = scheme.dice.between(4_500, 7_000)
             if scheme.dice.chance(perMille: 500) {
-                return befall(.cut(links(owner, others) + links(leaver, others), milliseconds: length))
+                return inject(.cut(links(owner, others) + links(leaver, others), milliseconds: length))
             }
             let newer = set.filter { $0 != owner && $0 != leaver }
-            return befall(.cut(links(owner, others) + links(leaver, newer), milliseconds: length))
+            return inject(.cut(links(owner, others) + links(leaver, newer), milliseconds: length))
         }
     }
 
@@ -89,7 +89,7 @@ extension World {
 
     mutating func plotGaps() {
         guard mayBegin(restMilliseconds: scheme.dice.between(3_000, 5_000)) else { return }
-        befall(.crash(scheme.dice.below(nodes.count), downMilliseconds: scheme.dice.between(200, 2_000)))
+        inject(.crash(scheme.dice.below(nodes.count), downMilliseconds: scheme.dice.between(200, 2_000)))
     }
 
     /// Sometimes drops a catch-up message by breaking its connection, which reconnects at once. Returns false if so.

@@ -85,7 +85,7 @@ extension World {
 
     // MARK: Injecting faults
 
-    mutating func befall(_ fate: Fate) {
+    mutating func inject(_ fate: Fate) {
         switch fate {
         case .mend(let pairs): return mend(pairs)
         case .quicken(let node):

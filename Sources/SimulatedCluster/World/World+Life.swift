@@ -72,9 +72,9 @@ extension World {
             return agenda.plan(.commit(node, run: nodes[node].run), at: nodes[node].commitsFrom)
         }
         var outcomes: [SimulatedDisk.Outcome] = []
-        let stumbles = nodes[node].stumbles()
-        if stumbles { crashSoon(node) }
-        let fails = nodes[node].diskFailsUntil > time || stumbles
+        let isPlannedFailure = nodes[node].countCommitAndCheckFailure()
+        if isPlannedFailure { crashSoon(node) }
+        let fails = nodes[node].diskFailsUntil > time || isPlannedFailure
         if nodes[node].disk.commit(fails: fails, into: &outcomes) { planCommit(node) }
         if let problem = checks.log.stored(nodes[node].disk, nodes[node].disk.takeLogWrites()) {
             return fail(problem.0, node, problem.1)

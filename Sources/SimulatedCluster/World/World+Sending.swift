@@ -71,7 +71,7 @@ extension World {
             }
             plan(.flush(node, run: run), after: dice.below(2))
             if nemesis.pausesBetweenCheckAndWrite(&dice, aimed: isAimed) {
-                befall(.stallLoop(node, milliseconds: dice.between(200, 8_000)))
+                inject(.stallLoop(node, milliseconds: dice.between(200, 8_000)))
             }
         case .write(let id, let connection, let place, let item): write(node, id, connection, place, item)
         case .connect(let id):

@@ -205,7 +205,7 @@ struct World {
         case .answer(let origin, let answer): answered(origin, answer)
         case .online(let phone, let isOnline): setOnline(phone, isOnline)
         case .die(let phone): die(phone)
-        case .fault(let fate): befall(fate)
+        case .fault(let fate): inject(fate)
         case .nemesis: lookAround()
         case .scheme: plot()
         case .calm: checkLeader()

@@ -91,13 +91,13 @@ final class Demo {
         try crowd.change(at: 1)
         board.finish()
         try hand(MatchPayload.end(board), important: true, commentary)
-        try seeThrough(takeOver)
+        try awaitTakeOver(takeOver)
         try view.settle(board)
         try crowd.everybodyBack()
     }
 
     /// Waits for a take-over that is still under way, and brings the killed node back.
-    private func seeThrough(_ takeOver: TakeOver) throws(Fault) {
+    private func awaitTakeOver(_ takeOver: TakeOver) throws(Fault) {
         guard takeOver.hasKilled else { return }
         let deadline = Clock.bootMilliseconds() + 20_000
         while !takeOver.wasTakenOver, Clock.bootMilliseconds() < deadline {

@@ -62,7 +62,7 @@ import Testing
         for wave in 1...2 {
             for number in 50 * wave..<50 * (wave + 1) {
                 var item = bench.item(ticket: 2)
-                item.warrantor = 7
+                item.registrant = 7
                 let offer = LaneOffer(item: item, destination: bench.destination(number << 12 | 0xbad))
                 #expect(bench.service.offer([offer]).isEmpty)
             }

@@ -21,12 +21,12 @@ import Wire
     @Test func membersGetNumbersThatAreNeverUsedAgain() {
         var state = ClusterState()
         #expect(
-            apply(&state, .admit(member(1)), .admit(member(2))) == [.admitted(node(1)), .admitted(node(2))])
+            apply(&state, .admit(member(1)), .admit(member(2))) == [.enrolled(node(1)), .enrolled(node(2))])
         #expect(apply(&state, .admit(member(1))).isEmpty)
         #expect(apply(&state, .remove(node(2))) == [.removed(node(2))])
         #expect(apply(&state, .remove(node(2)), .remove(node(7))).isEmpty)
         #expect(apply(&state, .admit(member(2))).isEmpty, "a removed node never comes back")
-        #expect(apply(&state, .admit(member(3))) == [.admitted(node(3))])
+        #expect(apply(&state, .admit(member(3))) == [.enrolled(node(3))])
         #expect(state.members[node(3)]?.number == 3)
         #expect(state.present.map(\.number) == [1, 3])
     }
@@ -38,7 +38,7 @@ import Wire
         var bytes = state.encode()
         bytes.replaceSubrange(1...2, with: [0xff, 0xff])
         state = try #require(ClusterState(bytes: bytes))
-        #expect(apply(&state, .admit(member(3)), .admit(member(4))) == [.admitted(node(3)), .admitted(node(4))])
+        #expect(apply(&state, .admit(member(3)), .admit(member(4))) == [.enrolled(node(3)), .enrolled(node(4))])
         #expect(state.present.map(\.number) == [1, 3, 4])
         #expect(ClusterState(bytes: state.encode()) == state)
     }
@@ -49,7 +49,7 @@ import Wire
         #expect(apply(&state, .admit(member(3, name: "a"))).isEmpty)
         #expect(apply(&state, .describe(member(2, name: "a"))).isEmpty)
         #expect(
-            apply(&state, .remove(node(1)), .admit(member(3, name: "a"))) == [.removed(node(1)), .admitted(node(3))])
+            apply(&state, .remove(node(1)), .admit(member(3, name: "a"))) == [.removed(node(1)), .enrolled(node(3))])
         #expect(state.member(named: "a")?.number == 3)
     }
 

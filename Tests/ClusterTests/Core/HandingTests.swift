@@ -52,7 +52,7 @@ import Testing
         handing.want(1, epoch: 5)
         #expect(handing.wanted == [1: 5] && handing.count == 0)
         #expect(looks(&handing, 10) && !looks(&handing, 15))
-        handing.unwant(1)
+        handing.removeRequest(1)
         handing.add(1, names: 7, until: 100)
         handing.want(1, epoch: 5)
         #expect(handing.wanted.isEmpty, "it is under way already")

@@ -18,7 +18,7 @@ import Wire
         var bench = MembershipBench()
         let (second, third) = (MembershipBench.member(2), MembershipBench.member(3))
         bench.join(second)
-        bench.membership.setAdmitted([bench.membership.me.id, second.id])
+        bench.membership.setEnrolled([bench.membership.me.id, second.id])
         for state in [MemberState.alive, .suspect, .dead, .left] {
             bench.hear(exchange(rows(10..<900, state)), from: second)
         }
@@ -26,14 +26,14 @@ import Wire
         #expect(bench.membership.rows.count == 2 && bench.membership.counters.hearsay == 4 * 890 + 1)
         bench.join(third)
         #expect(bench.state(3) == .alive)
-        bench.membership.setAdmitted([bench.membership.me.id, second.id, third.id])
+        bench.membership.setEnrolled([bench.membership.me.id, second.id, third.id])
         bench.live(milliseconds: 60_000)
         #expect(bench.state(3) == .dead, "members are knocked at for ever")
     }
 
     @Test func aDeadStrangerIsForgotten() {
         var bench = MembershipBench()
-        bench.membership.setAdmitted([bench.membership.me.id])
+        bench.membership.setEnrolled([bench.membership.me.id])
         bench.join(MembershipBench.member(3))
         #expect(bench.state(3) == .alive)
         bench.live(milliseconds: 60_000)
@@ -50,7 +50,7 @@ import Wire
         #expect(bench.membership.rows.count == 1_024)
         bench.join(MembershipBench.member(3))
         #expect(bench.state(3) == .alive)
-        bench.membership.setAdmitted([bench.membership.me.id, second.id])
+        bench.membership.setEnrolled([bench.membership.me.id, second.id])
         #expect(bench.membership.rows.count <= 3)
     }
 

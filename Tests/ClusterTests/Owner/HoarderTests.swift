@@ -18,7 +18,7 @@ import Wire
 
     private static func driver(strangers: Int) -> CoreDriver {
         var settings = CoreSettings(apps: ["shop"])
-        settings.strangeDismissalsMax = strangers
+        settings.unknownDeviceDismissalsMax = strangers
         return CoreDriver(settings: settings)
     }
 

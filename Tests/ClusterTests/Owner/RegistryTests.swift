@@ -95,7 +95,7 @@ import Wire
 
     /// Bad tokens are held against whoever has brought them, whichever node meets them.
     @Test func everyNodeKnowsWhoBroughtAToken() {
-        func warrantor(_ producer: String) -> UInt32? {
+        func registrant(_ producer: String) -> UInt32? {
             var owner = OwnerDriver()
             owner.adopt([Shard.registry])
             var reader = OwnerDriver()
@@ -105,9 +105,9 @@ import Wire
             var out: [CoreEffect] = []
             reader.core.observe(registry: changes(owner.send(.registerDevice(device))), into: &out)
             reader.publish(CoreDriver.start("s"))
-            return reader.commitAll().offers.first?.item.warrantor
+            return reader.commitAll().offers.first?.item.registrant
         }
-        #expect(Set([warrantor("p1"), warrantor("p2"), warrantor(""), nil]).count == 4)
+        #expect(Set([registrant("p1"), registrant("p2"), registrant(""), nil]).count == 4)
     }
 
     @Test func tokensThatNobodyUsesAreForgottenAfterMonths() {

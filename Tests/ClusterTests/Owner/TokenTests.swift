@@ -31,10 +31,10 @@ import Wire
         var driver = CoreDriver()
         driver.register("t1")
         let (first, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
-        #expect(first.warrantor != 0)
+        #expect(first.registrant != 0)
         driver.report(first, destinations[0], .accepted)
         driver.wait(milliseconds: 2_000)
-        #expect(driver.publishDurably(CoreDriver.event("b")).offers.map(\.item.warrantor) == [0])
+        #expect(driver.publishDurably(CoreDriver.event("b")).offers.map(\.item.registrant) == [0])
     }
 
     @Test func deadNewcomerDoesNotSettleTheEventOfOthers() {

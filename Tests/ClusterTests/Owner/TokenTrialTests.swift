@@ -17,7 +17,7 @@ import Wire
     /// Ten phones that follow an activity.
     private func phones() -> CoreDriver {
         var settings = CoreSettings(apps: ["shop"])
-        settings.grounds = [0: 1]
+        settings.appChecksums = [0: 1]
         var driver = CoreDriver(settings: settings)
         for name in Self.names { driver.register(name) }
         return driver
@@ -56,7 +56,7 @@ import Wire
         driver.restart()
         #expect(driver.summary.tokensQuarantined == 10)
         #expect(pass(seconds: 60, &driver) { _ in .accepted } == 0, "the settings are the same")
-        driver.settings.grounds = [0: 2]
+        driver.settings.appChecksums = [0: 2]
         driver.restart()
         #expect(pass(seconds: 60, &driver) { _ in .accepted } == 10)
         #expect(driver.core.owner.tokenCount == 10 && driver.core.owner.quarantinedCount == 0)
@@ -67,7 +67,7 @@ import Wire
     @Test func otherSettingsDoSoWithoutARestart() {
         var driver = phones()
         _ = send("a", &driver) { _ in Self.foreign }
-        driver.settings.grounds = [0: 2]
+        driver.settings.appChecksums = [0: 2]
         driver.core.owner.useApps(of: driver.settings, now: driver.now)
         #expect(pass(seconds: 60, &driver) { _ in .accepted } == 10)
     }

@@ -14,9 +14,9 @@ import Testing
         return LaneBench(settings)
     }
 
-    private func update(_ sequence: UInt64, by warrantor: UInt32) -> PushItem {
-        var item = item(sequence, ticket: UInt64(warrantor))
-        item.warrantor = warrantor
+    private func update(_ sequence: UInt64, by registrant: UInt32) -> PushItem {
+        var item = item(sequence, ticket: UInt64(registrant))
+        item.registrant = registrant
         return item
     }
 
@@ -58,7 +58,7 @@ import Testing
         bench.offer(update(1, by: 2), to: token(1_000))
         for _ in 0...allowed { try refuse(&bench, bench.sent(new).id) }
         bench.effects = []
-        #expect(try bench.sent(new).item.warrantor == 2)
+        #expect(try bench.sent(new).item.registrant == 2)
         #expect(bench.send(new) == nil && bench.table.readyCount(doubtful) == allowed - 1)
         try refuse(&bench, bench.sent(doubtful).id)
         bench.wait(TokenTrust.doubtMilliseconds)

@@ -119,7 +119,7 @@ private struct Course {
         book.served("b")
         for time in 1...20 as ClosedRange<Int64> { book.failed(time % 2 == 0 ? "a" : "b", now: moment(time)) }
         #expect(order(["a", "b"], at: 21) == ["b", "a"])
-        book.disappointed("b", now: moment(22))
+        book.noteNotServing("b", now: moment(22))
         #expect(order(["a", "b"], at: 23) == ["a", "b"], "it answered, and was of no use")
     }
 }

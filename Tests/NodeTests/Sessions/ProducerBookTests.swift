@@ -24,16 +24,16 @@ import Testing
 
     @Test func connectionsAreLimitedByName() {
         var book = book { ($0.connections, $0.connectionsPerMinute) = (2, 100_000) }
-        var admitted: [UInt64] = []
-        for number in 1...9 as ClosedRange<UInt64> where book.admits(number, of: "scores", now: Int64(number)) {
-            admitted.append(number)
+        var allowed: [UInt64] = []
+        for number in 1...9 as ClosedRange<UInt64> where book.allows(number, of: "scores", now: Int64(number)) {
+            allowed.append(number)
             book.heard(number, of: "scores")
         }
-        #expect(admitted == [1, 2, 3, 4], "twice as many as have sessions, so that the others can be told")
+        #expect(allowed == [1, 2, 3, 4], "twice as many as have sessions, so that the others can be told")
         #expect(refused(book, "scores", .connections) == 5)
-        #expect(book.admits(10, of: "other", now: 10) == true)
+        #expect(book.allows(10, of: "other", now: 10) == true)
         book.ended("scores")
-        #expect(book.admits(11, of: "scores", now: 11) == true)
+        #expect(book.allows(11, of: "scores", now: 11) == true)
     }
 
     /// The connections of other nodes are told by the mesh: those that say nothing, and those that do.
@@ -41,11 +41,11 @@ import Testing
         var book = ProducerBook([])
         func heard(_ number: UInt64) -> ProducerPort.Change { .heard(.init(number: number, userID: "n1")) }
         let name = Certificate.name(ofUserID: "n1")
-        for number in 1...64 as ClosedRange<UInt64> { #expect(book.admits(number, of: name, now: 1) == true) }
-        #expect(book.admits(65, of: name, now: 1) == false, "none of them has said anything")
+        for number in 1...64 as ClosedRange<UInt64> { #expect(book.allows(number, of: name, now: 1) == true) }
+        #expect(book.allows(65, of: name, now: 1) == false, "none of them has said anything")
         book.follow((1...64).map(heard), silentSince: [], now: 10_000)
         #expect(book.reports.first?.connections == 64)
-        #expect(book.admits(66, of: name, now: 60_000) == true)
+        #expect(book.allows(66, of: name, now: 60_000) == true)
         book.follow([.ended(.init(number: 1, userID: "n1"))], silentSince: [60_000], now: 60_001)
         #expect(book.reports.first?.connections == 63)
     }
@@ -55,15 +55,15 @@ import Testing
         var book = book { ($0.connections, $0.connectionsPerMinute) = (3, 100_000) }
         let silent = (1...3).map { connection($0, nil, acceptedAt: Int64($0)) }
         for number in 1...3 as ClosedRange<UInt64> {
-            #expect(book.admits(number, of: "scores", as: "scores key", now: Int64(number)) == true)
+            #expect(book.allows(number, of: "scores", as: "scores key", now: Int64(number)) == true)
         }
         #expect(book.excess(silent, now: 86_400_000) == [])
-        #expect(book.admits(4, of: "scores", now: 86_400_000) == false)
+        #expect(book.allows(4, of: "scores", now: 86_400_000) == false)
         #expect(book.silentCount(of: "scores", as: "scores key") == 3, "his key is in use")
         #expect(book.silentCount(of: "scores", as: "scores next") == 0)
-        #expect(book.admits(5, of: "other", now: 86_400_000) == true)
+        #expect(book.allows(5, of: "other", now: 86_400_000) == true)
         #expect(book.excess([], now: 86_410_000) == [])
-        #expect(book.admits(6, of: "scores", now: 86_410_000) == true, "the three have ended")
+        #expect(book.allows(6, of: "scores", now: 86_410_000) == true, "the three have ended")
     }
 
     /// After a node was started again all come at once; then the workers of one are started anew, and the other one's
@@ -71,48 +71,48 @@ import Testing
     @Test func whatAnotherOneLeavesOpenKeepsNobodyOut() {
         var book = book { ($0.connections, $0.connectionsPerMinute) = (3, 100_000) }
         for number in 1...3 as ClosedRange<UInt64> {
-            #expect(book.admits(number, of: "scores", as: "scores key", now: 10) == true)
+            #expect(book.allows(number, of: "scores", as: "scores key", now: 10) == true)
         }
-        #expect(book.admits(4, of: "other", as: "other key", now: 11) == true)
+        #expect(book.allows(4, of: "other", as: "other key", now: 11) == true)
         let all = (1...4).map { connection($0, nil, acceptedAt: 9) }
         #expect(book.excess(all, now: 10_000) == [])
-        #expect(book.admits(5, of: "scores", now: 10_001) == false)
+        #expect(book.allows(5, of: "scores", now: 10_001) == false)
         #expect(book.excess([all[3]], now: 20_000) == [])
         #expect(book.silentCount(of: "scores", as: "scores key") == 1, "one is open, and nobody knows whose it is")
         #expect(book.silentCount(of: "other", as: "other key") == 1)
         for number in 6...8 as ClosedRange<UInt64> {
-            #expect(book.admits(number, of: "scores", now: 20_001) == true)
+            #expect(book.allows(number, of: "scores", now: 20_001) == true)
         }
-        #expect(book.admits(9, of: "scores", now: 20_002) == false)
+        #expect(book.allows(9, of: "scores", now: 20_002) == false)
     }
 
     /// Whoever delays his handshake is let in when he likes, and so chooses who comes nearest to it.
     @Test func nobodyHasToWaitForWhatAnotherOneMayHaveDone() {
         var book = book()
         let acceptedAt: Int64 = 100_000
-        #expect(book.admits(1, of: "honest", now: acceptedAt + 1) == true)
-        #expect(book.admits(2, of: "scores", now: acceptedAt + 4_300) == true)
+        #expect(book.allows(1, of: "honest", now: acceptedAt + 1) == true)
+        #expect(book.allows(2, of: "scores", now: acceptedAt + 4_300) == true)
         let flood = connection(9, nil, waiting: ProducerBook.unheardBytesMax + 1000, acceptedAt: acceptedAt)
         #expect(book.excess([flood], now: acceptedAt + 4_400) == [9], "it is cut all the same")
-        #expect(book.admits(3, of: "honest", now: acceptedAt + 4_500) == true)
-        #expect(book.admits(4, of: "scores", now: acceptedAt + 4_500) == true)
+        #expect(book.allows(3, of: "honest", now: acceptedAt + 4_500) == true)
+        #expect(book.allows(4, of: "scores", now: acceptedAt + 4_500) == true)
     }
 
     @Test func whoHidesBehindOthersHasToWaitInTheEnd() {
         var book = book()
-        var admitted = (scores: 0, honest: 0)
+        var allowed = (scores: 0, honest: 0)
         for number in 1...131 as ClosedRange<UInt64> {
             let now = Int64(number) * 20_000
-            if book.admits(1000 + number, of: "honest", now: now) { admitted.honest += 1 }
-            if book.admits(number, of: "scores", now: now) {
-                admitted.scores += 1
+            if book.allows(1000 + number, of: "honest", now: now) { allowed.honest += 1 }
+            if book.allows(number, of: "scores", now: now) {
+                allowed.scores += 1
                 let flood = connection(9, nil, waiting: ProducerBook.unheardBytesMax + 1, acceptedAt: now)
                 _ = book.excess([flood], now: now + 20)
             }
             book.heard(1000 + number, of: "honest")
             book.ended("honest")
         }
-        #expect(admitted.scores == 129 && admitted.honest == 131)
+        #expect(allowed.scores == 129 && allowed.honest == 131)
         let names = book.recentFloods(now: 3_000_000)?.names
         #expect(names == ["honest", "scores"])
     }
@@ -148,16 +148,16 @@ import Testing
         var now: Int64 = 1_000_000
         var waits: [Int64] = []
         for number in 1...9 as ClosedRange<UInt64> {
-            #expect(book.admits(number, of: "scores", now: now + 3) == true)
-            #expect(book.admits(100 + number, of: "honest", now: now + 4) == true)
+            #expect(book.allows(number, of: "scores", now: now + 3) == true)
+            #expect(book.allows(100 + number, of: "honest", now: now + 4) == true)
             book.heard(100 + number, of: "honest")
             let flood = connection(9, nil, waiting: ProducerBook.unheardBytesMax + 1, acceptedAt: now)
             #expect(book.excess([flood], now: now + 20) == [9])
             let begin = now
-            while !book.admits(50, of: "scores", now: now) { now += 60_000 }
+            while !book.allows(50, of: "scores", now: now) { now += 60_000 }
             book.heard(50, of: "scores")
             waits.append((now - begin) / 60_000)
-            #expect(book.admits(200 + number, of: "honest", now: begin + 21) == true)
+            #expect(book.allows(200 + number, of: "honest", now: begin + 21) == true)
             book.heard(200 + number, of: "honest")
         }
         #expect(waits == [2, 5, 17, 65, 257, 1025, 1441, 1441, 1441])

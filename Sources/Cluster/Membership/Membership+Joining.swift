@@ -116,11 +116,11 @@ extension Membership {
     }
 
     /// Makes room in a full table by evicting a dead member whose name has a new holder. A node that announces itself
-    /// may also evict an unadmitted one that is known only from gossip.
+    /// may also evict an unenrolled one that is known only from gossip.
     private mutating func makeRoom(forOwnWord isOwnWord: Bool) -> Bool {
         guard table.count + 1 >= settings.membersMax else { return true }
         let replaced = table.peers.firstIndex { peer in
-            if isOwnWord, peer.isOnlyTalkedAbout, admitted?.contains(peer.id) != true { return true }
+            if isOwnWord, peer.isOnlyTalkedAbout, enrolled?.contains(peer.id) != true { return true }
             guard !peer.isPresent else { return false }
             return peer.member.name == me.name || table.named(peer.member.name, except: peer.id)?.isPresent == true
         }
