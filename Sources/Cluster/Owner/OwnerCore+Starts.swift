@@ -11,11 +11,11 @@ extension OwnerCore {
     ) -> [Destination] {
         guard let audience = StartAudience(packed: record.audience) else { return [] }
         var destinations: [Destination] = []
-        var vain: StartState?
+        var firstFailure: StartState?
         let mayTry = mayTryDevices(slots[slot].account.app, now: now)
         for name in deviceTable.devices(of: audience, app: slots[slot].account.app) {
             if let known = startIndex(slot, name, record.instance) {
-                vain = vain ?? starts[slot]?.all[known].state
+                firstFailure = firstFailure ?? starts[slot]?.all[known].state
                 continue
             }
             guard hasRoomForStart(slot) else { continue }
@@ -23,11 +23,11 @@ extension OwnerCore {
             if let destination = start.destination {
                 destinations.append(destination)
             } else {
-                vain = vain ?? start.state
+                firstFailure = firstFailure ?? start.state
             }
             putStart(slot, start)
             // A fallback alert rings like a start, so it counts towards the hourly limit and is subject to it.
-            if start.state.isVain, !isLimited(name, StartTime.number(of: record.producer), now: now),
+            if start.state.hasFailed, !isLimited(name, StartTime.number(of: record.producer), now: now),
                 sendFallback(slot, name, record, ticket, audience, now: now, into: &effects)
             {
                 countStart(slots[slot].shard, name, StartTime.number(of: record.producer), now: now)
@@ -38,10 +38,10 @@ extension OwnerCore {
             counters.startsByType.sent(
                 destinations.count, app: slots[slot].account.app, audience.attributesType, now: now)
         }
-        if destinations.isEmpty, let active = slots[slot].active.index(of: record.version.sequence) {
+        if destinations.isEmpty {
             // No lane will report on the event, so settle it here.
-            let reason = (vain ?? .tokenless).name
-            conclude(slot, active, .failed(reason: reason), afterWrites: true, into: &effects)
+            let reason = (firstFailure ?? .tokenless).name
+            conclude(slot, eventOf: record, .failed(reason: reason), afterWrites: true, into: &effects)
         }
         return destinations
     }
@@ -91,7 +91,7 @@ extension OwnerCore {
         let awaited = starts[slot]?.awaited ?? 0
         change(&starts[slot, default: StartList()])
         startsPendingCount += (starts[slot]?.awaited ?? 0) - awaited
-        dismissalsNoted.add(slots[slot].beginner, (starts[slot]?.dismissals ?? 0) - before)
+        dismissalsByProducer.add(slots[slot].creator, (starts[slot]?.dismissals ?? 0) - before)
     }
 
     private mutating func writeStart(_ slot: Int, _ start: DeviceStart) {
@@ -121,7 +121,7 @@ extension OwnerCore {
     /// Removes and returns a name's starts. Deleting their rows is up to the caller.
     mutating func takeStarts(_ slot: Int) -> [DeviceStart] {
         guard let list = starts.removeValue(forKey: slot) else { return [] }
-        dismissalsNoted.add(slots[slot].beginner, -list.dismissals)
+        dismissalsByProducer.add(slots[slot].creator, -list.dismissals)
         startsPendingCount -= list.awaited
         return list.all
     }
@@ -153,7 +153,7 @@ extension OwnerCore {
 
     /// The start's record, as long as it is kept: until a newer event has come and the start was settled.
     private func startRecord(_ slot: Int, _ sequence: UInt64) -> Record? {
-        let active = slots[slot].active.index(of: sequence).map { slots[slot].active[$0].sequence } ?? sequence
+        let active = slots[slot].active.event(of: sequence)?.sequence ?? sequence
         if let record = slots[slot].record, record.version.sequence == active, record.event == .start { return record }
         guard let place = importants[slot], place.record.version.sequence == active, place.record.event == .start
         else { return nil }
@@ -193,10 +193,10 @@ extension OwnerCore {
     /// Bounds dismissals, which are kept as long as the name. One that replaces a token counts against the token limit.
     /// Those of unknown devices have their own limit, because a producer could invent any number.
     private func mayNoteDismissal(_ slot: Int, _ input: RegisterInput, hadToken: Bool) -> Bool {
-        let beginner = slots[slot].beginner
-        let count = dismissalsNoted[beginner]
-        guard hadToken else { return count < settings.strangeDismissalsMax }
-        return !hasReached(input.tokensMax, tokensBrought[beginner] + count)
+        let creator = slots[slot].creator
+        let count = dismissalsByProducer[creator]
+        guard hadToken else { return count < settings.unknownDeviceDismissalsMax }
+        return !hasReached(input.tokensMax, tokensByProducer[creator] + count)
     }
 
     /// Whether the user took this instance off the screen of a device that the start is for.
@@ -305,7 +305,7 @@ extension OwnerCore {
         guard isWhole else { return count }
         // The former owner stopped before it had finished deleting these starts.
         for name in ownerless.keys.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
-            leave(ownerless[name]!, into: &effects)
+            scheduleDeletion(ownerless[name]!, into: &effects)
         }
         return count
     }

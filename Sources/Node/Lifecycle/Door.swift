@@ -54,7 +54,7 @@ struct Door {
         ])
         let producers = Authenticator.Domain(Self.domain, list, roles: [.producer, .reader, .admin]) {
             certificate, connection in
-            book.withLock { $0.acceptsCaller(connection, as: certificate.userID, now: Clock.bootMilliseconds()) }
+            book.withLock { $0.allowsCaller(connection, as: certificate.userID, now: Clock.bootMilliseconds()) }
         }
         var domains = [producers]
         if node.hasMesh {
@@ -63,7 +63,7 @@ struct Door {
                 Authenticator.Domain(MeshSettings.Security.domain, nodes, roles: [.node]) {
                     [members] certificate, connection in
                     members.withLock {
-                        $0.admits(
+                        $0.allows(
                             connection, of: certificate.name, as: certificate.userID, now: Clock.bootMilliseconds())
                     }
                 })
