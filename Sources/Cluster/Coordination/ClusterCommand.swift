@@ -3,7 +3,7 @@ public import Wire
 /// A change of the cluster state: what the entries of the coordinator's log hold.
 public enum ClusterCommand: Hashable, Sendable {
     /// A new member; it gets the next number. Nothing happens when it is known already.
-    case admit(Member)
+    case enrol(Member)
     /// A member goes for good.
     case remove(NodeID)
     /// A member runs in a new generation: the epochs of all shards that it owns grow.
@@ -27,7 +27,7 @@ public enum ClusterCommand: Hashable, Sendable {
     public static let valueBytesMax = 4096
 
     private enum Tag: UInt8 {
-        case admit = 1
+        case enrol = 1
         case remove = 2
         case generation = 3
         case describe = 4
@@ -38,7 +38,7 @@ public enum ClusterCommand: Hashable, Sendable {
         /// The command that reading fills in.
         var blank: ClusterCommand {
             switch self {
-            case .admit: .admit(.blank)
+            case .enrol: .enrol(.blank)
             case .remove: .remove(.none)
             case .generation: .generation(.none, 0)
             case .describe: .describe(.blank)
@@ -51,7 +51,7 @@ public enum ClusterCommand: Hashable, Sendable {
 
     private var tag: Tag {
         switch self {
-        case .admit: .admit
+        case .enrol: .enrol
         case .remove: .remove
         case .generation: .generation
         case .describe: .describe
@@ -102,9 +102,9 @@ public enum ClusterCommand: Hashable, Sendable {
         var tag = tag
         coder.choice(&tag)
         switch coder.isReading ? tag.blank : self {
-        case .admit(var member), .describe(var member):
+        case .enrol(var member), .describe(var member):
             member.codeStored(&coder)
-            self = tag == .admit ? .admit(member) : .describe(member)
+            self = tag == .enrol ? .enrol(member) : .describe(member)
         case .remove(var node):
             node.code(&coder)
             self = .remove(node)

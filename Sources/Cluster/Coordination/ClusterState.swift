@@ -15,7 +15,7 @@ public struct ClusterState: Hashable, Sendable {
     static let layoutVersion: UInt8 = 2
 
     /// Everybody who was ever enrolled, removed ones among them.
-    public private(set) var members: [NodeID: AdmittedMember] = [:]
+    public private(set) var members: [NodeID: EnrolledMember] = [:]
     /// The owner and replicas of each shard.
     public private(set) var placement = Placement()
     /// The rows of the catalogue, by the bytes of their key.
@@ -28,12 +28,12 @@ public struct ClusterState: Hashable, Sendable {
     public init() {}
 
     /// The members that were not removed, by their number.
-    public var present: [AdmittedMember] {
+    public var present: [EnrolledMember] {
         members.values.filter { !$0.isRemoved }.sorted { $0.number < $1.number }
     }
 
     /// The member of that name that was not removed.
-    public func member(named name: String) -> AdmittedMember? {
+    public func member(named name: String) -> EnrolledMember? {
         present.first { $0.member.name == name }
     }
 
@@ -48,7 +48,7 @@ public struct ClusterState: Hashable, Sendable {
 
     private mutating func apply(_ command: ClusterCommand, into changes: inout [ClusterChange]) {
         switch command {
-        case .admit(let member): admit(member, into: &changes)
+        case .enrol(let member): enrol(member, into: &changes)
         case .remove(let node): remove(node, into: &changes)
         case .generation(let node, let generation): begin(generation, of: node, into: &changes)
         case .describe(let member): describe(member, into: &changes)
@@ -60,11 +60,11 @@ public struct ClusterState: Hashable, Sendable {
         }
     }
 
-    private mutating func admit(_ member: Member, into changes: inout [ClusterChange]) {
+    private mutating func enrol(_ member: Member, into changes: inout [ClusterChange]) {
         guard members[member.id] == nil, present.count < Self.membersMax, self.member(named: member.name) == nil,
             let number = takeNumber()
         else { return }
-        members[member.id] = AdmittedMember(
+        members[member.id] = EnrolledMember(
             number: number, generation: member.incarnation.generation, member: member)
         changes.append(.enrolled(member.id))
     }
@@ -143,7 +143,7 @@ public struct ClusterState: Hashable, Sendable {
             let member = Member(
                 id: Self.lost, incarnation: Incarnation(generation: 0), name: "lost nodes", control: "", data: "")
             members[Self.lost] = takeNumber().map {
-                AdmittedMember(number: $0, generation: 0, member: member, isRemoved: true)
+                EnrolledMember(number: $0, generation: 0, member: member, isRemoved: true)
             }
         }
         for shard in 0...Shard.registry where placement[shard].epoch > 0 {
@@ -191,14 +191,14 @@ public struct ClusterState: Hashable, Sendable {
     /// The state with its dictionaries as lists.
     private struct Stored {
         var nextNumber: UInt16 = 0
-        var members: [AdmittedMember] = []
+        var members: [EnrolledMember] = []
         var placement: Placement
         var channels: [(key: [UInt8], value: [UInt8])] = []
 
         mutating func code(_ coder: inout Coder) {
             coder.version(layoutVersion)
             coder.field(&nextNumber)
-            let blank = AdmittedMember(number: 0, generation: 0, member: .blank)
+            let blank = EnrolledMember(number: 0, generation: 0, member: .blank)
             coder.list(&members, limit: membersMax + removedMax + 1, smallest: 53, blank: blank) { $0.code(&$1) }
             placement.code(&coder)
             coder.list(&channels, limit: channelsMax, smallest: 4, prefix: .fourBytes, blank: ([], [])) { row, coder in

@@ -15,7 +15,7 @@ extension Coordinator {
     ) {
         guard let known = state.members[member.id] else {
             remember(stranger: member, now)
-            return refuse(request, member.id, .notAdmitted, into: &effects)
+            return refuse(request, member.id, .notEnrolled, into: &effects)
         }
         guard !known.isRemoved else { return refuse(request, member.id, .removed, into: &effects) }
         guard isLatestRun(of: member, known) else { return }
@@ -27,7 +27,7 @@ extension Coordinator {
         asks[member.id] = Ask(member: member, received: now)
         guard member.incarnation.generation == known.generation || settings.mutant == .leaseNotBoundToGeneration else {
             nextReconcile = now
-            return refuse(request, member.id, .notAdmitted, into: &effects)
+            return refuse(request, member.id, .notEnrolled, into: &effects)
         }
         guard clock != .unknown || settings.mutant == .clockRuleDropped else {
             return refuse(request, member.id, .tooEarly, into: &effects)
@@ -47,7 +47,7 @@ extension Coordinator {
     }
 
     /// Whether no later run of the node is known. A new run proves the previous one over, so the old lease is dropped.
-    private mutating func isLatestRun(of member: Member, _ known: AdmittedMember) -> Bool {
+    private mutating func isLatestRun(of member: Member, _ known: EnrolledMember) -> Bool {
         guard settings.mutant != .leaseNotBoundToGeneration else { return true }
         let generation = member.incarnation.generation
         let latest = max(known.generation, asks[member.id]?.member.incarnation.generation ?? 0)

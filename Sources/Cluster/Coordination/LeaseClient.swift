@@ -166,7 +166,7 @@ public struct LeaseClient: Sendable {
             follow(node, now: now)
             // Retry soon: enrolment takes one log entry, and a new coordinator only needs to see a few more clocks.
             // Back off, because a node whose name is taken is never enrolled.
-            if reason == .notAdmitted || reason == .tooEarly {
+            if reason == .notEnrolled || reason == .tooEarly {
                 nextRequest = min(nextRequest, now + enrolmentPause)
                 enrolmentPause = min(2 * enrolmentPause, settings.heartbeatMilliseconds)
             }

@@ -4,7 +4,7 @@ import Wire
 struct PendingProposals: Sendable {
     /// What a proposal is about, other than the entry of a shard.
     enum Subject: Hashable {
-        case admit(NodeID)
+        case enrol(NodeID)
         case remove(NodeID)
         case describe(NodeID)
         case generation(NodeID)

@@ -30,7 +30,7 @@ struct Situation {
     let now: Int64
     let state: ClusterState
     /// The members that were not removed, sorted by member number.
-    let present: [AdmittedMember]
+    let present: [EnrolledMember]
     let abilities: [NodeID: Ability]
     /// Every lease of an earlier coordinator is over.
     let isPastWait: Bool
@@ -63,7 +63,7 @@ extension Coordinator {
     }
 
     private func ability(
-        of member: AdmittedMember, _ seen: MemberState?, _ isPastWait: Bool, _ now: Int64
+        of member: EnrolledMember, _ seen: MemberState?, _ isPastWait: Bool, _ now: Int64
     ) -> Situation.Ability {
         let node = member.member.id
         var ability: Situation.Ability = []
@@ -111,7 +111,7 @@ extension Coordinator {
 
     private func run(of node: NodeID) -> UInt64? { asks[node]?.member.incarnation.generation }
 
-    private func isOfRun(_ generation: UInt64?, _ member: AdmittedMember) -> Bool {
+    private func isOfRun(_ generation: UInt64?, _ member: EnrolledMember) -> Bool {
         generation == member.generation || settings.mutant == .leaseNotBoundToGeneration
     }
 }

@@ -102,7 +102,7 @@ extension NodeCore {
             guard entry.kind == .command else { continue }
             for command in ClusterCommand.decode(entry.payload) ?? [] {
                 switch command {
-                case .admit(let member) where member.id == node, .describe(let member) where member.id == node:
+                case .enrol(let member) where member.id == node, .describe(let member) where member.id == node:
                     newest = max(newest, member.directoryMark)
                 case .generation(node, let generation): newest = max(newest, Incarnation(generation: generation))
                 default: break

@@ -20,7 +20,7 @@ extension NodeCore {
     public var cluster: NodeID? { charter?.cluster }
 
     /// The members that the log names.
-    public var present: [AdmittedMember] { state.present }
+    public var present: [EnrolledMember] { state.present }
 
     /// Whether the log counts a node among the members.
     public func isPresent(_ node: NodeID) -> Bool { state.members[node]?.isRemoved == false }

@@ -53,7 +53,7 @@ enum DeviceRows {
         token.destination = Destination(kind: token.destination.kind, app: token.destination.app, address: address)
         coder.time(&token.registeredAtMilliseconds)
         coder.fault(&token.fault)
-        if version != oldTokenLayoutVersion { coder.field(&token.warrantor) }
+        if version != oldTokenLayoutVersion { coder.field(&token.registrant) }
     }
 
     // MARK: Starts

@@ -25,7 +25,7 @@ struct DeviceToken: Hashable, Sendable {
     /// The producer that registered the token. Not stored, so it is empty for a token loaded from a row.
     var producer: [UInt8] = []
     /// A hash of the registering producer, known on every node, so that bad tokens count only against that producer.
-    var warrantor = StartTime.number(of: [])
+    var registrant = StartTime.number(of: [])
     /// APNs has called it dead as of a time before its registration. Known to this node only.
     var isDisputed = false
 }

@@ -9,7 +9,7 @@ struct TokenDoubt: Hashable, Sendable {
 
     var fault: TokenFault
     /// The app's value in `CoreSettings.appChecksums` when APNs refused the token.
-    var ground: UInt32
+    var appChecksum: UInt32
     /// The time of the last refusal, or of the first for a dead token, in milliseconds since 1970.
     var sinceMilliseconds: Int64
     /// How many retries have failed.
@@ -17,9 +17,9 @@ struct TokenDoubt: Hashable, Sendable {
     /// Whether APNs had accepted a push for the token before.
     var wasServed = false
 
-    init(fault: TokenFault, ground: UInt32, sinceMilliseconds: Int64) {
+    init(fault: TokenFault, appChecksum: UInt32, sinceMilliseconds: Int64) {
         self.fault = fault
-        self.ground = ground
+        self.appChecksum = appChecksum
         self.sinceMilliseconds = sinceMilliseconds
     }
 
@@ -30,14 +30,14 @@ struct TokenDoubt: Hashable, Sendable {
 
     /// Decodes the stored form; nil if the bytes are invalid.
     init?(bytes: [UInt8]) {
-        self.init(fault: .dead, ground: 0, sinceMilliseconds: 0)
+        self.init(fault: .dead, appChecksum: 0, sinceMilliseconds: 0)
         guard Coder.decode(bytes, { code(&$0) }) else { return nil }
     }
 
     private mutating func code(_ coder: inout Coder) {
         coder.version(Self.layoutVersion)
         coder.choice(&fault)
-        coder.field(&ground)
+        coder.field(&appChecksum)
         coder.time(&sinceMilliseconds)
         coder.field(&tries)
         coder.field(&wasServed)

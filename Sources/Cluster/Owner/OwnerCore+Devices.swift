@@ -39,7 +39,7 @@ extension OwnerCore {
             let token = DeviceToken(
                 destination: input.destination, attributesType: input.attributesType,
                 registeredAtMilliseconds: now.wallMilliseconds, producer: input.producer,
-                warrantor: StartTime.number(of: input.producer))
+                registrant: StartTime.number(of: input.producer))
             deviceTable.add(token, of: input.name)
             write(token, of: input.name)
         } else if let token = deviceTable.renew(input.destination, atMilliseconds: now.wallMilliseconds) {

@@ -34,7 +34,8 @@ extension OwnerCore {
             removeToken(destination, into: &effects)
             return nil
         }
-        var doubt = TokenDoubt(fault: fault, ground: appChecksum(destination), sinceMilliseconds: now.wallMilliseconds)
+        var doubt = TokenDoubt(
+            fault: fault, appChecksum: appChecksum(destination), sinceMilliseconds: now.wallMilliseconds)
         doubt.wasServed = entry.wasServed
         if let former = entry.doubt {
             _ = trials[destination.app]?.tried(isTaken: false, now: now.bootMilliseconds)
@@ -110,7 +111,7 @@ extension OwnerCore {
         if doubt.fault == .dead {
             let end = boot + max(0, TokenTrials.deadMilliseconds - age)
             trials[destination.app, default: TokenTrials()].retrySoon(destination, after: pause, now: boot, until: end)
-        } else if doubt.ground != appChecksum(destination) {
+        } else if doubt.appChecksum != appChecksum(destination) {
             trials[destination.app, default: TokenTrials()].retrySoon(destination, after: 1_000, now: boot)
         } else if doubt.wasServed, doubt.tries < Self.servedTries {
             trials[destination.app, default: TokenTrials()].retrySoon(destination, after: pause, now: boot)
@@ -126,7 +127,7 @@ extension OwnerCore {
         for (_, destinations) in quarantinedBySlot.sorted(by: { $0.key < $1.key }) {
             for destination in destinations where apps.contains(destination.app) {
                 guard let doubt = quarantined[destination]?.doubt, doubt.fault != .dead else { continue }
-                if doubt.ground != appChecksum(destination) { wait(for: destination, doubt, now: now) }
+                if doubt.appChecksum != appChecksum(destination) { wait(for: destination, doubt, now: now) }
             }
         }
     }
@@ -139,7 +140,7 @@ extension OwnerCore {
         let doubt =
             known
             ?? TokenDoubt(
-                fault: row.fault ?? .wrongEnvironment, ground: ~appChecksum(destination),
+                fault: row.fault ?? .wrongEnvironment, appChecksum: ~appChecksum(destination),
                 sinceMilliseconds: row.registeredAtMilliseconds)
         var row = row
         row.fault = doubt.fault

@@ -220,7 +220,7 @@ extension OwnerCore {
 
     func registrant(of destination: Destination) -> UInt32 {
         if let entry = tokens[destination] { return entry.wasServed ? 0 : StartTime.number(of: entry.producer) }
-        return deviceTable.token(destination)?.warrantor ?? StartTime.number(of: [])
+        return deviceTable.token(destination)?.registrant ?? StartTime.number(of: [])
     }
 
     /// `apns-expiration`: 0 on a channel that stores nothing, because APNs refuses anything else there (Docs/APNs.md

@@ -3,7 +3,7 @@ public enum CoordinationMessage: Hashable, Sendable {
     /// The cluster's charter, in answer to a join from a node that belongs to no cluster yet.
     case charter(Charter)
     /// Asks to renew the sender's lease; the answer echoes `request`. The member describes itself so that the
-    /// coordinator can admit it. `wallMilliseconds` is its wall clock, and `isProven` says whether it has held a lease
+    /// coordinator can enrol it. `wallMilliseconds` is its wall clock, and `isProven` says whether it has held a lease
     /// with this clock.
     case leaseRequest(request: UInt64, Member, wallMilliseconds: Int64, isProven: Bool)
     /// Grants a lease for `milliseconds` from when the request was sent. It is valid once the member has applied the
@@ -59,8 +59,8 @@ public enum DirectoryStanding: UInt8, Hashable, Sendable, CaseIterable {
 
 /// Why no lease is given. Raw values are on the wire: never renumber.
 public enum LeaseRefusal: UInt8, Hashable, Sendable, CaseIterable {
-    /// The node is not a member yet; it will be admitted.
-    case notAdmitted = 1
+    /// The node is not a member yet; it will be enrolled.
+    case notEnrolled = 1
     /// Its clock is more than 2 s off the median.
     case clockOff = 2
     /// It was removed.

@@ -31,7 +31,7 @@ public struct Member: Hashable, Sendable {
     public var disk = DiskState.well
     /// The node cannot replicate its changes, because peers' data ports do not answer. Others should own its shards.
     public var isStranded = false
-    /// The node was told that another process has its name, and has not been admitted since. Only `join` carries this.
+    /// The node was told that another process has its name, and has not been enrolled since. Only `join` carries this.
     public var isTwin = false
     /// How often this run has marked its data directory. A directory with a lower mark than the cluster's log records
     /// is an outdated copy.

@@ -17,7 +17,7 @@ import Wire
 
     private func state() -> ClusterState {
         var state = ClusterState()
-        _ = state.apply(ClusterCommand.encode([.admit(member(me)), .admit(member(other))]))
+        _ = state.apply(ClusterCommand.encode([.enrol(member(me)), .enrol(member(other))]))
         return state
     }
 
@@ -69,7 +69,7 @@ import Wire
         #expect(hear(&coordinator, request(member(other, generation: 4)), sender: other, generation: 4).isEmpty)
         #expect(
             hear(&coordinator, request(member(other, generation: 6)), sender: other, generation: 6)
-                == [.send(.leaseRefused(request: 8, term: 3, .notAdmitted), to: other)])
+                == [.send(.leaseRefused(request: 8, term: 3, .notEnrolled), to: other)])
         #expect(coordinator.leaseEnd(of: other) == nil, "the new run proves the old one over")
         #expect(hear(&coordinator, request(member(other)), sender: other).isEmpty)
     }

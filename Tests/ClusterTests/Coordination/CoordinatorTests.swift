@@ -191,7 +191,7 @@ import Wire
         world.join(2, low: 7)
         let new = NodeID(high: 2, low: 7)
         world.run(milliseconds: 2500)
-        #expect(world.refusals[new] == .notAdmitted)
+        #expect(world.refusals[new] == .notEnrolled)
         #expect(world.state.members[new] == nil, "the old one may still live")
         expectSettled(&world, within: 240_000)
         #expect(world.state.members[two]?.isRemoved == true)

@@ -41,7 +41,8 @@ import Testing
 
     @Test func aCallerCannotHideACommandBehindOthers() {
         var pace = AuditPace()
-        let forbidden = (0..<3_000).compactMap { _ in pace.takeCommand(of: "a", through: "", wasAllowed: false, now: 0) }
+        let forbidden = (0..<3_000).compactMap { _ in pace.takeCommand(of: "a", through: "", wasAllowed: false, now: 0)
+        }
         let allowed = (0..<3_000).compactMap { _ in pace.takeCommand(of: "a", through: "", wasAllowed: true, now: 0) }
         #expect(forbidden.count == AuditPace.commandsPerMinute && allowed.count == 3_000)
     }

@@ -104,8 +104,8 @@ enum PlacementBenchmark {
 
     /// The plan as the state's placement, by way of the log's commands.
     private static func placed(_ plan: [[NodeID]], into state: inout ClusterState, _ count: Int) -> Placement {
-        let admits = (0..<count).map { number in
-            ClusterCommand.admit(
+        let enrolments = (0..<count).map { number in
+            ClusterCommand.enrol(
                 Member(
                     id: node(number), incarnation: Incarnation(generation: 1), name: "n\(number)",
                     control: "tcp://127.0.0.1:1", data: "tcp://127.0.0.1:2"))
@@ -113,7 +113,9 @@ enum PlacementBenchmark {
         let list = plan.enumerated().map {
             PlacedShard(shard: UInt16($0.offset), entry: ShardEntry(epoch: 1, replicas: $0.element))
         }
-        for batch in ClusterCommand.batches(admits + [.place(list)]) { _ = state.apply(ClusterCommand.encode(batch)) }
+        for batch in ClusterCommand.batches(enrolments + [.place(list)]) {
+            _ = state.apply(ClusterCommand.encode(batch))
+        }
         return state.placement
     }
 }

@@ -1,7 +1,7 @@
 public import Wire
 
 /// A member as the cluster state knows it.
-public struct AdmittedMember: Hashable, Sendable {
+public struct EnrolledMember: Hashable, Sendable {
     /// A small number unique to this member. Numbers are reused only after all 65,534 have been assigned.
     public var number: UInt16
     /// The run of the node that its shards' epochs belong to. Only this run is granted leases.
