@@ -201,7 +201,8 @@ import Wire
     @Test func aForwardedStartNeedsAnActivityAndAnAudience() throws {
         let node = LoneNode()
         let payload = Array(#"{"aps":{"event":"update","content-state":{"n":1}}}"#.utf8)
-        let report = PayloadLinter().lint(payload.span, as: .device, nowMilliseconds: 1_789_000_000_000)
+        let linter = PayloadLinter(inspector: PayloadInspector())
+        let report = linter.lint(payload.span, as: .device, nowMilliseconds: 1_789_000_000_000)
         let layout = try #require(report.layout)
         let id = try #require(EventID("start"))
         for (kind, user) in [(Key.Kind.channel, "alice"), (Key.Kind.activity, "")] {

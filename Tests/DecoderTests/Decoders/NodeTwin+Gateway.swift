@@ -13,7 +13,7 @@ extension NodeTwin {
         var settings = GatewaySettings(
             node: "n1", software: "test", cluster: "test", apps: ["cricket"],
             access: AccessControl(producers: ["scores": all], admins: ["ops": all], insecure: false),
-            linters: AppLinters([[AppLinters.Rule(linter: PayloadLinter())]]))
+            linters: AppLinters([[AppLinters.Rule(linter: PayloadLinter(inspector: PayloadInspector()))]]))
         settings.limits["scores"] = CallerLimits(
             sessions: 1, requestsPerSecond: 3_000, names: 4, deviceTokens: 4, updateTokens: 4, channels: 3)
         return settings

@@ -13,7 +13,7 @@ extension Decoder {
             """#
         let schemas = try? SchemaSet(reading: Array(text.utf8), place: "schema.json")
         precondition(schemas != nil, "the schema of this test")
-        return [PayloadLinter(), PayloadLinter(schemas: schemas)]
+        return [PayloadLinter(), PayloadLinter(inspector: PayloadInspector(), schemas: schemas)]
     }()
 
     static let payload = Decoder("payload") { bytes in
