@@ -75,14 +75,16 @@ extension Gateway {
     }
 
     private mutating func refuseForRate(_ sequence: Int64, _ user: String, _ connection: Connection) {
-        let nack = noteOverRate(sequence, user)
+        effects.append(.overLimit(user: user, .requestsPerSecond))
+        let nack = Nack(.producerLimit, sequence: sequence, field: "requests_per_second", retryMilliseconds: 1000)
         answer(.nack(nack), to: connection)
     }
 
-    /// Reports that a user has exceeded its request rate, and returns the refusal.
-    mutating func noteOverRate(_ sequence: Int64, _ user: String) -> Nack {
-        effects.append(.overLimit(user: user, .requestsPerSecond))
-        return Nack(.producerLimit, sequence: sequence, field: "requests_per_second", retryMilliseconds: 1000)
+    /// Reports that a user has given more commands than the audit log takes, and returns the refusal.
+    mutating func noteTooManyCommands(_ sequence: Int64, _ user: String) -> Nack {
+        effects.append(.overLimit(user: user, .commands))
+        let detail = "more than \(Allowance.commandsPerSecond) audited commands a second; this limit has no setting"
+        return Nack(.producerLimit, sequence: sequence, detail: detail, retryMilliseconds: 1000)
     }
 
     private mutating func open(_ hello: Hello, _ connection: Connection, _ visitor: Visitor, now: Moment) {
@@ -145,9 +147,12 @@ extension Gateway {
         }
         guard
             request.weight == 1 || role == .admin
-                || session.allowance.takeRest(ofWeight: request.weight, now: now.bootMilliseconds),
-            !request.isAudited(ofAdmin: role == .admin) || session.allowance.takeCommand(now: now.bootMilliseconds)
+                || session.allowance.takeRest(ofWeight: request.weight, now: now.bootMilliseconds)
         else { return refuseForRate(request.sequence, session.user, session.connection) }
+        if request.isAudited(ofAdmin: role == .admin), !session.allowance.takeCommand(now: now.bootMilliseconds) {
+            let nack = noteTooManyCommands(request.sequence, session.user)
+            return answer(.nack(nack), to: session.connection)
+        }
         switch request {
         case .publish(let publish): self.publish(publish, session, core, now: now)
         case .batch(let batch): takeItems(of: batch, from: session, core, now: now)

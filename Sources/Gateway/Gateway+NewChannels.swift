@@ -17,10 +17,8 @@ extension Gateway {
         }
         let isAskedFor = newChannels.contains(key)
         guard isAskedFor || !core.hasChannel(key) else { return false }
-        let wish = ProducerMessage.channel(ChannelRequest(action: .create, app: key.app, channel: key.name))
-        // The coordinator has the same work as for a `channel` request, so the producer is charged the same.
-        guard isAskedFor || session.allowance.takeRest(ofWeight: wish.weight, now: now.bootMilliseconds) else {
-            let nack = noteOverRate(event.publish.sequence, session.user)
+        guard isAskedFor || session.allowance.takeCommand(now: now.bootMilliseconds) else {
+            let nack = noteTooManyCommands(event.publish.sequence, session.user)
             finish(pending(event.publish.sequence, .publish, call), .nack(nack))
             return true
         }
@@ -31,6 +29,7 @@ extension Gateway {
             return true
         }
         if !isAskedFor {
+            let wish = ProducerMessage.channel(ChannelRequest(action: .create, app: key.app, channel: key.name))
             let own = Call(caller: .newChannel(key), user: session.userBytes, audited: session.audited(wish))
             carry(wish, own, core, now: now)
         }

@@ -39,6 +39,8 @@ public enum GatewayEffect: Sendable {
 public enum CallerLimit: String, Sendable {
     case sessions = "connections"
     case requestsPerSecond = "requests_per_second"
+    /// Commands that the audit log records. There is no setting for it.
+    case commands
     case names
     case deviceTokens = "device_tokens"
     case updateTokens = "update_tokens"

@@ -171,17 +171,20 @@ import Wire
                 apps: ["shop"], prefixes: ["match/"], devices: [], starts: [], makesChannels: true)
             $0.access = AccessControl(producers: ["scores": grant, "other": grant], admins: [:], insecure: false)
             $0.otherLimits.requestsPerSecond = requestsPerSecond
-            $0.credit = 2_000
+            $0.credit = 3_000
         }
         node.makesChannels = false
         _ = node.take(hello(), scores)
         return node
     }
 
-    @Test func anEventThatMakesAChannelCostsAsMuchAsAskingForOne() throws {
-        let node = nodeThatWaitsForChannels(requestsPerSecond: 1_200)
-        let items = try (2...4).map { (number: Int64) in try event(number, "match/\(number)", kind: .channel) }
-        #expect(node.take(decoded: Batch(sequence: 0, items: items)) == ["1/4 producer-limit"])
+    @Test func auditedCommandsAreLimitedAndEventsAreNot() throws {
+        let node = nodeThatWaitsForChannels(requestsPerSecond: 10_000_000)
+        let delete = ChannelRequest(sequence: 2, action: .delete, app: "shop", channel: "match/9")
+        let commands = [ProducerMessage](repeating: .channel(delete), count: Allowance.commandsAtOnce + 1)
+        let events = [try event(3, "match/3", kind: .channel), try event(4)]
+        let answers = node.take(decoded: Batch(sequence: 0, items: commands + events))
+        #expect(answers.filter { $0.hasSuffix("producer-limit") } == ["1/2 producer-limit", "1/3 producer-limit"])
     }
 
     @Test func aProducerWithALowRateCanAskAboutChannels() {

@@ -89,7 +89,7 @@ extension OwnerCore {
         guard slots[slot].isUnsent(since: entry.milliseconds) else { return false }
         guard slots[slot].record?.isExpired(atMilliseconds: now.wallMilliseconds) != true else {
             inputAtMilliseconds = now.wallMilliseconds
-            if let sequence = slots[slot].newestSequence { noteOutcome(slot, sequence, .expired) }
+            if let sequence = slots[slot].record?.version.sequence { noteOutcome(slot, sequence, .expired) }
             slots[slot].unsentSinceMilliseconds = nil
             return false
         }

@@ -158,7 +158,7 @@ extension OwnerCore {
             ? startDestinations(slot, record, ticket, now: now, into: &effects)
             : slots[slot].destinations(of: record)
         slots[slot].countOffers(destinations.count, of: record)
-        let besideNewest = record.version.sequence != slots[slot].newestSequence
+        let besideNewest = record.version.sequence != slots[slot].record?.version.sequence
         if destinations.isEmpty, !besideNewest, record.event == .update { noteTokenless(slot) }
         offer(
             slot, record, ticket, batch, destinations, isQuiet: false, needsIntent: besideNewest, into: &effects)

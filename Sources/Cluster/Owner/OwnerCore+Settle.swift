@@ -66,7 +66,7 @@ extension OwnerCore {
     ) {
         let sequence = slots[slot].active[active].sequence
         let stale = report.outcome == .stale ? report.sequence : nil
-        if slots[slot].newestSequence == sequence {
+        if slots[slot].record?.version.sequence == sequence {
             let target = target(report, slot, handedAt: slots[slot].handedAtMilliseconds)
             catchUps[slot, default: CatchUp()].newest.add(target, stale: stale)
         } else if let place = importants[slot], place.record.version.sequence == sequence {
@@ -233,7 +233,7 @@ extension OwnerCore {
                 tokens[report.destination].map { $0.isBehind && $0.instance != slots[slot].instance } ?? false
             guard owesEnd || slots[slot].newestGoes(to: report.destination) else { return }
             // For a channel, retry only a re-assertion of the newest version. For a token any version causes a retry.
-            guard report.destination.kind != .channel || slots[slot].newestSequence == report.sequence else {
+            guard report.destination.kind != .channel || slots[slot].record?.version.sequence == report.sequence else {
                 return
             }
             resendState(report.destination, slot, stale: owesEnd && report.outcome == .stale, now: now)

@@ -217,7 +217,7 @@ extension OwnerCore {
         let ofNewest = catchUp.newest.remove(destination)
         let ofImportant = catchUp.important.remove(destination)
         catchUps[slot] = catchUp.isEmpty ? nil : catchUp
-        skip(ofNewest, as: .gone, slot, sequence: slots[slot].newestSequence, into: &effects)
+        skip(ofNewest, as: .gone, slot, sequence: slots[slot].record?.version.sequence, into: &effects)
         skip(ofImportant, as: .gone, slot, sequence: importants[slot]?.record.version.sequence, into: &effects)
     }
 

@@ -72,6 +72,7 @@ struct KeySlot: Sendable {
     @inline(__always) var hasRecord: Bool { record?.version != nil }
 
     /// The sequence of the newest record's version.
+    /// The owner reads `record` itself: the optimiser of Swift 6.3.1 crashes on `slots[slot].newestSequence`.
     @inline(__always) var newestSequence: UInt64? { record?.version.sequence }
 
     /// Whether the slot still holds the name that it was allocated for with `firstTicket`.

@@ -1,9 +1,12 @@
 /// The request rate limit of one user. It is a class because all sessions of the user share it.
 final class Allowance {
+    static let commandsPerSecond = 100
+    static let commandsAtOnce = 2_000
+
     private var limits: CallerLimits
     private var requests: RateLimit
     /// Limits the commands that the audit log records, so that the log is bounded without leaving any of them out.
-    private var commands = RateLimit(100, inMilliseconds: 1000, burst: 2_000)
+    private var commands = RateLimit(commandsPerSecond, inMilliseconds: 1000, burst: commandsAtOnce)
 
     init(_ limits: CallerLimits) {
         self.limits = limits

@@ -58,8 +58,10 @@ public struct CertificateFiles: Sendable {
         let former = try Certificate.read(publicPath, secret: false)
         let certificate = try Certificate.generate(name: former.name, role: former.role)
         let text = CertificateText.write(certificate, secret: try certificate.secretBytes())
-        try CertificateFile.write(text, path: nextSecretPath, mode: 0o600)
+        // The secret gets its name last, because a node does not start with one whose public file is missing.
+        try CertificateFile.write(text, path: asidePath, mode: 0o600)
         try CertificateFile.write(CertificateText.write(certificate, secret: nil), path: nextPublicPath, mode: 0o644)
+        try fetchAside()
         return true
     }
 
@@ -88,14 +90,17 @@ public struct CertificateFiles: Sendable {
 
     /// Fails if the new secret belongs to neither public file. A secret that is kept apart from the public files, or
     /// that only another user may read, cannot be checked.
-    func refuseWithdrawnSecret() throws(Fault) {
-        guard exists, access(nextSecretPath, R_OK) == 0 else { return }
-        let key = try Certificate.read(nextSecretPath, secret: false).publicKey
-        guard try publicKeys().contains(key) else { throw Fault(.secretLeftOver, at: nextSecretPath) }
+    func refuseWithdrawnSecret(at path: String? = nil) throws(Fault) {
+        let path = path ?? nextSecretPath
+        guard exists, access(path, R_OK) == 0 else { return }
+        let key = try Certificate.read(path, secret: false).publicKey
+        guard try publicKeys().contains(key) else { throw Fault(.secretLeftOver, at: path) }
     }
 
     private func fetchAside() throws(Fault) {
-        if !hasNextSecret { try move(asidePath, to: nextSecretPath) }
+        guard !hasNextSecret else { return }
+        try refuseWithdrawnSecret(at: asidePath)
+        try move(asidePath, to: nextSecretPath)
     }
 
     private func move(_ path: String, to place: String) throws(Fault) {

@@ -32,14 +32,14 @@ extension NodeHealth {
     }
 
     static let flooded = Rule(.memoryFlooded) { facts in
-        guard facts.shutOut.isEmpty else {
-            let names = facts.shutOut.prefix(8).joined(separator: ", ")
-            return [(facts.name, "\(facts.name) shuts out a key of \(names) for choosing routing identities")]
+        let shutOut = facts.shutOut.prefix(8).map {
+            (facts.name, "\(facts.name) shuts out a key of \($0) for choosing routing identities")
         }
-        guard let floods = facts.floods else { return [] }
+        guard let floods = facts.floods else { return shutOut }
         let names = floods.names.prefix(8).joined(separator: " or ")
         let more = floods.names.count > 8 ? " or others" : ""
         let whose = names.isEmpty ? "" : "; the last came from \(names)\(more)"
-        return [(facts.name, "\(facts.name) has cut \(floods.count) of its connections for filling memory\(whose)")]
+        let cut = "\(facts.name) has cut \(floods.count) of its connections for filling memory\(whose)"
+        return shutOut + [(facts.name, cut)]
     }
 }

@@ -18,6 +18,8 @@ struct ProducerBook {
         case deviceTokens = "device_tokens"
         case updateTokens = "update_tokens"
         case channels
+        /// Commands that the audit log records. There is no setting for it.
+        case commands
         /// Deliberate abuse: flooding a connection with bytes that form no message, or claiming a ZeroMQ identity that
         /// the client may not use. There is no setting for it.
         case hostile
