@@ -84,7 +84,8 @@ import Testing
         try FileManager.default.removeItem(atPath: files.nextPublicPath)
         #expect { _ = try files.beginChange() } throws: { ($0 as? Fault)?.code == .secretLeftOver }
         #expect { try files.finishChange() } throws: { ($0 as? Fault)?.code == .secretLeftOver }
-        #expect(throws: Fault.self) { try Certificate.readOwn(files.secretPath) }
+        let own = try? Certificate.readOwn(files.secretPath)
+        #expect(own?.publicKey == (isAside ? former.publicKey : nil), "a secret that lies aside stops no node")
         #expect(try files.publicKeys() == [former.publicKey])
         for path in [files.publicPath, files.secretPath] { try FileManager.default.removeItem(atPath: path) }
         #expect(throws: Fault.self) { try former.write(directory: directory.path) }
