@@ -2,7 +2,8 @@
 # Runs the scenarios of Tests/EndToEndTests/Faults: real nodes are killed, frozen, cut off, wiped, come and go while
 # events are published to 10,000 keys. Arguments are names of scenarios, like `killOwner`, or `sickness`: what is alive
 # and yet sick, connections to APNs, clocks, disks and the network between nodes. Without arguments those run that lose
-# a node, and with `short` some of both kinds. Ends with a table: the fault, whether every promise was kept, after how
+# a node, and with `short` some of both kinds under less load.
+# Ends with a table: the fault, whether every promise was kept, after how
 # many seconds every destination had a new state, and what `carillon status` said meanwhile.
 # CARILLON_BINARY names the program, otherwise a release build is made. Cuts need root: network namespaces; where there
 # are none, the scenarios that cut are left out when all were wanted, and a line that begins with `skipped:` says so.
@@ -56,7 +57,15 @@ log=.build/faults.log
 failed=()
 table=
 for name in "$@"; do
-    if CARILLON_FAULTS="$name" swift test --skip-build --filter 'EndToEnd/FaultTests' >"$log.one" 2>&1; then
+    # A slow machine falls minutes behind at the usual 10,000 events a second, so the short run publishes less.
+    load=()
+    case "$mode $name" in
+    "short kill"* | "short freezeOwner" | "short emptyDisk" | "short partition" | "short oneWayPartition")
+        load=(CARILLON_FAULT_KEYS="${CARILLON_FAULT_KEYS:-2000}" CARILLON_FAULT_RATE="${CARILLON_FAULT_RATE:-2000}")
+        ;;
+    esac
+    if env "${load[@]}" CARILLON_FAULTS="$name" swift test --skip-build --filter 'EndToEnd/FaultTests' \
+        >"$log.one" 2>&1; then
         table+=$(grep -a '^row: ' "$log.one" | head -n 1 | cut -c6-)$'\n'
     else
         failed+=("$name")
