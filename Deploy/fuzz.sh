@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Looks for bytes that a decoder, or what its values go into, does not bear (Tests/DecoderTests), with libFuzzer.
 # `Deploy/fuzz.sh [--seconds N] [--skip-build] [NAME...]`: every decoder, or those named, for 600 or N seconds each.
+# These are seconds of a processor, so that a run on a busy machine takes longer and finds as much.
 # Each corpus is kept in Tests/DecoderTests/Inputs: whole in Corpora, for the next run, and a sample that the ordinary
 # tests read. An input that ends the program goes to Found, so that they fail until it is mended.
 source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
@@ -50,6 +51,26 @@ pack() { # FOLDER NAME: a sample of all sizes up to 1 KiB, one a line; few where
     done < <(find "$1" -type f -size +0 -size -1025c | sort | head -n "$count")
 }
 
+processor_seconds() { # PID
+    awk -v hertz="$(getconf CLK_TCK)" '{ print int(($14 + $15) / hertz) }' "/proc/$1/stat" 2>/dev/null
+}
+
+fuzz() { # FOLDER NAME: sets `used`, and ends as the fuzzer does
+    # The time-out counts time on the wall, of which a fuzzer that gives way to everybody needs much.
+    nice -n 19 "$fuzzer" "$1" -max_len=8192 -timeout=300 -rss_limit_mb=3000 -print_final_stats=1 \
+        -artifact_prefix="$home/crashes/$2-" &
+    local pid=$! now
+    trap 'kill "$pid" 2>/dev/null' EXIT
+    used=0
+    while [ "$used" -lt "$seconds" ] && now=$(processor_seconds "$pid"); do
+        used=$now
+        sleep 1
+    done
+    kill -USR1 "$pid" 2>/dev/null || true
+    trap - EXIT
+    wait "$pid"
+}
+
 failed=0
 for name in "$@"; do
     export CARILLON_DECODER=$name
@@ -61,11 +82,10 @@ for name in "$@"; do
     archive=$tests/Inputs/Corpora/$name.tar.xz
     if [ -f "$archive" ]; then tar -xf "$archive" -C "$corpus"; fi
     status=0
-    nice -n 15 "$fuzzer" "$corpus" -max_total_time="$seconds" -max_len=8192 -timeout=20 -rss_limit_mb=3000 \
-        -print_final_stats=1 -artifact_prefix="$home/crashes/$name-" >"$log" 2>&1 || status=$?
+    fuzz "$corpus" "$name" >"$log" 2>&1 || status=$?
     runs=$(sed -n 's/^stat::number_of_executed_units: *//p' "$log")
     edges=$(grep -aoE 'cov: [0-9]+' "$log" | tail -n 1 | cut -d' ' -f2)
-    echo "$name: ${runs:-?} runs, ${edges:-?} edges, ended with $status"
+    echo "$name: $used s, ${runs:-?} runs, ${edges:-?} edges, ended with $status"
     if [ "$status" -ne 0 ]; then
         failed=1
         crash=$(sed -n 's/^.*Test unit written to //p' "$log" | tail -n 1)
