@@ -11,7 +11,12 @@ extension Code {
     public static let rowUnknown = Code(
         "CRL-N102", "row-unknown", "A stored row is of a kind that this version does not know.",
         "Start the version that wrote it, or a newer one.")
+    /// Frames of a major version of the mesh protocol that is over.
+    public static let peerTooOld = Code(
+        "CRL-N103", "peer-too-old", "Another node runs Carillon 0.1; its messages are dropped.",
+        "The two versions form no cluster. Stop that node, and start it with this version and an empty data "
+            + "directory (Docs/Operating.md, Upgrading).")
 
     /// Area N: what the core of a node may say of its own state.
-    static let clusterCodes: [Code] = [rowUnreadable, rowTooNew, rowUnknown]
+    static let clusterCodes: [Code] = [rowUnreadable, rowTooNew, rowUnknown, peerTooOld]
 }

@@ -12,6 +12,11 @@ extension Code {
         "CRL-S102", "storage-newer", "The database was written by a newer version of Carillon.",
         "Start that version, or a newer one: nothing was changed. Of several nodes one may get an empty directory.",
         exit: .config)
+    /// Written by a Carillon whose files this one does not read.
+    public static let storageTooOld = Code(
+        "CRL-S111", "storage-too-old", "The database was written by Carillon 0.1, whose files are not read any more.",
+        "Nothing was changed. Go on with 0.1, or stop all nodes, start them with empty data directories, and register "
+            + "and publish again (Docs/Operating.md, Upgrading).", exit: .config)
     /// Not a database of Carillon.
     public static let storageForeign = Code(
         "CRL-S103", "storage-foreign", "The database belongs to another program.",
@@ -52,6 +57,6 @@ extension Code {
     /// Area S: what the storage may say.
     static let storageCodes: [Code] = [
         storageLocked, storageUnusable, storageNewer, storageForeign, storageCorrupt, storageFull, storageIO,
-        storageFailed, storageOutdated, storageOfAnother, storageShort,
+        storageFailed, storageOutdated, storageOfAnother, storageShort, storageTooOld,
     ]
 }

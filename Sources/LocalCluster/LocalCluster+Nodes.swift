@@ -12,6 +12,11 @@ extension LocalCluster {
             log: nodes[index].log)
     }
 
+    /// Sets a `CARILLON_SECTION_KEY` variable for the next starts of one node.
+    public func set(_ variable: String, to value: String, for name: String) {
+        nodes[index(name)].place.variables[variable] = value
+    }
+
     /// Starts all nodes, or those that are named.
     public func startNodes(_ names: [String]? = nil) throws(Fault) {
         for name in names ?? nodes.map(\.name) { try startNode(name) }

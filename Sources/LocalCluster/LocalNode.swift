@@ -19,7 +19,7 @@ extension LocalCluster {
         public let dataDirectory: String
         /// Path of its log.
         public let log: String
-        let place: Place
+        var place: Place
         var process: ChildProcess?
 
         /// The process ID; nil before the node is started and after it is reaped.

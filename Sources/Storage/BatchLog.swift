@@ -77,12 +77,12 @@ final class BatchLog {
     }
 
     /// Call this inside a transaction, and call `closeBatch` before committing.
-    func append(_ write: StoreWrite) throws(Fault) {
+    private func append(_ write: StoreWrite) throws(Fault) {
         Entry.append(write, to: &open)
         if open.count >= sliceBytes { try closeBatch() }
     }
 
-    func closeBatch() throws(Fault) {
+    private func closeBatch() throws(Fault) {
         guard !open.isEmpty else { return }
         defer { open.removeAll(keepingCapacity: true) }
         try put(open, as: newest + 1)

@@ -6,8 +6,8 @@ import Codes
 enum DirectoryName {
     private static let bytesMax = 256
 
-    /// Throws if the directory belongs to another node. A directory without a name (new, or from an older version) gets
-    /// `name`. The caller must hold the directory lock.
+    /// Throws if the directory belongs to another node. A directory without a name gets `name`. The caller must hold
+    /// the directory lock.
     static func claim(_ directory: String, for name: String) throws(Fault) {
         let path = directory + "/node.name"
         let file = crl_open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)

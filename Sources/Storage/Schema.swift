@@ -1,9 +1,10 @@
+internal import CLinux
 import Codes
 
-/// The database tables, and their migration from earlier versions.
+/// The database tables, and which files this program takes.
 ///
-/// `PRAGMA user_version` holds the row layout (`StoreSettings.layout`). Older versions check it too, and refuse a file
-/// with a higher layout than their own.
+/// `PRAGMA user_version` holds the layout (`StoreSettings.layout`), which stands for the form of everything in the data
+/// directory.
 enum Schema {
     /// Marks the file as ours: "CRL1".
     static let applicationID: Int64 = 0x4352_4C31
@@ -15,48 +16,51 @@ enum Schema {
         PRAGMA application_id = \(applicationID);
         """
 
-    /// The layout of the file. Refuses a file of another program, and one with a layout above `known`.
-    static func layout(of database: Database, known: Int) throws(Fault) -> Int64 {
+    /// Refuses a file of ours by the layout in its header. This comes before anything else is done to the directory:
+    /// taking the lock writes a file, and SQLite folds the write-ahead log into a database that it has only read.
+    static func checkHeader(of path: String, _ settings: StoreSettings) throws(Fault) {
+        let file = crl_open(path, O_RDONLY | O_CLOEXEC, 0)
+        guard file >= 0 else { return }
+        defer { close(file) }
+        // SQLite has `user_version` at byte 60 and `application_id` at byte 68.
+        var words: [Int32] = [0, 0, 0]
+        guard pread(file, &words, 12, 60) == 12, Int32(bigEndian: words[2]) == applicationID else { return }
+        try check(Int64(Int32(bigEndian: words[0])), settings, at: path)
+    }
+
+    /// The layout of the file; nil when it is empty. Refuses a file of another program, and a layout that the settings
+    /// do not cover.
+    static func layout(of database: Database, _ settings: StoreSettings) throws(Fault) -> Int64? {
         let found = try database.integer("PRAGMA user_version")
         let owner = try database.integer("PRAGMA application_id")
         let tables = try database.integer("SELECT count(*) FROM sqlite_master")
-        guard owner == applicationID || owner == 0 && found == 0 && tables == 0 else {
+        if owner == 0 && found == 0 && tables == 0 { return nil }
+        guard owner == applicationID else {
             throw Fault(.storageForeign, "application_id \(owner) with \(tables) tables", at: database.path)
         }
-        guard found <= known, found >= 0 else {
-            throw Fault(.storageNewer, "version \(found); this program knows \(known)", at: database.path)
-        }
+        try check(found, settings, at: database.path)
         return found
     }
 
-    static func has(_ table: String, _ database: Database) throws(Fault) -> Bool {
-        try database.integer("SELECT count(*) FROM sqlite_master WHERE name = '\(table)'") > 0
+    private static func check(_ found: Int64, _ settings: StoreSettings, at path: String) throws(Fault) {
+        guard found <= settings.layout, found >= 0 else {
+            throw Fault(.storageNewer, "version \(found); this program knows \(settings.layout)", at: path)
+        }
+        guard found >= settings.oldestLayout else {
+            throw Fault(.storageTooOld, "version \(found); this program reads from \(settings.oldestLayout)", at: path)
+        }
     }
 
-    /// Brings the file to the layout of the settings, in one transaction; writes nothing when it refuses the file.
-    static func migrate(_ database: Database, to settings: StoreSettings) throws(Fault) {
-        guard try layout(of: database, known: settings.layout) < settings.layout else { return }
+    /// Makes the tables of an empty file and gives the file the layout of the settings, in one transaction. Writes
+    /// nothing when it refuses the file.
+    static func prepare(_ database: Database, _ settings: StoreSettings) throws(Fault) {
+        let found = try layout(of: database, settings)
+        guard found != Int64(settings.layout) else { return }
         try database.transaction { () throws(Fault) in
-            if try !has("batches", database) { try database.execute(tables) }
-            if try has("journal", database) {
-                try copyRows(database, into: BatchLog(database, sliceBytes: settings.sliceBytes))
-                try database.execute("DROP TABLE latest; DROP TABLE journal")
-            }
+            if found == nil { try database.execute(tables) }
             try database.execute("PRAGMA user_version = \(settings.layout)")
         }
-        // After a conversion the write-ahead log is as large as the store. Housekeeping reports a lasting failure.
+        // This brings the layout into the header for `checkHeader`. Housekeeping reports a lasting failure.
         try? database.checkpoint(truncate: true)
-    }
-
-    /// Layouts 1 and 2 had a row for each key, and a journal of newer ones.
-    private static func copyRows(_ database: Database, into log: BatchLog) throws(Fault) {
-        for source in ["latest", "journal ORDER BY seq"] {
-            let rows = try database.prepare("SELECT kind, key, value FROM \(source)")
-            while try rows.step() {
-                let kind = UInt8(truncatingIfNeeded: rows.integer(0))
-                try log.append(StoreWrite(kind: kind, key: rows.bytes(1) ?? [], value: rows.bytes(2)))
-            }
-        }
-        try log.closeBatch()
     }
 }

@@ -4,13 +4,15 @@ public import Codes
 /// Checks a data directory and its disk without starting the store.
 extension Store {
     /// Returns why `open` would fail, if it would: another process holds the directory, it is not writable or belongs
-    /// to another node, or the database is foreign, newer or damaged. Creates neither directory nor database.
+    /// to another node, or the database is foreign, too old, too new or damaged. Creates neither directory
+    /// nor database.
     public static func obstacle(
         directory: String, settings: StoreSettings = StoreSettings(), name: String? = nil
     ) -> Fault? {
         guard access(directory, F_OK) != 0 else {
             guard access(directory, W_OK | X_OK) == 0 else { return unwritable(directory) }
             do throws(Fault) {
+                try Schema.checkHeader(of: directory + "/node.sqlite", settings)
                 if let name { try DirectoryName.check(directory, for: name) }
                 let lock = try DirectoryLock(directory: directory)
                 try readThrough(directory, settings)
@@ -30,13 +32,7 @@ extension Store {
         guard access(path, F_OK) == 0 else { return try checkNote(0) }
         let database = try Database(path: path)
         try database.execute("PRAGMA locking_mode = EXCLUSIVE")
-        _ = try Schema.layout(of: database, known: settings.layout)
-        guard try Schema.has("batches", database) else {
-            try checkNote(0)
-            let needed = 2 * Int64(StoreFile.pageBytes) * (try database.integer("PRAGMA page_count"))
-            guard let (free, _) = FreeSpace.look(path), free < needed else { return }
-            throw Fault(.storageFull, "the first start converts the file, which needs \(needed >> 20) MiB", at: path)
-        }
+        guard try Schema.layout(of: database, settings) != nil else { return try checkNote(0) }
         let batches = try BatchLog(database, sliceBytes: settings.sliceBytes)
         try checkNote(batches.newest)
         try batches.load(vitalKinds: settings.vitalKinds) { _ in }

@@ -32,13 +32,13 @@ public final class Store: Sendable {
         figures.withLock { $0.batchBytes = bytes }
     }
 
-    /// Opens the directory for this process alone: makes it (mode 0700) and its `node.sqlite` when missing, and brings
-    /// an older file to the current version.
+    /// Opens the directory for this process alone: makes it (mode 0700) and its `node.sqlite` when missing, and raises
+    /// the layout of an older file that it may read.
     ///
     /// `name` is the node that the directory must belong to; a directory without a name gets it. Nil skips the check.
     ///
-    /// Throws `storageOfAnother`, `storageLocked` with the process that has it, `storageNewer`, `storageForeign`,
-    /// `storageCorrupt`, `storageShort`, `storageUnusable`, or what the disk said.
+    /// Throws `storageOfAnother`, `storageLocked` with the process that has it, `storageNewer`, `storageTooOld`,
+    /// `storageForeign`, `storageCorrupt`, `storageShort`, `storageUnusable`, or what the disk said.
     public static func open(
         directory: String, settings: StoreSettings = StoreSettings(), name: String? = nil
     ) throws(Fault) -> Store {

@@ -14,10 +14,11 @@ final class StoreFile {
     var logPages: Int { database.logPages }
 
     init(directory: String, settings: StoreSettings, name: String? = nil) throws(Fault) {
+        let path = directory + "/node.sqlite"
+        try Schema.checkHeader(of: path, settings)
         try DirectoryLock.makeDirectory(directory)
         lock = try DirectoryLock(directory: directory)
         if let name { try DirectoryName.claim(directory, for: name) }
-        let path = directory + "/node.sqlite"
         // SQLite discards a write-ahead log that it finds without its database, so that case is refused before.
         if !settings.acceptsLoss, (try? FilePlace(path)) == nil { try CommitNote.check(directory, newest: 0) }
         try DirectoryLock.makePrivateFile(path)
@@ -30,7 +31,7 @@ final class StoreFile {
         if let pages = settings.databasePagesMax { try database.execute("PRAGMA max_page_count = \(pages)") }
         // Some builds of SQLite fill every page that is freed with zeros, which would write each batch twice.
         try database.execute("PRAGMA secure_delete = FAST")
-        try Schema.migrate(database, to: settings)
+        try Schema.prepare(database, settings)
         let batches = try BatchLog(database, sliceBytes: settings.sliceBytes)
         if !settings.acceptsLoss { try CommitNote.check(directory, newest: batches.newest) }
         self.batches = batches

@@ -21,6 +21,8 @@ public struct StoreSettings: Sendable, Hashable {
     /// The version of the row format, which only grows. The store does not interpret rows: it refuses a file with a
     /// higher version without touching it, and raises a lower version to this one.
     public var layout: Int
+    /// The lowest version that the caller reads. A file with a lower one is refused without being touched.
+    public var oldestLayout = 1
     /// The kinds for which a corrupt value makes `load` fail. Other values are returned unchecked: they have their own
     /// checksums, and the caller handles their loss.
     public var vitalKinds: [UInt8] = []

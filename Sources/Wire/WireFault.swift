@@ -2,7 +2,8 @@ public import Codes
 
 /// Why a message could not be decoded, with what an answer needs.
 public struct WireFault: Error, Hashable, Sendable {
-    /// `malformed`, `unsupported-version`, `unknown-command`, `bad-field` or `too-large`.
+    /// `malformed`, `unsupported-version`, `unknown-command`, `bad-field` or `too-large`; on the mesh also
+    /// `peer-too-old`.
     public let code: Code
     /// What exactly was wrong; never holds values of the message.
     public let detail: String

@@ -6,7 +6,7 @@ import Testing
 @Suite struct BatchLogTests {
     private func database() throws -> Database {
         let database = try Database(path: ":memory:")
-        try Schema.migrate(database, to: StoreSettings())
+        try Schema.prepare(database, StoreSettings())
         return database
     }
 

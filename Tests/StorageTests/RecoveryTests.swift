@@ -37,25 +37,6 @@ import Testing
         #expect(kept.keys.filter { $0.key.starts(with: "own/".utf8) }.count == Int(min(newest, 100)))
     }
 
-    @Test func theTablesOfEarlierLayoutsAreTakenOver() throws {
-        let scratch = Scratch()
-        mkdir(scratch.data, 0o700)
-        raw(
-            scratch.data + "/node.sqlite",
-            """
-            CREATE TABLE journal (seq INTEGER PRIMARY KEY, kind, key, value);
-            CREATE TABLE latest (kind, key, value);
-            INSERT INTO latest VALUES (1, x'01', x'01'), (1, x'02', x'01'), (1, x'03', x'01');
-            INSERT INTO journal VALUES (7, 1, x'02', x'02'), (8, 1, x'03', NULL), (9, 1, x'02', x'03');
-            PRAGMA application_id = 1129466929; PRAGMA user_version = 2;
-            """)
-        for _ in 0..<2 {
-            let store = try Store.open(directory: scratch.data, settings: StoreSettings(layout: 3))
-            #expect(try store.contents() == [Name(1, [1]): [1], Name(1, [2]): [3]])
-            store.stop()
-        }
-    }
-
     @Test(arguments: ["the key", "the value"]) func aFlippedBitIsFound(place: String) throws {
         let scratch = Scratch()
         let first = try Store.open(directory: scratch.data)

@@ -116,8 +116,6 @@ struct ChannelCatalogue: Sendable {
     /// Takes a stored channel; what was under way is taken up by the next `advance`.
     mutating func restore(_ key: Key, _ entry: ChannelEntry) {
         entries[key] = entry
-        // Earlier versions gave up on such names. Retry them.
-        if entry.state == .failed { entries[key]?.state = .replacing }
         counts[entry.app, default: 0] += 1
         made[entry.producer, default: 0] += 1
     }

@@ -2,8 +2,7 @@ import Wire
 
 /// The channels that a name had before the one it has now, the oldest first: devices may follow them.
 ///
-/// They are stored in a separate row, under a key that older versions cannot parse. Those versions skip the row and
-/// still read the name's current channel.
+/// They are stored in a separate row, under a key that no name can have.
 struct FormerChannels: Hashable, Sendable {
     struct Channel: Hashable, Sendable {
         /// Apple's ID.

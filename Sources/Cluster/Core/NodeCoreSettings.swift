@@ -75,6 +75,8 @@ public struct NodeDescription: Hashable, Sendable {
     public var data: String
     /// Where producers reach it.
     public var producers: String
+    /// The minor version of the mesh protocol that it speaks.
+    public var minor: UInt8 = MeshHeader.minor
 
     /// Makes a description.
     public init(
@@ -91,6 +93,6 @@ public struct NodeDescription: Hashable, Sendable {
     func member(_ record: NodeRecord) -> Member {
         Member(
             id: record.id, incarnation: Incarnation(generation: record.generation), name: name, zone: zone,
-            weight: weight, control: control, data: data, producers: producers, minor: MeshHeader.minor)
+            weight: weight, control: control, data: data, producers: producers, minor: minor)
     }
 }

@@ -5,12 +5,10 @@ import Wire
 enum DeviceRows {
     /// Version of the layout of starts.
     static let layoutVersion: UInt8 = 1
-    /// Version of the token layout. Version 1 did not store the producer.
+    /// Version of the token layout.
     static let tokenLayoutVersion: UInt8 = 2
-    static let oldTokenLayoutVersion: UInt8 = 1
-    /// Version of the layout of start times. Version 1 did not store the producer.
+    /// Version of the layout of start times.
     static let timesLayoutVersion: UInt8 = 2
-    static let oldTimesLayoutVersion: UInt8 = 1
     /// Most times of starts kept for a device.
     static let timesMax = 255
 
@@ -47,13 +45,13 @@ enum DeviceRows {
     }
 
     private static func code(_ token: inout DeviceToken, _ coder: inout Coder) {
-        let version = coder.version(tokenLayoutVersion, oldest: oldTokenLayoutVersion)
+        coder.version(tokenLayoutVersion)
         var address = token.destination.address
         coder.bytes(&address, limit: TokenRow.addressBytesMax)
         token.destination = Destination(kind: token.destination.kind, app: token.destination.app, address: address)
         coder.time(&token.registeredAtMilliseconds)
         coder.fault(&token.fault)
-        if version != oldTokenLayoutVersion { coder.field(&token.registrant) }
+        coder.field(&token.registrant)
     }
 
     // MARK: Starts
@@ -110,11 +108,11 @@ enum DeviceRows {
 
     /// The shard is not stored; times that are read get `shard`.
     private static func code(_ times: inout [StartTime], shard: UInt16, _ coder: inout Coder) {
-        let version = coder.version(timesLayoutVersion, oldest: oldTimesLayoutVersion)
+        coder.version(timesLayoutVersion)
         let blank = StartTime(shard: shard, milliseconds: 0, producer: 0)
-        coder.list(&times, limit: timesMax, smallest: 8, prefix: .oneByte, blank: blank) { time, coder in
+        coder.list(&times, limit: timesMax, smallest: 12, prefix: .oneByte, blank: blank) { time, coder in
             coder.time(&time.milliseconds)
-            if version != oldTimesLayoutVersion { coder.field(&time.producer) }
+            coder.field(&time.producer)
         }
     }
 

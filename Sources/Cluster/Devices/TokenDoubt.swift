@@ -1,7 +1,6 @@
 import Wire
 
-/// The details of a token's refusal. They are stored in a separate row, so that an older version that cannot read them
-/// still keeps the token in quarantine.
+/// The details of a token's refusal. They are stored in a row of their own, beside the token's.
 struct TokenDoubt: Hashable, Sendable {
     /// First byte of the stored form. The row shares the kind `behind`, where the single byte 1 marks a token that is
     /// behind.

@@ -28,7 +28,7 @@ public enum TokenFault: UInt8, Hashable, Sendable {
         }
     }
 
-    /// The value in a token's row. Older versions know only two faults, and would skip a row with `dead`.
+    /// The value in a token's row. That row knows two faults; whether the token is dead stands in its `TokenDoubt`.
     var stored: UInt8 { self == .dead ? Self.wrongEnvironment.rawValue : rawValue }
 }
 

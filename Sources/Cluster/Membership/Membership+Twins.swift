@@ -120,8 +120,7 @@ extension Membership {
 
     mutating func runTwins(now: Moment, into effects: inout [MembershipEffect]) {
         let time = now.bootMilliseconds
-        // The twin flag must expire: older versions drop a twin's frames, so it would never learn that the name is
-        // free.
+        // The twin flag must expire: a process that nobody calls a twin any more may have the name.
         if let called = calledTwinAt, time - called >= Self.successionMilliseconds { calledTwinAt = nil }
         twins.removeAll { time - $0.heardAt >= Self.forgetMilliseconds }
         for twin in twins where time >= twin.due {

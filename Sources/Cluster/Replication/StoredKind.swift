@@ -13,7 +13,7 @@ public enum StoredKind: UInt8, Sendable, CaseIterable {
     case token = 5
     /// A channel of the catalogue. Row key: `Key.nameBytes`.
     case channel = 6
-    /// Formerly the identity of the cluster and this node; no longer written.
+    /// Occurs in no layout that this program reads.
     case cluster = 7
     /// Marks a token that has not had the state since it registered, or holds a quarantined token's `TokenDoubt`. Row
     /// key: `TokenRow.key`.

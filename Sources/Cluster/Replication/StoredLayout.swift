@@ -6,8 +6,10 @@ import Codes
 /// it into the file, and a program that knows only lower numbers refuses to start on that file. The versions inside
 /// rows let nodes read each other's rows during an upgrade.
 public enum StoredLayout {
-    /// The layout that this program writes. It reads all lower ones.
-    public static let number = 3
+    /// The layout that this program writes.
+    public static let number = 4
+    /// The lowest layout that it reads: that of 0.2. A release must read at least the layout of the one before it.
+    public static let oldest = 4
 
     /// Kinds of rows without which a node cannot start. They bear no checksum of their own: the store checks them.
     public static let vitalKinds = [StoredKind.node.rawValue, StoredKind.charter.rawValue]

@@ -5,8 +5,6 @@ import Wire
 struct TokenRow: Hashable {
     /// Version of the layout.
     static let layoutVersion: UInt8 = 2
-    /// The previous version, which had one field for user and device, and no quarantine.
-    static let oldLayoutVersion: UInt8 = 1
     /// Longest token in characters.
     static let addressBytesMax = 512
 
@@ -57,12 +55,11 @@ struct TokenRow: Hashable {
     }
 
     private mutating func code(_ coder: inout Coder) {
-        let version = coder.version(Self.layoutVersion, oldest: Self.oldLayoutVersion)
+        coder.version(Self.layoutVersion)
         coder.bytes(&activity, limit: 400)
         coder.field(&instance)
         coder.time(&registeredAtMilliseconds)
         coder.bytes(&user, limit: 255)
-        guard version == Self.layoutVersion else { return }
         coder.bytes(&device, limit: DeviceName.bytesMax)
         coder.fault(&fault)
     }

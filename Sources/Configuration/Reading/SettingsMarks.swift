@@ -3,14 +3,16 @@ extension Settings {
     /// A hash for each such section, by its name in the file. Nodes whose hashes differ treat the same event
     /// differently. Paths, keys and limits may differ between nodes and are left out.
     public var marks: [(section: String, mark: String)] {
-        // Settings that older versions did not hash count only when set, so that versions agree on the defaults.
+        // A setting that is added later may count only when it is set, or neighbouring versions would disagree.
         let rights = producers.map { producer in
             let scopes = [producer.apps, producer.prefixes, producer.devices, producer.starts]
-            return ("producer.\(producer.name)", Self.mark(scopes + (producer.makesChannels ? [["true"]] : [])))
+            return ("producer.\(producer.name)", Self.mark(scopes + [["\(producer.makesChannels)"]]))
         }
         return apps.map { app in
-            var said = [app.bundleID, "\(app.environment)", app.teamID, "\(app.exclusiveChannels)"]
-            if app.deleteChannelsAfterMilliseconds > 0 { said.append("\(app.deleteChannelsAfterMilliseconds)") }
+            let said = [
+                app.bundleID, "\(app.environment)", app.teamID, "\(app.exclusiveChannels)",
+                "\(app.deleteChannelsAfterMilliseconds)",
+            ]
             return ("app.\(app.name)", Self.mark([said, app.attributesTypes]))
         }
             + rights

@@ -1,3 +1,11 @@
+/// Which minor version of the mesh protocol a node speaks (Docs/Protocol/Mesh.md 4).
+public enum MeshProtocol: String, Sendable, CaseIterable {
+    /// The highest that the program knows.
+    case current
+    /// The one before it.
+    case previous
+}
+
 /// `[cluster]`: settings that all nodes share.
 public struct ClusterSettings: Sendable, Hashable {
     /// What logs and metrics call this cluster.
@@ -8,6 +16,8 @@ public struct ClusterSettings: Sendable, Hashable {
     public var replicas = 3
     /// Control endpoints of nodes that are not in the file, as `NAME=ENDPOINT`.
     public var seeds: [String] = []
+    /// What the node speaks to other nodes.
+    public var meshProtocol = MeshProtocol.current
     /// Sockets take connections without certificates.
     public var insecure = false
     /// Allows `insecure` on endpoints that other machines can reach.
@@ -46,6 +56,12 @@ extension ClusterSettings: SettingsSection {
             "seeds", \.seeds, of: .seed,
             "Control endpoints of nodes that are not in this file, through which it can also be joined.",
             optional: true),
+        .word(
+            "mesh_protocol", \.meshProtocol,
+            """
+            Which version of the protocol between nodes this node speaks. With `previous` it neither sends nor reads \
+            what the newest version has added. Nodes may differ in this, and an upgrade does not need it.
+            """),
         .boolean(
             "insecure", \.insecure,
             """

@@ -98,11 +98,13 @@ struct ClusterView {
         return facts
     }
 
-    func write(_ core: borrowing NodeCore, _ troubles: [Trouble], _ json: inout JSONWriter) {
+    func write(_ core: borrowing NodeCore, _ troubles: [Trouble], _ peers: MeshPeers, _ json: inout JSONWriter) {
         json.object("cluster") { json in writeCluster(core, troubles, &json) }
         json.name("members")
         json.beginArray()
-        for row in members(core) { write(core, row, &json) }
+        for row in members(core) {
+            write(core, row, row.member.id == core.id ? .current : peers.release(of: row.member), &json)
+        }
         json.endArray()
         json.object("shards") { json in
             json.count("total", Int(Shard.registry) + 1)
@@ -182,7 +184,7 @@ struct ClusterView {
         json.endArray()
     }
 
-    private func write(_ core: borrowing NodeCore, _ row: MemberRow, _ json: inout JSONWriter) {
+    private func write(_ core: borrowing NodeCore, _ row: MemberRow, _ release: Release?, _ json: inout JSONWriter) {
         let member = row.member
         let share = shares[member.id] ?? Share()
         json.beginObject()
@@ -192,6 +194,8 @@ struct ClusterView {
         json.member("zone", member.zone)
         json.count("weight", member.weight)
         json.count("generation", member.incarnation.generation)
+        if let release { json.member("version", release.description) }
+        json.member("mesh_protocol", "\(MeshHeader.major).\(member.minor)")
         json.member("control", member.control)
         json.member("data", member.data)
         json.member("producers", member.producers)

@@ -10,13 +10,14 @@ internal import Messaging
 internal import Storage
 public import Telemetry
 internal import Web
+internal import Wire
 
 /// A running node: the threads core, store, apns-0… and their order of starting and stopping.
 ///
 /// Threads: `start`, `stop` and the destructor from one thread that is none of the node's.
 public final class CarillonNode: Sendable {
     /// Version of the software.
-    public static let version = "0.1.0"
+    public static let version = Release.current.description
 
     /// Hears that a node has to begin anew.
     public typealias WhenOver = @Sendable (_ keepsDirectory: Bool) -> Void
@@ -83,9 +84,9 @@ public final class CarillonNode: Sendable {
         var coreSettings = NodeCoreSettings(settings, node)
         coreSettings.isRestored = isRestored
         var effects: [NodeEffect] = []
+        let description = NodeDescription(node, producers: door.endpoint, speaks: settings.cluster.meshProtocol)
         let core = try door.closingOnFault { () throws(Fault) in
-            try recover(
-                store, coreSettings, NodeDescription(node, producers: door.endpoint), log: log, into: &effects)
+            try recover(store, coreSettings, description, log: log, into: &effects)
         }
         let mesh = try door.closingOnFault { () throws(Fault) in try door.openMesh(node) }
         let (endpoint, context, authenticator) = (door.endpoint, door.context, door.authenticator)

@@ -7,6 +7,7 @@ internal import Gateway
 internal import Messaging
 internal import Storage
 internal import Telemetry
+internal import Wire
 
 /// The configuration in the terms of the modules that do the work; they do not know cluster.toml.
 extension CoreSettings {
@@ -75,13 +76,19 @@ extension Cluster.MembershipSettings {
     }
 }
 
+extension MeshProtocol {
+    /// The minor version that it stands for in this program.
+    var minor: UInt8 { self == .current ? MeshHeader.minor : MeshHeader.previousMinor }
+}
+
 extension NodeDescription {
     /// How a node describes itself; `producers` is where its port for producers listens.
-    init(_ node: NodeSettings, producers: String) {
+    init(_ node: NodeSettings, producers: String, speaks mesh: MeshProtocol = .current) {
         self.init(
             name: node.name, zone: node.zone, weight: UInt16(clamping: node.weight),
             control: node.advertisedControl?.description ?? "", data: node.advertisedData?.description ?? "",
             producers: node.advertisedProducers?.description ?? producers)
+        minor = mesh.minor
     }
 }
 
@@ -184,6 +191,7 @@ extension StoreSettings {
         self.init()
         self.acceptsLoss = acceptsLoss
         layout = StoredLayout.number
+        oldestLayout = StoredLayout.oldest
         vitalKinds = StoredLayout.vitalKinds
         waitingBatchesMax = settings.limits.storeQueue
         checkpointPagesWhenIdle = min(settings.storage.checkpointPages, checkpointPagesWhenIdle)

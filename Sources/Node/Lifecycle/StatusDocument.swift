@@ -32,7 +32,7 @@ extension CoreLoop {
         json.member("age_of_newest_unsent_ms", core.ageOfNewestUnsent(now: now))
         configuration.write(settings, &json)
         let view = ClusterView(core, settings, nodeName, now: now)
-        view.write(core, troubles(view, now: now), &json)
+        view.write(core, troubles(view, now: now), peers, &json)
         writeMesh(&json)
         writeStages(&json)
         writeStore(&json, now: now)

@@ -37,12 +37,13 @@ extension CoreLoop {
 
     private func takeControlStep(of mesh: MeshPort, now: Moment) -> Int {
         mesh.receiveControl(budget: Self.controlStep) { message in
-            switch MeshFrame.decodeControl(message.bytes) {
+            switch MeshFrame.decodeControl(message.bytes, as: meshMinor) {
             case .failure(let fault): complain(fault, about: message.name, now: now)
             case .success(let (header, control)):
                 guard isSender(message.name, header, control) else {
                     return noteImpostor(message.name, header, now: now)
                 }
+                peers.heard(header, from: core.knownName(of: header.sender))
                 let (leaps, unheard) = (core.counters.leaps, core.counters.unheard)
                 core.handle(.control(control, header), now: now, into: &effects)
                 if core.counters.leaps != leaps { noteLeap(message.name, now: now) }
@@ -78,7 +79,7 @@ extension CoreLoop {
     }
 
     private func takeData(_ message: MeshPort.Message, now: Moment) {
-        switch MeshFrame.decodeData(message.bytes) {
+        switch MeshFrame.decodeData(message.bytes, as: meshMinor) {
         case .failure(let fault): complain(fault, about: message.name, now: now)
         case .success(let (header, messages)):
             guard isSender(message.name, header, nil) else { return noteImpostor(message.name, header, now: now) }
@@ -135,9 +136,11 @@ extension CoreLoop {
     private func complain(_ fault: WireFault, about name: String, now: Moment) {
         counters.meshUndecodable += 1
         guard peers.mayComplain(about: name, now: now.bootMilliseconds) else { return }
+        // The advice of the other codes is meant for producers.
+        let text = fault.code == .peerTooOld ? "\(fault.code.meaning) \(fault.code.action)" : fault.detail
         log.warning(
             "message not readable",
-            ["member": .string(name), "code": .string(fault.code.id), "text": .string(fault.detail)])
+            ["member": .string(name), "code": .string(fault.code.id), "text": .string(text)])
     }
 }
 

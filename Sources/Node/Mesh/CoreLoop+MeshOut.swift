@@ -1,5 +1,6 @@
 internal import Cluster
 internal import Codes
+internal import Configuration
 internal import Delivery
 internal import Gateway
 internal import Loops
@@ -12,11 +13,14 @@ extension CoreLoop {
     /// How often connections to former members are closed, in milliseconds.
     private static let sweepMilliseconds: Int64 = 5000
 
+    /// The minor version of the mesh protocol in which this node writes and reads.
+    var meshMinor: UInt8 { settings.cluster.meshProtocol.minor }
+
     /// Sends a control message, now or not at all.
     func send(_ message: ControlMessage, to target: MeshTarget, now: Moment) {
         guard let mesh, let record = core.record else { return }
         var header = MeshHeader(
-            cluster: core.charter?.cluster ?? .none, sender: record.id, generation: record.generation)
+            minor: meshMinor, cluster: core.charter?.cluster ?? .none, sender: record.id, generation: record.generation)
         let name: String
         switch target {
         case .member(let member):
@@ -48,8 +52,8 @@ extension CoreLoop {
     func send(_ message: DataMessage, to member: Member, now: Moment) {
         guard let mesh, let record = core.record, let charter = core.charter, connect(member, now: now) else { return }
         let header = MeshHeader(
-            cluster: charter.cluster, sender: record.id, generation: record.generation, target: member.id,
-            targetGeneration: member.incarnation.generation)
+            minor: meshMinor, cluster: charter.cluster, sender: record.id, generation: record.generation,
+            target: member.id, targetGeneration: member.incarnation.generation)
         outbox.add(message, to: member, header: header) { member, bytes in
             mesh.sendData(bytes, to: member.name) == .sent
         }

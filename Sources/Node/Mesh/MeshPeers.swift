@@ -13,6 +13,8 @@ struct MeshPeers {
     var twins: [String: Int64] = [:]
     /// The highest generation connected to, by node name.
     private var generations: [String: UInt64] = [:]
+    /// The header of the last control message of each member that is connected to.
+    private var headers: [String: MeshHeader] = [:]
 
     init(seeds: [String: String]) { self.seeds = seeds }
 
@@ -37,6 +39,20 @@ struct MeshPeers {
     mutating func remove(_ name: String) {
         forget(name)
         generations[name] = nil
+        headers[name] = nil
+    }
+
+    /// Notes what a member says of itself in the header of a frame.
+    mutating func heard(_ header: MeshHeader, from name: String?) {
+        if let name, members[name] != nil { headers[name] = header }
+    }
+
+    /// The program that this run of a member has said that it runs.
+    func release(of member: Member) -> Release? {
+        guard let header = headers[member.name], header.sender == member.id,
+            header.generation == member.incarnation.generation
+        else { return nil }
+        return header.release
     }
 
     /// Removes and returns the twins to which nothing was sent for `twinMilliseconds`.

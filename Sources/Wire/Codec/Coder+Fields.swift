@@ -34,13 +34,11 @@ extension Coder {
         if let choice = Choice(rawValue: read()) { value = choice } else { refuse() }
     }
 
-    /// One byte for the version of a layout. Writes `current`, accepts `oldest` to `current`, and returns the version.
-    @discardableResult
-    public mutating func version(_ current: UInt8, oldest: UInt8? = nil) -> UInt8 {
+    /// One byte for the version of a layout. Any other than `current` is refused.
+    public mutating func version(_ current: UInt8) {
         var version = current
         field(&version)
-        require(version >= oldest ?? current && version <= current)
-        return version
+        require(version == current)
     }
 
     /// An integer in seven bits a byte, the lowest first. The top bit says that more follow, up to ten bytes.

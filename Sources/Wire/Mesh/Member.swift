@@ -37,14 +37,11 @@ public struct Member: Hashable, Sendable {
     /// is an outdated copy.
     public var mark: UInt32 = 0
 
-    /// Whether the node understands link probes and `isStranded`. Older nodes would refuse frames that contain them.
-    public var knowsLinks: Bool { minor >= 1 }
-
     /// The node is alive but cannot serve its shards.
     public var isHindered: Bool { isCutOff || isStranded || disk != .well }
 
     /// The node is leaving for good: its copies move to other nodes, and then it is removed. This is encoded as
-    /// draining with weight 0, which every version understands and which `drain` produces in no other case.
+    /// draining with weight 0, which `drain` produces in no other case.
     public var isLeaving: Bool { isDraining && weight == 0 }
 
     /// Marks the member as draining, for good or until its next start. A member of weight 0 is not marked for a

@@ -1,9 +1,11 @@
 /// The header at the start of every mesh frame.
 public struct MeshHeader: Hashable, Sendable {
     /// Major version of the mesh protocol; frames of another one are refused.
-    public static let major: UInt8 = 1
-    /// Minor version that this program speaks; fields of higher ones are skipped.
+    public static let major: UInt8 = 2
+    /// The highest minor version that this program speaks; fields of higher ones are skipped.
     public static let minor: UInt8 = 1
+    /// The one before, which it can be told to speak instead.
+    public static let previousMinor: UInt8 = 0
 
     /// Minor version of the sender.
     public var minor: UInt8
@@ -17,6 +19,8 @@ public struct MeshHeader: Hashable, Sendable {
     public var target: NodeID
     /// Which run of the target the sender believes to talk to; 0: any.
     public var targetGeneration: UInt64
+    /// The program that the sender runs. Since minor version 1: nil when sender or receiver speaks a lower one.
+    public var release: Release?
 
     /// Makes a header.
     public init(
@@ -29,6 +33,7 @@ public struct MeshHeader: Hashable, Sendable {
         self.generation = generation
         self.target = target
         self.targetGeneration = targetGeneration
+        release = minor >= 1 ? .current : nil
     }
 }
 

@@ -51,7 +51,8 @@ enum MemberText {
         var table = Table([
             .text("NAME"), .text("STATE"), .text("ROLE"), .text("ZONE"), .number("WEIGHT"), .number("OWNED"),
             .number("COPIES"), .number("CLOCK"), .number("GENERATION", wide: true), .text("ID", wide: true),
-            .text("CONTROL", wide: true), .text("DATA", wide: true),
+            .text("CONTROL", wide: true), .text("DATA", wide: true), .text("VERSION", wide: true),
+            .text("MESH", wide: true),
         ])
         for member in document["members"]?.array ?? [] {
             table.append(row(member, document["cluster"], flapping))
@@ -138,7 +139,7 @@ enum MemberText {
             .init(words, words == "alive" ? .green : .yellow),
             .init(role(text("name"), member, cluster)), .init(text("zone")), number("weight"), number("owned"),
             number("copies"), .init(clock), number("generation"), .init(text("id")), .init(text("control")),
-            .init(text("data")),
+            .init(text("data")), .init(text("version")), .init(text("mesh_protocol")),
         ]
     }
 }

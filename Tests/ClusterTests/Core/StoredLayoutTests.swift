@@ -38,8 +38,8 @@ import Wire
         #expect(kinds == Set(StoredKind.allCases).subtracting([.channel, .cluster]), "these two are written no more")
     }
 
-    @Test func theRowsOfAllLayoutsBeforeAreRead() throws {
-        for layout in 1...StoredLayout.number {
+    @Test func theRowsOfAllLayoutsSinceTheOldestAreRead() throws {
+        for layout in StoredLayout.oldest...StoredLayout.number {
             let rows = try StoredRows.known(layout).map { try #require(StoredRows.row($0), "\($0)") }
             let (refusal, leftOut, writes) = start(rows)
             #expect(refusal == nil && leftOut.isEmpty && writes, "\(layout)")

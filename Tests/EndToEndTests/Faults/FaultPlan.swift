@@ -16,6 +16,7 @@ struct FaultPlan {
     /// `CARILLON_FAULT_KEYS` and `CARILLON_FAULT_RATE` change the size.
     init(_ scenario: FaultScenario) {
         if scenario.isSickness { (channels, keys, eventsPerSecond) = (40, 120, 120) }
+        if scenario == .upgrade { (channels, keys, eventsPerSecond) = (10, 60, 120) }
         func number(_ name: String) -> Int? { getenv(name).flatMap { Int(String(cString: $0)) } }
         keys = max(number("CARILLON_FAULT_KEYS") ?? keys, 2)
         eventsPerSecond = max(number("CARILLON_FAULT_RATE") ?? eventsPerSecond, 1)

@@ -73,6 +73,7 @@ final class FaultRun {
         options.voters = 3
         options.schemas = Trial.schema
         options.variables = ["CARILLON_SIMULATOR_ANSWER_DELAY_MS": "10", "CARILLON_LIMITS_CREDIT": "10000"]
+        if scenario == .upgrade { options.variables[FaultScenario.meshProtocol] = "previous" }
         if let machines {
             for number in 1...scenario.nodes {
                 options.places["n\(number)"] = LocalCluster.Place(variables: machines.variables("n\(number)"))

@@ -18,6 +18,7 @@ enum FaultScenario: String, CaseIterable, CustomTestStringConvertible {
     case join = "a node joins"
     case leave = "a node leaves for good"
     case replace = "a machine dies, and another takes its place under a new name"
+    case upgrade = "one node after the other goes from the previous mesh protocol to the current"
     case missingLink = "no way between two nodes for 30 s, and a producer that knows one of them"
     // What is sick but alive: FaultScenario+Sickness.swift.
     case errorsOnFirst = "the connections to APNs answer everything with 500"
@@ -111,6 +112,7 @@ enum FaultScenario: String, CaseIterable, CustomTestStringConvertible {
             for _ in 0..<10 where removal.status == .temporary { removal = try run.command(["node", "remove", "n3"]) }
             #expect(removal.status == .success, "\(removal.errors)")
             try run.waitUntilServed()
+        case .upgrade: try await upgrade(run)
         default: try await sicken(run)
         }
     }

@@ -37,13 +37,18 @@ final class RawProducer {
 
     /// The next message of the node; nil when none comes or it cannot be read.
     func receive(within milliseconds: Int64 = 10_000) -> NodeMessage? {
+        receiveFrames(within: milliseconds).flatMap { try? NodeMessage.decode($0).get() }
+    }
+
+    /// The next message as it came; nil when none comes.
+    func receiveFrames(within milliseconds: Int64 = 10_000) -> [[UInt8]]? {
         let deadline = Clock.bootMilliseconds() + milliseconds
         while socket.receive(into: &buffer) != .received {
             let left = deadline - Clock.bootMilliseconds()
             guard left > 0 else { return nil }
             poll.wait(milliseconds: Int(min(left, 100)))
         }
-        return try? NodeMessage.decode(buffer.frames).get()
+        return buffer.frames
     }
 
     /// The code of the refusal that comes next; nil when something else comes.

@@ -17,7 +17,7 @@ import Wire
 
     @Test func otherMajorVersionsAreRefused() {
         var frame = ping
-        frame[3] = 2
+        frame[3] = MeshHeader.major + 1
         #expect(controlFault(frame) == .unsupportedVersion)
         #expect(dataFault(frame) == .unsupportedVersion)
     }
@@ -26,7 +26,7 @@ import Wire
         for frame in MeshSamples.frames {
             for count in 0..<frame.count {
                 #expect(controlFault(Array(frame[..<count])) != nil)
-                let header = count == 7 + 64
+                let header = count == MeshSamples.headerBytes
                 #expect((dataFault(Array(frame[..<count])) == nil) == header, "only a frame without messages")
             }
         }
@@ -55,12 +55,16 @@ import Wire
     private func newer(_ frame: [UInt8], extra: [UInt8], tail: [UInt8] = []) -> [UInt8] {
         var frame = frame
         frame[4] = 9
-        let header = 64 + extra.count
-        let body = 71 + 5
+        let end = MeshSamples.headerBytes
+        let header = end - 7 + extra.count
+        let body = end + 5
         let bodyCount = frame.count - body + extra.count
         let length = (0..<4).map { UInt8(truncatingIfNeeded: bodyCount >> (24 - 8 * $0)) }
-        return frame[..<5] + [UInt8(header >> 8), UInt8(header & 255)] + frame[7..<71] + extra + [frame[71]] + length
-            + frame[body...] + extra + tail
+        let parts: [[UInt8]] = [
+            Array(frame[..<5]), [UInt8(header >> 8), UInt8(header & 255)], Array(frame[7..<end]), extra, [frame[end]],
+            length, Array(frame[body...]), extra, tail,
+        ]
+        return Array(parts.joined())
     }
 
     @Test func whatAHigherMinorVersionAppendsIsSkipped() throws {

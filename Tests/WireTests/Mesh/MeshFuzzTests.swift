@@ -58,7 +58,7 @@ import Wire
                     // Mostly small numbers, so that counts are often met.
                     random.below(3) == 0 ? UInt8(truncatingIfNeeded: random.next()) : UInt8(random.below(3))
                 }
-                let head = MeshSamples.frames[0].prefix(71)
+                let head = MeshSamples.frames[0].prefix(MeshSamples.headerBytes)
                 check(head + [UInt8(kind), 0, 0, 0, UInt8(body.count)] + body)
             }
         }

@@ -33,7 +33,7 @@ import Wire
     }
 
     @Test func everyKindStandsInTheDescription() throws {
-        let headerBytes = 3 + 1 + 1 + 2 + 64
+        let headerBytes = MeshSamples.headerBytes
         let root = Self.directory.appending(path: "../../../..").standardizedFileURL
         let text = try String(contentsOf: root.appending(path: "Docs/Protocol/Mesh.md"), encoding: .utf8)
         var frames = MeshSamples.control.map { ($0.name, MeshFrame.encode($0.message, MeshSamples.header)) }
@@ -66,9 +66,9 @@ import Wire
     /// The sizes that Docs state; a ping is what every node sends twice a second.
     @Test func pingsAreSmall() {
         let empty = MeshFrame.encode(.membership(.ping(sequence: 1, Gossip(wallMilliseconds: 0))), MeshSamples.header)
-        #expect(empty.count == 99)
+        #expect(empty.count == 102)
         let verdicts = Gossip(updates: Array(repeating: MeshSamples.verdict, count: 6), wallMilliseconds: 0)
         let full = MeshFrame.encode(.membership(.ping(sequence: 1, verdicts)), MeshSamples.header)
-        #expect(full.count == 99 + 6 * 45)
+        #expect(full.count == 102 + 6 * 45)
     }
 }

@@ -6,8 +6,18 @@ enum MeshSamples {
     static let alpha = NodeID(high: 0x0102_0304_0506_0708, low: 0x090a_0b0c_0d0e_0f10)
     static let beta = NodeID(high: 0xfeed_face_cafe_beef, low: 0x0123_4567_89ab_cdef)
     static let cluster = NodeID(high: 0xc1c1_c1c1_c1c1_c1c1, low: 0xc2c2_c2c2_c2c2_c2c2)
-    static let header = MeshHeader(
-        cluster: cluster, sender: alpha, generation: 1_788_000_000_001, target: beta, targetGeneration: 77)
+    static let header = header(minor: MeshHeader.minor)
+    /// Bytes of `header` with magic, versions and length.
+    static let headerBytes = 7 + 67
+
+    /// The release is fixed, so that the vectors do not change with the program's version.
+    static func header(minor: UInt8) -> MeshHeader {
+        var header = MeshHeader(
+            minor: minor, cluster: cluster, sender: alpha, generation: 1_788_000_000_001, target: beta,
+            targetGeneration: 77)
+        if header.release != nil { header.release = Release(0, 2, 0) }
+        return header
+    }
 
     static let member = Member(
         id: alpha, incarnation: Incarnation(generation: 1_788_000_000_001, counter: 3), name: "node-1", zone: "a",

@@ -20,6 +20,7 @@ public struct DataFrameWriter: Sendable {
     public private(set) var bytes: [UInt8] = []
     /// Messages in it.
     public private(set) var messageCount = 0
+    private var headerBytes = 0
 
     /// Begins a frame.
     public init(_ header: MeshHeader) { reset(header) }
@@ -31,13 +32,14 @@ public struct DataFrameWriter: Sendable {
     public mutating func reset(_ header: MeshHeader) {
         bytes.removeAll(keepingCapacity: true)
         messageCount = 0
-        grow(MeshHeader.encodedByteCount) { header.write(to: &$0) }
+        headerBytes = header.encodedByteCount
+        grow(headerBytes) { header.write(to: &$0) }
     }
 
     /// Adds a message.
     public mutating func append(_ message: DataMessage) -> AppendResult {
         let size = Coder.size { MeshFrame.write(message, to: &$0) }
-        guard MeshHeader.encodedByteCount + size <= MeshFrame.bytesMax else { return .tooLarge }
+        guard headerBytes + size <= MeshFrame.bytesMax else { return .tooLarge }
         guard isEmpty || bytes.count + size <= Self.bytesWanted, messageCount < MeshFrame.messagesMax else {
             return .full
         }

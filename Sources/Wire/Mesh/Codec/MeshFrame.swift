@@ -21,15 +21,17 @@ public enum MeshFrame {
         }
     }
 
-    /// Reads a frame of the control plane.
-    public static func decodeControl(_ bytes: [UInt8]) -> Result<(MeshHeader, ControlMessage), WireFault> {
+    /// Reads a frame of the control plane, as a node of the minor version `spoken`.
+    public static func decodeControl(
+        _ bytes: [UInt8], as spoken: UInt8 = MeshHeader.minor
+    ) -> Result<(MeshHeader, ControlMessage), WireFault> {
         bytes.withUnsafeBytes { bytes in
             do throws(WireFault) {
-                var (header, coder) = try open(bytes)
+                var (header, coder) = try open(bytes, as: spoken)
                 guard let message = try next(ControlMessage.self, &coder) else {
                     throw WireFault(.unknownCommand, "unknown kind")
                 }
-                guard coder.remaining == 0 || header.minor > MeshHeader.minor else {
+                guard coder.remaining == 0 || header.minor > spoken else {
                     throw CodingProblem.trailing.fault(in: "frame")
                 }
                 return .success((header, message))
@@ -41,11 +43,13 @@ public enum MeshFrame {
 
     // MARK: Data plane
 
-    /// Reads a frame of the data plane; see `DataFrameWriter`.
-    public static func decodeData(_ bytes: [UInt8]) -> Result<(MeshHeader, [DataMessage]), WireFault> {
+    /// Reads a frame of the data plane, as a node of the minor version `spoken`; see `DataFrameWriter`.
+    public static func decodeData(
+        _ bytes: [UInt8], as spoken: UInt8 = MeshHeader.minor
+    ) -> Result<(MeshHeader, [DataMessage]), WireFault> {
         bytes.withUnsafeBytes { bytes in
             do throws(WireFault) {
-                var (header, coder) = try open(bytes)
+                var (header, coder) = try open(bytes, as: spoken)
                 var messages: [DataMessage] = []
                 while coder.remaining > 0 {
                     guard messages.count < messagesMax else {
@@ -53,7 +57,7 @@ public enum MeshFrame {
                     }
                     if let message = try next(DataMessage.self, &coder) {
                         messages.append(message)
-                    } else if header.minor <= MeshHeader.minor {
+                    } else if header.minor <= spoken {
                         throw WireFault(.unknownCommand, "unknown kind")
                     }
                 }
@@ -66,9 +70,11 @@ public enum MeshFrame {
 
     // MARK: Parts
 
-    private static func open(_ bytes: UnsafeRawBufferPointer) throws(WireFault) -> (MeshHeader, Coder) {
+    private static func open(
+        _ bytes: UnsafeRawBufferPointer, as spoken: UInt8
+    ) throws(WireFault) -> (MeshHeader, Coder) {
         guard bytes.count <= bytesMax else { throw WireFault(.tooLarge, "\(bytes.count) bytes") }
-        return try MeshHeader.read(bytes)
+        return try MeshHeader.read(bytes, as: spoken)
     }
 
     /// Reads one message; nil when its kind is unknown or of the other plane.

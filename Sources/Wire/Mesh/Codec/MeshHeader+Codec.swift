@@ -4,20 +4,25 @@ import Codes
 extension MeshHeader {
     /// The first bytes of every mesh frame.
     static let magic: [UInt8] = Array("CRM".utf8)
-    /// Bytes of the header with magic, versions and length.
-    static let encodedByteCount = 3 + 1 + 1 + 2 + 3 * NodeID.byteCount + 2 * 8
 
-    /// Reads the beginning of a frame; the coder that it gives skips what a higher minor version appends.
-    static func read(_ bytes: UnsafeRawBufferPointer) throws(WireFault) -> (MeshHeader, Coder) {
+    /// Bytes of the header with magic, versions and length.
+    var encodedByteCount: Int { Coder.size { write(to: &$0) } }
+
+    /// Reads the beginning of a frame as a node of the minor version `spoken` does. The coder that it gives skips what
+    /// a higher one appends.
+    static func read(_ bytes: UnsafeRawBufferPointer, as spoken: UInt8) throws(WireFault) -> (MeshHeader, Coder) {
         guard bytes.count >= 5, bytes.prefix(magic.count).elementsEqual(magic) else {
             throw WireFault(.malformed, "no mesh frame", field: "header")
         }
+        guard bytes[3] != 1 else { throw WireFault(.peerTooOld, "major version 1", field: "header") }
         guard bytes[3] == major else {
             throw WireFault(.unsupportedVersion, "another major version", field: "header")
         }
         var header = MeshHeader(minor: bytes[4], cluster: .none, sender: .none, generation: 0)
-        var coder = Coder(reading: UnsafeRawBufferPointer(rebasing: bytes[5...]), skipsRest: header.minor > minor)
-        coder.nested { header.code(&$0) }
+        var coder = Coder(reading: UnsafeRawBufferPointer(rebasing: bytes[5...]), skipsRest: header.minor > spoken)
+        let known = min(header.minor, spoken)
+        header.release = nil
+        coder.nested { header.code(&$0, minor: known) }
         if let problem = coder.problem { throw problem.fault(in: "header") }
         return (header, coder)
     }
@@ -27,14 +32,20 @@ extension MeshHeader {
         coder.write(Self.major)
         coder.write(minor)
         var header = self
-        coder.nested { header.code(&$0) }
+        coder.nested { header.code(&$0, minor: minor) }
     }
 
-    private mutating func code(_ coder: inout Coder) {
+    private mutating func code(_ coder: inout Coder, minor: UInt8) {
         cluster.code(&coder)
         sender.code(&coder)
         coder.field(&generation)
         target.code(&coder)
         coder.field(&targetGeneration)
+        guard minor >= 1 else { return }
+        var program = release ?? Release(0, 0, 0)
+        coder.field(&program.major)
+        coder.field(&program.minor)
+        coder.field(&program.patch)
+        release = program
     }
 }

@@ -1,0 +1,17 @@
+/// A version of the program.
+public struct Release: Hashable, Sendable, CustomStringConvertible {
+    /// This program.
+    public static let current = Release(0, 2, 0)
+
+    var major: UInt8
+    var minor: UInt8
+    var patch: UInt8
+
+    /// Makes a version from its three numbers.
+    public init(_ major: UInt8, _ minor: UInt8, _ patch: UInt8) {
+        (self.major, self.minor, self.patch) = (major, minor, patch)
+    }
+
+    /// The three numbers with dots between them.
+    public var description: String { "\(major).\(minor).\(patch)" }
+}

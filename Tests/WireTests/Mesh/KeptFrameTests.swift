@@ -1,0 +1,63 @@
+import Codes
+import Foundation
+import Testing
+import Wire
+
+/// Frames as released programs send them: `Tests/Fixtures/releases/*/mesh.txt`, which are never written again.
+@Suite struct KeptFrameTests {
+    private static let releases = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
+        .deletingLastPathComponent().appending(path: "Fixtures/releases")
+
+    /// A line has the name of a message and its frame.
+    private func frames(of release: String) throws -> [(name: Substring, bytes: [UInt8])] {
+        let text = try String(contentsOf: Self.releases.appending(path: release + "/mesh.txt"), encoding: .utf8)
+        let lines = text.split(separator: "\n").map { $0.split(separator: " ") }
+        try #require(!lines.isEmpty)
+        return try lines.map { ($0[0], try #require(Golden.bytes(hex: $0[1]))) }
+    }
+
+    /// Reads a frame of either plane, and writes its messages again under another header.
+    private func read(
+        _ frame: [UInt8], as minor: UInt8
+    ) throws -> (header: MeshHeader, write: (MeshHeader) -> [UInt8]) {
+        if case .success(let (header, message)) = MeshFrame.decodeControl(frame, as: minor) {
+            return (header, { MeshFrame.encode(message, $0) })
+        }
+        let (header, messages) = try MeshFrame.decodeData(frame, as: minor).get()
+        func write(_ header: MeshHeader) -> [UInt8] {
+            var writer = DataFrameWriter(header)
+            for message in messages { _ = writer.append(message) }
+            return writer.bytes
+        }
+        return (header, write)
+    }
+
+    @Test func everyFrameOf02IsReadAndWrittenAsItWas() throws {
+        for (name, frame) in try frames(of: "0.2") {
+            let (header, write) = try read(frame, as: MeshHeader.minor)
+            #expect(header.release == Release(0, 2, 0) && write(header) == frame, "\(name)")
+        }
+    }
+
+    @Test func minorVersion0SkipsTheReleaseAndDoesNotSendIt() throws {
+        for (name, frame) in try frames(of: "0.2") {
+            let (header, write) = try read(frame, as: 0)
+            #expect(header.minor == 1 && header.release == nil, "\(name)")
+            let older = write(MeshSamples.header(minor: 0))
+            #expect(older.count == frame.count - 3, "\(name)")
+            for minor: UInt8 in [0, 1] {
+                let again = try read(older, as: minor)
+                #expect(again.header == MeshSamples.header(minor: 0), "\(name)")
+                #expect(again.write(MeshSamples.header(minor: 1)) == frame, "\(name)")
+            }
+        }
+    }
+
+    @Test func framesOf01AreRefusedByACodeOfTheirOwn() throws {
+        for (name, frame) in try frames(of: "0.1") {
+            let control = #expect(throws: WireFault.self) { try MeshFrame.decodeControl(frame).get() }
+            let data = #expect(throws: WireFault.self) { try MeshFrame.decodeData(frame).get() }
+            #expect(control?.code == .peerTooOld && data?.code == .peerTooOld, "\(name)")
+        }
+    }
+}
