@@ -13,22 +13,27 @@ struct ClusterView {
         var copies = 0
     }
 
+    /// Shards of a cluster, with the registry.
+    static let total = Int(Shard.registry) + 1
+
     private let settings: Settings
     private let nodeName: String
     private let now: Moment
     private var shares: [NodeID: Share] = [:]
-    private var owned = 0
-    private var active = 0
-    private var opening = 0
-    private var closed = 0
-    private var behind = 0
-    private var epochMax: UInt64 = 0
+    private(set) var owned = 0
+    private(set) var active = 0
+    private(set) var opening = 0
+    private(set) var closed = 0
+    private(set) var behind = 0
+    private(set) var epochMax: UInt64 = 0
+    let rows: Int
     private var copies: CopyCount
 
     init(_ core: borrowing NodeCore, _ settings: Settings, _ nodeName: String, now: Moment) {
         self.settings = settings
         self.nodeName = nodeName
         self.now = now
+        rows = core.rowCount
         copies = CopyCount(wanted: min(settings.cluster.replicas, core.state.present.count { $0.takesShards }))
         for shard in 0...Shard.registry { count(core, shard) }
     }
@@ -99,26 +104,17 @@ struct ClusterView {
     }
 
     func write(_ core: borrowing NodeCore, _ troubles: [Trouble], _ peers: MeshPeers, _ json: inout JSONWriter) {
-        json.object("cluster") { json in writeCluster(core, troubles, &json) }
+        let channels = core.state.channels.count
+        let figures = (term: core.term, stateIndex: core.stateIndex, channels: channels, troubles: troubles)
+        Figures.cluster.write(figures, &json) { json in writeCluster(core, troubles, &json) }
         json.name("members")
         json.beginArray()
         for row in members(core) {
             write(core, row, row.member.id == core.id ? .current : peers.release(of: row.member), &json)
         }
         json.endArray()
-        json.object("shards") { json in
-            json.count("total", Int(Shard.registry) + 1)
-            json.count("owned", owned)
-            json.count("active", active)
-            json.count("opening", opening)
-            json.count("closed", closed)
-            json.count("behind", behind)
-            json.count("epoch_max", epochMax)
-            json.count("rows", core.rowCount)
-        }
-        json.object("copies") { json in
-            json.count("wanted", copies.wanted)
-            json.count("short", copies.short)
+        Figures.shards.write(self, &json)
+        Figures.copies.write(copies, &json) { json in
             write(core, copies.lacking, "lacking", &json)
             write(core, copies.needed, "needed", &json)
         }
@@ -153,7 +149,6 @@ struct ClusterView {
         }
         json.name("coordinator")
         if let name = core.coordinatorID.flatMap({ core.knownName(of: $0) }) { json.string(name) } else { json.null() }
-        json.count("term", core.term)
         json.name("voters")
         json.beginArray()
         for voter in core.voters { json.string(core.knownName(of: voter) ?? "\(voter)") }
@@ -163,25 +158,10 @@ struct ClusterView {
         json.beginArray()
         for enrolled in core.state.present.prefix(Self.enrolledShown) { json.string(enrolled.member.name) }
         json.endArray()
-        json.count("state_index", core.stateIndex)
-        json.count("channels", core.state.channels.count)
         json.member("is_single", settings.isClusterOfOne)
         let left = max(0, core.leaseUntil > now.bootMilliseconds ? core.leaseUntil - now.bootMilliseconds : 0)
-        json.object("lease") { json in
-            json.member("held", left > 0)
-            json.member("remaining_ms", left)
-        }
+        Figures.lease.write(left, &json)
         json.member("healthy", !troubles.contains { $0.code.isUnhealthy })
-        json.name("troubles")
-        json.beginArray()
-        for trouble in troubles {
-            json.beginObject()
-            json.member("code", trouble.code.id)
-            json.member("about", trouble.about)
-            json.member("text", trouble.text)
-            json.endObject()
-        }
-        json.endArray()
     }
 
     private func write(_ core: borrowing NodeCore, _ row: MemberRow, _ release: Release?, _ json: inout JSONWriter) {

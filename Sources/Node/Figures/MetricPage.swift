@@ -55,6 +55,8 @@ struct MetricPage {
 }
 
 extension MetricLabel {
-    /// A label whose value is somebody's name.
-    static func name(_ label: String, _ value: JSONValue?) -> MetricLabel { MetricLabel(label, value?.string ?? "") }
+    /// A label whose value is a text or a number of the status document.
+    static func name(_ label: String, _ value: JSONValue?) -> MetricLabel {
+        MetricLabel(label, value?.string ?? value?.integer?.description ?? "")
+    }
 }

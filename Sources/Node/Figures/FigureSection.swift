@@ -1,0 +1,116 @@
+internal import Codes
+internal import LiveActivity
+
+/// A group of figures with the way to read each from a `Source`. It writes them into the status document.
+struct FigureSection<Source>: Sendable {
+    let group: FigureGroup
+    private let rows: [FigureRow<Source>]
+
+    init(_ path: [FigureStep], _ rows: [FigureRow<Source>]) {
+        group = FigureGroup(path: path, figures: rows.map(\.figure))
+        self.rows = rows
+    }
+
+    /// Writes the figures into the object that is open.
+    func writeMembers(_ source: Source, _ json: inout JSONWriter) {
+        for row in rows { row.write(source, &json) }
+    }
+
+    /// Writes the section as an object. `rest` adds what is no figure, and the sections below this one.
+    func write(_ source: Source, _ json: inout JSONWriter, rest: (inout JSONWriter) -> Void = { _ in }) {
+        json.object(group.path.last?.member ?? "") { json in
+            writeMembers(source, &json)
+            rest(&json)
+        }
+    }
+
+    /// Writes the section as a list. `rest` adds to an element what tells it from the others.
+    func write(each sources: [Source], _ json: inout JSONWriter, rest: (Source, inout JSONWriter) -> Void) {
+        json.name(group.path.last?.member ?? "")
+        json.beginArray()
+        for source in sources {
+            json.beginObject()
+            rest(source, &json)
+            writeMembers(source, &json)
+            json.endObject()
+        }
+        json.endArray()
+    }
+}
+
+/// A figure and the way to read it: one row of the table in `Figures`.
+struct FigureRow<Source>: Sendable {
+    let figure: Figure
+    let write: @Sendable (Source, inout JSONWriter) -> Void
+
+    private init(
+        _ member: String, _ kind: Figure.Kind, _ help: String, _ metric: Series?,
+        write: @escaping @Sendable (Source, inout JSONWriter) -> Void
+    ) {
+        figure = Figure(member: member, kind: kind, help: help, metric: metric)
+        self.write = write
+    }
+
+    static func counter<Number: BinaryInteger & SendableMetatype>(
+        _ member: String, _ help: String, metric: Series? = nil, read: @escaping @Sendable (Source) -> Number
+    ) -> Self {
+        Self(member, .counter, help, metric) { $1.count(member, read($0)) }
+    }
+
+    static func gauge<Number: BinaryInteger & SendableMetatype>(
+        _ member: String, _ help: String, metric: Series? = nil, read: @escaping @Sendable (Source) -> Number
+    ) -> Self {
+        Self(member, .gauge, help, metric) { $1.count(member, read($0)) }
+    }
+
+    /// The member is left out while `read` gives nil.
+    static func age(
+        _ member: String, _ help: String, metric: Series? = nil, read: @escaping @Sendable (Source) -> Int64?
+    ) -> Self {
+        Self(member, .age, help, metric) { source, json in
+            if let milliseconds = read(source) { json.member(member, milliseconds) }
+        }
+    }
+
+    static func flag(
+        _ member: String, _ help: String, metric: Series? = nil, read: @escaping @Sendable (Source) -> Bool
+    ) -> Self {
+        Self(member, .flag, help, metric) { $1.member(member, read($0)) }
+    }
+
+    /// The bounds that `read` gives have `perMicrosecond` units in a microsecond.
+    static func histogram(
+        _ member: String, _ help: String, metric: Series? = nil, perMicrosecond: Int64 = 1000,
+        read: @escaping @Sendable (Source) -> [(upTo: Int64, times: UInt64)]
+    ) -> Self {
+        Self(member, .histogram, help, metric) { $1.counts(member, read($0), perMicrosecond: perMicrosecond) }
+    }
+
+    static func counters<Number: BinaryInteger & SendableMetatype>(
+        _ member: String, by label: String, _ help: String, metric: Series? = nil,
+        read: @escaping @Sendable (Source) -> [(String, Number)]
+    ) -> Self {
+        Self(member, .counters(label: label), help, metric) { source, json in
+            json.object(member) { json in
+                for (name, count) in read(source) { json.count(name, count) }
+            }
+        }
+    }
+
+    static func troubles(
+        _ member: String, _ help: String, metric: Series? = nil, read: @escaping @Sendable (Source) -> [Trouble]
+    ) -> Self {
+        Self(member, .troubles, help, metric) { source, json in
+            json.name(member)
+            json.beginArray()
+            for trouble in read(source) {
+                json.beginObject()
+                json.member("code", trouble.code.id)
+                json.member("about", trouble.about)
+                json.member("text", trouble.text)
+                json.endObject()
+            }
+            json.endArray()
+        }
+    }
+}

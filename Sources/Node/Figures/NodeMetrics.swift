@@ -1,0 +1,62 @@
+internal import Codes
+public import LiveActivity
+internal import Telemetry
+
+/// Renders a status document as metrics, by the table in `Figures`. It reads the document rather than the node, because
+/// the web thread and `carillon metrics` have only that.
+///
+/// Unauthenticated callers must not learn the names of apps, producers and nodes. For them those labels are dropped,
+/// and series that differ only in them are merged.
+public enum NodeMetrics {
+    /// An object of the document, which may be missing, and the labels that tell it from others like it.
+    private typealias Place = (object: JSONValue?, labels: [MetricLabel])
+
+    /// The whole page.
+    public static func text(_ document: JSONValue, withNames hasNames: Bool) -> String {
+        var page = MetricPage(hasNames: hasNames)
+        for group in Figures.all {
+            for place in places(group.path, in: document) {
+                for figure in group.figures { add(figure, at: place, to: &page) }
+            }
+        }
+        return page.text
+    }
+
+    private static func places(_ path: [FigureStep], in document: JSONValue) -> [Place] {
+        var places: [Place] = [(document, [])]
+        for step in path { places = places.flatMap { follow(step, from: $0) } }
+        return places
+    }
+
+    private static func follow(_ step: FigureStep, from place: Place) -> [Place] {
+        let found = place.object?[step.member]
+        guard let keys = step.keys else { return [(found, place.labels)] }
+        return (found?.array ?? []).map { element in
+            (element, place.labels + keys.map { MetricLabel.name($0.label, element[$0.member]) })
+        }
+    }
+
+    private static func add(_ figure: Figure, at place: Place, to page: inout MetricPage) {
+        guard let series = figure.metric else { return }
+        let (name, help, labels) = (series.name, series.help ?? figure.help, place.labels + series.labels)
+        let value = place.object?[figure.member]
+        let number = value?.integer ?? 0
+        switch figure.kind {
+        case .counter: page.count(name, help, number, labels)
+        case .gauge: page.add(name, help, number, labels)
+        case .age: page.worst(name, help, number / 1000 + (number % 1000 > 0 ? 1 : 0), labels)
+        case .flag: page.add(name, help, value?.bool == true ? 1 : 0, labels)
+        case .histogram: page.record(name, help, value, labels)
+        case .counters(let label):
+            for member in value?.object ?? [] {
+                page.count(name, help, member.value.integer ?? 0, labels + [MetricLabel(label, member.name)])
+            }
+        case .troubles:
+            for trouble in value?.array ?? [] {
+                guard let code = trouble["code"]?.string.flatMap(Code.named) else { continue }
+                let severity = MetricLabel("severity", code.isUnhealthy ? "unhealthy" : "warning")
+                page.add(name, help, 1, [MetricLabel("reason", code.slug), .name("about", trouble["about"]), severity])
+            }
+        }
+    }
+}

@@ -1,0 +1,56 @@
+internal import APNs
+internal import Cluster
+internal import Delivery
+internal import Gateway
+internal import Messaging
+internal import Storage
+internal import Telemetry
+
+/// What the parts of a node have counted at one moment. The rows of `Figures` read from this copy, because the core
+/// may be touched only on its thread and each of the other parts would take a lock for every figure.
+struct Readings {
+    /// How much the owner's part of the core holds.
+    struct Held {
+        let keys, tokens, deviceTokens, quarantined, deadKept, startsPending, waiting: Int
+
+        init(_ owner: borrowing OwnerCore) {
+            keys = owner.keyCount
+            tokens = owner.tokenCount
+            deviceTokens = owner.deviceTokenCount
+            quarantined = owner.quarantinedCount
+            deadKept = owner.deadKeptCount
+            startsPending = owner.startsPendingCount
+            waiting = owner.waitingCount
+        }
+    }
+
+    let ageOfNewestUnsent: Int64
+    let gateway: GatewayCounters
+    let sessions, credit, requests, forwards: Int
+    let port: ProducerPort.Statistics
+    let owner: CoreCounters
+    let held: Held
+    let heldBack: Int
+    let admission: AdmissionCounters
+    let node: NodeCounters
+    let membership: MembershipCounters
+    let consensus: ConsensusCounters
+    let shards: ShardCounters
+    let loop: LoopCounters
+    let ackNanoseconds: LatencyHistogram
+    let apns: APNsStatistics
+    let store: StoreStatistics
+}
+
+extension CoreLoop {
+    func readings(now: Moment) -> Readings {
+        let age = core.ageOfNewestUnsent(now: now)
+        return Readings(
+            ageOfNewestUnsent: age, gateway: gateway.counters, sessions: gateway.sessionCount, credit: gateway.credit,
+            requests: gateway.requestCount, forwards: gateway.forwardCount, port: port.statistics,
+            owner: core.owner.counters, held: Readings.Held(core.owner), heldBack: core.heldBackCount,
+            admission: core.owner.admissionCounters, node: core.counters, membership: core.membershipCounters,
+            consensus: core.consensusCounters, shards: core.shardCounters, loop: counters,
+            ackNanoseconds: answerNanoseconds, apns: apns.statistics(), store: store.statistics())
+    }
+}
