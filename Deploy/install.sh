@@ -111,7 +111,9 @@ check_benchmarks() { # checks their types against the modules of the debug build
 }
 
 build_optimised() { # PRODUCT. Tables of lines are all that backtraces and addr2line need
+    # Debug builds, and so the tests, check at run time that accesses to an object do not overlap.
     swift_build -c release --static-swift-stdlib --product "$1" -Xswiftc -cross-module-optimization \
+        -Xswiftc -enforce-exclusivity=unchecked \
         -debug-info-format none -Xswiftc -gline-tables-only
 }
 

@@ -10,7 +10,7 @@ extension Gateway {
     /// Handles a connection's message or its decoding error. `who` is called only for a `hello` or a connection without
     /// a session. It must return nil if the connection has closed, since a session opened then would never be ended.
     public mutating func take(
-        _ message: Result<ProducerMessage, WireFault>, from connection: Connection, _ core: borrowing NodeCore,
+        _ message: Result<ProducerMessage, WireFault>, from connection: Connection, _ core: NodeCore,
         now: Moment, who: () -> Visitor?
     ) {
         counters.messages += 1
@@ -137,7 +137,7 @@ extension Gateway {
     }
 
     private mutating func take(
-        _ request: ProducerMessage, from session: Session, _ core: borrowing NodeCore, now: Moment
+        _ request: ProducerMessage, from session: Session, _ core: NodeCore, now: Moment
     ) {
         guard let role = session.role, role.has(request.right) else {
             effects.append(.command(AuditedCommand(request, of: session), refusal: Code.notAllowed.slug))
@@ -171,7 +171,7 @@ extension Gateway {
 
     /// Each request of a batch is taken and answered as if it had come alone.
     private mutating func takeItems(
-        of batch: Batch, from session: Session, _ core: borrowing NodeCore, now: Moment
+        of batch: Batch, from session: Session, _ core: NodeCore, now: Moment
     ) {
         counters.batches += 1
         for item in batch.items {
@@ -194,7 +194,7 @@ extension Gateway {
     }
 
     private mutating func publish(
-        _ publish: Publish, _ session: Session, _ core: borrowing NodeCore, now: Moment
+        _ publish: Publish, _ session: Session, _ core: NodeCore, now: Moment
     ) {
         counters.events += 1
         guard session.credit.takePublish() else {
@@ -212,7 +212,7 @@ extension Gateway {
 
     /// Checks the header and payload of a publish and passes it to Route, or returns the refusal.
     private mutating func inspect(
-        _ publish: Publish, _ session: Session, _ core: borrowing NodeCore, now: Moment
+        _ publish: Publish, _ session: Session, _ core: NodeCore, now: Moment
     ) -> Nack? {
         let sequence = publish.sequence
         guard takesEvents else { return Nack(.draining, sequence: sequence, retryMilliseconds: 1000) }

@@ -5,7 +5,7 @@ import Wire
 
 /// Routes queries for documents to the node that they are about, or to the owner of the name that they are about.
 extension Gateway {
-    mutating func look(_ query: DocumentQuery, _ call: Call, _ core: borrowing NodeCore, now: Moment) {
+    mutating func look(_ query: DocumentQuery, _ call: Call, _ core: NodeCore, now: Moment) {
         var query = query
         query.wantsPayloads = query.wantsPayloads && maySeePayloads(query, call)
         switch way(of: query, core, now: now) {
@@ -29,7 +29,7 @@ extension Gateway {
             user: String(decoding: call.user, as: UTF8.self), role: role, app: name.app, name: name.ownNameBytes)
     }
 
-    private func way(of query: DocumentQuery, _ core: borrowing NodeCore, now: Moment) -> Routing {
+    private func way(of query: DocumentQuery, _ core: NodeCore, now: Moment) -> Routing {
         if let name = query.name { return core.route(name, now: now) }
         guard let node = query.node, node != settings.node else { return .here }
         guard let member = core.member(named: node), core.member(member.id)?.state == .alive else {

@@ -8,7 +8,7 @@ extension Gateway {
     /// Holds an event for a missing channel and requests the channel, if the producer may create it. Returns true if
     /// the event was held or refused.
     mutating func waitsForNewChannel(
-        _ event: InspectedPublish, _ call: Call, _ session: Session, app: UInt16, _ core: borrowing NodeCore,
+        _ event: InspectedPublish, _ call: Call, _ session: Session, app: UInt16, _ core: NodeCore,
         now: Moment
     ) -> Bool {
         let key = event.publish.target.name
@@ -38,7 +38,7 @@ extension Gateway {
 
     /// Routes held events whose channel now exists, and refuses them if its creation failed or timed out. Call it once
     /// per turn.
-    public mutating func watchNewChannels(_ core: borrowing NodeCore, now: Moment) {
+    public mutating func watchNewChannels(_ core: NodeCore, now: Moment) {
         guard !newChannels.isEmpty else { return }
         for (events, refusal) in newChannels.takeDone(now: now.bootMilliseconds, { core.hasChannel($0) }) {
             for waiting in events {

@@ -14,7 +14,7 @@ extension Gateway {
 
     /// Hands an inspected event to its owner. One for a channel and an activity with different owners becomes two.
     mutating func accept(
-        _ event: InspectedPublish, _ call: Call, app: UInt16, _ core: borrowing NodeCore, now: Moment
+        _ event: InspectedPublish, _ call: Call, app: UInt16, _ core: NodeCore, now: Moment
     ) {
         guard let activity = event.publish.activity else { return submit(event, call, app: app, core, now: now) }
         let ways = (core.route(event.publish.target.name, now: now), core.route(activity.name, now: now))
@@ -34,7 +34,7 @@ extension Gateway {
     }
 
     private mutating func split(
-        _ event: InspectedPublish, _ activity: Target, _ call: Call, app: UInt16, _ core: borrowing NodeCore,
+        _ event: InspectedPublish, _ activity: Target, _ call: Call, app: UInt16, _ core: NodeCore,
         now: Moment
     ) {
         let joint = joints.add(pending(event.publish.sequence, .publish, call))
@@ -48,7 +48,7 @@ extension Gateway {
     }
 
     private mutating func submit(
-        _ event: InspectedPublish, _ call: Call, app: UInt16, _ core: borrowing NodeCore, now: Moment
+        _ event: InspectedPublish, _ call: Call, app: UInt16, _ core: NodeCore, now: Moment
     ) {
         let publish = event.publish
         switch core.route(publish.target.name, now: now) {
@@ -81,7 +81,7 @@ extension Gateway {
 
     /// Checks credit and rights for a request other than a publish, then routes it.
     mutating func request(
-        _ request: ProducerMessage, _ session: Session, _ core: borrowing NodeCore, now: Moment
+        _ request: ProducerMessage, _ session: Session, _ core: NodeCore, now: Moment
     ) {
         guard session.credit.takeRequest() else {
             let nack = Nack(
@@ -99,7 +99,7 @@ extension Gateway {
     }
 
     /// Routes a request whose caller's rights have already been checked.
-    mutating func carry(_ request: ProducerMessage, _ call: Call, _ core: borrowing NodeCore, now: Moment) {
+    mutating func carry(_ request: ProducerMessage, _ call: Call, _ core: NodeCore, now: Moment) {
         // A request that names no app gets index 0, which is not used.
         guard let app = request.appBytes.map({ appIndex($0) }) ?? 0 else {
             return refuse(pending(request.sequence, .get, call), Fault(.unknownApp))
@@ -134,7 +134,7 @@ extension Gateway {
     }
 
     /// Routes an admin's command to accept the loss of shards' copies, or to remove a member, to the coordinator.
-    private mutating func decide(_ word: ProducerMessage, _ call: Call, _ core: borrowing NodeCore, now: Moment) {
+    private mutating func decide(_ word: ProducerMessage, _ call: Call, _ core: NodeCore, now: Moment) {
         let way = core.routeCoordinator()
         if way == .here { effects.append(.decision(word, by: call.user)) }
         direct(word, .recovery, call, way, core, now: now) { origin in
@@ -149,7 +149,7 @@ extension Gateway {
 
     private mutating func carry(
         _ request: ProducerMessage, _ registration: Registration, isNew: Bool, _ app: UInt16,
-        _ call: Call, _ core: borrowing NodeCore, now: Moment
+        _ call: Call, _ core: NodeCore, now: Moment
     ) {
         let limits = limits(of: call.user)
         guard let target = registration.target else {
@@ -174,7 +174,7 @@ extension Gateway {
 
     private mutating func carry(
         _ request: ProducerMessage, _ channel: ChannelRequest, _ app: UInt16, _ call: Call,
-        _ core: borrowing NodeCore, now: Moment
+        _ core: NodeCore, now: Moment
     ) {
         let sequence = channel.sequence
         let kind = PendingRequest.Kind.channel(channel)
@@ -219,7 +219,7 @@ extension Gateway {
     /// Passes a request to the local core, forwards it or refuses it, according to `way`.
     private mutating func direct(
         _ request: ProducerMessage, _ kind: PendingRequest.Kind, _ call: Call, _ way: Routing,
-        _ core: borrowing NodeCore, now: Moment, _ input: (UInt64) -> NodeInput
+        _ core: NodeCore, now: Moment, _ input: (UInt64) -> NodeInput
     ) {
         switch way {
         case .here: effects.append(.input(input(remember(request.sequence, kind, call))))

@@ -99,7 +99,7 @@ public struct Gateway {
     }
 
     /// Tells every session that this node is stopping, and which other nodes to connect to.
-    public mutating func sendAway(_ core: borrowing NodeCore) {
+    public mutating func sendAway(_ core: NodeCore) {
         let own = core.record?.id
         let others = core.state.present.map(\.member).filter { $0.id != own && !$0.producers.isEmpty }
         let goAway = GoAway(

@@ -72,7 +72,7 @@ actor CoreLoop {
     let reports: Mailbox<[LaneReport]>
     let channelAnswers: Mailbox<ChannelResult>
 
-    var core: NodeCore
+    let core: NodeCore
     /// Keeps the callers' sessions, checks their requests and routes them to the owner.
     var gateway: Gateway
     /// The gateway's settings, shared with the web thread, which also lints payloads.
@@ -96,6 +96,7 @@ actor CoreLoop {
     var shelf = DocumentShelf()
     var sentStates = SentStates()
     var answerNanoseconds = LatencyHistogram()
+    /// A reused buffer for the core's effects.
     var effects: [NodeEffect] = []
     var released = OfferQueue()
     /// The next piece of `released` to hand to the APNs loops.
@@ -152,7 +153,6 @@ actor CoreLoop {
         members = parts.members
         store = parts.store
         apns = parts.apns
-        effects = parts.effects
         commits = parts.mailboxes.commits
         reports = parts.mailboxes.reports
         channelAnswers = Mailbox(capacity: 65_536, wakeup: parts.thread.wakeup)
@@ -189,7 +189,6 @@ actor CoreLoop {
         let apns: APNsService
         let rules: Lock<GatewaySettings>
         let core: NodeCore
-        let effects: [NodeEffect]
         let mailboxes: Mailboxes
         let hasBegunAnew: Bool
         let whenOver: CarillonNode.WhenOver
@@ -204,7 +203,7 @@ actor CoreLoop {
         core.use(new.access, now: moment())
         book.withLock { $0.use(settings.producers) }
         apns.use(keys)
-        core.useApps(of: CoreSettings(settings), now: moment(), into: &effects)
+        core.useApps(of: CoreSettings(settings), now: moment())
         // The next turn carries out what the core wants.
         thread.wakeup.signal()
     }
@@ -252,7 +251,7 @@ actor CoreLoop {
         let current = apns.reach
         guard current != reach else { return }
         reach = current
-        core.handle(.reach(current), now: now, into: &effects)
+        core.handle(.reach(current), now: now)
     }
 
     func giveUpDirectory() {
@@ -281,7 +280,7 @@ actor CoreLoop {
         guard phase == .running else { return }
         phase = .handing
         gateway.sendAway(core)
-        core.handle(.drain(isFinal: isFinal), now: moment(), into: &effects)
+        core.handle(.drain(isFinal: isFinal), now: moment())
     }
 
     /// Refuses new events.

@@ -31,6 +31,7 @@ extension CoreLoop {
 
     func carryOut(now: Moment) {
         carryOutGateway(now: now)  // Ingest and Route: what came in goes to the core or to another node
+        core.takeEffects(into: &effects)
         for effect in effects {
             switch effect {
             case .store(let batch, let writes, let isRetry): write(batch, writes, isRetry: isRetry)  // Replicate

@@ -7,7 +7,7 @@ import Wire
 
 /// The core of a cluster of one with its gateway. What is written is durable at once.
 final class LoneNode {
-    private var core: NodeCore
+    private let core: NodeCore
     private(set) var gateway: Gateway
     private var now = Moment(wallMilliseconds: 1_789_000_000_000, bootMilliseconds: 1_000)
     /// What connections were sent, in order: connection, request and answer, as `1/7 ack`.
@@ -32,9 +32,8 @@ final class LoneNode {
             linters: AppLinters([[AppLinters.Rule(linter: PayloadLinter(inspector: PayloadInspector()))]]))
         change(&settings)
         gateway = Gateway(settings)
-        var effects: [NodeEffect] = []
-        _ = core.finishRestore(randomBytes: (0..<64).map { $0 }, now: now, into: &effects)
-        carryOut(effects)
+        _ = core.finishRestore(randomBytes: (0..<64).map { $0 }, now: now)
+        carryOut()
         for _ in 0..<1000 where !core.isServing(now: now) { turn() }
     }
 
@@ -42,11 +41,10 @@ final class LoneNode {
     func turn(milliseconds: Int64 = 50) {
         now.wallMilliseconds += milliseconds
         now.bootMilliseconds += milliseconds
-        var effects: [NodeEffect] = []
-        core.handle(.tick, now: now, into: &effects)
-        core.endTurn(now: now, into: &effects)
+        core.handle(.tick, now: now)
+        core.endTurn(now: now)
         gateway.watchNewChannels(core, now: now)
-        carryOut(effects)
+        carryOut()
     }
 
     /// Hands a message in, and gives what all connections hear within a moment.
@@ -118,21 +116,22 @@ final class LoneNode {
 
     func change(_ body: (inout Gateway) -> Void) { body(&gateway) }
 
-    private func carryOut(_ effects: [NodeEffect]) {
-        var next: [NodeEffect] = []
+    private func carryOut() {
+        var effects: [NodeEffect] = []
+        core.takeEffects(into: &effects)
         for effect in effects {
             switch effect {
-            case .store(let batch, _, _): core.handle(.stored(batch: batch), now: now, into: &next)
+            case .store(let batch, _, _): core.handle(.stored(batch: batch), now: now)
             case .reply(let origin, let reply): gateway.reply(origin, reply)
             case .manage(let intent, _, .create) where makesChannels:
                 let answer = ChannelAnswer.created(channelID: Array("id-\(intent)".utf8))
-                core.handle(.channel(.answered(intent: intent, answer: answer)), now: now, into: &next)
+                core.handle(.channel(.answered(intent: intent, answer: answer)), now: now)
             case .receipt(let receipt): gateway.tell(receipt, now: now)
             default: break
             }
         }
         obey()
-        if !next.isEmpty { carryOut(next) }
+        if !effects.isEmpty { carryOut() }
     }
 
     private func obey() {
@@ -143,9 +142,8 @@ final class LoneNode {
             case .answer(let response, let connection):
                 heard.append("\(connection.number)/\(response.message.sequence ?? 0) \(response.message.word)")
             case .input(let input):
-                var effects: [NodeEffect] = []
-                core.handle(input, now: now, into: &effects)
-                carryOut(effects)
+                core.handle(input, now: now)
+                carryOut()
             case .command(let command, let refusal):
                 commands.append("\(command.who.user) \(refusal ?? "ok")")
                 ways.append(command.who.through)

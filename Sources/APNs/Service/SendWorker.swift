@@ -169,10 +169,7 @@ struct SendWorker {
             runWithdrawals(upTo: offersTaken)
             offersTaken += 1
             guard Int(offer.destination.app) < appCount else {
-                reports.append(
-                    LaneReport(
-                        destination: offer.destination, ticket: offer.item.ticket, sequence: offer.item.sequence,
-                        outcome: .failed(status: 0, reason: "unknown app")))
+                reports.append(LaneReport(offer.item, to: offer.destination, .failed(status: 0, reason: "unknown app")))
                 continue
             }
             lanes.offer(offer.item, to: offer.destination, now: now, into: &laneEffects)

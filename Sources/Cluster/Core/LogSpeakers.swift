@@ -82,7 +82,7 @@ extension Consensus {
 
 extension NodeCore {
     /// Whether to accept a consensus message from this sender.
-    mutating func hears(_ message: ConsensusMessage, from node: NodeID, now: Int64) -> Bool {
+    func hears(_ message: ConsensusMessage, from node: NodeID, now: Int64) -> Bool {
         guard let consensus else { return false }
         let (speaker, isRecovered) = (speaker(node), isRecovered)
         return speakers.hears(message, from: speaker, consensus, isRecovered: isRecovered, now: now)
@@ -107,7 +107,7 @@ extension NodeCore {
     private var isRecovered: Bool { state.members[ClusterState.lost] != nil }
 
     /// Takes note of whether anybody leads.
-    mutating func watchLeader(now: Int64) {
+    func watchLeader(now: Int64) {
         if consensus?.leader != nil { speakers.noteLeader(now: now) }
     }
 }

@@ -5,26 +5,26 @@ import Wire
 extension NodeCore {
     /// Takes what `new` says of apps, and serves what the cluster already has of new ones. The apps known so far must
     /// come first in it, in their order.
-    public mutating func useApps(of new: CoreSettings, now: Moment, into effects: inout [NodeEffect]) {
+    public func useApps(of new: CoreSettings, now: Moment) {
         guard record != nil, !isOver else { return }
-        let now = look(at: now, into: &effects)
+        let now = look(at: now)
         let known = owner.settings.apps.count
         owner.useApps(of: new, now: now)
         channels.use(owner.settings)
         guard new.apps.count > known else { return }
-        showChannels(of: Set(new.apps.dropFirst(known)), now: now, into: &effects)
-        owner.adoptUnread(firstApp: known, now: now, into: &ownerEffects)
-        translateOwner(now: now, into: &effects)
-        settle(now: now, into: &effects)
+        showChannels(of: Set(new.apps.dropFirst(known)), now: now)
+        owner.adoptUnread(firstApp: known, now: now)
+        translateOwner(now: now)
+        settle(now: now)
     }
 
-    private mutating func showChannels(of apps: Set<String>, now: Moment, into effects: inout [NodeEffect]) {
+    private func showChannels(of apps: Set<String>, now: Moment) {
         let names: [[UInt8]] = state.channels.keys.filter { name in
             guard let key = Key(bytes: name + Key.firstInstance) else { return false }
             return apps.contains(key.app)
         }
         for name in names.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
-            showChannel(name, now: now, into: &effects)
+            showChannel(name, now: now)
         }
         guard !names.isEmpty, coordinatesTerm != nil else { return }
         // The catalogue has left these channels out and would make them a second time, so it reads the log again.

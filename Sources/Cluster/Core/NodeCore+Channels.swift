@@ -4,15 +4,15 @@ public import Wire
 
 /// Channels: the coordinator makes and removes them, every node sends to them.
 extension NodeCore {
-    mutating func channel(_ request: ChannelInput, now: Moment, into effects: inout [NodeEffect]) {
+    func channel(_ request: ChannelInput, now: Moment) {
         guard coordinatesTerm != nil, channels.handle(request, now: now) else {
             if let origin = request.origin { effects.append(ChannelDesk.moved(origin)) }
             return
         }
-        carryOutChannels(now: now, into: &effects)
+        carryOutChannels(now: now)
     }
 
-    mutating func carryOutChannels(now: Moment, into effects: inout [NodeEffect]) {
+    func carryOutChannels(now: Moment) {
         let wanted = channels.takeWanted()
         for (position, effect) in wanted.enumerated() {
             switch effect {
@@ -39,7 +39,7 @@ extension NodeCore {
     }
 
     /// Proposes a channel row to the log; false if the log rejects it.
-    private mutating func propose(_ key: [UInt8], _ value: [UInt8]?, now: Moment) -> Bool {
+    private func propose(_ key: [UInt8], _ value: [UInt8]?, now: Moment) -> Bool {
         let command = ClusterCommand.channel(key: key, value: value)
         let index = consensus?.propose(
             ClusterCommand.encode([command]), now: now.bootMilliseconds, into: &consensusEffects)
@@ -48,7 +48,7 @@ extension NodeCore {
     }
 
     /// Rebuilds the catalogue from the log after one of its rows was rejected.
-    mutating func resumeChannels() {
+    func resumeChannels() {
         // The log rejects proposals during a leadership transfer, so a channel created now could not be recorded.
         guard coordinatesTerm != nil, consensus?.handOver == nil, channels.resumes(applied: stateIndex) else { return }
         channels.lead(state.channels, appIndex: owner.appIndex)
@@ -58,22 +58,22 @@ extension NodeCore {
     public func hasChannel(_ key: Key) -> Bool { owner.channels[key.base]?.takesEvents == true }
 
     /// Passes a channel's state from the log to `OwnerCore`, followed by the events that waited for the channel.
-    mutating func showChannel(_ row: [UInt8], now: Moment, into effects: inout [NodeEffect]) {
+    func showChannel(_ row: [UInt8], now: Moment) {
         let name = FormerChannels.name(besideKey: row) ?? row
         guard let key = Key(bytes: name + Key.firstInstance), let app = owner.appIndex[key.app] else { return }
         var entry = state.channels[name].flatMap { ChannelEntry(row: $0, app: app) }
         let former = state.channels[FormerChannels.key(beside: name)].flatMap { FormerChannels(row: $0) }
         entry?.alsoServed = former?.served ?? []
-        handOver(.channelChanged(key: key, entry), now: now, into: &effects)
+        handOver(.channelChanged(key: key, entry), now: now)
         guard entry?.takesEvents == true else { return }
-        for event in earlyEvents.take(for: key.base) { handOver(event, now: now, into: &effects) }
+        for event in earlyEvents.take(for: key.base) { handOver(event, now: now) }
     }
 
     // MARK: Events that come before their channel
 
     /// Holds an event whose channel may yet appear in the log, or refuses it if too many wait. Returns false if the
     /// request should be handled now. The coordinator never waits: it knows every channel whose creation was confirmed.
-    mutating func waitsForChannel(_ request: CoreInput, now: Moment, into effects: inout [NodeEffect]) -> Bool {
+    func waitsForChannel(_ request: CoreInput, now: Moment) -> Bool {
         guard let (channel, origin) = request.channelEvent, owner.channels[channel]?.takesEvents != true,
             coordinatesTerm == nil
         else { return false }
@@ -86,10 +86,10 @@ extension NodeCore {
     }
 
     /// Answers events whose channel has not come.
-    mutating func answerOverdue(now: Moment, into effects: inout [NodeEffect]) {
+    func answerOverdue(now: Moment) {
         guard let deadline = earlyEvents.nextDeadline, deadline <= now.bootMilliseconds else { return }
         for event in earlyEvents.takeOverdue(now: now.bootMilliseconds) {
-            handOver(event, now: now, into: &effects)
+            handOver(event, now: now)
         }
     }
 }

@@ -4,27 +4,27 @@ import Wire
 
 /// Validates messages from other nodes, dispatches them to the parts of the core, and sends messages.
 extension NodeCore {
-    mutating func control(
-        _ message: ControlMessage, _ header: MeshHeader, now: Moment, into effects: inout [NodeEffect]
+    func control(
+        _ message: ControlMessage, _ header: MeshHeader, now: Moment
     ) {
         guard let record, header.sender != record.id else { return }
         guard header.target == .none || header.target == record.id else { return counters.misaddressed += 1 }
         guard header.generation <= Incarnation.generationMax else { return counters.leaps += 1 }
         if header.target == record.id, header.targetGeneration != 0, header.targetGeneration != record.generation {
             counters.misaddressed += 1
-            noteLaterRun(header.targetGeneration, now: now, into: &effects)
+            noteLaterRun(header.targetGeneration, now: now)
             membership?.wronglyAddressed(message, header, into: &membershipEffects)
             return
         }
         noteCluster(of: header)
         if case .membership(let message) = message {
             membership?.handle(message, header, now: clock.uncorrected(now), into: &membershipEffects)
-            greet(header, now: now, into: &effects)
+            greet(header, now: now)
             return
         }
         if case .coordination(.charter(let charter)) = message, self.charter == nil {
             guard charter.name == settings.clusterName, charter.cluster == header.cluster else { return }
-            adopt(charter, now: now, into: &effects)
+            adopt(charter, now: now)
             return effects.append(.clusterNotice(.joined(cluster: charter.cluster)))
         }
         guard let charter, header.cluster == charter.cluster, !isOutdated(header) else {
@@ -39,7 +39,7 @@ extension NodeCore {
             }
             guard hears(message, from: header.sender, now: now.bootMilliseconds) else { return counters.unheard += 1 }
             consensus?.handle(message, from: header.sender, now: now.bootMilliseconds, into: &consensusEffects)
-        case .coordination(let message): hear(message, header, now: now, into: &effects)
+        case .coordination(let message): hear(message, header, now: now)
         }
     }
 
@@ -51,22 +51,22 @@ extension NodeCore {
         return header.generation < known || membership.isWaiting(header.sender, generation: header.generation)
     }
 
-    private mutating func noteCluster(of header: MeshHeader) {
+    private func noteCluster(of header: MeshHeader) {
         guard clusterOf[header.sender] != nil || clusterOf.count < settings.membership.membersMax else { return }
         clusterOf[header.sender] = header.cluster
     }
 
     /// Sends the charter to a node that is configured with this cluster's name but has not joined yet.
-    private mutating func greet(_ header: MeshHeader, now: Moment, into effects: inout [NodeEffect]) {
+    private func greet(_ header: MeshHeader, now: Moment) {
         guard let charter, header.cluster == .none, membership?.row(header.sender) != nil else { return }
         // The cluster may have been given another name since it was made.
         let known = Charter(
             cluster: charter.cluster, name: settings.clusterName, shardSeed: charter.shardSeed, voters: charter.voters)
-        send(.coordination(.charter(known)), to: header.sender, into: &effects)
+        send(.coordination(.charter(known)), to: header.sender)
     }
 
-    mutating func hear(
-        _ message: CoordinationMessage, _ header: MeshHeader, now: Moment, into effects: inout [NodeEffect]
+    func hear(
+        _ message: CoordinationMessage, _ header: MeshHeader, now: Moment
     ) {
         switch message {
         case .charter: break
@@ -84,7 +84,7 @@ extension NodeCore {
             var answers: [LeaseEffect] = []
             let term = lease?.term
             lease?.handle(message, from: header.sender, now: now.bootMilliseconds, into: &answers)
-            carryOut(answers, into: &effects)
+            carryOut(answers)
             // The report sent at the election may have arrived before the new leader began to coordinate.
             if lease?.term != term { shards?.reportAll(into: &shardEffects) }
         case .handOver(let term, let shards):
@@ -92,36 +92,36 @@ extension NodeCore {
             hand(shards)
         case .acceptLoss(let term, let items):
             guard term == consensus?.term, mayCoordinate(header.sender, now) else { return }
-            beginWithLoss(items, into: &effects)
+            beginWithLoss(items)
         case .served(let shards): hearServed(shards, now: now)
-        case .directoryAsked: answerDirectory(header.sender, now: now, into: &effects)
+        case .directoryAsked: answerDirectory(header.sender, now: now)
         case .directoryKnown(let mark, let standing):
-            hearOfDirectory(mark, standing, from: header.sender, now: now, into: &effects)
+            hearOfDirectory(mark, standing, from: header.sender, now: now)
         case .channelLost(let name):
             guard let key = Key(bytes: name + Key.firstInstance) else { return }
-            channel(.lost(key), now: now, into: &effects)
+            channel(.lost(key), now: now)
         case .channelOver(let name):
             guard let key = Key(bytes: name + Key.firstInstance), let app = owner.appIndex[key.app] else { return }
             // Nobody waits for an answer.
-            channel(.delete(origin: 0, app: app, key: key), now: now, into: &effects)
+            channel(.delete(origin: 0, app: app, key: key), now: now)
         case .tokenRefused(let kind, let app, let address, let fault):
             guard let kind = Destination.Kind(rawValue: kind), let app = owner.appIndex[app],
                 shards?.isActive(Shard.registry) == true
             else { return }
             let destination = Destination(kind: kind, app: app, address: address)
-            handOver(.deviceTokenRefused(destination, TokenFault(rawValue: fault)), now: now, into: &effects)
+            handOver(.deviceTokenRefused(destination, TokenFault(rawValue: fault)), now: now)
         case .tokenUsed(let kind, let app, let address):
             guard let kind = Destination.Kind(rawValue: kind), let app = owner.appIndex[app],
                 shards?.isActive(Shard.registry) == true
             else { return }
             handOver(
-                .deviceTokenUsed(Destination(kind: kind, app: app, address: address)), now: now, into: &effects)
+                .deviceTokenUsed(Destination(kind: kind, app: app, address: address)), now: now)
         }
     }
 
     /// Introduces the sender of a lease request to membership. Gossip does not introduce newcomers, and an unknown node
     /// cannot be answered.
-    private mutating func meet(_ message: CoordinationMessage, _ header: MeshHeader, now: Moment) {
+    private func meet(_ message: CoordinationMessage, _ header: MeshHeader, now: Moment) {
         guard case .leaseRequest(_, let member, _, _) = message, member.id == header.sender,
             membership?.row(member.id) == nil
         else { return }
@@ -144,8 +144,8 @@ extension NodeCore {
         return row.member.incarnation.generation == header.generation
     }
 
-    mutating func replication(
-        _ message: ReplicationMessage, _ header: MeshHeader, now: Moment, into effects: inout [NodeEffect]
+    func replication(
+        _ message: ReplicationMessage, _ header: MeshHeader, now: Moment
     ) {
         guard let record, let charter, header.cluster == charter.cluster, header.target == record.id,
             header.targetGeneration == record.generation || header.targetGeneration == 0, !isOutdated(header)
@@ -153,7 +153,7 @@ extension NodeCore {
         guard header.generation <= Incarnation.generationMax, let message = credible(message) else {
             return counters.leaps += 1
         }
-        if hearLink(message, header, now: now, into: &effects) { return }
+        if hearLink(message, header, now: now) { return }
         // Dropping is safe: peers repeat unanswered requests, and gaps are detected once the disk takes writes again.
         guard takesPart, !(disk.isCongested && message.isToBeWritten) else { return counters.notTaken += 1 }
         shards?.handle(
@@ -165,15 +165,15 @@ extension NodeCore {
 
     /// Sends on the control plane, or through `loopback` to this node itself. Nothing leaves the node before its
     /// generation is durable.
-    mutating func send(_ message: ControlMessage, to node: NodeID, into effects: inout [NodeEffect]) {
+    func send(_ message: ControlMessage, to node: NodeID) {
         if let effect = outgoing(message, to: node) { effects.append(effect) }
     }
 
-    mutating func sendAfterStored(_ message: ControlMessage, to node: NodeID, into effects: inout [NodeEffect]) {
+    func sendAfterStored(_ message: ControlMessage, to node: NodeID) {
         if let effect = outgoing(message, to: node) { disk.after(effect, into: &effects) }
     }
 
-    private mutating func outgoing(_ message: ControlMessage, to node: NodeID) -> NodeEffect? {
+    private func outgoing(_ message: ControlMessage, to node: NodeID) -> NodeEffect? {
         if node == record?.id {
             loopback.append(message)
             return nil
@@ -186,8 +186,8 @@ extension NodeCore {
         return .sendControl(message, to: .member(member))
     }
 
-    mutating func replicate(
-        _ message: ReplicationMessage, to node: NodeID, isAfterStored: Bool, into effects: inout [NodeEffect]
+    func replicate(
+        _ message: ReplicationMessage, to node: NodeID, isAfterStored: Bool
     ) {
         guard disk.durableBatch > 0 else { return }
         guard let member = membership?.row(node)?.member else { return counters.unaddressable += 1 }

@@ -8,28 +8,28 @@ extension NodeCore {
     private static let resignMilliseconds: Int64 = 1_000
 
     /// Runs the timers of the core's parts.
-    mutating func advance(now: Moment, into effects: inout [NodeEffect]) {
+    func advance(now: Moment) {
         let boot = now.bootMilliseconds
-        watchReach(now: now, into: &effects)
+        watchReach(now: now)
         // Messages are dropped until the generation is durable, and membership would take a second to repeat them.
         if disk.durableBatch > 0 { membership?.tick(now: clock.uncorrected(now), into: &membershipEffects) }
-        tryBootstrap(now: now, into: &effects)
-        watchDirectory(now: now, into: &effects)
+        tryBootstrap(now: now)
+        watchDirectory(now: now)
         watchLeader(now: boot)
-        guard takesPart else { return settle(now: now, into: &effects) }
+        guard takesPart else { return settle(now: now) }
         consensus?.tick(now: boot, into: &consensusEffects)
         shards?.tick(batch: disk.openBatch, now: boot, into: &shardEffects)
-        watchLinks(now: now, into: &effects)
-        settle(now: now, into: &effects)
-        coordinate(now: now, into: &effects)
-        askForLease(now: now, into: &effects)
+        watchLinks(now: now)
+        settle(now: now)
+        coordinate(now: now)
+        askForLease(now: now)
         resumeChannels()
         channels.advance(now: boot, isLeading: coordinatesTerm != nil)
-        carryOutChannels(now: now, into: &effects)
+        carryOutChannels(now: now)
     }
 
     /// Announces whether this node reaches APNs. The coordinator decides whether to move its shards.
-    private mutating func watchReach(now: Moment, into effects: inout [NodeEffect]) {
+    private func watchReach(now: Moment) {
         guard reachWatch.advance(now: now.bootMilliseconds) else { return }
         let isCutOff = reachWatch.isCutOff
         lease?.hurry()
@@ -41,7 +41,7 @@ extension NodeCore {
 
     /// Starts or stops coordinating when leadership changes. A leader coordinates once it has applied an entry of its
     /// own term, because only then is its state known to be current.
-    mutating func watchRole(now: Moment, into effects: inout [NodeEffect]) {
+    func watchRole(now: Moment) {
         guard let consensus else { return }
         if consensus.leader != knownCoordinator {
             knownCoordinator = consensus.leader
@@ -63,19 +63,19 @@ extension NodeCore {
         channels.lead(state.channels, appIndex: owner.appIndex)
     }
 
-    private mutating func coordinate(now: Moment, into effects: inout [NodeEffect]) {
+    private func coordinate(now: Moment) {
         guard coordinatesTerm != nil, let consensus, let charter, let membership else { return }
         resignIfHindered(now: now)
         coordinator?.tick(
             state: state, view: membership.rows, voters: consensus.voters, charter: charter,
             hasQuorum: consensus.hasQuorum(now: now.bootMilliseconds), now: now, into: &coordinatorEffects)
-        settle(now: now, into: &effects)
+        settle(now: now)
     }
 
     /// Transfers leadership from a hindered coordinator to a healthy voter, once its own shards have moved away. A
     /// coordinator needs APNs to manage channels, and one with a sick disk depends on the other voters' copies of the
     /// log.
-    private mutating func resignIfHindered(now: Moment) {
+    private func resignIfHindered(now: Moment) {
         guard isHindered, now.bootMilliseconds >= resignAt, let consensus, let membership else { return }
         resignAt = now.bootMilliseconds + Self.resignMilliseconds
         guard !state.placement.entries.contains(where: { $0.owner == record?.id }) else { return }
@@ -87,7 +87,7 @@ extension NodeCore {
         self.consensus?.transfer(to: heir, now: now.bootMilliseconds, into: &consensusEffects)
     }
 
-    mutating func settleCoordinator(now: Moment, into effects: inout [NodeEffect]) {
+    func settleCoordinator(now: Moment) {
         let wanted = coordinatorEffects
         coordinatorEffects = []
         for effect in wanted {
@@ -97,7 +97,7 @@ extension NodeCore {
                     ClusterCommand.encode(commands), now: now.bootMilliseconds, into: &consensusEffects)
             case .changeVoters(let voters):
                 _ = consensus?.changeVoters(voters, now: now.bootMilliseconds, into: &consensusEffects)
-            case .send(let message, let node): send(.coordination(message), to: node, into: &effects)
+            case .send(let message, let node): send(.coordination(message), to: node)
             case .notice(let notice): effects.append(.clusterNotice(notice))
             }
         }
@@ -105,15 +105,15 @@ extension NodeCore {
 
     // MARK: Lease
 
-    private mutating func askForLease(now: Moment, into effects: inout [NodeEffect]) {
+    private func askForLease(now: Moment) {
         guard let consensus, let membership, charter != nil, disk.durableBatch >= keptBatch else { return }
         var wanted: [LeaseEffect] = []
         let voters = whoMayCoordinate(consensus, membership)
         lease?.tick(
             me: membership.me, voters: voters, wallMilliseconds: clock.uncorrected(now).wallMilliseconds,
             isProven: clock.isProven, now: now.bootMilliseconds, into: &wanted)
-        carryOut(wanted, into: &effects)
-        settle(now: now, into: &effects)
+        carryOut(wanted)
+        settle(now: now)
     }
 
     /// The nodes to ask when looking for the coordinator: normally the voters. A non-voter that knows no live voter
@@ -126,11 +126,11 @@ extension NodeCore {
         return membership.rows.filter { $0.member.id != me && lives($0) }.map(\.member.id)
     }
 
-    mutating func carryOut(_ wanted: [LeaseEffect], into effects: inout [NodeEffect]) {
+    func carryOut(_ wanted: [LeaseEffect]) {
         for effect in wanted {
             switch effect {
-            case .send(let message, let node): send(.coordination(message), to: node, into: &effects)
-            case .refused(.removed): noteOwnRemoval(into: &effects)
+            case .send(let message, let node): send(.coordination(message), to: node)
+            case .refused(.removed): noteOwnRemoval()
             case .refused, .renewed: break
             }
         }
@@ -146,7 +146,7 @@ extension NodeCore {
 
     /// Looks at the clocks before anything is done, and returns the moment with the right time. A node whose wall clock
     /// was set has no lease until the coordinator has seen the new time.
-    mutating func look(at now: Moment, into effects: inout [NodeEffect]) -> Moment {
+    func look(at now: Moment) -> Moment {
         switch clock.read(now) {
         case .none: break
         case .moved(let milliseconds): if milliseconds > 0 { lease?.shorten(byMilliseconds: milliseconds) }
@@ -160,7 +160,7 @@ extension NodeCore {
     }
 
     /// Tells the sending loops how long they may send.
-    mutating func watchLease(now: Moment, into effects: inout [NodeEffect]) {
+    func watchLease(now: Moment) {
         var renewals: [LeaseEffect] = []
         let applied = stateIndex
         lease?.applied(upTo: applied, into: &renewals)

@@ -12,7 +12,7 @@ extension NodeCore {
 
     /// Starts the check once the charter is known, from disk or from a peer. A directory of an earlier run is checked
     /// in both cases, because a copy made before the node joined has the same node ID.
-    mutating func beginDirectoryCheck(among voters: VoterSet, now: Int64) {
+    func beginDirectoryCheck(among voters: VoterSet, now: Int64) {
         if let record, record.kept.generation != record.generation {
             directory = DirectoryCheck(
                 kept: record.kept, isRestored: settings.isRestored, voters: voters, me: record.id, now: now)
@@ -21,11 +21,11 @@ extension NodeCore {
     }
 
     /// Asks peers about the directory until the check is done, and then marks the directory every minute.
-    mutating func watchDirectory(now: Moment, into effects: inout [NodeEffect]) {
+    func watchDirectory(now: Moment) {
         guard disk.durableBatch > 0 else { return }
         let boot = now.bootMilliseconds
         guard directory.isDone else {
-            if directory.mayAsk(now: boot) { askAboutDirectory(into: &effects) }
+            if directory.mayAsk(now: boot) { askAboutDirectory() }
             if directory.isDone { keepDirectory(now: boot) }
             return
         }
@@ -43,17 +43,17 @@ extension NodeCore {
         if let mark = record?.kept.counter { marked = (disk.openBatch, mark) }
     }
 
-    private mutating func askAboutDirectory(into effects: inout [NodeEffect]) {
+    private func askAboutDirectory() {
         for row in members where row.member.id != record?.id && row.state == .alive {
             // Send the peer its own mark unasked: it may be running on an old directory and have stopped asking.
-            tellDirectory(of: row.member.id, into: &effects)
-            send(.coordination(.directoryAsked), to: row.member.id, into: &effects)
+            tellDirectory(of: row.member.id)
+            send(.coordination(.directoryAsked), to: row.member.id)
         }
     }
 
     /// Marks the directory with this run's generation. No lease is requested until that is durable; otherwise the log
     /// could record a newer run than the directory does.
-    mutating func keepDirectory(now: Int64) {
+    func keepDirectory(now: Int64) {
         record?.keep()
         writeRecord()
         keptBatch = disk.openBatch
@@ -61,26 +61,26 @@ extension NodeCore {
     }
 
     /// From now on, and after every restart, this directory counts as an old copy. Only a recovery undoes that.
-    mutating func distrustDirectory() {
+    func distrustDirectory() {
         directory.distrust()
         guard record?.kept.generation != 0 else { return }
         record?.distrust()
         writeRecord()
     }
 
-    mutating func writeRecord() {
+    func writeRecord() {
         if let record { disk.write([record.write]) }
     }
 
     /// Answers a starting node with its mark from the local log, or with `diverged` if it is a witness.
-    mutating func answerDirectory(_ node: NodeID, now: Moment, into effects: inout [NodeEffect]) {
-        guard witnessesOfOldDirectory(now: now).contains(node) else { return tellDirectory(of: node, into: &effects) }
-        send(.coordination(.directoryKnown(Incarnation(generation: 0), .diverged)), to: node, into: &effects)
+    func answerDirectory(_ node: NodeID, now: Moment) {
+        guard witnessesOfOldDirectory(now: now).contains(node) else { return tellDirectory(of: node) }
+        send(.coordination(.directoryKnown(Incarnation(generation: 0), .diverged)), to: node)
     }
 
-    private mutating func tellDirectory(of node: NodeID, into effects: inout [NodeEffect]) {
+    private func tellDirectory(of node: NodeID) {
         let mark = max(appliedMark(of: node), laterMark(of: node))
-        send(.coordination(.directoryKnown(mark, standing)), to: node, into: &effects)
+        send(.coordination(.directoryKnown(mark, standing)), to: node)
     }
 
     private var standing: DirectoryStanding {
@@ -114,9 +114,8 @@ extension NodeCore {
 
     /// Handles a peer's report of this node's mark. With an old directory the node could vote twice, break promises and
     /// count as a replica of rows that it lacks, so the run ends and the node restarts with an empty directory.
-    mutating func hearOfDirectory(
-        _ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID, now: Moment,
-        into effects: inout [NodeEffect]
+    func hearOfDirectory(
+        _ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID, now: Moment
     ) {
         guard !directory.isDone else {
             let run = generation
@@ -135,7 +134,7 @@ extension NodeCore {
         if directory.isDone { return keepDirectory(now: now.bootMilliseconds) }
         guard isOld else { return }
         membership?.leave(now: now, into: &membershipEffects)
-        settle(now: now, into: &effects)
+        settle(now: now)
         isOver = true
         effects.append(.directoryIsOld)
     }

@@ -2,10 +2,6 @@ public import Delivery
 public import Wire
 
 /// Read-only views of the core, for operators and the shell.
-///
-/// Each accessor reads one part of the core. A function that reads several parts of a noncopyable value can take a
-/// minute to compile, because the compiler checks each access against every other field. Such functions should use
-/// these accessors.
 extension NodeCore {
     /// This node's ID; nil until `finishRestore`.
     public var id: NodeID? { record?.id }
@@ -32,10 +28,10 @@ extension NodeCore {
     public var heldBackCount: Int { owner.heldBackCount + disk.heldCount }
 
     /// The longest time for which the devices of a key owned here have lacked its newest state, in milliseconds.
-    public mutating func ageOfNewestUnsent(now: Moment) -> Int64 { owner.ageOfNewestUnsent(now: now) }
+    public func ageOfNewestUnsent(now: Moment) -> Int64 { owner.ageOfNewestUnsent(now: now) }
 
     /// The names owned here that have lacked their newest state for longer than this, by app.
-    public mutating func lateStates(longerThan milliseconds: Int64, now: Moment) -> [LateStates] {
+    public func lateStates(longerThan milliseconds: Int64, now: Moment) -> [LateStates] {
         owner.lateStates(longerThan: milliseconds, now: now)
     }
 

@@ -5,7 +5,7 @@ import Wire
 extension NodeCore {
     /// Queues the shards that the coordinator wants released, if this node owns them at the given epochs. A draining
     /// node ignores the request, since it releases all its shards anyway.
-    mutating func hand(_ items: [Progress.ShardEpoch]) {
+    func hand(_ items: [Progress.ShardEpoch]) {
         guard !handing.isDraining else { return }
         for item in items where isMine(item) { handing.want(item.shard, epoch: item.epoch) }
     }
@@ -15,7 +15,7 @@ extension NodeCore {
     }
 
     /// Handles a new owner's confirmation that it serves shards that this node handed over.
-    mutating func hearServed(_ items: [Progress.ShardEpoch], now: Moment) {
+    func hearServed(_ items: [Progress.ShardEpoch], now: Moment) {
         for item in items where item.epoch >= state.placement[item.shard].epoch {
             if state.placement[item.shard].owner != record?.id {
                 handing.moveOn(item.shard, now: now.bootMilliseconds)
@@ -24,7 +24,7 @@ extension NodeCore {
         }
     }
 
-    mutating func beginDrain(isFinal: Bool, now: Moment, into effects: inout [NodeEffect]) {
+    func beginDrain(isFinal: Bool, now: Moment) {
         let patience = isFinal ? settings.leaveMilliseconds : 10 * settings.drainMilliseconds
         handing.drain(
             isFinal: isFinal, announceUntil: now.bootMilliseconds + settings.drainMilliseconds,
@@ -35,10 +35,10 @@ extension NodeCore {
 
     /// Releases quiet shards and reports them to the coordinator. Ends a drain when it is complete, times out, or no
     /// other node can take over.
-    mutating func watchHanding(now: Moment, into effects: inout [NodeEffect]) {
+    func watchHanding(now: Moment) {
         guard handing.isDue(now: now.bootMilliseconds), let record else { return }
         if handing.isDraining {
-            guard hasSomeoneElse else { return endDrain(now: now, into: &effects) }
+            guard hasSomeoneElse else { return endDrain(now: now) }
             guard isKnownToDrain || now.bootMilliseconds >= handing.announceUntil else { return }
         }
         beginHanding(now: now)
@@ -56,32 +56,32 @@ extension NodeCore {
         }
         if !gone.isEmpty {
             shards?.release(gone, into: &shardEffects)
-            settle(now: now, into: &effects)
+            settle(now: now)
         }
         if let leader = consensus?.leader, !released.isEmpty {
-            send(.coordination(.progress(Progress(released: released))), to: leader, into: &effects)
+            send(.coordination(.progress(Progress(released: released))), to: leader)
         }
         guard handing.isDraining else { return }
         let hasMore = state.placement.entries.contains {
             $0.owner == record.id && (handing.isFinal || hasSuccessor($0))
         }
         let hasHanded = !hasMore && handing.count == 0 && !(handing.isFinal && holdsCopies)
-        if hasHanded, handing.isFinal { resign(now: now, into: &effects) }
+        if hasHanded, handing.isFinal { resign(now: now) }
         let isOut = hasHanded && (!handing.isFinal || handing.isRemoved)
         let isOver = isOut || now.bootMilliseconds >= handing.giveUpAt || !hasSomeoneElse
-        if isOver { endDrain(now: now, into: &effects) }
+        if isOver { endDrain(now: now) }
     }
 
     /// Transfers leadership, because a node that leaves for good must be removed by another coordinator. Repeated calls
     /// during the transfer have no effect.
-    private mutating func resign(now: Moment, into effects: inout [NodeEffect]) {
+    private func resign(now: Moment) {
         guard coordinatesTerm != nil else { return }
         consensus?.transfer(to: nil, now: now.bootMilliseconds, into: &consensusEffects)
-        settle(now: now, into: &effects)
+        settle(now: now)
     }
 
     /// Starts handing over as many shards as the limits allow.
-    private mutating func beginHanding(now: Moment) {
+    private func beginHanding(now: Moment) {
         guard handing.isDraining else {
             for (shard, epoch) in handing.wanted.sorted(by: { $0.key < $1.key }) {
                 guard hasRoom else { return }
@@ -102,7 +102,7 @@ extension NodeCore {
     }
 
     /// Pauses a shard for its hand-over. A node that is cut off from APNs has no requests in flight to wait for.
-    private mutating func begin(_ shard: UInt16, now: Moment) {
+    private func begin(_ shard: UInt16, now: Moment) {
         let patience = reachWatch.isCutOff ? 0 : settings.drainMilliseconds
         handing.add(shard, names: owner.nameCount(of: shard), until: now.bootMilliseconds + patience)
         owner.pause(shard)
@@ -133,13 +133,13 @@ extension NodeCore {
         state.present.contains { $0.member.id != record?.id && membership?.row($0.member.id)?.state == .alive }
     }
 
-    private mutating func endDrain(now: Moment, into effects: inout [NodeEffect]) {
+    private func endDrain(now: Moment) {
         guard !handing.isDone else { return }
         handing.finish()
         consensus?.transfer(to: nil, now: now.bootMilliseconds, into: &consensusEffects)
-        settle(now: now, into: &effects)
+        settle(now: now)
         membership?.leave(now: now, into: &membershipEffects)
-        settle(now: now, into: &effects)
+        settle(now: now)
         effects.append(.drained)
     }
 }

@@ -8,7 +8,7 @@ extension NodeCore {
 
     /// Probes the other members and announces whether this node is stranded. The coordinator decides whether to move
     /// its shards.
-    mutating func watchLinks(now: Moment, into effects: inout [NodeEffect]) {
+    func watchLinks(now: Moment) {
         guard charter != nil, disk.durableBatch > 0, linkWatch.isDue(now: now.bootMilliseconds), let me = record?.id
         else { return }
         let members = Set(state.present.map(\.member.id)).subtracting([me])
@@ -17,8 +17,7 @@ extension NodeCore {
         for question in linkWatch.ask(living, of: members, now: now.bootMilliseconds) {
             let padding = [UInt8](repeating: 0, count: question.isLarge ? Self.largeBytes : 0)
             replicate(
-                .linkAsked(number: question.number, padding: padding), to: question.node, isAfterStored: false,
-                into: &effects)
+                .linkAsked(number: question.number, padding: padding), to: question.node, isAfterStored: false)
         }
         guard linkWatch.judge(lacksCopies: lacksCopies(me), now: now.bootMilliseconds),
             settings.mutant != .strandingHidden
@@ -48,13 +47,13 @@ extension NodeCore {
 
     /// Answers probes and records answers as proof of a working link. Returns true if the message needs no further
     /// handling.
-    mutating func hearLink(
-        _ message: ReplicationMessage, _ header: MeshHeader, now: Moment, into effects: inout [NodeEffect]
+    func hearLink(
+        _ message: ReplicationMessage, _ header: MeshHeader, now: Moment
     ) -> Bool {
         switch message {
         case .linkAsked(let number, let padding):
             replicate(
-                .linkHeard(number: number, padding: padding), to: header.sender, isAfterStored: false, into: &effects)
+                .linkHeard(number: number, padding: padding), to: header.sender, isAfterStored: false)
             return true
         case .linkHeard(let number, _):
             linkWatch.answered(number, by: header.sender, now: now.bootMilliseconds)

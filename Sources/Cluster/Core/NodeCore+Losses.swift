@@ -10,8 +10,8 @@ extension NodeCore {
         return coordinator.stuckShards(state: state, view: membership.rows, now: now)
     }
 
-    mutating func acceptLoss(
-        of shards: Set<UInt16>?, for origin: UInt64, now: Moment, into effects: inout [NodeEffect]
+    func acceptLoss(
+        of shards: Set<UInt16>?, for origin: UInt64, now: Moment
     ) {
         guard coordinatesTerm != nil, let membership else { return effects.append(ChannelDesk.moved(origin)) }
         let stuck =
@@ -22,18 +22,18 @@ extension NodeCore {
 
     /// Opens shards with whatever copies could be read. Shards that are closed at these epochs are released, so that
     /// the coordinator assigns new epochs.
-    mutating func beginWithLoss(_ items: [Progress.ShardEpoch], into effects: inout [NodeEffect]) {
+    func beginWithLoss(_ items: [Progress.ShardEpoch]) {
         var released: [Progress.ShardEpoch] = []
         for item in items where shards?.epoch(item.shard) == item.epoch {
             shards?.acceptLoss(item.shard)
             if shards?.role(item.shard) == .owner(.closed) { released.append(item) }
         }
         guard let leader = consensus?.leader, !released.isEmpty else { return }
-        send(.coordination(.progress(Progress(released: released))), to: leader, into: &effects)
+        send(.coordination(.progress(Progress(released: released))), to: leader)
     }
 
-    mutating func remove(
-        named name: String, acceptsLoss: Bool, for origin: UInt64, now: Moment, into effects: inout [NodeEffect]
+    func remove(
+        named name: String, acceptsLoss: Bool, for origin: UInt64, now: Moment
     ) {
         guard coordinatesTerm != nil, let membership else { return effects.append(ChannelDesk.moved(origin)) }
         let fault = coordinator?.remove(
@@ -49,7 +49,7 @@ extension NodeCore {
 
     /// Records that the cluster has removed this node. Logs it once, unless the node is draining and about to stop
     /// anyway.
-    mutating func noteOwnRemoval(into effects: inout [NodeEffect]) {
+    func noteOwnRemoval() {
         handing.noteRemoved()
         guard !isRemoved, !handing.isDraining else { return }
         isRemoved = true

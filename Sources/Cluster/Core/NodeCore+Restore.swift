@@ -6,7 +6,7 @@ import Wire
 /// Restores the core from the stored rows at startup, and bootstraps a new cluster.
 extension NodeCore {
     /// Takes one stored row; any order.
-    public mutating func restore(kind: UInt8, key: [UInt8], value: [UInt8]) {
+    public func restore(kind: UInt8, key: [UInt8], value: [UInt8]) {
         guard staged != nil else { return }
         guard let known = StoredKind(rawValue: kind) else {
             obstacle = StoredLayout.unknown("kind \(kind)")
@@ -25,8 +25,8 @@ extension NodeCore {
     /// skipped, and a fault is returned for each.
     ///
     /// If `id` is nil afterwards, the node must not start: the returned fault says why, and nothing is written.
-    public mutating func finishRestore(
-        randomBytes: [UInt8], now: Moment, into effects: inout [NodeEffect]
+    public func finishRestore(
+        randomBytes: [UInt8], now: Moment
     ) -> [Fault] {
         guard let rows = staged else { return [] }
         staged = nil
@@ -62,21 +62,21 @@ extension NodeCore {
             begin(charter, log, now: now)
         } else if settings.voters == [description.name], settings.seeds.isEmpty {
             charterCluster(
-                [Charter.Voter(id: record.id, name: description.name)], randomBytes, now: now, into: &effects)
+                [Charter.Voter(id: record.id, name: description.name)], randomBytes, now: now)
         } else {
             seedBytes = randomBytes
         }
-        settle(now: now, into: &effects)
+        settle(now: now)
         return faults
     }
 
     /// Clears `record`, which disables the core and keeps its pending writes from reaching the store.
-    private mutating func refuseStart(_ obstacle: Fault) -> [Fault] {
+    private func refuseStart(_ obstacle: Fault) -> [Fault] {
         record = nil
         return [obstacle]
     }
 
-    private mutating func startRun(_ randomBytes: [UInt8], now: Moment) {
+    private func startRun(_ randomBytes: [UInt8], now: Moment) {
         if record == nil {
             record = NodeRecord(randomBytes: randomBytes[...], wallMilliseconds: now.wallMilliseconds)
         } else {
@@ -85,7 +85,7 @@ extension NodeCore {
         if let record { disk.write([record.write]) }
     }
 
-    private mutating func restore(
+    private func restore(
         _ kind: StoredKind, _ key: [UInt8], _ value: [UInt8], _ log: inout StoredLog, _ shards: inout ShardSet
     ) -> Bool {
         switch kind {
@@ -104,7 +104,7 @@ extension NodeCore {
     ///
     /// A sole voter may have lost its disk while the cluster survives on other nodes, and has no other voter to ask. It
     /// therefore waits until every seed has reported that it belongs to no cluster.
-    mutating func tryBootstrap(now: Moment, into effects: inout [NodeEffect]) {
+    func tryBootstrap(now: Moment) {
         guard charter == nil, settings.voters.first == description.name, disk.durableBatch > 0, !meetsCluster else {
             return
         }
@@ -115,7 +115,7 @@ extension NodeCore {
             newcomer(named: name).map { Charter.Voter(id: $0, name: name) }
         }
         guard voters.count == settings.voters.count else { return }
-        charterCluster(voters, seedBytes, now: now, into: &effects)
+        charterCluster(voters, seedBytes, now: now)
     }
 
     /// Whether a live node already belongs to a cluster of this name. That node will send its charter shortly.
@@ -132,8 +132,8 @@ extension NodeCore {
         return node == record?.id || clusterOf[node] == NodeID.none ? node : nil
     }
 
-    private mutating func charterCluster(
-        _ voters: [Charter.Voter], _ randomBytes: [UInt8], now: Moment, into effects: inout [NodeEffect]
+    private func charterCluster(
+        _ voters: [Charter.Voter], _ randomBytes: [UInt8], now: Moment
     ) {
         guard randomBytes.count >= 48, let cluster = NodeID(bytes: randomBytes[16..<32]) else { return }
         var seed: [UInt64] = []
@@ -141,18 +141,18 @@ extension NodeCore {
         let charter = Charter(
             cluster: cluster, name: settings.clusterName, shardSeed: seed, voters: voters)
         effects.append(.clusterNotice(.chartered(cluster: cluster, voters: voters.count)))
-        adopt(charter, now: now, into: &effects)
+        adopt(charter, now: now)
     }
 
     /// Joins the cluster of this charter. Only wiping the data directory undoes that.
-    mutating func adopt(_ charter: Charter, now: Moment, into effects: inout [NodeEffect]) {
+    func adopt(_ charter: Charter, now: Moment) {
         guard self.charter == nil else { return }
         self.charter = charter
         disk.write([StoreWrite(kind: .charter, key: [], value: charter.encoded())])
         begin(charter, StoredLog(), now: now)
     }
 
-    private mutating func begin(_ charter: Charter, _ log: StoredLog, now: Moment) {
+    private func begin(_ charter: Charter, _ log: StoredLog, now: Moment) {
         guard let record else { return }
         membership?.setCluster(charter.cluster)
         owner.setShardSeed((charter.shardSeed[0], charter.shardSeed[1]))

@@ -4,19 +4,19 @@ import Wire
 
 /// Passes effects between the parts of the core until none is left.
 extension NodeCore {
-    mutating func settle(now: Moment, into effects: inout [NodeEffect]) {
+    func settle(now: Moment) {
         // The effects should always run out. The bound keeps a bug from hanging the node.
         for _ in 0..<10_000 {
             if !membershipEffects.isEmpty {
-                settleMembership(now: now, into: &effects)
+                settleMembership(now: now)
             } else if !consensusEffects.isEmpty {
-                settleConsensus(now: now, into: &effects)
+                settleConsensus(now: now)
             } else if !coordinatorEffects.isEmpty {
-                settleCoordinator(now: now, into: &effects)
+                settleCoordinator(now: now)
             } else if !shardEffects.isEmpty {
-                settleShards(now: now, into: &effects)
+                settleShards(now: now)
             } else if !loopback.isEmpty {
-                hearMyself(now: now, into: &effects)
+                hearMyself(now: now)
             } else {
                 return
             }
@@ -24,7 +24,7 @@ extension NodeCore {
         preconditionFailure("the parts of the core never come to rest")
     }
 
-    private mutating func hearMyself(now: Moment, into effects: inout [NodeEffect]) {
+    private func hearMyself(now: Moment) {
         guard let record, let charter else { return loopback.removeAll() }
         let header = MeshHeader(
             cluster: charter.cluster, sender: record.id, generation: record.generation, target: record.id,
@@ -33,13 +33,13 @@ extension NodeCore {
         loopback = []
         for message in messages {
             guard case .coordination(let message) = message else { continue }
-            hear(message, header, now: now, into: &effects)
+            hear(message, header, now: now)
         }
     }
 
     // MARK: Membership
 
-    private mutating func settleMembership(now: Moment, into effects: inout [NodeEffect]) {
+    private func settleMembership(now: Moment) {
         let wanted = membershipEffects
         membershipEffects = []
         for effect in wanted {
@@ -54,7 +54,7 @@ extension NodeCore {
                 guard disk.durableBatch > 0 else { continue }
                 effects.append(.sendControl(.membership(message), to: .twin(member)))
             case .changed(let row, let before): changed(row, before, now: now)
-            case .notice(.refused(.removed, _)): noteOwnRemoval(into: &effects)
+            case .notice(.refused(.removed, _)): noteOwnRemoval()
             case .notice(let notice):
                 if case .refused(let reason, let detail) = notice { hearRefusal(reason, detail, now: now) }
                 effects.append(.clusterNotice(notice))
@@ -62,7 +62,7 @@ extension NodeCore {
         }
     }
 
-    private mutating func changed(_ row: MemberRow, _ before: MemberState?, now: Moment) {
+    private func changed(_ row: MemberRow, _ before: MemberState?, now: Moment) {
         guard row.member.id != record?.id else { return }
         // Copies of the directory from before a member went away must be recognisable; `watchDirectory` says why.
         if row.state == .dead || row.state == .left, directory.isDone, markAt != .max { markAt = now.bootMilliseconds }
@@ -74,7 +74,7 @@ extension NodeCore {
 
     // MARK: Consensus
 
-    private mutating func settleConsensus(now: Moment, into effects: inout [NodeEffect]) {
+    private func settleConsensus(now: Moment) {
         let wanted = consensusEffects
         consensusEffects = []
         for effect in wanted {
@@ -84,49 +84,49 @@ extension NodeCore {
                 disk.note(mark: mark)
             case .send(let message, let node, let isAfterSave):
                 if isAfterSave {
-                    sendAfterStored(.consensus(message), to: node, into: &effects)
+                    sendAfterStored(.consensus(message), to: node)
                 } else {
-                    send(.consensus(message), to: node, into: &effects)
+                    send(.consensus(message), to: node)
                 }
-            case .apply(let entry): apply(entry, now: now, into: &effects)
-            case .install(let bytes, let index): install(bytes, index, now: now, into: &effects)
+            case .apply(let entry): apply(entry, now: now)
+            case .install(let bytes, let index): install(bytes, index, now: now)
             case .roleChanged: break
             }
         }
-        watchRole(now: now, into: &effects)
+        watchRole(now: now)
     }
 
-    private mutating func apply(_ entry: LogEntry, now: Moment, into effects: inout [NodeEffect]) {
+    private func apply(_ entry: LogEntry, now: Moment) {
         membership?.setStateIndex(entry.index)
         if entry.kind == .command {
             let before = state.placement
-            for change in state.apply(entry.payload) { take(change, before, now: now, into: &effects) }
+            for change in state.apply(entry.payload) { take(change, before, now: now) }
             countMembers()
         }
         channels.applied(upTo: entry.index, into: &effects)
         compactLog(upTo: entry.index)
     }
 
-    private mutating func take(
-        _ change: ClusterChange, _ before: Placement, now: Moment, into effects: inout [NodeEffect]
+    private func take(
+        _ change: ClusterChange, _ before: Placement, now: Moment
     ) {
         switch change {
         case .placed(let shards), .confirmed(let shards):
             for shard in shards { place(shard, before: before[shard], now: now) }
-        case .channel(let key, _): showChannel(key, now: now, into: &effects)
+        case .channel(let key, _): showChannel(key, now: now)
         case .removed: noteMembers()
         case .enrolled(let node): noteEnrolled(node, now: now)
         case .described, .generation: break
         }
     }
 
-    private mutating func countMembers() {
+    private func countMembers() {
         owner.membersCount = max(1, state.members.values.count(where: \.takesShards))
     }
 
     /// Tells membership which nodes the log has removed. Once a lease has shown the log to be current, also gives it
     /// the full list of enrolled nodes.
-    mutating func noteMembers() {
+    func noteMembers() {
         let removed = Set(state.members.filter(\.value.isRemoved).keys)
         membership?.setRemoved(removed)
         guard hadLease || membership?.knowsEnrolled == true else { return }
@@ -134,14 +134,14 @@ extension NodeCore {
     }
 
     /// Introduces a newly enrolled node to membership, which has ignored gossip about it so far.
-    private mutating func noteEnrolled(_ node: NodeID, now: Moment) {
+    private func noteEnrolled(_ node: NodeID, now: Moment) {
         noteMembers()
         guard membership?.knowsEnrolled == true, let charter, let member = state.members[node]?.member else { return }
         membership?.meet(member, cluster: charter.cluster, now: clock.uncorrected(now), into: &membershipEffects)
     }
 
-    private mutating func install(
-        _ bytes: [UInt8], _ index: UInt64, now: Moment, into effects: inout [NodeEffect]
+    private func install(
+        _ bytes: [UInt8], _ index: UInt64, now: Moment
     ) {
         guard let installed = ClusterState(bytes: bytes) else {
             // Continuing would serve from an outdated state and overwrite the stored snapshot with it.
@@ -163,12 +163,12 @@ extension NodeCore {
         }
         for key in Set(before.channels.keys).union(state.channels.keys).sorted(by: { $0.lexicographicallyPrecedes($1) })
         {
-            showChannel(key, now: now, into: &effects)
+            showChannel(key, now: now)
         }
         channels.applied(upTo: index, into: &effects)
     }
 
-    private mutating func place(_ shard: UInt16, before: ShardEntry, now: Moment) {
+    private func place(_ shard: UInt16, before: ShardEntry, now: Moment) {
         let entry = state.placement[shard]
         if entry.owner == record?.id {
             if let former = before.owner, former != record?.id { taken[shard] = former }
@@ -180,7 +180,7 @@ extension NodeCore {
 
     /// Takes a snapshot when the log is long. It uses the `index` just applied to `state`, because `consensus.applied`
     /// also counts entries that are still queued as effects.
-    private mutating func compactLog(upTo index: UInt64) {
+    private func compactLog(upTo index: UInt64) {
         guard !isLeftBehind, let consensus, consensus.logEntries > settings.logEntriesKept else { return }
         let bytes = state.encode()
         self.consensus?.compact(upTo: index, state: bytes, into: &consensusEffects)
@@ -188,18 +188,18 @@ extension NodeCore {
 
     // MARK: Shards
 
-    private mutating func settleShards(now: Moment, into effects: inout [NodeEffect]) {
+    private func settleShards(now: Moment) {
         let wanted = shardEffects
         shardEffects = []
         var gone: [UInt16] = []
         for effect in wanted {
             switch effect {
             case .store(let writes): disk.write(writes)
-            case .send(let message, let node): replicate(message, to: node, isAfterStored: false, into: &effects)
+            case .send(let message, let node): replicate(message, to: node, isAfterStored: false)
             case .sendAfterStored(let message, let node):
-                replicate(message, to: node, isAfterStored: true, into: &effects)
+                replicate(message, to: node, isAfterStored: true)
             case .committed(let shard, let batch):
-                owner.handle(.committed(shard: shard, upTo: batch), now: now, into: &ownerEffects)
+                owner.handle(.committed(shard: shard, upTo: batch), now: now)
             case .activated(let shard, _): activated.append(shard)
             case .deactivated(let shard):
                 gone.append(shard)
@@ -208,26 +208,26 @@ extension NodeCore {
             case .registryChanged(let rows):
                 if gone.contains(Shard.registry) {
                     // Relinquish the registry first: `OwnerCore` ignores observed changes while it still owns it.
-                    letGo(gone, now: now, into: &effects)
+                    letGo(gone, now: now)
                     gone = []
                 }
                 owner.observe(
-                    registry: rows.map { (kind: $0.kind, key: $0.key, value: $0.value) }, into: &ownerEffects)
+                    registry: rows.map { (kind: $0.kind, key: $0.key, value: $0.value) })
             case .progress(let progress):
                 if let leader = consensus?.leader {
-                    send(.coordination(.progress(progress)), to: leader, into: &effects)
+                    send(.coordination(.progress(progress)), to: leader)
                 }
-            case .waiting(let items): tellCoordinator(.waiting(items), into: &effects)
+            case .waiting(let items): tellCoordinator(.waiting(items))
             case .notice(let notice): effects.append(.clusterNotice(notice))
             }
         }
-        if !ownerEffects.isEmpty { translateOwner(now: now, into: &effects) }
-        if !gone.isEmpty { letGo(gone, now: now, into: &effects) }
+        translateOwner(now: now)
+        if !gone.isEmpty { letGo(gone, now: now) }
     }
 
     /// Gives shards whose take-over is done to the owner: as many in one turn as take some ten milliseconds, so that
     /// pings are answered meanwhile.
-    mutating func adoptActivated(now: Moment, into effects: inout [NodeEffect]) {
+    func adoptActivated(now: Moment) {
         guard !activated.isEmpty else { return }
         var adoptions: [Adoption] = []
         var formers: [NodeID: [Progress.ShardEpoch]] = [:]
@@ -255,9 +255,9 @@ extension NodeCore {
         if !adoptions.isEmpty {
             counters.takeOvers += UInt64(adoptions.count)
             takingOver.shards += adoptions.count
-            adopted.add(owner.adopt(adoptions, now: now, into: &ownerEffects))
-            translateOwner(now: now, into: &effects)
-            tellFormerOwners(formers, into: &effects)
+            adopted.add(owner.adopt(adoptions, now: now))
+            translateOwner(now: now)
+            tellFormerOwners(formers)
         }
         guard activated.isEmpty, takingOver.shards > 0 else { return }
         effects.append(.clusterNotice(.tookOver(shards: takingOver.shards, milliseconds: takingOver.milliseconds)))
@@ -265,40 +265,44 @@ extension NodeCore {
     }
 
     /// Tells former owners which shards are served now. They pace their hand-overs by these confirmations.
-    private mutating func tellFormerOwners(
-        _ formers: [NodeID: [Progress.ShardEpoch]], into effects: inout [NodeEffect]
+    private func tellFormerOwners(
+        _ formers: [NodeID: [Progress.ShardEpoch]]
     ) {
         for (node, shards) in formers.sorted(by: { $0.key < $1.key })
         where membership?.row(node)?.state == .alive {
-            send(.coordination(.served(shards)), to: node, into: &effects)
+            send(.coordination(.served(shards)), to: node)
         }
     }
 
     /// Gives `OwnerCore` the whole local copy of the registry to look up tokens in.
-    mutating func observeRegistry() {
+    func observeRegistry() {
         owner.observe(
-            registry: rows(of: Shard.registry).map { (kind: $0.kind, key: $0.key, value: $0.value) }, isWhole: true,
-            into: &ownerEffects)
+            registry: rows(of: Shard.registry).map { (kind: $0.kind, key: $0.key, value: $0.value) }, isWhole: true)
     }
 
     private func rows(of shard: UInt16) -> [(kind: UInt8, key: [UInt8], value: [UInt8])] {
         (shards?.rows(of: shard) ?? []).compactMap { row in row.value.map { (row.kind, row.key, $0) } }
     }
 
-    private mutating func letGo(_ gone: [UInt16], now: Moment, into effects: inout [NodeEffect]) {
+    private func letGo(_ gone: [UInt16], now: Moment) {
         counters.letGo += UInt64(gone.count)
         effects.append(.clusterNotice(.letGo(shards: gone.count)))
-        owner.relinquish(gone, into: &ownerEffects)
-        translateOwner(now: now, into: &effects)
+        owner.relinquish(gone)
+        translateOwner(now: now)
     }
 
     // MARK: The owner
 
     /// Carries out the effects of `OwnerCore`. Its writes go to `ShardSet`, which versions, stores and replicates them.
-    mutating func translateOwner(now: Moment, into effects: inout [NodeEffect]) {
-        guard !ownerEffects.isEmpty else { return }
-        let wanted = ownerEffects
-        ownerEffects = []
+    func translateOwner(now: Moment) {
+        guard !owner.effects.isEmpty else { return }
+        var wanted: [CoreEffect] = []
+        swap(&wanted, &ownerEffects)
+        owner.takeEffects(into: &wanted)
+        defer {
+            wanted.removeAll(keepingCapacity: true)
+            ownerEffects = wanted
+        }
         for effect in wanted {
             switch effect {
             case .write(let writes, let batch):
@@ -310,32 +314,32 @@ extension NodeCore {
             case .withdraw(let tickets): effects.append(.withdraw(tickets: tickets))
             case .notice(let notice): effects.append(.notice(notice))
             case .stage(let id, let stage): effects.append(.stage(eventID: id, stage))
-            case .channelLost(let key): tellCoordinator(.channelLost(name: Array(key.nameBytes)), into: &effects)
-            case .channelOver(let key): tellCoordinator(.channelOver(name: Array(key.nameBytes)), into: &effects)
+            case .channelLost(let key): tellCoordinator(.channelLost(name: Array(key.nameBytes)))
+            case .channelOver(let key): tellCoordinator(.channelOver(name: Array(key.nameBytes)))
             case .deviceTokenRefused(let destination, let fault):
-                tellRegistry(of: destination, into: &effects) {
+                tellRegistry(of: destination) {
                     .tokenRefused(kind: $0, app: $1, address: $2, fault: fault?.rawValue ?? 0)
                 }
             case .deviceTokenUsed(let destination):
-                tellRegistry(of: destination, into: &effects) { .tokenUsed(kind: $0, app: $1, address: $2) }
+                tellRegistry(of: destination) { .tokenUsed(kind: $0, app: $1, address: $2) }
             }
         }
     }
 
-    private mutating func tellCoordinator(_ message: CoordinationMessage, into effects: inout [NodeEffect]) {
+    private func tellCoordinator(_ message: CoordinationMessage) {
         guard let leader = consensus?.leader else { return }
-        send(.coordination(message), to: leader, into: &effects)
+        send(.coordination(message), to: leader)
     }
 
-    private mutating func tellRegistry(
-        of destination: Destination, into effects: inout [NodeEffect],
+    private func tellRegistry(
+        of destination: Destination,
         _ message: (UInt8, String, [UInt8]) -> CoordinationMessage
     ) {
         let apps = owner.settings.apps
         guard let keeper = state.placement[Shard.registry].owner, Int(destination.app) < apps.count else { return }
         let app = apps[Int(destination.app)]
         send(
-            .coordination(message(destination.kind.rawValue, app, destination.address)), to: keeper, into: &effects)
+            .coordination(message(destination.kind.rawValue, app, destination.address)), to: keeper)
     }
 }
 

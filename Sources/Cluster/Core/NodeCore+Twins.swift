@@ -27,7 +27,7 @@ extension NodeCore {
     /// If another process is running as this node and the directory check is not done, this directory is an outdated
     /// copy. That is stored, so that later starts distrust it too. The node keeps asking to join, so peers see it
     /// waiting.
-    mutating func hearRefusal(_ reason: RefusalReason, _ detail: String, now: Moment) {
+    func hearRefusal(_ reason: RefusalReason, _ detail: String, now: Moment) {
         refusal = (reason, detail, now.bootMilliseconds)
         guard reason == .running, !directory.isDone else { return }
         distrustDirectory()
@@ -36,7 +36,7 @@ extension NodeCore {
     /// Handles a message addressed to a later generation of this node, which means that a copy of its directory was
     /// started or the number is forged. The highest generation wins, so the number is stored and the next run starts
     /// above it. If this run has no lease, it ends as soon as that is durable.
-    mutating func noteLaterRun(_ generation: UInt64, now: Moment, into effects: inout [NodeEffect]) {
+    func noteLaterRun(_ generation: UInt64, now: Moment) {
         guard let record, generation > record.generation, membership?.canHaveBegun(generation, now: now) == true else {
             return
         }

@@ -7,17 +7,15 @@ public import Wire
 /// pure (time comes in, effects go out) and runs on the core thread.
 ///
 /// One turn is any number of `handle` calls and one `endTurn`, which closes the turn's batch: all its rows become
-/// durable together. At startup, call `restore` for every stored row and then `finishRestore`. Docs/Cluster.md says how
+/// durable together. `takeEffects` says what is to be done. At startup, call `restore` for every stored row and then `finishRestore`. Docs/Cluster.md says how
 /// the parts work together.
-///
-/// The type is noncopyable because reading one of its parts could otherwise copy hundreds of references.
-public struct NodeCore: ~Copyable, Sendable {
+public final class NodeCore {
     /// The settings at startup. `owner.settings` also has the apps that were added since.
     public let settings: NodeCoreSettings
     /// The node's name, zone, weight and addresses.
     public let description: NodeDescription
     /// The part that serves the shards this node owns.
-    public internal(set) var owner: OwnerCore
+    public let owner: OwnerCore
     /// The node's stored identity; nil until `finishRestore`.
     public internal(set) var record: NodeRecord?
     /// The cluster's identity, shard seed and first voters; nil until the node belongs to a cluster.
@@ -92,6 +90,9 @@ public struct NodeCore: ~Copyable, Sendable {
     var refusal: (reason: RefusalReason, detail: String, bootMilliseconds: Int64)?
     var knownCoordinator: NodeID?
 
+    /// What the caller has not taken yet.
+    var effects: [NodeEffect] = []
+    // Reused buffers for the effects of the parts.
     var ownerEffects: [CoreEffect] = []
     var consensusEffects: [ConsensusEffect] = []
     var shardEffects: [ShardEffect] = []
@@ -120,54 +121,60 @@ public struct NodeCore: ~Copyable, Sendable {
     }
 
     /// Sets the callers' rights. Until the first call, everything is allowed.
-    public mutating func use(_ rights: any CallerRights, now: Moment) { owner.use(rights, now: now) }
+    public func use(_ rights: any CallerRights, now: Moment) { owner.use(rights, now: now) }
 
     // MARK: Turns
 
-    /// Takes one input; effects are appended.
-    public mutating func handle(_ input: NodeInput, now: Moment, into effects: inout [NodeEffect]) {
+    /// Takes one input.
+    public func handle(_ input: NodeInput, now: Moment) {
         guard record != nil, !isOver else { return }
-        let now = look(at: now, into: &effects)
+        let now = look(at: now)
         switch input {
-        case .request(let request): self.request(request, now: now, into: &effects)
-        case .channel(let request): channel(request, now: now, into: &effects)
-        case .control(let message, let header): control(message, header, now: now, into: &effects)
-        case .replication(let message, let header): replication(message, header, now: now, into: &effects)
-        case .stored(let batch): stored(upTo: batch, now: now, into: &effects)
-        case .storeFailed(let batch, let cause): storeFailed(batch, cause, now: now, into: &effects)
-        case .report(let reports): handOver(.report(reports), now: now, into: &effects)
-        case .acceptLoss(let origin, let shards): acceptLoss(of: shards, for: origin, now: now, into: &effects)
+        case .request(let request): self.request(request, now: now)
+        case .channel(let request): channel(request, now: now)
+        case .control(let message, let header): control(message, header, now: now)
+        case .replication(let message, let header): replication(message, header, now: now)
+        case .stored(let batch): stored(upTo: batch, now: now)
+        case .storeFailed(let batch, let cause): storeFailed(batch, cause, now: now)
+        case .report(let reports): handOver(.report(reports), now: now)
+        case .acceptLoss(let origin, let shards): acceptLoss(of: shards, for: origin, now: now)
         case .remove(let origin, let name, let acceptsLoss):
-            remove(named: name, acceptsLoss: acceptsLoss, for: origin, now: now, into: &effects)
-        case .drain(let isFinal): beginDrain(isFinal: isFinal, now: now, into: &effects)
+            remove(named: name, acceptsLoss: acceptsLoss, for: origin, now: now)
+        case .drain(let isFinal): beginDrain(isFinal: isFinal, now: now)
         case .reach(let reach): reachWatch.take(reach, now: now.bootMilliseconds)
         case .tick: break
         }
-        settle(now: now, into: &effects)
+        settle(now: now)
     }
 
     /// Ends a turn: advances everything that waits for time, releases what is due, sends the copies of the turn and
     /// closes its batch. Call it after the inputs of every turn, and when `nextDeadline` passes.
-    public mutating func endTurn(now: Moment, into effects: inout [NodeEffect]) {
+    public func endTurn(now: Moment) {
         guard record != nil, !isOver else { return }
-        let now = look(at: now, into: &effects)
+        let now = look(at: now)
         disk.retry(now: now.bootMilliseconds)
-        watchDisk(now: now, into: &effects)
-        advance(now: now, into: &effects)
-        settle(now: now, into: &effects)
-        watchLease(now: now, into: &effects)
-        adoptActivated(now: now, into: &effects)
-        answerOverdue(now: now, into: &effects)
-        serve(now: now, into: &effects)
-        settle(now: now, into: &effects)
+        watchDisk(now: now)
+        advance(now: now)
+        settle(now: now)
+        watchLease(now: now)
+        adoptActivated(now: now)
+        answerOverdue(now: now)
+        serve(now: now)
+        settle(now: now)
         shards?.endTurn(batch: disk.openBatch, now: now.bootMilliseconds, into: &shardEffects)
-        settle(now: now, into: &effects)
+        settle(now: now)
         disk.close(into: &effects)
         alignBatches()
     }
 
+    /// Appends what is to be done, in order, and forgets it.
+    public func takeEffects(into taken: inout [NodeEffect]) {
+        if taken.isEmpty { swap(&taken, &effects) } else { taken += effects }
+        effects.removeAll(keepingCapacity: true)
+    }
+
     /// Gives `OwnerCore` and `Disk` the same open batch number, so that changes name the batch that stores their rows.
-    mutating func alignBatches() {
+    func alignBatches() {
         let batch = max(disk.openBatch, owner.openBatch)
         disk.open(batch: batch)
         owner.open(batch: batch)
@@ -176,65 +183,62 @@ public struct NodeCore: ~Copyable, Sendable {
     /// When a turn is due even if nothing happens, in milliseconds since boot.
     public var nextDeadline: Int64? {
         guard !isOver else { return nil }
-        guard !hasActivated else { return .min }
-        return [
-            ownerDeadline, membershipDeadline, consensusDeadline, shardsDeadline, leaseDeadline, coordinatorDeadline,
-            channelsDeadline, diskDeadline, handingDeadline, reachDeadline, diskWatchDeadline, directoryDeadline,
-            markDeadline, earlyDeadline, linkDeadline,
-        ].compactMap { $0 }.min()
+        guard activated.isEmpty else { return .min }
+        var next = Int64.max
+        func consider(_ deadline: Int64?) { next = min(next, deadline ?? .max) }
+        consider(owner.nextDeadline)
+        consider(coordinator?.nextDeadline)
+        consider(channels.nextDeadline)
+        consider(earlyEvents.nextDeadline)
+        consider(disk.nextDeadline)
+        consider(diskWatch.nextDeadline)
+        consider(handing.nextDeadline)
+        consider(reachWatch.nextDeadline)
+        let isOnDisk = disk.durableBatch > 0
+        if isOnDisk {
+            consider(membership?.nextDeadline)
+            consider(directory.nextDeadline)
+        }
+        if takesPart {
+            consider(consensus?.nextDeadline)
+            consider(shards?.nextDeadline)
+            if isOnDisk { consider(markAt) }
+            if charter != nil { consider(lease?.nextDeadline) }
+            if isOnDisk, charter != nil { consider(linkWatch.nextDeadline) }
+        }
+        return next == .max ? nil : next
     }
 
-    // Each accessor reads one part. When a function reads several parts of a noncopyable value, the compiler checks
-    // each access against every other field; as one function, these lines added 40 seconds to every build.
-    private var hasActivated: Bool { !activated.isEmpty }
-    private var isOnDisk: Bool { disk.durableBatch > 0 }
-    private var hasCluster: Bool { charter != nil }
-    private var ownerDeadline: Int64? { owner.nextDeadline }
-    private var membershipDeadline: Int64? { isOnDisk ? membership?.nextDeadline : nil }
-    private var consensusDeadline: Int64? { takesPart ? consensus?.nextDeadline : nil }
-    private var shardsDeadline: Int64? { takesPart ? shards?.nextDeadline : nil }
-    private var leaseDeadline: Int64? { takesPart && hasCluster ? lease?.nextDeadline : nil }
-    private var coordinatorDeadline: Int64? { coordinator?.nextDeadline }
-    private var channelsDeadline: Int64? { channels.nextDeadline }
-    private var earlyDeadline: Int64? { earlyEvents.nextDeadline }
-    private var diskDeadline: Int64? { disk.nextDeadline }
-    private var diskWatchDeadline: Int64? { diskWatch.nextDeadline }
-    private var directoryDeadline: Int64? { isOnDisk ? directory.nextDeadline : nil }
-    private var markDeadline: Int64? { takesPart && isOnDisk ? markAt : nil }
-    private var handingDeadline: Int64? { handing.nextDeadline }
-    private var reachDeadline: Int64? { reachWatch.nextDeadline }
-    private var linkDeadline: Int64? { takesPart && isOnDisk && hasCluster ? linkWatch.nextDeadline : nil }
-
     /// Lets the owner release what is due, and gives its changes of this turn to the shards' tables.
-    private mutating func serve(now: Moment, into effects: inout [NodeEffect]) {
+    private func serve(now: Moment) {
         owner.maySend = maySend(now: now)
         owner.knowsDevices = owner.owns(Shard.registry) || isValid(Shard.registry)
-        owner.endTurn(now: now, into: &ownerEffects)
-        translateOwner(now: now, into: &effects)
-        watchHanding(now: now, into: &effects)
+        owner.endTurn(now: now)
+        translateOwner(now: now)
+        watchHanding(now: now)
     }
 
     // MARK: Inputs of this node's own callers
 
-    private mutating func request(_ request: CoreInput, now: Moment, into effects: inout [NodeEffect]) {
-        if !waitsForChannel(request, now: now, into: &effects) { handOver(request, now: now, into: &effects) }
+    private func request(_ request: CoreInput, now: Moment) {
+        if !waitsForChannel(request, now: now) { handOver(request, now: now) }
     }
 
     /// Gives the owner an input and carries out what it wants.
-    mutating func handOver(_ input: CoreInput, now: Moment, into effects: inout [NodeEffect]) {
-        owner.handle(input, now: now, into: &ownerEffects)
-        translateOwner(now: now, into: &effects)
+    func handOver(_ input: CoreInput, now: Moment) {
+        owner.handle(input, now: now)
+        translateOwner(now: now)
     }
 
     // MARK: The disk
 
-    private mutating func stored(upTo batch: UInt64, now: Moment, into effects: inout [NodeEffect]) {
+    private func stored(upTo batch: UInt64, now: Moment) {
         let wasInTrouble = disk.isInTrouble
         guard disk.stored(upTo: batch, now: now.bootMilliseconds, into: &effects) else { return }
         if wasInTrouble, !disk.isInTrouble {
             diskWatch.recover(now: now.bootMilliseconds)
             consensus?.mayStand = true
-            handOver(.storeRecovered, now: now, into: &effects)
+            handOver(.storeRecovered, now: now)
         }
         shards?.stored(upTo: disk.durableBatch, now: now.bootMilliseconds, into: &shardEffects)
         if let mark = disk.takeMark() {
@@ -242,19 +246,19 @@ public struct NodeCore: ~Copyable, Sendable {
         }
     }
 
-    private mutating func storeFailed(
-        _ batch: UInt64, _ cause: DiskState, now: Moment, into effects: inout [NodeEffect]
+    private func storeFailed(
+        _ batch: UInt64, _ cause: DiskState, now: Moment
     ) {
         guard disk.failed(batch, now: now.bootMilliseconds) else { return }
-        noteTrouble(cause, batch, since: now.bootMilliseconds, now: now, into: &effects)
+        noteTrouble(cause, batch, since: now.bootMilliseconds, now: now)
     }
 
     /// Checks for hanging writes and announces changes of the disk's state. The coordinator decides whether to move
     /// shards.
-    private mutating func watchDisk(now: Moment, into effects: inout [NodeEffect]) {
+    private func watchDisk(now: Moment) {
         if disk.look(now: now.bootMilliseconds) {
             let since = now.bootMilliseconds - disk.waited
-            noteTrouble(.hanging, disk.durableBatch + 1, since: since, now: now, into: &effects)
+            noteTrouble(.hanging, disk.durableBatch + 1, since: since, now: now)
         }
         guard diskWatch.advance(now: now.bootMilliseconds), settings.mutant != .sickDiskHidden else { return }
         let state = diskWatch.state
@@ -263,20 +267,17 @@ public struct NodeCore: ~Copyable, Sendable {
         effects.append(.clusterNotice(.disk(state)))
     }
 
-    private mutating func noteTrouble(
-        _ cause: DiskState, _ batch: UInt64, since: Int64, now: Moment, into effects: inout [NodeEffect]
+    private func noteTrouble(
+        _ cause: DiskState, _ batch: UInt64, since: Int64, now: Moment
     ) {
         diskWatch.fail(cause, since: since, now: now.bootMilliseconds)
         // The node must not stand for election, because it could not store its own vote.
         consensus?.mayStand = false
-        handOver(.storeFailed(batch: batch), now: now, into: &effects)
+        handOver(.storeFailed(batch: batch), now: now)
     }
 
     /// Whether the node is alive but cannot serve its shards, which should then move to other nodes if possible.
-    var isHindered: Bool { isCutOff || isSick || isStranded }
-    private var isCutOff: Bool { reachWatch.isCutOff }
-    private var isStranded: Bool { linkWatch.isStranded }
-    private var isSick: Bool { diskWatch.state != .well }
+    var isHindered: Bool { reachWatch.isCutOff || diskWatch.state != .well || linkWatch.isStranded }
 }
 
 /// Counts of the cluster's part since the start, for metrics.

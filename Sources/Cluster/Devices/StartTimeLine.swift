@@ -1,8 +1,9 @@
 /// A queue of starts ordered by time. Readers must skip obsolete entries.
-struct StartTimeLine: Sendable {
-    struct Entry: Sendable {
-        var slot: Int
-        var name: DeviceName
+struct StartTimeLine {
+    struct Entry {
+        /// Nil where only the device matters.
+        var name: Name?
+        var device: DeviceName
         var instance: UInt32
         var milliseconds: Int64
     }

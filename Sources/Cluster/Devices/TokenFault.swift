@@ -27,9 +27,6 @@ public enum TokenFault: UInt8, Hashable, Sendable {
         case .dead: "dead"
         }
     }
-
-    /// The value in a token's row. That row knows two faults; whether the token is dead stands in its `TokenDoubt`.
-    var stored: UInt8 { self == .dead ? Self.wrongEnvironment.rawValue : rawValue }
 }
 
 /// What an unregistering app says about its activity.
@@ -41,13 +38,13 @@ public enum ActivityEnd: UInt8, Hashable, Sendable {
 }
 
 /// A token that APNs does not take for this app and environment.
-struct QuarantinedToken: Sendable {
-    var slot: Int
+struct QuarantinedToken {
+    var name: Name
     var row: TokenRow
     var doubt: TokenDoubt
-    /// The token's index in its name's list in `quarantinedBySlot`.
+    /// The token's index in its name's list in `quarantinedByName`.
     var position: Int
 
     /// The device that it belongs to.
-    var owner: TokenOwner { TokenOwner(slot: slot, instance: row.instance, user: row.user, device: row.device) }
+    var owner: TokenOwner { TokenOwner(name: name, instance: row.instance, user: row.user, device: row.device) }
 }

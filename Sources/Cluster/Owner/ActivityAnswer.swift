@@ -51,38 +51,38 @@ public struct ActivityStart: Hashable, Sendable {
 }
 
 extension OwnerCore {
-    mutating func showActivity(_ origin: UInt64, _ key: Key, into effects: inout [CoreEffect]) {
-        guard let slot = index[key.base], key.kind == .activity else {
-            return refuseUnknown(origin, key, into: &effects)
+    func showActivity(_ origin: UInt64, _ key: Key) {
+        guard let name = index[key.base], key.kind == .activity else {
+            return refuseUnknown(origin, key)
         }
-        answerAfterWrites(slots[slot].shard, origin, .activity(activity(slot)), into: &effects)
+        answerAfterWrites(name.shard, origin, .activity(activity(name)))
     }
 
     /// The tokens and starts of a name's newest instance.
-    func activity(_ slot: Int) -> ActivityAnswer {
+    func activity(_ name: Name) -> ActivityAnswer {
         ActivityAnswer(
-            key: slots[slot].instanceKey, event: slots[slot].record?.event,
-            tokenCount: slots[slot].tokenCount,
-            tokens: Array(views(slot).prefix(ActivityAnswer.entriesMax)),
-            starts: (starts[slot]?.all ?? []).suffix(ActivityAnswer.entriesMax).map {
+            key: name.instanceKey, event: name.newest?.record.event,
+            tokenCount: name.tokenCount,
+            tokens: Array(views(name).prefix(ActivityAnswer.entriesMax)),
+            starts: (starts[name]?.all ?? []).suffix(ActivityAnswer.entriesMax).map {
                 ActivityStart($0)
             })
     }
 
     /// Quarantined tokens come first, since they are the likely reason for the query.
-    private func views(_ slot: Int) -> [ActivityToken] {
-        let app = slots[slot].account.app
-        var views = (quarantinedBySlot[slot] ?? []).prefix(ActivityAnswer.entriesMax).compactMap { destination in
+    private func views(_ name: Name) -> [ActivityToken] {
+        let app = name.account.app
+        var views = (quarantinedByName[name] ?? []).prefix(ActivityAnswer.entriesMax).compactMap { destination in
             quarantined[destination].map { view(destination, $0.row, app) }
         }
-        for start in (starts[slot]?.all ?? []).suffix(ActivityAnswer.entriesMax) {
+        for start in (starts[name]?.all ?? []).suffix(ActivityAnswer.entriesMax) {
             views += deviceTable.tokens(of: start.name).map { token in
                 ActivityToken(token, of: start.name)
             }
         }
         return views
-            + slots[slot].tokens.prefix(ActivityAnswer.entriesMax).compactMap { destination in
-                tokens[destination].map { view(destination, $0, app) }
+            + name.tokens.prefix(ActivityAnswer.entriesMax).compactMap { token in
+                tokens[token.destination].map { view(token.destination, $0, app) }
             }
     }
 
@@ -90,7 +90,7 @@ extension OwnerCore {
         ActivityToken(
             destination: destination, attributesType: [],
             name: DeviceName(app: app, user: entry.user, device: entry.device),
-            registeredAtMilliseconds: entry.registeredAtMilliseconds, isBehind: entry.isBehind, fault: nil)
+            registeredAtMilliseconds: entry.registeredAtMilliseconds, isBehind: entry.follower.isBehind, fault: nil)
     }
 
     func view(_ destination: Destination, _ row: TokenRow, _ app: UInt16) -> ActivityToken {

@@ -23,81 +23,56 @@ extension OwnerCore {
     static let withheldPauseMilliseconds: Int64 = 10_000
 
     /// Installs new rights, and retries the withheld events.
-    mutating func use(_ rights: any CallerRights, now: Moment) {
-        self.rights = rights
+    func use(_ rights: any CallerRights, now: Moment) {
+        (self.rights, self.now) = (rights, now)
         rightsSince = now.bootMilliseconds
         let held = withheld.keys.sorted()
         withheld = [:]
-        for slot in held { requestRelease(slot, now: now) }
+        for name in held { requestTurn(name) }
     }
 
-    private func mayUse(_ slot: Int, _ producer: [UInt8]) -> Bool {
+    private func mayUse(_ name: Name, _ producer: [UInt8]) -> Bool {
         // Without certificates, producers are anonymous.
         guard let rights, !producer.isEmpty else { return true }
         return rights.allowsForwarded(
-            user: String(decoding: producer, as: UTF8.self), app: settings.apps[Int(slots[slot].account.app)],
-            name: slots[slot].key.ownNameBytes)
+            user: String(decoding: producer, as: UTF8.self), app: settings.apps[Int(name.account.app)],
+            name: name.key.ownNameBytes)
     }
 
-    private func mayLeave(_ record: Record, _ slot: Int) -> Bool {
+    private func mayLeave(_ record: Record, _ name: Name) -> Bool {
         guard let rights, !record.producer.isEmpty else { return true }
-        guard mayUse(slot, record.producer) else { return false }
+        guard mayUse(name, record.producer) else { return false }
         guard record.event == .start, let audience = StartAudience(packed: record.audience) else { return true }
         return rights.allowsForwarded(
             user: String(decoding: record.producer, as: UTF8.self),
-            app: settings.apps[Int(slots[slot].account.app)], startsFor: audience.user)
+            app: settings.apps[Int(name.account.app)], startsFor: audience.user)
     }
 
     /// Whether the name's due record is held back because its producer has lost the right to publish it. A record that
     /// was already sent to devices remains the name's state.
-    mutating func withhold(_ slot: Int, now: Moment, into effects: inout [CoreEffect]) -> Bool {
-        guard rights != nil else { return false }
-        let place = importants.isEmpty ? nil : importants[slot]
+    func withhold(_ name: Name) -> Bool {
+        guard rights != nil, let waiting = name.waiting, let newest = name.newest else { return false }
         // The usual case: the record was accepted on this node under the current rights.
-        if place == nil, let accepted = slots[slot].acceptedHereAt, accepted > rightsSince { return false }
-        var isHeld = (important: false, newest: false)
-        if let place, !place.isHanded || catchUps[slot]?.important.isForAll == true,
-            slots[slot].isUnsettled(place.record)
-        {
-            isHeld.important = !mayLeave(place.record, slot)
-            guard isHeld.important else { return false }
-        }
-        let newestIsDue =
-            slots[slot].isDue(now: now) && (!slots[slot].isHanded || catchUps[slot]?.newest.isForAll == true)
-        if newestIsDue, let record = slots[slot].record, slots[slot].isUnsettled(record) {
-            isHeld.newest = !mayLeave(record, slot)
-        }
-        guard isHeld.important || isHeld.newest else {
-            withheld[slot] = nil
+        if let accepted = waiting.acceptedHereAt, accepted > rightsSince { return false }
+        guard waiting !== newest || newest.isDue(now: now), !mayLeave(waiting.record, name) else {
+            withheld[name] = nil
             return false
         }
-        let since = withheld[slot] ?? now.bootMilliseconds
-        withheld[slot] = since
+        let since = withheld[name] ?? now.bootMilliseconds
+        withheld[name] = since
         // Give up after the time limit, or at once if a permitted newer state waits behind the withheld record.
-        let isOver = now.bootMilliseconds - since >= Self.withheldMilliseconds
-        guard isOver || isHeld.important && newestIsDue && !isHeld.newest else { return true }
-        withheld[slot] = nil
-        if isHeld.important { giveUpImportant(slot, into: &effects) }
-        if isHeld.newest { giveUpNewest(slot, into: &effects) }
+        let newestIsDue = !newest.isReleased && newest.isDue(now: now)
+        let newestMayLeave = newestIsDue && mayLeave(newest.record, name)
+        guard newestMayLeave || now.bootMilliseconds - since >= Self.withheldMilliseconds else { return true }
+        withheld[name] = nil
+        let refusal = EventOutcome.failed(reason: Code.notAllowed.slug)
+        if waiting !== newest { dropBeside(name, as: refusal) }
+        guard newestIsDue, !newestMayLeave else { return false }
+        // The record stays stored but expires, so that tokens that register later do not get it.
+        newest.expire()
+        touchRecord(name)
+        giveUp(newest, of: name, as: refusal)
         return false
-    }
-
-    private static let notAllowed = EventOutcome.failed(reason: Code.notAllowed.slug)
-
-    private mutating func giveUpImportant(_ slot: Int, into effects: inout [CoreEffect]) {
-        guard let record = importants[slot]?.record else { return }
-        catchUps[slot]?.important.clear()
-        clearImportant(slot)
-        conclude(slot, eventOf: record, Self.notAllowed, afterWrites: true, into: &effects)
-    }
-
-    /// Fails the newest record. It stays stored but expires, so tokens that register later do not get it.
-    private mutating func giveUpNewest(_ slot: Int, into effects: inout [CoreEffect]) {
-        guard let record = slots[slot].record else { return }
-        catchUps[slot]?.newest.clear()
-        slots[slot].expireNewest()
-        touchRecord(slot)
-        conclude(slot, eventOf: record, Self.notAllowed, afterWrites: true, into: &effects)
     }
 
     // MARK: Tokens
@@ -107,11 +82,11 @@ extension OwnerCore {
     /// token could take the phone over.
     func belongsToOtherProducer(_ destination: Destination, for producer: [UInt8]) -> Bool {
         let held = quarantined[destination]
-        guard rights != nil, let slot = tokens[destination]?.slot ?? held?.slot, slots[slot].isUsed,
-            !mayUse(slot, producer)
+        guard rights != nil, let name = tokens[destination]?.name ?? held?.name, name.isUsed,
+            !mayUse(name, producer)
         else { return false }
-        let holders = [slots[slot].creator, tokens[destination]?.producer ?? held?.row.producer ?? []]
-        return holders.contains { !$0.isEmpty && $0 != producer && mayUse(slot, $0) }
+        let holders = [name.creator, tokens[destination]?.producer ?? held?.row.producer ?? []]
+        return holders.contains { !$0.isEmpty && $0 != producer && mayUse(name, $0) }
     }
 
     /// Whether the token belongs to a user whose devices the caller may not manage. A phone can change users, but only

@@ -4,7 +4,7 @@ public import Wire
 /// An action that `OwnerCore` asks its caller to perform. The core does no I/O itself.
 public enum CoreEffect: Hashable, Sendable {
     /// Store and replicate the rows of one turn, those of a shard together. Batch numbers rise by one. Effects that
-    /// depend on the rows are emitted after `committed` or `stored`.
+    /// depend on the rows are emitted after `committed`.
     case write([ShardWrite], batch: UInt64)
     /// Answer a request. A reply that confirms a write is emitted only after its commit.
     case reply(origin: UInt64, Reply)

@@ -31,8 +31,6 @@ public enum CoreInput: Sendable {
     /// The catalogue's entry for this channel; nil if it was removed. Sent for every channel at start-up and on every
     /// change.
     case channelChanged(key: Key, ChannelEntry?)
-    /// The rows of every shard are committed up to this batch: for a node whose own disk is the only copy.
-    case stored(batch: UInt64)
     /// The rows of one shard are committed up to this batch.
     case committed(shard: UInt16, upTo: UInt64)
     /// This batch and later ones could not be written locally. Events are refused until `storeRecovered`. The caller
@@ -40,8 +38,7 @@ public enum CoreInput: Sendable {
     case storeFailed(batch: UInt64)
     /// The disk takes writes again.
     case storeRecovered
-    /// Reports from lanes. All reports from one call of a lane table must come in one input: a lane returns its two
-    /// items together, so that both are restamped in order.
+    /// Reports from lanes.
     case report([LaneReport])
     /// Time has passed.
     case tick

@@ -2,9 +2,9 @@ import Delivery
 
 /// Fallback alerts in flight to ordinary tokens. A lane sends each at most once. If the lane had no room, the alert was
 /// not sent and is offered again.
-struct Fallbacks: Sendable {
-    struct Fallback: Sendable {
-        var slot: Int
+struct Fallbacks {
+    struct Fallback {
+        var name: Name
         var destination: Destination
         var item: PushItem
     }
@@ -21,9 +21,9 @@ struct Fallbacks: Sendable {
     private var waiting: [Place] = []
     private var dueAt = Int64.min
 
-    mutating func add(_ item: PushItem, _ destination: Destination, _ slot: Int) {
+    mutating func add(_ item: PushItem, _ destination: Destination, _ name: Name) {
         all[Place(destination: destination, ticket: item.ticket)] = Fallback(
-            slot: slot, destination: destination, item: item)
+            name: name, destination: destination, item: item)
     }
 
     mutating func settle(_ report: LaneReport) {
@@ -46,9 +46,9 @@ struct Fallbacks: Sendable {
     }
 
     /// Drops the alerts of names that this node no longer serves.
-    mutating func keep(where isServed: (Int) -> Bool) {
+    mutating func keep(where isServed: (Name) -> Bool) {
         guard !all.isEmpty else { return }
-        all = all.filter { isServed($0.value.slot) }
+        all = all.filter { isServed($0.value.name) }
         waiting.removeAll { all[$0] == nil }
     }
 }

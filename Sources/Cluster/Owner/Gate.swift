@@ -108,19 +108,6 @@ struct Gate: Sendable {
         closeQueue(number)
     }
 
-    /// The same for every shard.
-    mutating func openAll(
-        upTo batch: UInt64, into effects: inout [CoreEffect], seconds: inout [(effect: CoreEffect, second: Second)]
-    ) {
-        var index = 0
-        while index < waiting.count {
-            let shard = waiting[index]
-            open(shard, upTo: batch, into: &effects, seconds: &seconds)
-            // If the queue was emptied, the last shard in `waiting` has moved to this index.
-            if queues[Int(shard)].position >= 0 { index += 1 }
-        }
-    }
-
     /// Takes everything out of a shard's queue.
     mutating func takeAll(_ shard: UInt16) -> [CoreEffect] {
         var taken: [CoreEffect] = []

@@ -6,8 +6,9 @@ import Wire
 /// hold rows that others have written for it.
 extension OwnerCore {
     /// Takes what `new` says of apps. The apps known so far must come first in it, in their order.
-    mutating func useApps(of new: CoreSettings, now: Moment) {
+    func useApps(of new: CoreSettings, now: Moment) {
         precondition(new.apps.starts(with: settings.apps), "apps keep their numbers")
+        self.now = now
         let changed = settings.appsWithOtherChecksum(in: new)
         for number in settings.apps.count..<new.apps.count {
             appIndex[new.apps[number]] = UInt16(truncatingIfNeeded: number)
@@ -16,12 +17,13 @@ extension OwnerCore {
         settings.appChecksums = new.appChecksums
         settings.exclusiveApps = new.exclusiveApps
         settings.endedChannelMilliseconds = new.endedChannelMilliseconds
-        retryQuarantined(of: changed, now: now)
+        retryQuarantined(of: changed)
     }
 
     /// Completes earlier take-overs for the apps from `firstApp` on. Their rows are still as they were then, because
     /// the owner has refused every request for these apps.
-    mutating func adoptUnread(firstApp: Int, now: Moment, into effects: inout [CoreEffect]) {
+    func adoptUnread(firstApp: Int, now: Moment) {
+        self.now = now
         let devices = unreadDevices.sorted { $0.key.lexicographicallyPrecedes($1.key) }
         unreadDevices = [:]
         for (key, value) in devices { _ = observe(key, value) }
@@ -31,11 +33,11 @@ extension OwnerCore {
         var staged = StagedRows()
         var summary = RecoverySummary()
         for adoption in adoptions { summary.rowsUnreadable += restoreRows(of: adoption, &staged).count }
-        resume(staged, adoptions, &summary, firstApp: firstApp, now: now, into: &effects)
+        resume(staged, adoptions, &summary, firstApp: firstApp)
     }
 
     /// Takes the rows of a shard. Those that cannot be used are kept in `unreadRows`, and their faults returned.
-    mutating func restoreRows(of adoption: Adoption, _ staged: inout StagedRows) -> [Fault] {
+    func restoreRows(of adoption: Adoption, _ staged: inout StagedRows) -> [Fault] {
         var faults: [Fault] = []
         var refused: Set<Int> = []
         for (place, row) in adoption.rows.enumerated() {

@@ -18,17 +18,17 @@ extension OwnerCore {
     /// Most such names that are remembered: an operator needs to know that it is many, not how many.
     private static let futureStampedMax = 1_000
 
-    private func hasFutureStamp(_ slot: Int, now: Moment) -> Bool {
-        slot < slots.count && slots[slot].isUsed && slots[slot].lastStamp > now.wallSeconds + Self.futureSeconds
+    private func hasFutureStamp(_ name: Name, now: Moment) -> Bool {
+        name.isUsed && name.lastStamp > now.wallSeconds + Self.futureSeconds
     }
 
     /// Records adopted names whose stamps are far in the future. The stamps stay in force, because devices may have
     /// received them and would drop any lower one.
-    mutating func noteFutureStamps(_ adoptions: [Adoption], now: Moment) {
-        var found: Set<Int> = futureStamped.filter { hasFutureStamp($0, now: now) }
+    func noteFutureStamps(_ adoptions: [Adoption]) {
+        var found: Set<Name> = futureStamped.filter { hasFutureStamp($0, now: now) }
         for adoption in adoptions where owns(adoption.shard) {
-            for slot in shards[Int(adoption.shard)].slots where found.count < Self.futureStampedMax {
-                if hasFutureStamp(Int(slot), now: now) { found.insert(Int(slot)) }
+            for name in shards[Int(adoption.shard)].names where found.count < Self.futureStampedMax {
+                if hasFutureStamp(name, now: now) { found.insert(name) }
             }
         }
         futureStamped = found
@@ -37,8 +37,8 @@ extension OwnerCore {
     /// How many adopted names still have stamps far in the future, with one example and its lead; nil if there are
     /// none.
     public func stampsAhead(now: Moment) -> (names: Int, first: String, seconds: Int64)? {
-        let found: Set<Int> = futureStamped.filter { hasFutureStamp($0, now: now) }
-        guard let slot = found.min() else { return nil }
-        return (found.count, slots[slot].key.name, slots[slot].lastStamp - now.wallSeconds)
+        let found: Set<Name> = futureStamped.filter { hasFutureStamp($0, now: now) }
+        guard let name = found.min() else { return nil }
+        return (found.count, name.key.name, name.lastStamp - now.wallSeconds)
     }
 }

@@ -4,15 +4,15 @@ import Wire
 
 /// Tokens that belong to devices: push-to-start tokens by attributes type, and ordinary ones.
 extension OwnerCore {
-    mutating func registerDevice(_ input: DeviceTokenInput, now: Moment, into effects: inout [CoreEffect]) {
+    func registerDevice(_ input: DeviceTokenInput) {
         guard isWellFormed(input) else {
-            return refuse(input.origin, .badField, "not the token of a device", at: "device", into: &effects)
+            return refuse(input.origin, .badField, "not the token of a device", at: "device")
         }
-        guard !storeIsFailing else { return refuseNotStored(input.origin, into: &effects) }
-        guard owns(Shard.registry) else { return refuseMoved(input.origin, into: &effects) }
+        guard !storeIsFailing else { return refuseNotStored(input.origin) }
+        guard owns(Shard.registry) else { return refuseMoved(input.origin) }
         guard !belongsToOtherUser(input) else {
             let detail = "the token belongs to a user of another producer"
-            return refuse(input.origin, .notAllowed, detail, at: "token", into: &effects)
+            return refuse(input.origin, .notAllowed, detail, at: "token")
         }
         let current = deviceTable.token(of: input.name, input.destination.kind, input.attributesType)
         let isKnown = current?.destination == input.destination && current?.fault == nil
@@ -20,15 +20,15 @@ extension OwnerCore {
             let isMoving = deviceTable.owner(of: input.destination) != nil || current != nil
             guard isMoving || deviceTable.count < settings.deviceTokensMax else {
                 let detail = "the cluster keeps as many tokens of devices as it may (limits.device_tokens)"
-                return refuse(input.origin, .overloaded, detail, into: &effects)
+                return refuse(input.origin, .overloaded, detail)
             }
             if current == nil, let obstacle = deviceTable.obstacle(to: input.name) {
-                return refuse(input.origin, .badField, obstacle, at: "device", into: &effects)
+                return refuse(input.origin, .badField, obstacle, at: "device")
             }
             guard current != nil || deviceTable.holdings[input.producer] < input.tokensMax else {
                 return refuse(
                     input.origin, .producerLimit, "it has registered \(input.tokensMax) tokens of devices",
-                    at: "device_tokens", into: &effects)
+                    at: "device_tokens")
             }
             // The device's old token of this kind is invalid now, and the token may have been another device's.
             if let current {
@@ -47,7 +47,7 @@ extension OwnerCore {
         }
         let count = deviceTable.tokens(of: input.name).count
         answerAfterWrites(
-            Shard.registry, input.origin, .registered(isNew: !isKnown, instance: 0, tokens: count), into: &effects)
+            Shard.registry, input.origin, .registered(isNew: !isKnown, instance: 0, tokens: count))
     }
 
     private func isWellFormed(_ input: DeviceTokenInput) -> Bool {
@@ -59,9 +59,9 @@ extension OwnerCore {
                 || kind == .startToken && (1...DeviceName.bytesMax).contains(input.attributesType.count))
     }
 
-    mutating func unregisterDevice(_ input: DeviceTokenInput, into effects: inout [CoreEffect]) {
-        guard !storeIsFailing else { return refuseNotStored(input.origin, into: &effects) }
-        guard owns(Shard.registry) else { return refuseMoved(input.origin, into: &effects) }
+    func unregisterDevice(_ input: DeviceTokenInput) {
+        guard !storeIsFailing else { return refuseNotStored(input.origin) }
+        guard owns(Shard.registry) else { return refuseMoved(input.origin) }
         // Leave the token alone if it now belongs to another user's device.
         let name = deviceTable.owner(of: input.destination).flatMap {
             input.name.user.isEmpty || $0.user == input.name.user ? $0 : nil
@@ -69,19 +69,18 @@ extension OwnerCore {
         if name != nil { removeDeviceToken(input.destination) }
         let count = name.map { deviceTable.tokens(of: $0).count } ?? 0
         answerAfterWrites(
-            Shard.registry, input.origin, .unregistered(wasKnown: name != nil, instance: 0, tokens: count),
-            into: &effects)
+            Shard.registry, input.origin, .unregistered(wasKnown: name != nil, instance: 0, tokens: count))
     }
 
     /// Forgets a device's token and its row; nothing when it is not known.
-    mutating func removeDeviceToken(_ destination: Destination) {
+    func removeDeviceToken(_ destination: Destination) {
         guard let name = deviceTable.owner(of: destination), let token = deviceTable.token(destination) else { return }
         deviceTable.remove(destination)
-        guard owns(Shard.registry), settings.mutant != .startTokenStaysStored else { return }
+        guard owns(Shard.registry), mutant != .startTokenStaysStored else { return }
         write(Shard.registry, .deviceToken, rowKey(token, of: name), nil)
     }
 
-    private mutating func write(_ token: DeviceToken, of name: DeviceName) {
+    private func write(_ token: DeviceToken, of name: DeviceName) {
         guard owns(Shard.registry) else { return }
         write(Shard.registry, .deviceToken, rowKey(token, of: name), DeviceRows.tokenValue(token))
     }
@@ -93,7 +92,7 @@ extension OwnerCore {
 
     /// Quarantines a device token, or removes it if `fault` is nil. If another node owns the registry it is notified,
     /// and the local copy changes at once to avoid useless sends.
-    mutating func mark(_ destination: Destination, _ fault: TokenFault?, into effects: inout [CoreEffect]) {
+    func mark(_ destination: Destination, _ fault: TokenFault?) {
         guard let name = deviceTable.owner(of: destination) else { return }
         if !owns(Shard.registry) { effects.append(.deviceTokenRefused(destination, fault)) }
         guard let fault else { return removeDeviceToken(destination) }
@@ -108,7 +107,7 @@ extension OwnerCore {
 
     /// Records that APNs accepted a push for a device token. This renews the token like a registration and clears any
     /// fault.
-    mutating func noteUse(of destination: Destination, now: Moment, into effects: inout [CoreEffect]) {
+    func noteUse(of destination: Destination) {
         guard let token = deviceTable.token(destination),
             token.fault != nil || now.age(ofStored: token.registeredAtMilliseconds) >= useMilliseconds
         else { return }
@@ -124,8 +123,8 @@ extension OwnerCore {
 
     /// Lists the long-unused tokens when the registry is adopted. They are checked again some minutes later, by when a
     /// wrong clock has been corrected or has cost the node its lease.
-    mutating func noteUnusedDeviceTokens(now: Moment) {
-        let old = deviceTable.destinations { isUnused($0, now: now) }
+    func noteUnusedDeviceTokens() {
+        let old = deviceTable.destinations { isUnused($0) }
         unusedDeviceTokens = (old, now.bootMilliseconds + Self.deviceLookMilliseconds)
         deviceSearch = (0, now.bootMilliseconds + Self.deviceSearchMilliseconds)
     }
@@ -135,7 +134,7 @@ extension OwnerCore {
 
     /// Scans for unused tokens once a day, a piece per turn, since a node may own the registry for longer than tokens
     /// are kept.
-    mutating func searchUnusedDeviceTokens(atMost count: Int, now: Moment) {
+    func searchUnusedDeviceTokens(atMost count: Int) {
         if deviceSearch.left == 0, deviceSearch.nextAt <= now.bootMilliseconds, unusedDeviceTokens.list.isEmpty {
             deviceSearch = (deviceTable.count, now.bootMilliseconds + Self.deviceSearchMilliseconds)
         }
@@ -143,23 +142,23 @@ extension OwnerCore {
         let end = min(deviceSearch.left, deviceTable.count)
         let begin = max(0, end - count)
         deviceSearch.left = begin
-        let old = deviceTable.destinations(at: begin..<end) { isUnused($0, now: now) }
+        let old = deviceTable.destinations(at: begin..<end) { isUnused($0) }
         guard !old.isEmpty else { return }
         unusedDeviceTokens.list += old
         unusedDeviceTokens.lookAt = now.bootMilliseconds + Self.deviceLookMilliseconds
     }
 
-    private func isUnused(_ token: DeviceToken, now: Moment) -> Bool {
+    private func isUnused(_ token: DeviceToken) -> Bool {
         now.age(ofStored: token.registeredAtMilliseconds) >= settings.deviceTokenKeepMilliseconds
     }
 
     /// Forgets tokens of devices that are long gone.
-    mutating func forgetUnusedDeviceTokens(atMost count: Int, now: Moment) {
+    func forgetUnusedDeviceTokens(atMost count: Int) {
         guard !unusedDeviceTokens.list.isEmpty, unusedDeviceTokens.lookAt <= now.bootMilliseconds,
             owns(Shard.registry)
         else { return }
         for destination in unusedDeviceTokens.list.suffix(count) {
-            guard let token = deviceTable.token(destination), isUnused(token, now: now) else { continue }
+            guard let token = deviceTable.token(destination), isUnused(token) else { continue }
             removeDeviceToken(destination)
         }
         unusedDeviceTokens.list.removeLast(min(count, unusedDeviceTokens.list.count))
@@ -173,7 +172,7 @@ extension OwnerCore {
     /// Whether a refused token of a device may be good. Nothing is sent to one without an occasion, so it is tried with
     /// the next, as far as `StartTrials` allows: once after this node has read its row, because settings may have
     /// changed since, at once when most others were refused as well, and else after pauses that grow.
-    func isWorthATrial(_ token: DeviceToken, now: Moment) -> Bool {
+    func isWorthATrial(_ token: DeviceToken) -> Bool {
         guard let refusal = token.refusal, !refusal.isDoubted else { return true }
         guard token.fault != .dead else { return false }
         let pause = Self.deviceTrialPauses[max(0, min(refusal.count, Self.deviceTrialPauses.count) - 1)]
@@ -181,28 +180,28 @@ extension OwnerCore {
     }
 
     /// Whether refused tokens of an app may be tried with one more start.
-    func mayTryDevices(_ app: UInt16, now: Moment) -> Bool {
+    func mayTryDevices(_ app: UInt16) -> Bool {
         startTrials[app]?.isOpen(now: now.bootMilliseconds) ?? true
     }
 
     /// Whether scouts (trial sends to refused tokens) are in flight, whose answers decide if more may be tried.
-    func awaitsScouts(_ app: UInt16, now: Moment) -> Bool {
+    func awaitsScouts(_ app: UInt16) -> Bool {
         !startTrials.isEmpty && startTrials[app]?.isUndecided(now: now.bootMilliseconds) == true
     }
 
     /// Whether a start is for a device whose token APNs has refused and that is to be tried.
-    func hasRefusedDevice(_ record: Record, _ app: UInt16, now: Moment) -> Bool {
+    func hasRefusedDevice(_ record: Record, _ app: UInt16) -> Bool {
         guard let audience = StartAudience(packed: record.audience) else { return false }
         return deviceTable.devices(of: audience, app: app).contains { name in
             guard let token = deviceTable.token(of: name, .startToken, audience.attributesType) else { return false }
-            return token.fault != nil && isWorthATrial(token, now: now)
+            return token.fault != nil && isWorthATrial(token)
         }
     }
 
     /// Whether a token may be sent to. For a refused token this records a trial, so the caller must then send.
-    mutating func mayUse(_ token: DeviceToken, ifRefused mayTry: Bool, now: Moment) -> Bool {
+    func mayUse(_ token: DeviceToken, ifRefused mayTry: Bool) -> Bool {
         guard token.fault != nil else { return true }
-        guard mayTry, isWorthATrial(token, now: now) else { return false }
+        guard mayTry, isWorthATrial(token) else { return false }
         startTrials[token.destination.app, default: StartTrials()].leave(now: now.bootMilliseconds)
         deviceTable.noteTrial(token.destination, now: now.bootMilliseconds)
         return true
@@ -210,40 +209,39 @@ extension OwnerCore {
 
     /// Records that APNs refused a device token. `TokenTrials` decides shortly afterwards whether it was a mass
     /// refusal.
-    mutating func refused(
-        _ destination: Destination, _ fault: TokenFault, now: Moment, into effects: inout [CoreEffect]
+    func refused(
+        _ destination: Destination, _ fault: TokenFault
     ) {
         guard let token = deviceTable.token(destination) else { return }
         let boot = now.bootMilliseconds
         if token.fault != nil { startTrials[destination.app]?.answered(isTaken: false, now: boot) }
         deviceTable.noteRefusal(destination, now: boot)
-        mark(destination, fault, into: &effects)
+        mark(destination, fault)
         trials[destination.app, default: TokenTrials()].died(destination, now: boot)
     }
 
     /// Keeps a device token from a mass refusal for the next start, unless it has been refused for so long that APNs
     /// must be right.
-    mutating func doubt(ofDevice destination: Destination, now: Moment, into effects: inout [CoreEffect]) {
+    func doubt(ofDevice destination: Destination) {
         guard let token = deviceTable.token(destination), token.fault != nil, let refusal = token.refusal else {
             return
         }
         guard now.bootMilliseconds - refusal.since < TokenTrials.deadMilliseconds else {
-            if token.fault == .dead { mark(destination, nil, into: &effects) }
+            if token.fault == .dead { mark(destination, nil) }
             return
         }
         deviceTable.doubt(destination)
         startTrials[destination.app, default: StartTrials()].doubt(destination)
         // Store a fault other than `dead`, so that nodes that load the row keep the token.
-        if token.fault == .dead { mark(destination, .wrongEnvironment, into: &effects) }
+        if token.fault == .dead { mark(destination, .wrongEnvironment) }
     }
 
     /// Removes a device token a minute after APNs reported it dead, unless the report is in doubt.
-    mutating func removeIfStillDead(deviceToken destination: Destination, now: Moment, into effects: inout [CoreEffect])
-    {
+    func removeIfStillDead(deviceToken destination: Destination) {
         guard let token = deviceTable.token(destination), token.fault == .dead, token.refusal?.isDoubted != true,
             token.refusal.map({ now.bootMilliseconds - $0.triedAt >= TokenTrials.lookMilliseconds }) ?? true
         else { return }
-        mark(destination, nil, into: &effects)
+        mark(destination, nil)
     }
 
     /// How many device tokens were part of a recent mass refusal and have not been accepted since.

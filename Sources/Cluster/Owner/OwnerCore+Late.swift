@@ -27,26 +27,31 @@ extension OwnerCore {
     /// Most names that are looked at: an operator needs to know that it is many, not how many.
     static let lateMax = 10_000
 
+    /// Notes that a name's devices lack its newest state.
+    func noteUnsent(_ name: Name, since milliseconds: Int64) {
+        guard name.markUnsent(since: milliseconds) else { return }
+        if unsent.count > 2 * index.count + 1024 { unsent.keep { $0.name.unsentSinceMilliseconds == $0.milliseconds } }
+        unsent.append(TimeLine.Entry(name: name, milliseconds: milliseconds))
+    }
+
     /// The names that have lacked their newest state for longer than this, by app.
-    public mutating func lateStates(longerThan milliseconds: Int64, now: Moment) -> [LateStates] {
+    public func lateStates(longerThan milliseconds: Int64, now: Moment) -> [LateStates] {
         var found: [UInt16: LateStates] = [:]
         let limit = now.bootMilliseconds &- milliseconds
         for entry in lacking(before: limit, atMost: Self.lateMax, now: now) {
-            let (key, app) = (slots[entry.slot].key, slots[entry.slot].account.app)
+            let (key, app) = (entry.name.key, entry.name.account.app)
             var late = found[app] ?? LateStates(app: app, example: key)
             let age = now.bootMilliseconds &- entry.milliseconds
             if age > late.milliseconds {
                 (late.milliseconds, late.example) = (age, key)
-                late.reason = obstacle(entry.slot)
-                late.delay = delay(entry.slot)
+                late.reason = obstacle(entry.name)
+                late.delay = delay(entry.name)
             }
             late.names += 1
-            late.destinations += max(1, unservedCount(entry.slot))
+            late.destinations += max(1, unservedCount(entry.name))
             if key.kind == .channel { late.channels += 1 }
             // A name that was released recently is just waiting for its next regular turn, and is not counted.
-            if !slots[entry.slot].isHanded,
-                slots[entry.slot].handedAtMilliseconds < now.wallMilliseconds - milliseconds
-            {
+            if entry.name.waiting != nil, entry.name.releasedAtMilliseconds < now.wallMilliseconds - milliseconds {
                 late.waiting += 1
             }
             found[app] = late
@@ -55,50 +60,50 @@ extension OwnerCore {
     }
 
     /// How many destinations have no outcome for the last offered event; all followers if no event is in flight.
-    private func unservedCount(_ slot: Int) -> Int {
-        if let found = stragglers[slot], found.areOvertaken { return found.since.count }
-        return slots[slot].unservedCount
+    private func unservedCount(_ name: Name) -> Int {
+        if let found = stragglers[name], found.areOvertaken { return found.since.count }
+        return name.unservedCount
     }
 
     /// The latest reason why a state of the name was deferred or refused; empty if APNs has accepted one since.
-    private func obstacle(_ slot: Int) -> String {
-        slots[slot].active.lastDeferred?.deferral ?? stragglers[slot]?.reason ?? slots[slot].recent.lastFailure
+    private func obstacle(_ name: Name) -> String {
+        name.deferral ?? stragglers[name]?.reason ?? name.recent.lastFailure
     }
 
     /// How long the devices of the worst key have lacked its newest state, in milliseconds; 0 when all have it.
-    public mutating func ageOfNewestUnsent(now: Moment) -> Int64 {
+    public func ageOfNewestUnsent(now: Moment) -> Int64 {
         guard let first = lacking(before: now.bootMilliseconds, atMost: 1, now: now).first else { return 0 }
         return now.bootMilliseconds - first.milliseconds
     }
 
     /// Up to `count` names whose newest state has been unsent since before `limit`, oldest first. Obsolete entries are
     /// dropped on the way: under load nearly all are obsolete, and they must not hide the rest.
-    private mutating func lacking(before limit: Int64, atMost count: Int, now: Moment) -> [TimeLine.Entry] {
+    private func lacking(before limit: Int64, atMost count: Int, now: Moment) -> [TimeLine.Entry] {
         var found: [TimeLine.Entry] = []
-        var known: Set<Int> = []
+        var known: Set<Name> = []
         while found.count < count, let first = unsent.first, first.milliseconds < limit {
             unsent.removeFirst()
-            if confirmUnsent(first, now), known.insert(first.slot).inserted { found.append(first) }
+            if confirmUnsent(first, now), known.insert(first.name).inserted { found.append(first) }
         }
         for entry in found { unsent.append(entry) }
         return found
     }
 
-    private mutating func confirmUnsent(_ entry: TimeLine.Entry, _ now: Moment) -> Bool {
-        let slot = entry.slot
-        guard slots[slot].isUnsent(since: entry.milliseconds) else { return false }
-        guard slots[slot].record?.isExpired(atMilliseconds: now.wallMilliseconds) != true else {
-            inputAtMilliseconds = now.wallMilliseconds
-            if let sequence = slots[slot].record?.version.sequence { noteOutcome(slot, sequence, .expired) }
-            slots[slot].unsentSinceMilliseconds = nil
+    private func confirmUnsent(_ entry: TimeLine.Entry, _ now: Moment) -> Bool {
+        let name = entry.name
+        guard name.unsentSinceMilliseconds == entry.milliseconds else { return false }
+        guard name.newest?.record.isExpired(atMilliseconds: now.wallMilliseconds) != true else {
+            self.now = now
+            if let sequence = name.newest?.record.version.sequence { noteOutcome(name, sequence, .expired) }
+            name.unsentSinceMilliseconds = nil
             return false
         }
         // An event with `not_before_ms` is late only from that time on.
-        guard let wanted = slots[slot].record?.notBeforeMilliseconds else { return true }
+        guard let wanted = name.newest?.record.notBeforeMilliseconds else { return true }
         let due = now.bootMilliseconds - (now.wallMilliseconds - Moment.bounded(milliseconds: wanted))
         guard due > entry.milliseconds else { return true }
-        slots[slot].unsentSinceMilliseconds = due
-        unsent.append(TimeLine.Entry(slot: slot, ticket: entry.ticket, milliseconds: due))
+        name.unsentSinceMilliseconds = due
+        unsent.append(TimeLine.Entry(name: name, milliseconds: due))
         return false
     }
 }

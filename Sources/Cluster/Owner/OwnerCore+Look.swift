@@ -52,8 +52,8 @@ extension OwnerCore {
     /// The names whose devices have lacked the newest state for longest.
     public func worstNames(atMost count: Int, now: Moment) -> [NameRow] {
         unsent.earliest(count, lookingAt: 2_000) { entry in
-            slots[entry.slot].isUnsent(since: entry.milliseconds)
-        }.map { nameRow($0.slot, now) }
+            entry.name.unsentSinceMilliseconds == entry.milliseconds
+        }.map { nameRow($0.name, now) }
     }
 
     /// Names that contain `text`, scanning from slot `first`. `next` is the slot to continue from; nil at the end.
@@ -64,7 +64,7 @@ extension OwnerCore {
         var slot = min(max(0, first), slots.count)
         let end = min(slots.count, slot + Self.lookMax)
         while slot < end, rows.count < count {
-            if slots[slot].isUsed, slots[slot].key.ownNameBytes.holds(text) { rows.append(nameRow(slot, now)) }
+            if let name = slots[slot], name.key.ownNameBytes.holds(text) { rows.append(nameRow(name, now)) }
             slot += 1
         }
         return (rows, slot < slots.count ? slot : nil)
@@ -75,25 +75,25 @@ extension OwnerCore {
         var rows: [NameRow] = []
         for app in settings.apps {
             for kind in Key.Kind.allCases {
-                guard let key = Key(app: app, kind: kind, name: text), let slot = index[key] else { continue }
-                rows.append(nameRow(slot, now))
+                guard let key = Key(app: app, kind: kind, name: text), let name = index[key] else { continue }
+                rows.append(nameRow(name, now))
             }
         }
         return rows
     }
 
     /// The newest record of a name.
-    public func newestRecord(of name: Key) -> Record? { index[name.base].flatMap { slots[$0].record } }
+    public func newestRecord(of key: Key) -> Record? { index[key.base]?.newest?.record }
 
     /// Counts a name's starts by `StartState.name`. In addition, `updated` counts starts for whose update token APNs
     /// has accepted a state, `counted` the starts scanned, and `known` all starts.
-    public func startCounts(of name: Key) -> [String: Int] {
-        guard let slot = index[name.base], let all = starts[slot]?.all else { return [:] }
+    public func startCounts(of key: Key) -> [String: Int] {
+        guard let name = index[key.base], let all = starts[name]?.all else { return [:] }
         var counts = ["known": all.count, "counted": min(all.count, Self.lookMax)]
         for start in all.suffix(Self.lookMax) {
             counts[start.state.name, default: 0] += 1
             guard start.state == .joined else { continue }
-            if let token = reportedToken(of: start, slot), tokens[token]?.wasServed == true {
+            if let token = reportedToken(of: start, name), tokens[token]?.wasServed == true {
                 counts["updated", default: 0] += 1
             }
         }
@@ -101,8 +101,8 @@ extension OwnerCore {
     }
 
     /// The update token that a device has registered for an activity that was started on it.
-    private func reportedToken(of start: DeviceStart, _ slot: Int) -> Destination? {
-        var owner = TokenOwner(slot: slot, instance: start.instance, user: start.name.user, device: start.name.device)
+    private func reportedToken(of start: DeviceStart, _ name: Name) -> Destination? {
+        var owner = TokenOwner(name: name, instance: start.instance, user: start.name.user, device: start.name.device)
         // An app may register its token without naming the user.
         if owners[owner] == nil { owner.user = [] }
         return owners[owner]
@@ -111,13 +111,13 @@ extension OwnerCore {
     /// One page of the followers whose user or device holds a text, and where the next page begins (nil at the end).
     /// Tokens in quarantine come first, then those in use, then devices that got a start and have no update token.
     public func followerPage(
-        of name: Key, holding text: [UInt8], from first: Int, atMost count: Int
+        of key: Key, holding text: [UInt8], from first: Int, atMost count: Int
     ) -> (rows: [ActivityToken], next: Int?) {
-        guard let slot = index[name.base] else { return ([], nil) }
-        let app = slots[slot].account.app
-        let held: [Destination] = quarantinedBySlot[slot] ?? []
-        let used: [Destination] = slots[slot].tokens
-        let started: [DeviceStart] = starts[slot]?.all ?? []
+        guard let name = index[key.base] else { return ([], nil) }
+        let app = name.account.app
+        let held: [Destination] = quarantinedByName[name] ?? []
+        let used: [Follower] = name.tokens
+        let started: [DeviceStart] = starts[name]?.all ?? []
         let total: Int = held.count + used.count + started.count
         var place = min(max(0, first), total)
         let end = min(total, place + Self.lookMax)
@@ -127,11 +127,11 @@ extension OwnerCore {
             if place < held.count {
                 if let entry = quarantined[held[place]] { found = view(held[place], entry.row, app) }
             } else if place < held.count + used.count {
-                let destination = used[place - held.count]
+                let destination = used[place - held.count].destination
                 if let entry = tokens[destination] { found = view(destination, entry, app) }
             } else {
                 let start = started[place - held.count - used.count]
-                if reportedToken(of: start, slot) == nil, let token = deviceTable.tokens(of: start.name).first {
+                if reportedToken(of: start, name) == nil, let token = deviceTable.tokens(of: start.name).first {
                     found = ActivityToken(token, of: start.name)
                 }
             }
@@ -145,47 +145,47 @@ extension OwnerCore {
     }
 
     /// One name; nil when nothing is known of it here.
-    public func view(of name: Key, now: Moment) -> NameView? {
-        guard let slot = index[name.base] else { return nil }
+    public func view(of key: Key, now: Moment) -> NameView? {
+        guard let name = index[key.base] else { return nil }
         return NameView(
-            row: nameRow(slot, now), record: slots[slot].record, ticket: slots[slot].tickets.current,
-            events: zip(slots[slot].recent.items, slots[slot].recent.entries).map {
+            row: nameRow(name, now), record: name.newest?.record, ticket: name.tickets.current,
+            events: zip(name.recent.items, name.recent.entries).map {
                 ($0.mark, $1.instance, $1.outcome)
             },
-            activity: activity(slot), channelID: channels[name.base]?.channelID,
-            allowance: admission.allowance(of: slots[slot].tickets.first, slots[slot].account, now: now))
+            activity: activity(name), channelID: channels[key.base]?.channelID,
+            allowance: admission.allowance(of: name.tickets.first, name.account, now: now))
     }
 
-    func nameRow(_ slot: Int, _ now: Moment) -> NameRow {
-        let since = slots[slot].unsentSinceMilliseconds
-        let isReplaced = channelWatch.wasReplaced(slots[slot].key, now: now.bootMilliseconds)
+    func nameRow(_ name: Name, _ now: Moment) -> NameRow {
+        let since = name.unsentSinceMilliseconds
+        let isReplaced = channelWatch.wasReplaced(name.key, now: now.bootMilliseconds)
         return NameRow(
-            key: slots[slot].instanceKey, event: slots[slot].record?.event,
-            acceptedAtMilliseconds: slots[slot].record?.acceptedAtMilliseconds,
+            key: name.instanceKey, event: name.newest?.record.event,
+            acceptedAtMilliseconds: name.newest?.record.acceptedAtMilliseconds,
             unsentMilliseconds: since.map { max(0, now.bootMilliseconds - $0) },
-            delay: since == nil ? nil : delay(slot), outcome: lastOutcome(slot), isTokenless: tokenless.contains(slot),
-            isPartial: misses[slot]?.isPartial ?? false, deferral: slots[slot].active.lastDeferred?.deferral ?? "",
-            newChannelID: isReplaced ? channels[slots[slot].key]?.channelID : nil)
+            delay: since == nil ? nil : delay(name), outcome: lastOutcome(name), isTokenless: tokenless.contains(name),
+            isPartial: misses[name]?.isPartial ?? false, deferral: name.deferral ?? "",
+            newChannelID: isReplaced ? channels[name.key]?.channelID : nil)
     }
 
-    func delay(_ slot: Int) -> Delay {
+    func delay(_ name: Name) -> Delay {
         if !maySend { return .lease }
         if storeIsFailing { return .disk }
-        let shard = shards[Int(slots[slot].shard)]
+        let shard = shards[Int(name.shard)]
         if shard.isPaused { return .move }
-        if slots[slot].lacksChannel { return .channel }
-        guard slots[slot].isHanded else {
+        if name.lacksChannel { return .channel }
+        guard name.waiting == nil else {
             if lanesAreFull { return .lanes }
-            return admission.deferral(of: slots[slot].tickets.first).map { .budget($0) } ?? .turn
+            return admission.deferral(of: name.tickets.first).map { .budget($0) } ?? .turn
         }
-        if slots[slot].offeredBatch > shard.committed { return .copies }
+        if name.offeredBatch > shard.committed { return .copies }
         // The name keeps a channel that APNs has rejected until the loss is confirmed.
-        if slots[slot].active.isEmpty, let reason = misses[slot]?.outcome.reason,
+        if name.unsettled.isEmpty, let reason = misses[name]?.outcome.reason,
             reason == "ChannelNotRegistered" || reason == "BadChannelId"
         {
             return .channel
         }
-        return slots[slot].active.lastDeferred != nil ? .apns : .answer
+        return name.deferral != nil ? .apns : .answer
     }
 }
 

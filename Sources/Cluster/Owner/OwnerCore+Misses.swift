@@ -26,10 +26,10 @@ extension OwnerCore {
     /// How many of the names that `missedCount` counts had their miss in the last 15 minutes, and some of them.
     public func recentMisses(atMost count: Int, now: Moment) -> (count: Int, rows: [NameRow]) {
         let since = now.wallMilliseconds - Self.missNewsMilliseconds
-        var found: [Int] = []
-        for (slot, miss) in misses.prefix(Self.missLookMax) where miss.at > since { found.append(slot) }
+        var found: [Name] = []
+        for (name, miss) in misses.prefix(Self.missLookMax) where miss.at > since { found.append(name) }
         // Very many old ones must not hide the latest.
-        if found.isEmpty, let miss = misses[latestMiss], miss.at > since { found.append(latestMiss) }
+        if found.isEmpty, let latestMiss, let miss = misses[latestMiss], miss.at > since { found.append(latestMiss) }
         let rows: [NameRow] = found.prefix(count).map { nameRow($0, now) }
         return (found.count, rows)
     }
@@ -40,53 +40,53 @@ extension OwnerCore {
     }
 
     /// `isRefusal` says that APNs objected to the request, and not to its destination.
-    mutating func noteOutcome(_ slot: Int, _ sequence: UInt64, _ outcome: EventOutcome, isRefusal: Bool = false) {
-        if outcome == .apnsAccepted { return clearMiss(slot, upTo: sequence) }
-        guard outcome.isMiss, sequence >= (misses[slot]?.sequence ?? 0) else { return }
-        if slots[slot].recent.hasAccepted(where: { $0 >= sequence }) { return }
+    func noteOutcome(_ name: Name, _ sequence: UInt64, _ outcome: EventOutcome, isRefusal: Bool = false) {
+        if outcome == .apnsAccepted { return clearMiss(name, upTo: sequence) }
+        guard outcome.isMiss, sequence >= (misses[name]?.sequence ?? 0) else { return }
+        if name.recent.hasAccepted(where: { $0 >= sequence }) { return }
         // Tokens die whenever users close activities, and then no phone shows anything wrong.
-        guard isRefusal || slots[slot].tokenCount > 0 || slots[slot].isChannel else { return noteTokenless(slot) }
-        misses[slot] = Miss(sequence: sequence, outcome: outcome, at: inputAtMilliseconds)
-        latestMiss = slot
+        guard isRefusal || name.tokenCount > 0 || name.isChannel else { return noteTokenless(name) }
+        misses[name] = Miss(sequence: sequence, outcome: outcome, at: now.wallMilliseconds)
+        latestMiss = name
     }
 
     /// An event counts as accepted when APNs took it for one device, which says nothing of the others.
-    mutating func notePartialMiss(_ slot: Int, _ event: ActiveEvent) {
-        guard event.tally.failed > 0 || event.tally.expired > 0, misses[slot] == nil else { return }
-        if slots[slot].recent.hasAccepted(where: { $0 > event.sequence }) { return }
+    func notePartialMiss(_ name: Name, _ event: Sending) {
+        guard event.tally.failed > 0 || event.tally.expired > 0, misses[name] == nil else { return }
+        if name.recent.hasAccepted(where: { $0 > event.sequence }) { return }
         let outcome: EventOutcome = event.tally.failed > 0 ? .failed(reason: event.refusal) : .expired
-        misses[slot] = Miss(sequence: event.sequence, outcome: outcome, at: inputAtMilliseconds, isPartial: true)
-        latestMiss = slot
+        misses[name] = Miss(sequence: event.sequence, outcome: outcome, at: now.wallMilliseconds, isPartial: true)
+        latestMiss = name
     }
 
-    mutating func noteTokenless(_ slot: Int) {
-        guard slots[slot].key.kind == .activity else { return }
-        clearMiss(slot, upTo: .max)
-        tokenless.insert(slot)
+    func noteTokenless(_ name: Name) {
+        guard name.key.kind == .activity else { return }
+        clearMiss(name, upTo: .max)
+        tokenless.insert(name)
     }
 
-    mutating func clearMiss(_ slot: Int, upTo sequence: UInt64) {
-        guard !misses.isEmpty, let miss = misses[slot], miss.sequence <= sequence else { return }
+    func clearMiss(_ name: Name, upTo sequence: UInt64) {
+        guard !misses.isEmpty, let miss = misses[name], miss.sequence <= sequence else { return }
         // Delivering the same state to a new token does not help the devices that missed it.
         if miss.isPartial, miss.sequence == sequence { return }
-        misses[slot] = nil
+        misses[name] = nil
     }
 
     /// Rebuilds a name's miss from its stored outcome after a take-over.
-    mutating func resumeMiss(_ slot: Int) {
-        guard let last = slots[slot].recent.last else { return }
-        noteOutcome(slot, last.sequence, last.outcome)
+    func resumeMiss(_ name: Name) {
+        guard let last = name.recent.last else { return }
+        noteOutcome(name, last.sequence, last.outcome)
         // The time of the miss is not stored. Use the record's, so that a take-over does not make the miss recent
         // again.
-        if let accepted = slots[slot].record?.acceptedAtMilliseconds { misses[slot]?.at = accepted }
+        if let accepted = name.newest?.record.acceptedAtMilliseconds { misses[name]?.at = accepted }
     }
 
-    func lastOutcome(_ slot: Int) -> EventOutcome? {
-        if let miss = misses[slot] { return miss.outcome }
-        guard let outcome = slots[slot].recent.last?.outcome else { return nil }
+    func lastOutcome(_ name: Name) -> EventOutcome? {
+        if let miss = misses[name] { return miss.outcome }
+        guard let outcome = name.recent.last?.outcome else { return nil }
         // An event's outcome stays a miss even if its state later reaches a new token or channel, so do not show it
         // then.
-        return outcome.isMiss && !tokenless.contains(slot) ? nil : outcome
+        return outcome.isMiss && !tokenless.contains(name) ? nil : outcome
     }
 }
 

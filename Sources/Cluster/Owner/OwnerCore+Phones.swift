@@ -26,26 +26,31 @@ extension OwnerCore {
         if let token = PushToken(text), token.digits.count >= 32 {
             return (settings.apps.indices.flatMap { phone(token, UInt16(truncatingIfNeeded: $0), now) }, true)
         }
-        let name = Array(text.utf8)
+        let wanted = Array(text.utf8)
         // Quarantined tokens come first, since they are the likely reason for the query.
         var rows = quarantined.prefix(Self.phoneLookMax).filter {
-            $0.value.row.user == name || $0.value.row.device == name
+            $0.value.row.user == wanted || $0.value.row.device == wanted
         }.map { row($0.key, $0.value, now) }
         if owns(Shard.registry) {
-            for device in deviceTable.devices(called: name, lookingAt: Self.phoneLookMax) { rows += tokens(of: device) }
+            for device in deviceTable.devices(called: wanted, lookingAt: Self.phoneLookMax) {
+                rows += tokens(of: device)
+            }
         }
-        for (destination, entry) in tokens.prefix(Self.phoneLookMax) where entry.user == name || entry.device == name {
+        for (destination, entry) in tokens.prefix(Self.phoneLookMax)
+        where entry.user == wanted || entry.device == wanted {
             rows.append(row(destination, entry, now))
             if rows.count >= Self.phonesMax { break }
         }
         var startsSeen = 0
-        for (slot, list) in starts {
+        for (name, list) in starts {
             startsSeen += max(1, min(list.all.count, ActivityAnswer.entriesMax))
             guard startsSeen <= Self.phoneLookMax, rows.count < Self.phonesMax else { break }
-            rows += list.all.suffix(ActivityAnswer.entriesMax).filter { $0.name.user == name || $0.name.device == name }
-                .map {
-                    PhoneRow(app: $0.name.app, name: nameRow(slot, now), token: nil, start: ActivityStart($0))
-                }
+            rows += list.all.suffix(ActivityAnswer.entriesMax).filter {
+                $0.name.user == wanted || $0.name.device == wanted
+            }
+            .map {
+                PhoneRow(app: $0.name.app, name: nameRow(name, now), token: nil, start: ActivityStart($0))
+            }
         }
         let isWhole =
             max(tokens.count, quarantined.count, startsSeen, deviceTable.count) <= Self.phoneLookMax
@@ -75,14 +80,14 @@ extension OwnerCore {
             destination: destination, attributesType: [],
             name: DeviceName(app: destination.app, user: held.row.user, device: held.row.device),
             registeredAtMilliseconds: held.row.registeredAtMilliseconds, isBehind: false, fault: held.row.fault)
-        return PhoneRow(app: destination.app, name: nameRow(held.slot, now), token: view, start: nil)
+        return PhoneRow(app: destination.app, name: nameRow(held.name, now), token: view, start: nil)
     }
 
     private func row(_ destination: Destination, _ entry: TokenEntry, _ now: Moment) -> PhoneRow {
         let view = ActivityToken(
             destination: destination, attributesType: [],
             name: DeviceName(app: destination.app, user: entry.user, device: entry.device),
-            registeredAtMilliseconds: entry.registeredAtMilliseconds, isBehind: entry.isBehind, fault: nil)
-        return PhoneRow(app: destination.app, name: nameRow(entry.slot, now), token: view, start: nil)
+            registeredAtMilliseconds: entry.registeredAtMilliseconds, isBehind: entry.follower.isBehind, fault: nil)
+        return PhoneRow(app: destination.app, name: nameRow(entry.name, now), token: view, start: nil)
     }
 }

@@ -4,17 +4,16 @@ import LiveActivity
 /// Quarantines tokens that APNs has refused, and tries them again later.
 extension OwnerCore {
     /// A token that is not of this app's environment or topic is kept, shown and not sent to.
-    mutating func quarantine(
-        _ destination: Destination, _ fault: TokenFault, _ reason: String, now: Moment,
-        into effects: inout [CoreEffect]
+    func quarantine(
+        _ destination: Destination, _ fault: TokenFault, _ reason: String
     ) {
         if destination.kind == .token {
-            guard let doubt = takeOut(destination, fault, now: now, into: &effects) else { return }
-            wait(for: destination, doubt, now: now)
+            guard let doubt = takeOut(destination, fault) else { return }
+            wait(for: destination, doubt)
             guard doubt.tries == 0 else { return }
         } else {
             let isKnown = deviceTable.token(destination)?.fault != nil
-            refused(destination, fault, now: now, into: &effects)
+            refused(destination, fault)
             guard !isKnown else { return }
         }
         switch fault {
@@ -26,12 +25,12 @@ extension OwnerCore {
     }
 
     /// Takes a token out of use and keeps it with what is known of its refusal.
-    private mutating func takeOut(
-        _ destination: Destination, _ fault: TokenFault, now: Moment, into effects: inout [CoreEffect]
+    private func takeOut(
+        _ destination: Destination, _ fault: TokenFault
     ) -> TokenDoubt? {
         guard let entry = tokens[destination] else { return nil }
-        guard slots[entry.slot].isUsed else {
-            removeToken(destination, into: &effects)
+        guard entry.name.isUsed else {
+            removeToken(destination)
             return nil
         }
         var doubt = TokenDoubt(
@@ -44,25 +43,25 @@ extension OwnerCore {
         }
         var row = row(of: entry)
         row.fault = fault
-        removeToken(destination, into: &effects)
-        holdInQuarantine(destination, entry.slot, row, doubt)
-        write(entry.slot, .token, tokenKey(destination), row.bytes)
-        write(entry.slot, .behind, tokenKey(destination), doubt.bytes)
+        removeToken(destination)
+        holdInQuarantine(destination, entry.name, row, doubt)
+        write(entry.name, .token, tokenKey(destination), row.bytes)
+        write(entry.name, .behind, tokenKey(destination), doubt.bytes)
         return doubt
     }
 
-    mutating func holdInQuarantine(_ destination: Destination, _ slot: Int, _ row: TokenRow, _ doubt: TokenDoubt) {
+    func holdInQuarantine(_ destination: Destination, _ name: Name, _ row: TokenRow, _ doubt: TokenDoubt) {
         let held = QuarantinedToken(
-            slot: slot, row: row, doubt: doubt, position: quarantinedBySlot[slot]?.count ?? 0)
+            name: name, row: row, doubt: doubt, position: quarantinedByName[name]?.count ?? 0)
         quarantined[destination] = held
         if !row.device.isEmpty { quarantinedOwners[held.owner, default: []].append(destination) }
         if doubt.fault == .dead { deadKept[destination.app, default: 0] += 1 }
         tokensByProducer.add(row.producer)
-        quarantinedBySlot[slot, default: []].append(destination)
+        quarantinedByName[name, default: []].append(destination)
     }
 
-    /// Removes a token from the quarantine in memory. Its rows and `quarantinedBySlot` are left to the caller.
-    @discardableResult mutating func letGo(ofQuarantined destination: Destination) -> QuarantinedToken? {
+    /// Removes a token from the quarantine in memory. Its rows and `quarantinedByName` are left to the caller.
+    @discardableResult func letGo(ofQuarantined destination: Destination) -> QuarantinedToken? {
         guard let token = quarantined.removeValue(forKey: destination) else { return nil }
         tokensByProducer.remove(token.row.producer)
         if !token.row.device.isEmpty {
@@ -75,24 +74,24 @@ extension OwnerCore {
 
     /// Takes a token out of quarantine, as when it is registered again or put on trial. The caller rewrites or deletes
     /// the token's row.
-    mutating func leaveQuarantine(_ destination: Destination) {
+    func leaveQuarantine(_ destination: Destination) {
         guard let token = letGo(ofQuarantined: destination) else { return }
-        write(token.slot, .behind, tokenKey(destination), nil)
+        write(token.name, .behind, tokenKey(destination), nil)
         // A forgotten name has no list any more.
-        guard let last = quarantinedBySlot[token.slot]?.popLast() else { return }
+        guard let last = quarantinedByName[token.name]?.popLast() else { return }
         if last != destination {
-            quarantinedBySlot[token.slot]![token.position] = last
+            quarantinedByName[token.name]![token.position] = last
             quarantined[last]?.position = token.position
-        } else if quarantinedBySlot[token.slot]?.isEmpty == true {
-            quarantinedBySlot[token.slot] = nil
+        } else if quarantinedByName[token.name]?.isEmpty == true {
+            quarantinedByName[token.name] = nil
         }
     }
 
     /// Forgets a token in quarantine and its row; nothing when it is not there.
-    mutating func removeQuarantined(_ destination: Destination) {
-        guard let slot = quarantined[destination]?.slot else { return }
+    func removeQuarantined(_ destination: Destination) {
+        guard let name = quarantined[destination]?.name else { return }
         leaveQuarantine(destination)
-        write(slot, .token, tokenKey(destination), nil)
+        write(name, .token, tokenKey(destination), nil)
     }
 
     // MARK: Trials
@@ -105,7 +104,7 @@ extension OwnerCore {
     private static let servedTries = 6
 
     /// Notes when a token in quarantine is to be tried again.
-    private mutating func wait(for destination: Destination, _ doubt: TokenDoubt, now: Moment) {
+    private func wait(for destination: Destination, _ doubt: TokenDoubt) {
         let (boot, age) = (now.bootMilliseconds, now.age(ofStored: doubt.sinceMilliseconds))
         let pause = TokenTrials.pauses.lowerBound
         if doubt.fault == .dead {
@@ -122,20 +121,20 @@ extension OwnerCore {
     }
 
     /// The settings of these apps have changed, so APNs may take the tokens now that it called foreign.
-    mutating func retryQuarantined(of apps: Set<UInt16>, now: Moment) {
+    func retryQuarantined(of apps: Set<UInt16>) {
         guard !apps.isEmpty else { return }
-        for (_, destinations) in quarantinedBySlot.sorted(by: { $0.key < $1.key }) {
+        for (_, destinations) in quarantinedByName.sorted(by: { $0.key < $1.key }) {
             for destination in destinations where apps.contains(destination.app) {
                 guard let doubt = quarantined[destination]?.doubt, doubt.fault != .dead else { continue }
-                if doubt.appChecksum != appChecksum(destination) { wait(for: destination, doubt, now: now) }
+                if doubt.appChecksum != appChecksum(destination) { wait(for: destination, doubt) }
             }
         }
     }
 
-    /// A row says that the token is in quarantine. A former program did not note under which settings it was refused:
-    /// then it is tried as if they had changed.
-    mutating func restoreQuarantined(
-        _ destination: Destination, _ slot: Int, _ row: TokenRow, _ known: TokenDoubt?, now: Moment
+    /// A row says that the token is in quarantine. If the row about its refusal is lost, the token is tried as if the
+    /// app's settings had changed.
+    func restoreQuarantined(
+        _ destination: Destination, _ name: Name, _ row: TokenRow, _ known: TokenDoubt?
     ) {
         let doubt =
             known
@@ -144,59 +143,55 @@ extension OwnerCore {
                 sinceMilliseconds: row.registeredAtMilliseconds)
         var row = row
         row.fault = doubt.fault
-        holdInQuarantine(destination, slot, row, doubt)
-        wait(for: destination, doubt, now: now)
+        holdInQuarantine(destination, name, row, doubt)
+        wait(for: destination, doubt)
     }
 
     /// Tries refused tokens whose turn it is, and forgets dead ones.
-    mutating func tryTokens(now: Moment, into effects: inout [CoreEffect]) {
+    func tryTokens() {
         guard !trials.isEmpty, maySend, !storeIsFailing else { return }
         for app in trials.keys.sorted() where trials[app]!.isDue(now: now.bootMilliseconds) {
             if trials[app]!.judgeDeaths(now: now.bootMilliseconds) {
                 startTrials[app]?.forgetDoubts()
                 effects.append(.notice(.tokensDied(app: app)))
             }
-            for destination in trials[app]!.takeDoubted() { doubt(ofDevice: destination, now: now, into: &effects) }
+            for destination in trials[app]!.takeDoubted() { doubt(ofDevice: destination) }
             for destination in trials[app]!.takeDead(now: now.bootMilliseconds) {
                 if quarantined[destination]?.doubt.fault == .dead { removeQuarantined(destination) }
-                removeIfStillDead(deviceToken: destination, now: now, into: &effects)
+                removeIfStillDead(deviceToken: destination)
             }
             var due = trials[app]!
             let chosen = due.takeDue(now: now.bootMilliseconds) { quarantined[$0] != nil }
             trials[app] = due
-            for destination in chosen { putOnTrial(destination, now: now) }
+            for destination in chosen { putOnTrial(destination) }
         }
     }
 
     /// A token on trial is in use like any other: it gets the newest state, and the answer says whether it stays.
-    private mutating func putOnTrial(_ destination: Destination, now: Moment) {
-        guard let held = quarantined[destination], slots[held.slot].isUsed else { return }
+    private func putOnTrial(_ destination: Destination) {
+        guard let held = quarantined[destination], held.name.isUsed else { return }
         // No phone shows that instance any more.
-        if let record = slots[held.slot].record, record.instance > held.row.instance {
-            return removeQuarantined(destination)
-        }
+        if held.name.newest != nil, held.name.instance > held.row.instance { return removeQuarantined(destination) }
         leaveQuarantine(destination)
         var row = held.row
         row.fault = nil
-        addToken(destination, held.slot, row)
+        let token = addToken(destination, held.name, row)
+        token.setServed(held.doubt.wasServed)
         tokens[destination]!.doubt = held.doubt
-        tokens[destination]!.wasServed = held.doubt.wasServed
-        write(held.slot, .token, tokenKey(destination), row.bytes)
-        sendState(to: destination, held.slot, now: now)
+        write(held.name, .token, tokenKey(destination), row.bytes)
+        welcome(token)
     }
 
-    /// Records that APNs accepted a push for any kind of token of the app.
-    mutating func noteServed(app: UInt16, now: Moment) {
-        guard !trials.isEmpty else { return }
-        trials[app]?.noteServed(now: now.bootMilliseconds)
-        startTrials[app]?.noteServed(now: now.bootMilliseconds)
-    }
-
-    /// Records that APNs accepted a push for an update token.
-    mutating func noteServed(_ destination: Destination, now: Moment, into effects: inout [CoreEffect]) {
-        noteServed(app: destination.app, now: now)
+    /// Records that APNs accepted a push.
+    func noteServed(_ destination: Destination) {
+        guard destination.kind != .channel else { return }
+        if !trials.isEmpty {
+            trials[destination.app]?.noteServed(now: now.bootMilliseconds)
+            startTrials[destination.app]?.noteServed(now: now.bootMilliseconds)
+        }
+        guard destination.kind == .token else { return noteUse(of: destination) }
         guard let entry = tokens[destination], !entry.wasServed || entry.doubt != nil else { return }
-        tokens[destination]!.wasServed = true
+        entry.setServed(true)
         guard entry.doubt != nil else { return }
         tokens[destination]!.doubt = nil
         counters.tokensRevived += 1
@@ -212,15 +207,15 @@ extension OwnerCore {
 
     /// Handles an update token that APNs reports dead. If its phone may still show the activity, the token is kept for
     /// a minute: when most others die too, an APNs fault is likelier than thousands of users deleting the app.
-    mutating func handleDeadToken(_ destination: Destination, now: Moment, into effects: inout [CoreEffect]) {
+    func handleDeadToken(_ destination: Destination) {
         guard let entry = tokens[destination] else { return }
-        let record = slots[entry.slot].record
+        let record = entry.name.newest?.record
         // Keep the token even if the record is an end: a phone that misses the end shows the activity for hours.
         guard record?.instance == entry.instance,
             now.age(ofStored: entry.followsSinceMilliseconds) < Self.activityMilliseconds,
-            let doubt = takeOut(destination, .dead, now: now, into: &effects)
-        else { return removeToken(destination, into: &effects) }
-        guard doubt.tries == 0 else { return wait(for: destination, doubt, now: now) }
+            let doubt = takeOut(destination, .dead)
+        else { return removeToken(destination) }
+        guard doubt.tries == 0 else { return wait(for: destination, doubt) }
         trials[destination.app, default: TokenTrials()].died(destination, now: now.bootMilliseconds)
     }
 

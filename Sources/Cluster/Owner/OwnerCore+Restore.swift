@@ -18,7 +18,7 @@ struct StagedRows: Sendable {
 /// Rebuilds the owner's state from a shard's rows after a restart or take-over.
 extension OwnerCore {
     /// Loads one row of a shard's table. Returns a fault if the row is unusable; only that row is skipped.
-    mutating func restore(
+    func restore(
         _ shard: UInt16, _ kind: UInt8, _ key: [UInt8], _ value: [UInt8], _ staged: inout StagedRows
     ) -> Fault? {
         guard let kind = StoredKind(rawValue: kind) else { return Fault(.rowUnknown, "kind \(kind)") }
@@ -54,9 +54,9 @@ extension OwnerCore {
             staged.startTimes.append((name, times))
         case .deviceToken:
             guard shard == Shard.registry else { return unreadable(kind, value) }
-            if settings.mutant == .registryForgotten { return nil }
+            if mutant == .registryForgotten { return nil }
             return observe(key, value)
-        case .channel, .cluster, .node, .charter, .consensus, .logEntry, .logSnapshot, .shardState:
+        case .channel, .node, .charter, .consensus, .logEntry, .logSnapshot, .shardState:
             return Fault(.rowUnknown, "kind \(kind)")
         }
         return nil
@@ -68,248 +68,181 @@ extension OwnerCore {
         return Fault(isNewer ? .rowTooNew : .rowUnreadable, "kind \(kind)")
     }
 
-    private func key(ofName bytes: [UInt8]) -> (key: Key, app: UInt16)? {
-        guard let key = Key(bytes: bytes + [0, 0, 0, 1, 0, 0]), let app = appIndex[key.app] else { return nil }
+    private func key(stored bytes: [UInt8]) -> (key: Key, app: UInt16)? {
+        guard let key = Key(bytes: bytes + Key.firstInstance), let app = appIndex[key.app] else { return nil }
         return (key, app)
     }
 
-    /// The slot of a name of this shard.
-    func slot(ofName name: [UInt8], in shard: UInt16) -> Int? {
-        guard let slot = key(ofName: name).flatMap({ index[$0.key] }), slots[slot].shard == shard else { return nil }
-        return slot
+    /// The name of this shard that a row's key stands for.
+    func name(stored rowKey: [UInt8], in shard: UInt16) -> Name? {
+        key(stored: rowKey).flatMap { index[$0.key] }.flatMap { $0.shard == shard ? $0 : nil }
     }
 
-    /// Finds or allocates the slot of a stored name. `keysMax` does not apply, since the name was already acknowledged.
-    private mutating func slot(for name: [UInt8], in shard: UInt16) -> Int? {
-        guard let (key, app) = key(ofName: name) else { return nil }
-        if let known = index[key] { return slots[known].shard == shard ? known : nil }
-        return self.shard(of: key) == shard ? makeSlot(key, app: app, shard) : nil
+    /// Finds or makes a stored name. `keysMax` does not apply, since the name was already acknowledged.
+    private func name(for rowKey: [UInt8], in shard: UInt16) -> Name? {
+        guard let (key, app) = key(stored: rowKey) else { return nil }
+        if let known = index[key] { return known.shard == shard ? known : nil }
+        return self.shard(of: key) == shard ? makeName(key, app: app, shard) : nil
     }
 
-    private mutating func restoreRecord(_ shard: UInt16, _ name: [UInt8], _ value: [UInt8]) -> Fault? {
-        guard let (record, recent) = RecordCodec.decode(value), let slot = slot(for: name, in: shard)
+    private func restoreRecord(_ shard: UInt16, _ rowKey: [UInt8], _ value: [UInt8]) -> Fault? {
+        guard let (record, recent) = RecordCodec.decode(value), let name = name(for: rowKey, in: shard)
         else { return unreadable(.record, value) }
-        slots[slot].restore(record, recent: recent)
-        noteCreator(slot, record.producer)
+        name.restore(record, recent: recent)
+        noteCreator(name, record.producer)
         return nil
     }
 
     /// Joins what the staged rows say with the records, and decides what is sent again and how. Names of apps
     /// before `firstApp` are left alone, because they are served already.
-    mutating func resume(
-        _ rows: StagedRows, _ adoptions: [Adoption], _ summary: inout RecoverySummary, firstApp: Int = 0,
-        now: Moment, into effects: inout [CoreEffect]
+    func resume(
+        _ rows: StagedRows, _ adoptions: [Adoption], _ summary: inout RecoverySummary, firstApp: Int = 0
     ) {
         apply(rows)
-        noteFutureStamps(adoptions, now: now)
-        restoreTokens(rows, &summary, now: now, into: &effects)
-        for (shard, destination) in rows.behind where tokens[destination].map({ slots[$0.slot].shard }) == shard {
-            tokens[destination]!.isBehind = true
-            tokens[destination]!.wasServed = false
+        noteFutureStamps(adoptions)
+        restoreTokens(rows, &summary)
+        for (shard, destination) in rows.behind {
+            guard let token = tokens[destination], token.name.shard == shard else { continue }
+            token.name.followers.setBehind(token.follower, true)
+            token.setServed(false)
         }
-        if adoptions.contains(where: { $0.shard == Shard.registry }) { noteUnusedDeviceTokens(now: now) }
+        if adoptions.contains(where: { $0.shard == Shard.registry }) { noteUnusedDeviceTokens() }
         for adoption in adoptions where owns(adoption.shard) {
-            for slot in shards[Int(adoption.shard)].slots where Int(slots[Int(slot)].account.app) >= firstApp {
-                let accepted = slots[Int(slot)].record?.acceptedAtMilliseconds ?? .max
-                if adoption.isPartial || accepted < retiresBefore {
-                    retire(Int(slot), &summary, now: now)
-                } else {
-                    resume(Int(slot), adoption.isReassertion, &summary, now: now)
-                }
-                resumeMiss(Int(slot))
-                watchAge(Int(slot), now: now)
+            for name in shards[Int(adoption.shard)].names where Int(name.account.app) >= firstApp {
+                resume(name, adoption, &summary)
+                resumeMiss(name)
+                watchAge(name)
                 // The time of the previous instance's end is unknown, and producers resend unanswered events.
-                slots[Int(slot)].formerRepeatsUntil = now.bootMilliseconds + KeySlot.repetitionMilliseconds
+                name.formerRepeatsUntil = now.bootMilliseconds + Name.repetitionMilliseconds
             }
         }
-        summary.tokensBehind = resumeTokens(rows.behind, now: now)
         let isWhole = summary.rowsUnreadable == 0 && !adoptions.contains(where: \.isPartial)
-        summary.starts = resumeStarts(rows, isWhole: isWhole, into: &effects)
+        summary.starts = resumeStarts(rows, isWhole: isWhole)
     }
 
-    private mutating func apply(_ rows: StagedRows) {
-        for (shard, name, outcomes) in rows.settlements {
-            guard let slot = slot(ofName: name, in: shard) else { continue }
-            for (sequence, outcome) in outcomes { slots[slot].recent.settle(sequence, outcome) }
+    private func apply(_ rows: StagedRows) {
+        for (shard, rowKey, outcomes) in rows.settlements {
+            guard let name = name(stored: rowKey, in: shard) else { continue }
+            for (sequence, outcome) in outcomes { name.recent.settle(sequence, outcome) }
         }
-        for (shard, name, born) in rows.intents {
-            guard let slot = slot(ofName: name, in: shard) else { continue }
-            slots[slot].intended = born
+        for (shard, rowKey, born) in rows.intents {
+            guard let name = name(stored: rowKey, in: shard) else { continue }
+            name.intended = born
         }
-        for (shard, name, record) in rows.importants {
-            guard let slot = slot(ofName: name, in: shard) else { continue }
-            importants[slot] = slots[slot].restoreImportant(record)
+        for (shard, rowKey, record) in rows.importants {
+            guard let name = name(stored: rowKey, in: shard) else { continue }
+            name.restoreBeside(record)
         }
     }
 
-    private mutating func restoreTokens(
-        _ rows: StagedRows, _ summary: inout RecoverySummary, now: Moment, into effects: inout [CoreEffect]
+    private func restoreTokens(
+        _ rows: StagedRows, _ summary: inout RecoverySummary
     ) {
         for (shard, destination, row) in rows.tokens {
-            guard let slot = slot(for: row.activity, in: shard) else { continue }
-            slots[slot].noteToken(of: row.instance)
-            slots[slot].lifetime.noteUse(stored: row.registeredAtMilliseconds)
-            guard isNewest(destination, slot, row, into: &effects) else { continue }
+            guard let name = name(for: row.activity, in: shard) else { continue }
+            name.noteToken(of: row.instance)
+            name.lifetime.noteUse(stored: row.registeredAtMilliseconds)
+            guard isNewest(destination, name, row) else { continue }
             guard row.fault == nil else {
-                restoreQuarantined(destination, slot, row, rows.doubts[destination], now: now)
+                restoreQuarantined(destination, name, row, rows.doubts[destination])
                 summary.tokensQuarantined += 1
                 continue
             }
-            addToken(destination, slot, row)
             // Assume that the token was served. A `behind` row resets this later.
-            tokens[destination]!.wasServed = true
+            addToken(destination, name, row).setServed(true)
             summary.tokens += 1
         }
     }
 
     /// A token follows one activity, but may have rows in two shards. Removes the older registration, and returns
     /// whether `row` is the one to keep.
-    private mutating func isNewest(
-        _ destination: Destination, _ slot: Int, _ row: TokenRow, into effects: inout [CoreEffect]
+    private func isNewest(
+        _ destination: Destination, _ name: Name, _ row: TokenRow
     ) -> Bool {
         let known = tokens[destination]?.registeredAtMilliseconds
         let faulty = quarantined[destination]?.row.registeredAtMilliseconds
         guard let other = known ?? faulty else { return true }
         guard other < row.registeredAtMilliseconds else {
-            write(slot, .token, tokenKey(destination), nil)
-            write(slot, .behind, tokenKey(destination), nil)
+            write(name, .token, tokenKey(destination), nil)
+            write(name, .behind, tokenKey(destination), nil)
             return false
         }
-        removeToken(destination, into: &effects)
+        removeToken(destination)
         removeQuarantined(destination)
         return true
     }
 
-    /// Schedules unsettled records to be sent again. Every loaded record that is due counts as handed, because it may
-    /// already have been sent.
-    private mutating func resume(
-        _ slot: Int, _ isReassertion: Bool, _ summary: inout RecoverySummary, now: Moment
-    ) {
-        guard let record = slots[slot].record else { return }
+    /// Decides what a loaded name's followers lack. The usual rules do the rest.
+    private func resume(_ name: Name, _ adoption: Adoption, _ summary: inout RecoverySummary) {
+        guard let newest = name.newest else { return }
         summary.records += 1
-        guard settings.mutant != .noReassertion else { return }
-        if isStillToCome(slot, now: now), let before = importants[slot]?.record, before.event == .update {
-            resumeStanding(slot, isReassertion)
-        } else {
-            resumeImportant(slot, record, &summary)
+        if adoption.isPartial || newest.record.acceptedAtMilliseconds < retiresBefore { retire(name) }
+        if mutant == .noReassertion { giveUpLoaded(name) }
+        if mutant != .timesForgotten, name.isStillToCome(now: now) {
+            newest.dueAtMilliseconds = newest.record.notBeforeMilliseconds ?? .min
+            name.beside?.stands = name.beside?.record.event == .update
         }
-        resumeNewest(slot, record, isReassertion, &summary, now: now)
-        if slots[slot].settleUntracked() { touchSettlement(slot) }
-        requestRelease(slot, now: now)
+        if newest.isStart, name.hasIntent(for: newest), name.recent.isPending(newest.sequence),
+            mutant != .startSentAgain
+        {
+            summary.startsUnknown += 1
+            giveUpLoaded(name, keepsBeside: true)
+        }
+        if !name.needsLoadedBeside { clearLoadedBeside(name) }
+        if let beside = name.beside, beside.record.instance != name.instance {
+            name.tickets.renew(makeTicket(slot: Tickets.slot(of: name.tickets.first)))
+            newest.ticket = name.tickets.current
+        }
+        if name.resumeEvents() { touchSettlement(name) }
+        let sendsAgain = adoption.isReassertion && mutant != .noReassertion && mayBeOvertaken(name)
+        summary.tokensBehind += name.resumeFollowers(sendsAgain: sendsAgain, now: now)
+        if mutant == .reassertionRings { for follower in name.followers.all { follower.sent = 0 } }
+        summary.count(name, isSentAgain: sendsAgain, now: now)
+        if !newest.isSettled {
+            noteUnsent(name, since: now.bootMilliseconds(ofStored: newest.record.acceptedAtMilliseconds))
+        }
+        requestTurn(name)
+    }
+
+    /// Whether the former owner may have sent an older state after the settled one, unaware that it had lost the shard.
+    /// Sending the state again corrects what devices show and APNs stores.
+    private func mayBeOvertaken(_ name: Name) -> Bool {
+        guard let current = name.standing ?? name.newest, current.isSettled, !current.isStart,
+            !current.isExpired(now: now)
+        else { return false }
+        let sentAt = max(current.record.acceptedAtMilliseconds, current.record.stampSeconds * 1000)
+        return current.stands || sentAt + settings.reassertMilliseconds >= now.wallMilliseconds
     }
 
     /// Expires a record because devices may show a newer state that the cluster has lost. With a fresh stamp the record
     /// would overwrite that state. The expiry also applies to new tokens and later owners; the next event is sent as
     /// usual.
-    private mutating func retire(_ slot: Int, _ summary: inout RecoverySummary, now: Moment) {
-        guard slots[slot].hasRecord else { return }
-        summary.records += 1
-        slots[slot].assumeHanded()
-        slots[slot].expireNewest()
-        touchRecord(slot)
-        clearImportant(slot)
-        if slots[slot].settleUntracked() { touchSettlement(slot) }
+    private func retire(_ name: Name) {
+        name.newest?.expire()
+        touchRecord(name)
+        giveUpLoaded(name)
     }
 
-    /// Resends the record beside the newest only if neither can have been sent: an older state must not follow a newer
-    /// one, and is useless without its alert. An earlier instance's end has its own tokens, so it is always safe to
-    /// resend.
-    private mutating func resumeImportant(_ slot: Int, _ newest: Record, _ summary: inout RecoverySummary) {
-        guard var place = importants[slot] else { return }
-        let sequence = place.record.version.sequence
-        let isFormerEnd = slots[slot].isFormerEnd(place.record)
-        let mayHaveLeft = slots[slot].hasIntent(for: place.record)
-        // Settling deletes the row, so a record that is no longer among the 16 recent events counts as unsettled.
-        let isSettled = slots[slot].recent.outcome(ofSequence: sequence)?.isFinal ?? false
-        let isOwed = isFormerEnd && hasTokensBehind(slot, place.record.instance)
-        guard isOwed || !isSettled, isFormerEnd || sequence < newest.version.sequence && !mayHaveLeft
-        else {
-            return clearImportant(slot)
-        }
-        summary.importants += 1
-        if place.record.instance != newest.instance { place.ticket = ticketBefore(slot) }
-        if mayHaveLeft, settings.mutant != .reassertionRings { place.record.quiet = true }
-        importants[slot] = place
-        guard !isSettled else { return }
-        slots[slot].trackAgain(place.record)
-        catchUps[slot, default: CatchUp()].important.isForAll = true
+    /// Leaves it unknown what became of the newest event, if it has no outcome, instead of sending it again.
+    private func giveUpLoaded(_ name: Name, keepsBeside: Bool = false) {
+        if !keepsBeside { clearLoadedBeside(name) }
+        guard let sequence = name.newest?.sequence, name.recent.isPending(sequence) else { return }
+        name.recent.settle(sequence, .unknown)
+        touchSettlement(name)
     }
 
-    /// A ticket below the slot's own, for the end of an earlier instance.
-    private mutating func ticketBefore(_ slot: Int) -> UInt64 {
-        let before = slots[slot].tickets.current
-        slots[slot].tickets.renew(makeTicket(slot: slot))
-        return before
+    private func clearLoadedBeside(_ name: Name) {
+        if name.beside.take() != nil { writeNamed(name, .important, nil) }
     }
+}
 
-    private mutating func resumeNewest(
-        _ slot: Int, _ record: Record, _ isReassertion: Bool, _ summary: inout RecoverySummary, now: Moment
-    ) {
-        guard !isStillToCome(slot, now: now) else {
-            slots[slot].isHanded = false
-            slots[slot].trackAgain(record)
-            return noteUnsent(slot, since: now.bootMilliseconds(ofStored: record.acceptedAtMilliseconds))
-        }
-        slots[slot].assumeHanded()
-        guard slots[slot].recent.isPending(record.version.sequence) else {
-            if isReassertion { reassert(slot, record, &summary, now: now) }
-            return
-        }
-        summary.unsettled += 1
-        let mayHaveRung = slots[slot].hasIntent(for: record)
-        if record.event == .start, mayHaveRung, settings.mutant != .startSentAgain {
-            summary.startsUnknown += 1
-            slots[slot].recent.settle(record.version.sequence, .unknown)
-            return touchSettlement(slot)
-        }
-        if record.layout.hasAlert, mayHaveRung, !record.quiet, record.event != .start,
-            settings.mutant != .reassertionRings
-        {
-            summary.quieted += 1
-            slots[slot].record!.quiet = true
-        }
-        slots[slot].trackAgain(record)
-        catchUps[slot, default: CatchUp()].newest.isForAll = true
-        noteUnsent(slot, since: now.bootMilliseconds(ofStored: record.acceptedAtMilliseconds))
-    }
-
-    /// Resends a settled record, because the former owner may have sent an older one after it, unaware that it had lost
-    /// the shard. This corrects what devices show and APNs stores. The alert has rung already and is left out.
-    private mutating func reassert(
-        _ slot: Int, _ record: Record, _ summary: inout RecoverySummary, now: Moment
-    ) {
-        let sentAt = max(record.acceptedAtMilliseconds, record.stampSeconds * 1000)
-        guard record.event != .start, sentAt + settings.reassertMilliseconds >= now.wallMilliseconds,
-            !record.isExpired(atMilliseconds: now.wallMilliseconds)
-        else { return }
-        summary.reasserted += 1
-        if settings.mutant != .reassertionRings { slots[slot].record!.quiet = true }
-        catchUps[slot, default: CatchUp()].newest.isForAll = true
-    }
-
-    /// Queues the current state for tokens that have not had it since they registered, unless it goes to all tokens
-    /// anyway. Tokens of an earlier instance get that instance's end.
-    private mutating func resumeTokens(_ behind: [(shard: UInt16, destination: Destination)], now: Moment) -> Int {
-        var count = 0
-        for (shard, destination) in behind {
-            guard let token = tokens[destination], slots[token.slot].shard == shard else { continue }
-            if let record = slots[token.slot].record, record.instance == token.instance, record.event != .start {
-                if !slots[token.slot].isHanded {
-                    offerStanding(to: destination, token.slot, now: now)
-                } else if catchUps[token.slot]?.newest.isForAll != true {
-                    catchUps[token.slot, default: CatchUp()].newest.add(.stateOnly(destination))
-                }
-            } else if let end = importants[token.slot]?.record, end.instance == token.instance,
-                slots[token.slot].isFormerEnd(end)
-            {
-                offerEndAgain(to: destination, token.slot, stale: nil)
-            } else {
-                tokens[destination]!.isBehind = false
-                continue
-            }
-            count += 1
-            requestRelease(token.slot, now: now)
-        }
-        return count
+extension RecoverySummary {
+    fileprivate mutating func count(_ name: Name, isSentAgain: Bool, now: Moment) {
+        if name.beside?.stands == false { importants += 1 }
+        guard let newest = name.newest, newest.isDue(now: now) else { return }
+        if isSentAgain { reasserted += 1 }
+        guard !newest.isSettled else { return }
+        unsettled += 1
+        if newest.record.layout.hasAlert, name.hasIntent(for: newest) { quieted += 1 }
     }
 }

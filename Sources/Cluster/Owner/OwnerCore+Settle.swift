@@ -4,269 +4,165 @@ import Wire
 
 /// Settle: what lanes report becomes the outcome of events.
 extension OwnerCore {
-    mutating func settle(_ report: LaneReport, now: Moment, into effects: inout [CoreEffect]) {
+    func settle(_ report: LaneReport) {
         counters.reports += 1
-        let slot = Int(report.ticket & 0xffff_ffff)
-        guard slot < slots.count, slots[slot].isUsed, slots[slot].tickets.covers(report.ticket) else {
-            counters.reportsUnmatched += 1
-            return
-        }
-        watchStragglers(report, slot, now: now)
+        guard let name = name(ticket: report.ticket) else { return counters.reportsUnmatched += 1 }
+        watchStragglers(report, name)
         var report = report
         // The destination still lacks the record. Reporting it as stale resends it as a new version.
-        if disputeDeath(report, slot) { report.outcome = .stale }
-        if report.outcome == .accepted, report.destination.kind == .token {
-            noteServed(report.destination, now: now, into: &effects)
+        if disputeDeath(report, name) { report.outcome = .stale }
+        if report.outcome == .accepted { noteServed(report.destination) }
+        guard report.destination.kind != .ordinaryToken else {
+            noteDeath(report, name)
+            return fallbacks.settle(report)
         }
-        // Find out whether the report counts for the event before `noteDeath` removes a dead token.
-        let isCatchUp = settleCatchUp(report, slot, now: now, into: &effects)
-        noteDeath(report, slot, now: now, into: &effects)
-        if report.outcome == .accepted, report.destination.kind != .token, report.destination.kind != .channel {
-            noteServed(app: report.destination.app, now: now)
-            noteUse(of: report.destination, now: now, into: &effects)
-        }
-        if report.destination.kind == .ordinaryToken { return fallbacks.settle(report) }
-        if report.outcome == .accepted { clearMiss(slot, upTo: report.sequence) }
-        if isCatchUp, case .failed(_, let reason) = report.outcome {
-            noteOutcome(slot, report.sequence, .failed(reason: reason))
-        }
-        if isCatchUp { return }
-        if report.destination.kind == .startToken { noteStart(report, slot, now: now, into: &effects) }
-        guard let active = slots[slot].active.index(of: report.sequence) else {
-            return settleUntracked(report, slot, now: now, into: &effects)
-        }
-        switch report.outcome {
-        case .stale, .overloaded:
-            sendAgain(report, slot, active, now: now, into: &effects)
-        case .deferred(let reason):
-            noteDeferred(slot, active, reason, into: &effects)
-        default:
-            count(report, slot, active, into: &effects)
-            concludeIfAnswered(slot, active, into: &effects)
-        }
-    }
-
-    private mutating func count(
-        _ report: LaneReport, _ slot: Int, _ active: Int, into effects: inout [CoreEffect]
-    ) {
-        if case .failed(let status, let reason) = report.outcome, slots[slot].active[active].refusal.isEmpty {
-            effects.append(.notice(.refused(app: report.destination.app, status: status, reason: reason)))
-        }
-        slots[slot].active[active].count(report.outcome)
-        switch report.outcome {
-        case .accepted, .unknown, .failed, .expired: caughtUp(report, slot)
-        case .superseded, .gone, .stale, .overloaded, .deferred: break
-        }
-    }
-
-    /// The event goes again to this destination, with a fresh stamp if need be, unless a newer one is on its way
-    /// there.
-    private mutating func sendAgain(
-        _ report: LaneReport, _ slot: Int, _ active: Int, now: Moment, into effects: inout [CoreEffect]
-    ) {
-        let sequence = slots[slot].active[active].sequence
-        let stale = report.outcome == .stale ? report.sequence : nil
-        if slots[slot].record?.version.sequence == sequence {
-            let target = target(report, slot, handedAt: slots[slot].handedAtMilliseconds)
-            catchUps[slot, default: CatchUp()].newest.add(target, stale: stale)
-        } else if let place = importants[slot], place.record.version.sequence == sequence {
-            let target = target(report, slot, handedAt: place.handedAtMilliseconds)
-            catchUps[slot, default: CatchUp()].important.add(target, stale: stale)
+        let follower = follower(of: report, name)
+        let sending = name.take(report, from: follower, now: now)
+        if let follower { noteAnswer(report, of: follower, name) }
+        noteDeath(report, name)
+        if let follower, let sending, sending.isStart { noteStart(report, on: follower, sending, name) }
+        if let sending, !sending.isSettled {
+            advance(sending, by: report, name)
         } else {
-            slots[slot].active[active].skip(1, as: .superseded)
-            return concludeIfAnswered(slot, active, into: &effects)
+            counters.reportsUnmatched += 1
         }
-        requestRelease(slot, now: now)
+        review(name)
     }
 
-    /// A resend rings only if the alert certainly did not arrive and the token already followed when the record was
-    /// handed.
-    private func target(_ report: LaneReport, _ slot: Int, handedAt: Int64) -> CatchUp.Target {
-        let registeredAt = tokens[report.destination]?.followsSinceMilliseconds ?? .min
-        return CatchUp.Target(
-            destination: report.destination, isQuiet: report.mayHaveArrived || registeredAt > handedAt,
-            isCounted: true)
+    /// The follower that an offer was made to; nil if it has left since, even if its destination has come back.
+    private func follower(of report: LaneReport, _ name: Name) -> Follower? {
+        let follower: Follower? =
+            switch report.destination.kind {
+            case .channel: name.followers.channel(report.destination)
+            case .token: tokens[report.destination].flatMap { $0.name === name ? $0.follower : nil }
+            case .startToken, .ordinaryToken:
+                name.sending(born: report.offer.event)?.devices.first { $0.destination == report.destination }
+            }
+        return follower.flatMap { $0.since < report.offer.number ? $0 : nil }
     }
 
-    private mutating func noteDeferred(
-        _ slot: Int, _ active: Int, _ reason: String, into effects: inout [CoreEffect]
-    ) {
-        let isKnown = slots[slot].active[active].isDeferred
-        slots[slot].active[active].deferral = reason
+    /// What a report means for its event, whose tally has counted it already.
+    private func advance(_ sending: Sending, by report: LaneReport, _ name: Name) {
+        switch report.outcome {
+        case .deferred(let reason) where report.offer.counts: noteDeferred(sending, reason, name)
+        case .failed(let status, let reason) where report.offer.counts && sending.tally.failed == 1:
+            effects.append(.notice(.refused(app: report.destination.app, status: status, reason: reason)))
+        // An event that found no follower is settled by the first one that takes it.
+        case .accepted where sending.isUnoffered && sending.isReleased:
+            (sending.tally.offered, sending.tally.accepted) = (1, 1)
+        default: break
+        }
+        if sending.isAnswered { conclude(sending, of: name, sending.outcome, afterWrites: false) }
+    }
+
+    private func noteDeferred(_ sending: Sending, _ reason: String, _ name: Name) {
+        let isKnown = sending.isDeferred
+        sending.deferral = reason
         // Only the first is noted: thousands of tokens would push all other events out of the trace.
-        if settings.traces, !isKnown {
-            effects.append(.stage(eventID: slots[slot].active[active].eventID, .retried(reason: reason)))
+        guard !isKnown else { return }
+        if settings.traces { effects.append(.stage(eventID: sending.record.eventID, .retried(reason: reason))) }
+        if sending.wantsReceipts { effects.append(.receipt(name.receipt(for: sending, .deferred))) }
+    }
+
+    /// What an answer means for the follower's row and for the name's status, whether or not it counts for a receipt.
+    private func noteAnswer(_ report: LaneReport, of follower: Follower, _ name: Name) {
+        let isNewest = report.offer.event == name.newest?.born
+        switch report.outcome {
+        case .accepted: clearMiss(name, upTo: report.sequence)
+        case .failed(_, let reason) where !report.offer.counts:
+            noteOutcome(name, report.sequence, .failed(reason: reason))
+        // The answer was lost, so the report on the newer record decides.
+        case .unknown where !isNewest && follower.instance == name.instance: return
+        case .failed, .unknown, .expired: break
+        case .gone, .superseded, .stale, .overloaded, .deferred: return
         }
-        guard !isKnown, slots[slot].active[active].wantsReceipts else { return }
-        effects.append(.receipt(slots[slot].receipt(for: slots[slot].active[active], .deferred)))
+        // The event was settled while APNs did not know the channel, and has only now reached the devices.
+        if name.isChannel, isNewest, name.newest?.isSettled == true { name.unsentSinceMilliseconds = nil }
+        guard follower.isBehind else { return }
+        name.followers.setBehind(follower, false)
+        write(name, .behind, tokenKey(follower.destination), nil)
     }
 
     // MARK: Outcomes
 
-    mutating func concludeIfAnswered(_ slot: Int, _ active: Int, into effects: inout [CoreEffect]) {
-        guard slots[slot].active[active].isAnswered else { return }
-        conclude(slot, active, slots[slot].active[active].outcome, afterWrites: false, into: &effects)
+    /// Draws the consequences of whatever has changed in a name: settles events, frees the place beside the newest,
+    /// and asks for the next turn.
+    func review(_ name: Name) {
+        guard name.isUsed else { return }
+        settleWhatIsOver(name)
+        requestTurn(name)
     }
 
-    /// Counts destinations that will not be sent a version after all, and settles its event if they were the last.
-    mutating func skip(
-        _ count: Int, as reason: ActiveEvent.SkipReason, _ slot: Int, sequence: UInt64?,
-        into effects: inout [CoreEffect]
-    ) {
-        guard count > 0, let sequence, let active = slots[slot].active.index(of: sequence) else { return }
-        slots[slot].active[active].skip(count, as: reason)
-        concludeIfAnswered(slot, active, into: &effects)
-    }
-
-    /// Settles a record's event, unless it is settled already.
-    mutating func conclude(
-        _ slot: Int, eventOf record: Record, _ outcome: EventOutcome, afterWrites: Bool,
-        into effects: inout [CoreEffect]
-    ) {
-        guard let active = slots[slot].active.index(of: record.version.sequence) else { return }
-        conclude(slot, active, outcome, afterWrites: afterWrites, into: &effects)
-    }
-
-    /// Settles the event. `afterWrites` holds the receipt back until the shard's pending writes are committed.
-    mutating func conclude(
-        _ slot: Int, _ active: Int, _ outcome: EventOutcome, afterWrites: Bool, into effects: inout [CoreEffect]
-    ) {
-        let event = slots[slot].settle(at: active, outcome)
-        noteOutcome(slot, event.sequence, outcome, isRefusal: event.tally.failed > 0)
-        if outcome == .apnsAccepted { notePartialMiss(slot, event) }
-        touchSettlement(slot)
-        if event.wantsReceipts {
-            let receipt = CoreEffect.receipt(slots[slot].receipt(for: event, outcome))
-            if afterWrites {
-                self.afterWrites(slots[slot].shard, receipt, into: &effects)
-            } else {
-                effects.append(receipt)
+    func settleWhatIsOver(_ name: Name) {
+        if !name.unsettled.isEmpty {
+            if let beside = name.beside, !beside.isReleased, beside.isExpired(now: now) {
+                dropBeside(name, as: .expired)
             }
+            if let beside = name.beside { settleIfOver(beside, of: name) }
+            if let newest = name.newest { settleIfOver(newest, of: name) }
         }
-        if settings.traces { effects.append(.stage(eventID: event.eventID, .settled(outcome))) }
-        if !importants.isEmpty, let held = importants[slot]?.record, held.version.sequence == event.sequence,
-            !isAwaited(held, slot), standing(slot) == nil
-        {
-            clearImportant(slot)
+        if let beside = name.beside, !beside.stands, !name.isAwaited(beside) { dropBeside(name) }
+    }
+
+    private func settleIfOver(_ sending: Sending, of name: Name) {
+        if sending.isAnswered { conclude(sending, of: name, sending.outcome, afterWrites: false) }
+        if sending.isExpired(now: now) { giveUp(sending, of: name, as: .expired) }
+    }
+
+    /// Offers an event to nobody any more. It is settled once the lanes have reported on the offers that they have.
+    func giveUp(_ sending: Sending, of name: Name, as outcome: EventOutcome) {
+        guard !sending.isSettled else { return }
+        // Unless it has expired, the reason is in the rows of this turn, and the producer hears of it only after them.
+        guard !sending.isUnoffered else {
+            return conclude(sending, of: name, outcome, afterWrites: outcome != .expired)
         }
-        switch slots[slot].clearUnsent(after: event, outcome) {
+        if sending.isStart, sending.waitingCount > 0 { giveUpStarts(of: sending, name) }
+        sending.giveUpWaiting(as: outcome)
+        if sending.isAnswered { conclude(sending, of: name, sending.outcome, afterWrites: false) }
+    }
+
+    /// Gives up the record beside the newest, and deletes its row.
+    func dropBeside(_ name: Name, as outcome: EventOutcome = .superseded) {
+        guard let beside = name.beside else { return }
+        giveUp(beside, of: name, as: outcome)
+        name.clearBeside(now: now)
+        if beside.isStored { writeNamed(name, .important, nil) }
+    }
+
+    /// Settles an event. `afterWrites` holds the receipt back until the shard's pending writes are committed.
+    func conclude(_ sending: Sending, of name: Name, _ outcome: EventOutcome, afterWrites: Bool) {
+        name.settle(sending, outcome)
+        noteOutcome(name, sending.sequence, outcome, isRefusal: sending.tally.failed > 0)
+        if outcome == .apnsAccepted { notePartialMiss(name, sending) }
+        touchSettlement(name)
+        if sending.wantsReceipts {
+            let receipt = CoreEffect.receipt(name.receipt(for: sending, outcome))
+            if afterWrites { self.afterWrites(name.shard, receipt) } else { effects.append(receipt) }
+        }
+        if settings.traces { effects.append(.stage(eventID: sending.record.eventID, .settled(outcome))) }
+        switch name.clearUnsent(after: sending, outcome) {
         case .unchanged: break
         case .newestIsPending(let since):
-            noteUnsent(slot, since: since)
-            keepLateForStragglers(slot, after: event)
+            noteUnsent(name, since: since)
+            keepLateForStragglers(name, after: sending)
         case .cleared:
-            if !stragglers.isEmpty { stragglers[slot] = nil }
+            if !stragglers.isEmpty { stragglers[name] = nil }
         }
     }
 
-    // MARK: Tokens that catch up
-
-    /// Handles a report on the state that a token was sent on registration. Returns false for any other report.
-    private mutating func settleCatchUp(
-        _ report: LaneReport, _ slot: Int, now: Moment, into effects: inout [CoreEffect]
-    ) -> Bool {
-        guard !newcomers.isEmpty, report.destination.kind == .token else { return false }
-        let newcomer = Newcomer(destination: report.destination, slot: slot, sequence: report.sequence)
-        guard newcomers.contains(newcomer) else { return false }
-        switch report.outcome {
-        case .deferred: return true
-        case .stale, .overloaded: resendState(report.destination, slot, stale: report.outcome == .stale, now: now)
-        case .accepted, .unknown, .failed, .expired, .gone:
-            caughtUp(report, slot)
-            settleWithFirstToken(slot, report, into: &effects)
-        case .superseded: break
-        }
-        newcomers.remove(newcomer)
-        settleUnofferedEnd(slot, into: &effects)
-        return true
-    }
-
-    private mutating func resendState(_ destination: Destination, _ slot: Int, stale: Bool, now: Moment) {
-        if destination.kind == .token, let end = importants[slot]?.record, tokens[destination]?.slot == slot,
-            tokens[destination]?.instance == end.instance, slots[slot].isFormerEnd(end)
-        {
-            offerEndAgain(to: destination, slot, stale: stale ? end.version.sequence : nil)
-            return requestRelease(slot, now: now)
-        }
-        guard let record = slots[slot].record, record.event != .start else { return }
-        // A newer record that has not left yet will go to this token as well.
-        guard slots[slot].isHanded else {
-            guard tokens[destination]?.slot == slot, tokens[destination]?.instance == record.instance else { return }
-            return offerStanding(to: destination, slot, isStale: stale, now: now)
-        }
-        if destination.kind == .channel {
-            guard slots[slot].followers.hasChannel(destination) else { return }
-        } else {
-            guard tokens[destination]?.slot == slot, tokens[destination]?.instance == record.instance else { return }
-        }
-        let staleSequence = stale ? record.version.sequence : nil
-        catchUps[slot, default: CatchUp()].newest.add(.stateOnly(destination), stale: staleSequence)
-        requestRelease(slot, now: now)
-    }
-
-    /// Settles an event that was released without followers, once APNs accepts it for the first token that registers.
-    private mutating func settleWithFirstToken(_ slot: Int, _ report: LaneReport, into effects: inout [CoreEffect]) {
-        // After a restart the event may still be waiting to go to all other tokens.
-        let othersWait = catchUps[slot].map { $0.newest.isForAll || $0.important.isForAll } ?? false
-        guard report.outcome == .accepted, !othersWait,
-            let active = slots[slot].active.index(ofUnoffered: report.sequence)
-        else { return }
-        slots[slot].active[active].tally.offered = 1
-        slots[slot].active[active].tally.accepted = 1
-        conclude(slot, active, .apnsAccepted, afterWrites: false, into: &effects)
-    }
-
-    /// Handles a report on an event that is settled or no longer tracked. It still updates the destination's state.
-    private mutating func settleUntracked(
-        _ report: LaneReport, _ slot: Int, now: Moment, into effects: inout [CoreEffect]
-    ) {
-        counters.reportsUnmatched += 1
-        switch report.outcome {
-        case .accepted, .unknown:
-            caughtUp(report, slot)
-            if report.outcome == .accepted { slots[slot].clearUnsent(afterResend: report) }
-        case .failed: slots[slot].clearUnsent(afterResend: report)
-        case .stale, .overloaded:
-            // A token of an earlier instance may still be owed its end, which was resent to all while it was the
-            // newest.
-            let owesEnd =
-                tokens[report.destination].map { $0.isBehind && $0.instance != slots[slot].instance } ?? false
-            guard owesEnd || slots[slot].newestGoes(to: report.destination) else { return }
-            // For a channel, retry only a re-assertion of the newest version. For a token any version causes a retry.
-            guard report.destination.kind != .channel || slots[slot].record?.version.sequence == report.sequence else {
-                return
-            }
-            resendState(report.destination, slot, stale: owesEnd && report.outcome == .stale, now: now)
-        case .superseded, .expired, .gone, .deferred: break
-        }
-    }
-
-    /// Clears `isBehind`: the token has had a state since it registered, or will get none. If the answer was lost and
-    /// there is a newer record, that record's report decides instead.
-    private mutating func caughtUp(_ report: LaneReport, _ slot: Int) {
-        let destination = report.destination
-        guard let token = tokens[destination], token.isBehind else { return }
-        if report.outcome == .unknown, token.slot == slot, let record = slots[slot].record,
-            record.instance == token.instance, report.sequence < record.version.sequence
-        {
-            return
-        }
-        tokens[destination]!.isBehind = false
-        write(token.slot, .behind, tokenKey(destination), nil)
-        clearServedEnd(token.slot)
-    }
+    // MARK: Dead destinations
 
     /// Whether APNs reports a token dead as of a time before its registration. The answer and the registration may have
     /// crossed, so the token is tried once more. A second such answer counts for the event, but the token stays,
     /// because the app's registration is more recent.
-    private mutating func disputeDeath(_ report: LaneReport, _ slot: Int) -> Bool {
+    private func disputeDeath(_ report: LaneReport, _ name: Name) -> Bool {
         guard case .gone(_, _, let since?) = report.outcome else { return false }
         if report.destination.kind == .token {
-            guard let token = tokens[report.destination], token.slot == slot, token.registeredAtMilliseconds > since,
+            guard let token = tokens[report.destination], token.name === name, token.registeredAtMilliseconds > since,
                 token.disputedSequence == 0 || report.sequence <= token.disputedSequence
             else { return false }
             if token.disputedSequence == 0 {
-                tokens[report.destination]!.disputedSequence = slots[slot].lastSequence
+                tokens[report.destination]!.disputedSequence = name.lastSequence
             }
             return true
         }
@@ -279,13 +175,13 @@ extension OwnerCore {
 
     /// Takes a dead destination out of use, unless the token was registered after the time that APNs gives for its
     /// death.
-    private mutating func noteDeath(
-        _ report: LaneReport, _ slot: Int, now: Moment, into effects: inout [CoreEffect]
+    private func noteDeath(
+        _ report: LaneReport, _ name: Name
     ) {
         guard case .gone(let status, let reason, let since) = report.outcome else { return }
         guard report.destination.kind != .channel else {
-            guard slots[slot].followers.hasChannel(report.destination) else { return }
-            return effects.append(.channelLost(slots[slot].key))
+            guard name.followers.channel(report.destination) != nil else { return }
+            return effects.append(.channelLost(name.key))
         }
         let registeredAt =
             report.destination.kind == .token
@@ -293,15 +189,15 @@ extension OwnerCore {
             : deviceTable.token(report.destination)?.registeredAtMilliseconds
         guard let registeredAt, since.map({ registeredAt <= $0 }) ?? true else { return }
         if let fault = TokenFault(status: status, reason: reason) {
-            return quarantine(report.destination, fault, reason, now: now, into: &effects)
+            return quarantine(report.destination, fault, reason)
         }
         counters.tokensGone += 1
         if reason == "ExpiredToken" { counters.tokensExpired += 1 }
         if reason == "Unregistered" { counters.tokensUnregistered += 1 }
         if report.destination.kind == .token {
-            handleDeadToken(report.destination, now: now, into: &effects)
+            handleDeadToken(report.destination)
         } else {
-            refused(report.destination, .dead, now: now, into: &effects)
+            refused(report.destination, .dead)
         }
         effects.append(.notice(.tokenGone(app: report.destination.app, status: status, reason: reason)))
     }

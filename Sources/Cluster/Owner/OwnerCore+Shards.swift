@@ -7,10 +7,11 @@ extension OwnerCore {
     /// Starts serving these shards by loading their rows, as a restart does. May be called any number of times within a
     /// turn; a shard that is already served is relinquished first. Unusable rows are skipped, counted and reported as
     /// notices.
-    public mutating func adopt(
-        _ adoptions: [Adoption], now: Moment, into effects: inout [CoreEffect]
+    public func adopt(
+        _ adoptions: [Adoption], now: Moment
     ) -> RecoverySummary {
-        relinquish(adoptions.map(\.shard), into: &effects)
+        self.now = now
+        relinquish(adoptions.map(\.shard))
         var staged = StagedRows()
         var summary = RecoverySummary()
         for adoption in adoptions where open(adoption) {
@@ -20,11 +21,11 @@ extension OwnerCore {
                 effects.append(.notice(.rowLeftOut(shard: adoption.shard, fault)))
             }
         }
-        resume(staged, adoptions, &summary, now: now, into: &effects)
+        resume(staged, adoptions, &summary)
         return summary
     }
 
-    private mutating func open(_ adoption: Adoption) -> Bool {
+    private func open(_ adoption: Adoption) -> Bool {
         guard Int(adoption.shard) < shards.count, !owns(adoption.shard) else { return false }
         let earlier = shards[Int(adoption.shard)].adoption
         shards[Int(adoption.shard)] = ShardPlace(
@@ -35,65 +36,57 @@ extension OwnerCore {
     }
 
     /// How many copies an acknowledged event of the shard has from now on.
-    public mutating func setCopies(_ shard: UInt16, _ copies: Int) {
+    public func setCopies(_ shard: UInt16, _ copies: Int) {
         guard owns(shard) else { return }
         shards[Int(shard)].copies = copies
     }
 
     /// Stops serving these shards: their names, tokens and starts are dropped from memory, waiting callers are told to
     /// retry, and nothing more is sent for them. The registry's tokens remain readable.
-    public mutating func relinquish(_ numbers: [UInt16], into effects: inout [CoreEffect]) {
+    public func relinquish(_ numbers: [UInt16]) {
         var tickets: [UInt64] = []
         var count = 0
         for number in numbers where owns(number) {
             count += 1
             shards[Int(number)].isOwned = false
             unreadRows[number] = nil
-            for effect in gate.takeAll(number) { drop(effect, into: &effects) }
-            let names = shards[Int(number)].slots
-            shards[Int(number)].slots = []
-            for slot in names { letGo(Int(slot), &tickets) }
+            for effect in gate.takeAll(number) { drop(effect) }
+            let names = shards[Int(number)].names
+            shards[Int(number)].names = []
+            for name in names { letGo(name, &tickets) }
         }
         guard count > 0 else { return }
         openWrites = openWrites.filter { owns($0.shard) }
-        dirtyRecords = dirtyRecords.filter { slots[$0].isUsed }
-        dirtySettlements = dirtySettlements.filter { slots[$0].isUsed }
-        if !newcomers.isEmpty { newcomers = newcomers.filter { slots[$0.slot].isUsed } }
-        fallbacks.keep { slots[$0].isUsed }
+        dirtyRecords = dirtyRecords.filter { $0.isUsed }
+        dirtySettlements = dirtySettlements.filter { $0.isUsed }
+        fallbacks.keep { $0.isUsed }
         letGoOfTimes()
-        letGoOfRemains(into: &effects)
+        letGoOfRemains()
         if !tickets.isEmpty { effects.append(.withdraw(tickets: tickets)) }
     }
 
-    private mutating func letGo(_ slot: Int, _ tickets: inout [UInt64]) {
-        tickets += slots[slot].ticketsInLanes
-        letGoOfTokens(slot)
-        for destination in quarantinedBySlot[slot] ?? [] { letGo(ofQuarantined: destination) }
-        quarantinedBySlot[slot] = nil
-        _ = takeStarts(slot)
-        importants[slot] = nil
-        catchUps[slot] = nil
-        admission.withdraw(ticket: slots[slot].tickets.first)
-        freeSlot(slot)
+    private func letGo(_ name: Name, _ tickets: inout [UInt64]) {
+        tickets += name.ticketsInLanes
+        letGoOfTokens(name)
+        for destination in quarantinedByName.removeValue(forKey: name) ?? [] { letGo(ofQuarantined: destination) }
+        _ = takeStarts(name)
+        vacate(name)
     }
 
-    mutating func letGoOfTokens(_ slot: Int) {
-        for group in slots[slot].followers.groups {
-            for destination in group.destinations { letGo(of: destination) }
-        }
+    func letGoOfTokens(_ name: Name) {
+        for follower in name.followers.all { letGo(of: follower.destination) }
+        name.followers = Followers()
     }
 
     /// Removes a token from the owner's tables. Its rows and the name's followers are left to the caller.
-    @discardableResult mutating func letGo(of destination: Destination) -> TokenEntry? {
+    @discardableResult func letGo(of destination: Destination) -> TokenEntry? {
         guard let entry = tokens.removeValue(forKey: destination) else { return nil }
         tokensByProducer.remove(entry.producer)
-        guard !entry.device.isEmpty else { return entry }
-        let owner = TokenOwner(slot: entry.slot, instance: entry.instance, user: entry.user, device: entry.device)
-        if owners[owner] == destination { owners[owner] = nil }
+        if !entry.device.isEmpty, owners[entry.owner] == destination { owners[entry.owner] = nil }
         return entry
     }
 
-    private mutating func letGoOfTimes() {
+    private func letGoOfTimes() {
         guard startTimes.values.contains(where: { $0.contains { !owns($0.shard) } }) else { return }
         startTimes = startTimes.compactMapValues { times in
             let kept = times.filter { owns($0.shard) }
@@ -104,33 +97,32 @@ extension OwnerCore {
     // MARK: Handing over
 
     /// Stops releasing the shard's records until `relinquish`. Records that are already in lanes are still sent.
-    public mutating func pause(_ shard: UInt16) {
+    public func pause(_ shard: UInt16) {
         guard owns(shard) else { return }
         shards[Int(shard)].isPaused = true
     }
 
     /// How many names the shard has here.
-    public func nameCount(of shard: UInt16) -> Int { owns(shard) ? shards[Int(shard)].slots.count : 0 }
+    public func nameCount(of shard: UInt16) -> Int { owns(shard) ? shards[Int(shard)].names.count : 0 }
 
     /// Whether nothing of the shard waits for copies, for an answer of APNs or for being deleted.
     public func isQuiet(_ shard: UInt16) -> Bool {
         guard owns(shard) else { return true }
         guard gate.count(of: shard) == 0, !hasRemains(of: shard) else { return false }
-        return shards[Int(shard)].slots.allSatisfy { !slots[Int($0)].active.awaitsReports }
+        return shards[Int(shard)].names.allSatisfy { !$0.awaitsReports }
     }
 
     /// Raises the number of the open batch to at least `batch`.
-    mutating func open(batch: UInt64) { openBatch = max(openBatch, batch) }
+    func open(batch: UInt64) { openBatch = max(openBatch, batch) }
 
     // MARK: The registry
 
     /// Applies registry changes on a node that does not own the registry. With `isWhole` the rows replace the whole
     /// table. Unusable rows are reported as notices.
-    public mutating func observe(
-        registry rows: [(kind: UInt8, key: [UInt8], value: [UInt8]?)], isWhole: Bool = false,
-        into effects: inout [CoreEffect]
+    public func observe(
+        registry rows: [(kind: UInt8, key: [UInt8], value: [UInt8]?)], isWhole: Bool = false
     ) {
-        guard !owns(Shard.registry), settings.mutant != .registryNotHeard else { return }
+        guard !owns(Shard.registry), mutant != .registryNotHeard else { return }
         if isWhole { (deviceTable, unreadDevices) = (DeviceTable(), [:]) }
         for row in rows {
             let isToken = row.kind == StoredKind.deviceToken.rawValue
@@ -142,7 +134,7 @@ extension OwnerCore {
     }
 
     /// Applies one registry row. Its key names the device, kind and attributes type; its value is the token.
-    mutating func observe(_ key: [UInt8], _ value: [UInt8]?) -> Fault? {
+    func observe(_ key: [UInt8], _ value: [UInt8]?) -> Fault? {
         guard let (name, kind, type) = DeviceRows.decodeTokenKey(key, apps: appIndex) else {
             unreadDevices[key] = value
             return unreadable(.deviceToken, value ?? [])

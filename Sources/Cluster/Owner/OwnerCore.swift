@@ -8,9 +8,9 @@ public import Wire
 /// core thread.
 ///
 /// One turn is any number of `handle`, `adopt` and `relinquish` calls and one `endTurn`, which closes the turn's batch
-/// of rows. A take-over works like a restart of one shard: `adopt` loads its rows, and the same rules decide what is
+/// of rows; `takeEffects` then says what is to be done. A take-over works like a restart of one shard: `adopt` loads its rows, and the same rules decide what is
 /// sent again.
-public struct OwnerCore: Sendable {
+public final class OwnerCore {
     /// The settings at startup, with the apps as last reloaded.
     public internal(set) var settings: CoreSettings
     /// Counts since the start.
@@ -39,22 +39,28 @@ public struct OwnerCore: Sendable {
     /// The same for the tokens of the registry, by the keys of their rows.
     var unreadDevices: [[UInt8]: [UInt8]] = [:]
 
-    var slots: [KeySlot] = []
+    /// The time of the input that is being handled.
+    var now = Moment(wallMilliseconds: 0, bootMilliseconds: 0)
+    /// What the caller has not taken yet.
+    var effects: [CoreEffect] = []
+    /// `settings.mutant`, which is read on the way of every event.
+    let mutant: Mutant?
+
+    /// The names by the slots in their tickets.
+    var slots: [Name?] = []
     var freeSlots: [Int] = []
     /// How many names each producer has created. After a restart a name counts against its last publisher.
     var namesByProducer = Holdings()
-    var index: [Key: Int] = [:]
+    var index: [Key: Name] = [:]
     var lastTicketSerial: UInt64 = 0
-    var importants: [Int: ImportantPlace] = [:]
-    var catchUps: [Int: CatchUp] = [:]
     var tokens: [Destination: TokenEntry] = [:]
     var owners: [TokenOwner: Destination] = [:]
     /// How many update tokens each producer has registered since this node adopted their names, including quarantined
     /// tokens.
     var tokensByProducer = Holdings()
-    /// Update tokens that APNs has refused, and an index of them by slot.
+    /// Update tokens that APNs has refused, and an index of them by name.
     var quarantined: [Destination: QuarantinedToken] = [:]
-    var quarantinedBySlot: [Int: [Destination]] = [:]
+    var quarantinedByName: [Name: [Destination]] = [:]
     /// Quarantined tokens by device, if the registration named a device.
     var quarantinedOwners: [TokenOwner: [Destination]] = [:]
     /// The retry schedule of refused tokens, by app.
@@ -69,7 +75,7 @@ public struct OwnerCore: Sendable {
     /// How many tokens the daily scan for unused ones has left to check, and when the next scan begins.
     var deviceSearch: (left: Int, nextAt: Int64) = (0, 0)
     /// On which devices a name was started.
-    var starts: [Int: StartList] = [:]
+    var starts: [Name: StartList] = [:]
     /// How many dismissals are recorded on the names that each producer has created.
     var dismissalsByProducer = Holdings()
     /// Deletions queued for later turns, the one in progress, and when the next piece is due.
@@ -81,39 +87,33 @@ public struct OwnerCore: Sendable {
     /// The callers' current rights (nil allows everything), and when they took effect, in milliseconds since boot.
     var rights: (any CallerRights)?
     var rightsSince = Int64.min
-    /// Slots with an event held back because its producer lacks the right to publish it, and when the hold began.
-    var withheld: [Int: Int64] = [:]
+    /// Names with an event held back because its producer lacks the right to publish it, and when the hold began.
+    var withheld: [Name: Int64] = [:]
     /// The starts that this node sent to each device in the last hour. Each owner applies the hourly limit separately.
     var startTimes: [DeviceName: [StartTime]] = [:]
     /// Alerts that ordinary tokens get in the place of a start, until their lanes have settled them.
     var fallbacks = Fallbacks()
     var startWaits = StartTimeLine()
     var startHours = StartTimeLine()
-    /// Versions on their way to tokens because they registered: reports on them do not count for the event.
-    var newcomers: Set<Newcomer> = []
     /// When names may be old enough to be forgotten.
     var aging = TimeLine()
     var unsent = TimeLine()
     /// Names whose stamps were far in the future at take-over.
-    var futureStamped: Set<Int> = []
+    var futureStamped: Set<Name> = []
     /// Names whose devices lack a state that is not sent again.
-    var misses: [Int: Miss] = [:]
-    /// The destinations whose pushes are being retried, by slot.
-    var stragglers: [Int: Stragglers] = [:]
-    /// The slot that was put into `misses` last.
-    var latestMiss = 0
-    /// The time of the last input, in milliseconds since 1970. Misses are dated by it.
-    var inputAtMilliseconds: Int64 = 0
+    var misses: [Name: Miss] = [:]
+    /// The destinations whose pushes are being retried, by name.
+    var stragglers: [Name: Stragglers] = [:]
+    /// The name that was put into `misses` last.
+    var latestMiss: Name?
     /// Activities whose last state found no token.
-    var tokenless: Set<Int> = []
+    var tokenless: Set<Name> = []
 
     var gate = Gate()
     var openWrites: [ShardWrite] = []
-    var dirtyRecords: [Int] = []
-    var dirtySettlements: [Int] = []
+    var dirtyRecords: [Name] = []
+    var dirtySettlements: [Name] = []
     var openBatch: UInt64 = 1
-    /// The rows of every shard are committed up to this batch.
-    var storedBatch: UInt64 = 0
     /// True while disk writes fail. Events are refused meanwhile.
     var storeIsFailing = false
     /// Records accepted before this time (milliseconds since 1970) come from a backup. They are not sent again, because
@@ -128,6 +128,7 @@ public struct OwnerCore: Sendable {
     ) {
         self.settings = settings
         self.shardSeed = shardSeed
+        mutant = settings.mutant
         var admission = admission
         // Leave room for every name, even adopted ones beyond `keysMax`, so that a release request never fails.
         admission.ticketsMax = Int(Int32.max)
@@ -139,7 +140,7 @@ public struct OwnerCore: Sendable {
 
     /// Sets the seed that hashes keys to shards, for a node that started without the cluster's charter. Ignored once a
     /// shard is owned.
-    public mutating func setShardSeed(_ seed: (UInt64, UInt64)) {
+    public func setShardSeed(_ seed: (UInt64, UInt64)) {
         guard !shards.contains(where: \.isOwned) else { return }
         shardSeed = seed
     }
@@ -152,43 +153,49 @@ public struct OwnerCore: Sendable {
 
     // MARK: Turns
 
-    /// Takes one input; effects are appended.
-    public mutating func handle(_ input: CoreInput, now: Moment, into effects: inout [CoreEffect]) {
-        inputAtMilliseconds = now.wallMilliseconds
+    /// Takes one input.
+    public func handle(_ input: CoreInput, now: Moment) {
+        self.now = now
         switch input {
-        case .publish(let publish): self.publish(publish, now: now, into: &effects)
+        case .publish(let publish): self.publish(publish)
         case .publishToBoth(let channel, let activity):
-            publish(channel, and: activity, now: now, into: &effects)
-        case .get(let origin, let key, let instance): get(origin, key, instance, into: &effects)
-        case .status(let origin, let eventID, let key): status(origin, eventID, key, into: &effects)
-        case .register(let registration): register(registration, now: now, into: &effects)
-        case .unregister(let registration, let end): unregister(registration, end, now: now, into: &effects)
-        case .registerDevice(let registration): registerDevice(registration, now: now, into: &effects)
-        case .unregisterDevice(let registration): unregisterDevice(registration, into: &effects)
-        case .deviceTokenRefused(let destination, let fault): mark(destination, fault, into: &effects)
-        case .deviceTokenUsed(let destination): noteUse(of: destination, now: now, into: &effects)
-        case .showActivity(let origin, let key): showActivity(origin, key, into: &effects)
-        case .forget(let origin, let key): forget(origin, key.base, into: &effects)
-        case .channelChanged(let key, let entry): setChannel(key.base, entry, now: now, into: &effects)
-        case .stored(let batch): stored(upTo: batch, into: &effects)
-        case .committed(let shard, let batch): committed(shard, upTo: batch, into: &effects)
-        case .storeFailed(let batch): storeFailed(batch, into: &effects)
+            publish(channel, and: activity)
+        case .get(let origin, let key, let instance): get(origin, key, instance)
+        case .status(let origin, let eventID, let key): status(origin, eventID, key)
+        case .register(let registration): register(registration)
+        case .unregister(let registration, let end): unregister(registration, end)
+        case .registerDevice(let registration): registerDevice(registration)
+        case .unregisterDevice(let registration): unregisterDevice(registration)
+        case .deviceTokenRefused(let destination, let fault): mark(destination, fault)
+        case .deviceTokenUsed(let destination): noteUse(of: destination)
+        case .showActivity(let origin, let key): showActivity(origin, key)
+        case .forget(let origin, let key): forget(origin, key.base)
+        case .channelChanged(let key, let entry): setChannel(key.base, entry)
+        case .committed(let shard, let batch): committed(shard, upTo: batch)
+        case .storeFailed(let batch): storeFailed(batch)
         case .storeRecovered: storeIsFailing = false
-        case .report(let reports): for report in reports { settle(report, now: now, into: &effects) }
+        case .report(let reports): for report in reports { settle(report) }
         case .tick: break
         }
     }
 
     /// Ends a turn: releases what is due and closes the batch. Call it after the inputs of every turn, and when
     /// `nextDeadline` passes.
-    public mutating func endTurn(now: Moment, into effects: inout [CoreEffect]) {
-        tryTokens(now: now, into: &effects)
-        releaseDue(now: now, into: &effects)
-        if mayRelease { offerFallbacksAgain(now: now, into: &effects) }
-        forgetUnused(now: now, into: &effects)
-        watchStarts(now: now, into: &effects)
-        deleteRemains(now: now, into: &effects)
-        closeBatch(into: &effects)
+    public func endTurn(now: Moment) {
+        self.now = now
+        tryTokens()
+        releaseDue()
+        if mayRelease { offerFallbacksAgain() }
+        forgetUnused()
+        watchStarts()
+        deleteRemains()
+        closeBatch()
+    }
+
+    /// Appends what is to be done, in order, and forgets it.
+    public func takeEffects(into taken: inout [CoreEffect]) {
+        if taken.isEmpty { swap(&taken, &effects) } else { taken += effects }
+        effects.removeAll(keepingCapacity: true)
     }
 
     /// When a turn is due even if nothing happens, in milliseconds since boot.
@@ -201,12 +208,12 @@ public struct OwnerCore: Sendable {
         maySend && !lanesAreFull && !storeIsFailing && gate.count < settings.handoversMax + settings.pendingRepliesMax
     }
 
-    private mutating func releaseDue(now: Moment, into effects: inout [CoreEffect]) {
+    private func releaseDue() {
         guard mayRelease else { return }
         var due = released
         released = []
         admission.release(now: now, atMost: settings.releasesPerTurn, into: &due)
-        for ticket in due { release(Int(ticket & 0xffff_ffff), now: now, into: &effects) }
+        for ticket in due { if let name = name(ticket: ticket) { takeTurn(name) } }
         due.removeAll(keepingCapacity: true)
         released = due
     }
@@ -238,52 +245,37 @@ public struct OwnerCore: Sendable {
 
     // MARK: Channels
 
-    private mutating func setChannel(
-        _ key: Key, _ entry: ChannelEntry?, now: Moment, into effects: inout [CoreEffect]
+    private func setChannel(
+        _ key: Key, _ entry: ChannelEntry?
     ) {
-        let mustSendAgain = channels[key].map { $0.revision != entry?.revision } ?? false
+        let isRevised = channels[key].map { $0.revision != entry?.revision } ?? false
         let wasDeleted = entry == nil && channels[key]?.state == .deleting
         channelWatch.note(key, from: channels[key], to: entry, now: now.bootMilliseconds)
         if channels[key] != nil { channelCounts[key.app, default: 0] -= 1 }
         if entry != nil { channelCounts[key.app, default: 0] += 1 }
         channels[key] = entry
-        guard let slot = index[key] else { return }
+        guard let name = index[key] else { return }
         // A new channel of this name has other followers, and begins afresh.
-        guard !wasDeleted else { return forget(slot, into: &effects) }
-        let app = slots[slot].account.app
-        let former = slots[slot].followers.channel
-        let channel = liveChannel(key, app: app)
-        let account = account(of: key, app: app)
-        slots[slot].followers.channel = channel
-        slots[slot].followers.formerChannels = formerChannels(key, app: app)
-        slots[slot].account = account
+        guard !wasDeleted else { return forget(name) }
+        let app = name.account.app
+        name.account = account(of: key, app: app)
+        name.setChannels(destinations(ofChannel: key, app: app), isRevised: isRevised, now: now)
         // A channel that has left the catalogue has no followers to be late for.
-        if entry == nil { slots[slot].unsentSinceMilliseconds = nil }
-        guard channel != nil, let record = slots[slot].record, slots[slot].isHanded else { return }
-        // Resend the record if it was released before the channel was known, or APNs did not accept it for the channel.
-        let isUnsent = former == nil && slots[slot].isUnoffered(record)
-        guard isUnsent || mustSendAgain && slots[slot].prepareResend(toSameChannel: former == channel) else { return }
-        catchUps[slot, default: CatchUp()].newest.isForAll = true
-        requestRelease(slot, now: now)
+        if entry == nil { name.unsentSinceMilliseconds = nil }
+        review(name)
     }
 
     /// Whether the name's channel is being made, or made again because APNs has lost it: devices lack what is released
     /// meanwhile.
-    func awaitsChannel(_ slot: Int) -> Bool {
-        guard slots[slot].lacksChannel else { return false }
-        return channels[slots[slot].key].map { $0.state != .deleting } ?? false
+    func awaitsChannel(_ name: Name) -> Bool {
+        guard name.lacksChannel else { return false }
+        return channels[name.key].map { $0.state != .deleting } ?? false
     }
 
-    /// The destination of the name's channel; nil unless the channel is live.
-    func liveChannel(_ key: Key, app: UInt16) -> Destination? {
-        guard let entry = channels[key], entry.state == .live, let id = entry.channelID else { return nil }
-        return Destination(kind: .channel, app: app, address: id)
-    }
-
-    /// Channels that the name had before, which devices may follow.
-    func formerChannels(_ key: Key, app: UInt16) -> [Destination] {
-        guard let entry = channels[key], entry.state == .live else { return [] }
-        return entry.alsoServed.map { Destination(kind: .channel, app: app, address: $0) }
+    /// The name's channel, and those that it had before and that devices may follow; none unless it is live.
+    func destinations(ofChannel key: Key, app: UInt16) -> [Destination] {
+        guard let entry = channels[key], entry.state == .live, let id = entry.channelID else { return [] }
+        return ([id] + entry.alsoServed).map { Destination(kind: .channel, app: app, address: $0) }
     }
 
     func account(of key: Key, app: UInt16) -> Account {
@@ -294,8 +286,8 @@ public struct OwnerCore: Sendable {
 
     // MARK: Answers
 
-    mutating func refuse(
-        _ origin: UInt64, _ code: Code, _ detail: String = "", at place: String = "", into effects: inout [CoreEffect]
+    func refuse(
+        _ origin: UInt64, _ code: Code, _ detail: String = "", at place: String = ""
     ) {
         counters.refused += 1
         if code == .overloaded { counters.overloaded += 1 }
@@ -304,24 +296,24 @@ public struct OwnerCore: Sendable {
         effects.append(.reply(origin: origin, .refused(Fault(code, detail, at: place), retryMilliseconds: retry)))
     }
 
-    mutating func refuseNotStored(_ origin: UInt64, into effects: inout [CoreEffect]) {
-        refuse(origin, .notStored, "the disk does not take writes", into: &effects)
+    func refuseNotStored(_ origin: UInt64) {
+        refuse(origin, .notStored, "the disk does not take writes")
     }
 
-    mutating func refuseMoved(_ origin: UInt64, into effects: inout [CoreEffect]) {
-        refuse(origin, .shardMoves, into: &effects)
+    func refuseMoved(_ origin: UInt64) {
+        refuse(origin, .shardMoves)
     }
 
     /// Answers once everything written of the shard so far is committed.
-    mutating func answerAfterWrites(
-        _ shard: UInt16, _ origin: UInt64, _ reply: Reply, into effects: inout [CoreEffect]
+    func answerAfterWrites(
+        _ shard: UInt16, _ origin: UInt64, _ reply: Reply
     ) {
-        afterWrites(shard, .reply(origin: origin, reply), into: &effects)
+        afterWrites(shard, .reply(origin: origin, reply))
     }
 }
 
 extension Key {
-    /// The name's key with instance 1 and partition 0, by which slots are indexed.
+    /// The name's key with instance 1 and partition 0, by which names are indexed.
     var base: Key {
         if bytes[(bytes.count - 6)...].elementsEqual([0, 0, 0, 1, 0, 0]) { return self }
         return Key(bytes: Array(nameBytes) + [0, 0, 0, 1, 0, 0]) ?? self

@@ -22,10 +22,6 @@ public struct RecoverySummary: Hashable, Sendable {
     public var tokens = 0
     /// Tokens that were registered and had not yet been sent the state.
     public var tokensBehind = 0
-    /// Channels in use.
-    public var channels = 0
-    /// Channels whose creation or deletion was under way.
-    public var channelsPending = 0
     /// Rows that could not be read.
     public var rowsUnreadable = 0
 
@@ -45,8 +41,6 @@ public struct RecoverySummary: Hashable, Sendable {
         tokensQuarantined += other.tokensQuarantined
         tokens += other.tokens
         tokensBehind += other.tokensBehind
-        channels += other.channels
-        channelsPending += other.channelsPending
         rowsUnreadable += other.rowsUnreadable
     }
 }

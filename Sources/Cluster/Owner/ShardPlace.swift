@@ -1,5 +1,5 @@
 /// What the core of an owner knows of one shard.
-struct ShardPlace: Sendable {
+struct ShardPlace {
     /// Whether it is served here.
     var isOwned = false
     /// True during a hand-over, when no record of the shard is released.
@@ -17,6 +17,11 @@ struct ShardPlace: Sendable {
     var written: UInt64 = 0
     /// Its rows up to this batch are committed.
     var committed: UInt64 = 0
-    /// The slots of the shard's names.
-    var slots: [Int32] = []
+    var names: [Name] = []
+
+    mutating func remove(_ name: Name) {
+        guard let last = names.popLast(), last !== name else { return }
+        names[name.position] = last
+        last.position = name.position
+    }
 }

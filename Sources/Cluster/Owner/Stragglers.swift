@@ -20,25 +20,27 @@ struct Stragglers: Sendable {
 
 extension OwnerCore {
     /// Adds a report's destination to the name's stragglers, or removes it.
-    mutating func watchStragglers(_ report: LaneReport, _ slot: Int, now: Moment) {
+    func watchStragglers(_ report: LaneReport, _ name: Name) {
         switch report.outcome {
         case .deferred(let reason):
-            stragglers[slot, default: Stragglers()].add(report.destination, reason: reason, now: now.bootMilliseconds)
+            stragglers[name, default: Stragglers()].add(report.destination, reason: reason, now: now.bootMilliseconds)
         case .accepted, .failed, .gone:
             guard !stragglers.isEmpty else { return }
-            stragglers[slot]?.since[report.destination] = nil
-            if stragglers[slot]?.since.isEmpty == true { stragglers[slot] = nil }
+            stragglers[name]?.since[report.destination] = nil
+            if stragglers[name]?.since.isEmpty == true { stragglers[name] = nil }
         case .superseded, .expired, .unknown, .stale, .overloaded: break
         }
     }
 
     /// Keeps a name late after `event` has concluded, for the stragglers that still follow it.
-    mutating func keepLateForStragglers(_ slot: Int, after event: ActiveEvent) {
-        guard event.tally.superseded > 0, var found = stragglers.removeValue(forKey: slot) else { return }
-        found.since = found.since.filter { tokens[$0.key]?.slot == slot && tokens[$0.key]?.instance == event.instance }
+    func keepLateForStragglers(_ name: Name, after event: Sending) {
+        guard event.tally.superseded > 0, var found = stragglers.removeValue(forKey: name) else { return }
+        found.since = found.since.filter {
+            tokens[$0.key]?.name == name && tokens[$0.key]?.instance == event.record.instance
+        }
         guard let oldest = found.since.values.min() else { return }
         found.areOvertaken = true
-        stragglers[slot] = found
-        noteUnsent(slot, since: oldest)
+        stragglers[name] = found
+        noteUnsent(name, since: oldest)
     }
 }

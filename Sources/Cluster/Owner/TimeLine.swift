@@ -1,9 +1,8 @@
-/// A priority queue of slots by time. Entries may be added out of order, because adopted names bring their own times.
+/// A priority queue of names by time. Entries may be added out of order, because adopted names bring their own times.
 /// Readers must skip obsolete entries.
-struct TimeLine: Sendable {
-    struct Entry: Sendable {
-        var slot: Int
-        var ticket: UInt64
+struct TimeLine {
+    struct Entry {
+        var name: Name
         var milliseconds: Int64
     }
 

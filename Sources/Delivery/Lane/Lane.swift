@@ -1,7 +1,7 @@
 internal import LiveActivity
 
-/// The queue of one destination: at most one request in flight and two waiting places. The lane decides which item is
-/// sent next; `LaneTable` decides when.
+/// The way to one destination: one item that is being sent, and one that comes next and is replaced by whatever is
+/// offered. The core decides what is offered and in which order; `LaneTable` decides when a request leaves.
 struct Lane: Sendable {
     /// Identifies a lane. Starts of different activities on one push-to-start token are independent: conflating them
     /// would lose one, so each has its own lane.
@@ -82,39 +82,24 @@ struct Lane: Sendable {
     private var silencedAt = Int64.min
 
     var current: Current?
-    /// The oldest unexpired important item that a newer one would have replaced.
-    var important: PushItem?
-    var newest: PushItem?
-
-    /// The key that `offered`, `sent`, `arrived` and `ended` refer to.
-    private(set) var ticket: UInt64
-    private(set) var offered: UInt64?
-    private(set) var sent: UInt64?
-    /// Highest version that the device may have: nothing up to it may ring again.
-    private(set) var arrived: UInt64?
-    private(set) var ended = false
+    var waiting: PushItem?
 
     // Links of the list that the lane is in, if any: the idle ones, or those of its outlet that share a rest.
     var previous: Int32 = -1
     var next: Int32 = -1
     var idleSince: Int64 = 0
 
-    init(key: Key, ticket: UInt64) {
+    init(key: Key) {
         self.key = key
-        self.ticket = ticket
         outlet = Outlet(key.destination).index
     }
 
     var destination: Destination { key.destination }
-    var hasWaiting: Bool { important != nil || newest != nil }
 
     /// Ends whatever phase the lane is in; returns whether it has work left.
     mutating func pause() -> Bool {
         phase = .idle
-        if case .some = current { return true }
-        if case .some = newest { return true }
-        if case .some = important { return true }
-        return false
+        return hasWork
     }
 
     /// Marks the request as gone out; returns how it counts: nil for a first attempt, else whether it is a replay.
@@ -152,22 +137,12 @@ struct Lane: Sendable {
     /// Why it rests; nil when it does not.
     var rest: Rest? { if case .resting(let rest) = phase { rest } else { nil } }
 
-    /// Drops these tickets' items and version history, because the key's next owner may number versions anew. A request
-    /// in flight still blocks the lane until it ends. Returns the number of items withdrawn.
+    /// Drops these tickets' items. A request in flight still blocks the lane until it ends. Returns the number of items
+    /// withdrawn.
     mutating func withdraw(_ tickets: Set<UInt64>) -> Int {
         var count = 0
-        if tickets.contains(ticket) {
-            offered = nil
-            sent = nil
-            arrived = nil
-            ended = false
-        }
-        if let waiting = important, tickets.contains(waiting.ticket) {
-            important = nil
-            count += 1
-        }
-        if let waiting = newest, tickets.contains(waiting.ticket) {
-            newest = nil
+        if let ticket = waiting?.ticket, tickets.contains(ticket) {
+            waiting = nil
             count += 1
         }
         if let held = current, tickets.contains(held.item.ticket) {
@@ -185,116 +160,29 @@ struct Lane: Sendable {
         destination.kind == .startToken || destination.kind == .ordinaryToken || current?.item.event == .start
     }
 
-    var hasWork: Bool { current != nil || hasWaiting }
-
-    /// Whether a waiting item supersedes the current one. The late `end` of another key does not.
-    var hasNewer: Bool {
-        newest != nil || important != nil && important?.ticket == current?.item.ticket
-    }
+    // These read one field each, because comparing a whole item with nil copies it.
+    @inline(__always) var hasWork: Bool { current?.sends != nil || hasWaiting }
+    @inline(__always) var hasWaiting: Bool { waiting?.ticket != nil }
 
     // MARK: Offering
 
-    /// What became of an offered item.
-    enum Placement: Hashable {
-        case placed
-        /// The same version is waiting or under way already.
-        case repeated
-        /// A newer version or an end makes it pointless.
-        case outdated
-    }
-
-    /// Takes an unexpired item in. Items that lose their place are appended to `reports`.
-    mutating func place(_ item: PushItem, now: Moment, into reports: inout [LaneReport]) -> Placement {
-        if item.ticket != ticket {
-            if item.event == .end, hasWork { return placeForeignEnd(item, &reports) }
-            adopt(item.ticket, &reports)
+    /// Takes an unexpired item in. The item that it replaces is appended to `reports`.
+    mutating func place(_ item: PushItem, into reports: inout [LaneReport]) {
+        if let old = waiting {
+            // An important item that only waits for a connection is as good as being sent.
+            if current == nil, old.important {
+                current = Current(item: old)
+            } else {
+                reports.append(LaneReport(old, to: destination, .superseded))
+            }
         }
-        if holds(item) { return .repeated }
-        if ended, item.event != .end { return .outdated }
-        if let offered, item.sequence < offered { return placeLate(item, now: now, &reports) }
-        offered = item.sequence
-        if item.event == .end {
-            ended = true
-            clearWaiting(ofTicket: item.ticket, .superseded, &reports)
-        }
-        displaceNewest(now: now, &reports)
-        newest = item
-        return .placed
+        waiting = item
     }
 
-    private func holds(_ item: PushItem) -> Bool {
-        func same(_ other: PushItem?) -> Bool {
-            guard let other else { return false }
-            return other.ticket == item.ticket && other.sequence == item.sequence
-        }
-        return current?.isWithdrawn == false && same(current?.item) || same(important) || same(newest)
-    }
-
-    /// Places a version older than the newest. It is kept only if it is important and newer than everything sent.
-    private mutating func placeLate(
-        _ item: PushItem, now: Moment, _ reports: inout [LaneReport]
-    ) -> Placement {
-        guard item.important, !ended, newest != nil else { return .outdated }
-        if let sent, item.sequence <= sent { return .outdated }
-        expireImportant(now: now, &reports)
-        guard important == nil else { return .outdated }
-        important = item
-        return .placed
-    }
-
-    /// Places the late `end` of a key that used this destination before. It is sent first and does not end the lane's
-    /// present key.
-    private mutating func placeForeignEnd(_ item: PushItem, _ reports: inout [LaneReport]) -> Placement {
-        if holds(item) { return .repeated }
-        if let old = important { reports.append(report(old, .superseded)) }
-        important = item
-        return .placed
-    }
-
-    /// Another key takes the destination over (a name started again on its channel). What waits of the old key
-    /// yields to the new one like any older version, except its `end`, which still goes out first.
-    private mutating func adopt(_ ticket: UInt64, _ reports: inout [LaneReport]) {
-        if let waiting = newest, waiting.event == .end {
-            if let old = important { reports.append(report(old, .superseded)) }
-            important = waiting
-            newest = nil
-        }
-        self.ticket = ticket
-        offered = nil
-        sent = nil
-        arrived = nil
-        ended = false
-    }
-
-    private mutating func displaceNewest(now: Moment, _ reports: inout [LaneReport]) {
-        guard let old = newest else { return }
-        newest = nil
-        expireImportant(now: now, &reports)
-        if old.important, important == nil {
-            important = old
-        } else {
-            reports.append(report(old, .superseded))
-        }
-    }
-
-    private mutating func expireImportant(now: Moment, _ reports: inout [LaneReport]) {
-        guard let old = important, old.isExpired(now) else { return }
-        important = nil
-        reports.append(report(old, .expired))
-    }
-
-    /// Empties the waiting places, important first; of one key only, or of all.
-    mutating func clearWaiting(
-        ofTicket only: UInt64? = nil, _ outcome: LaneReport.Outcome, _ reports: inout [LaneReport]
-    ) {
-        if let old = important, only == nil || old.ticket == only {
-            important = nil
-            reports.append(report(old, outcome))
-        }
-        if let old = newest, only == nil || old.ticket == only {
-            newest = nil
-            reports.append(report(old, outcome))
-        }
+    /// Ends the item that waits.
+    mutating func finishWaiting(_ outcome: LaneReport.Outcome, _ reports: inout [LaneReport]) {
+        guard let old = waiting.take() else { return }
+        reports.append(LaneReport(old, to: destination, outcome))
     }
 
     // MARK: Sending
@@ -303,97 +191,58 @@ struct Lane: Sendable {
     mutating func choose(
         now: Moment, stampAgeMaxMilliseconds: Int64, into reports: inout [LaneReport]
     ) -> PushItem? {
-        dropExpired(now: now, &reports)
-        yieldToNewer(&reports)
-        giveBackStale(now: now, stampAgeMaxMilliseconds, &reports)
-        if current == nil {
-            if let item = important {
-                important = nil
-                current = Current(item: item)
-            } else if let item = newest {
-                newest = nil
-                current = Current(item: item)
-            }
+        if waiting?.isExpired(now) == true { finishWaiting(.expired, &reports) }
+        while hasWork {
+            if current == nil { current = waiting.take().map { Current(item: $0) } }
+            guard let outcome = reasonNotToSend(now: now, stampAgeMaxMilliseconds) else { return depart() }
+            finish(outcome, &reports)
         }
-        return depart()
+        return nil
     }
 
-    private mutating func dropExpired(now: Moment, _ reports: inout [LaneReport]) {
-        if let held = current, held.item.isExpired(now) {
-            // If the item may have arrived, `unknown` is more informative than `expired`.
-            finish(held.mayHaveArrived ? .unknown : .expired, &reports)
-        }
-        expireImportant(now: now, &reports)
-        if let old = newest, old.isExpired(now) {
-            newest = nil
-            reports.append(report(old, .expired))
-        }
-    }
-
-    /// A retry gives way to what is newer, unless it is important or an `end` and certainly has not arrived.
-    private mutating func yieldToNewer(_ reports: inout [LaneReport]) {
-        guard let held = current, hasNewer else { return }
-        if let refusal = held.refusal, !held.mayHaveArrived { return finish(refusal, &reports) }
-        let passed = newest?.event == .end && newest?.ticket == held.item.ticket
-        if held.mayHaveArrived {
-            // An `end` is retried until it is confirmed, even if another key's item waits.
-            guard held.item.event != .end || passed else { return }
-            finish(.unknown, &reports)
-        } else if passed || !(held.item.important || held.item.event == .end) {
-            finish(.superseded, &reports)
-        }
-    }
-
-    /// If the next item's stamp is stale, returns all items, so that the core can restamp them in order.
-    private mutating func giveBackStale(now: Moment, _ ageMax: Int64, _ reports: inout [LaneReport]) {
+    /// Why the current item ends without another request; nil if it is to be sent.
+    private func reasonNotToSend(now: Moment, _ stampAgeMax: Int64) -> LaneReport.Outcome? {
+        guard let held = current else { return nil }
+        // If the item may have arrived, `unknown` is more informative than `expired`.
+        if held.item.isExpired(now) { return held.mayHaveArrived ? .unknown : .expired }
+        if let waiting, let outcome = held.outcome(before: waiting) { return outcome }
         // An ordinary notification has no stamp that its device would look at.
-        guard destination.kind != .ordinaryToken else { return }
-        guard let first = current?.item ?? important ?? newest, first.isStale(now, ageMax) else { return }
-        if current != nil { finish(.stale, &reports) }
-        clearWaiting(.stale, &reports)
+        return destination.kind != .ordinaryToken && held.item.isStale(now, stampAgeMax) ? .stale : nil
     }
 
     private mutating func depart() -> PushItem? {
-        guard var held = current else { return nil }
-        held.sends += 1
-        if held.mayHaveArrived { held.item.quiet = true }
-        if held.item.ticket == ticket {
-            if let arrived, held.item.sequence <= arrived { held.item.quiet = true }
-            sent = max(sent ?? 0, held.item.sequence)
-        }
-        current = held
-        return held.item
+        current?.sends += 1
+        if current?.mayHaveArrived == true { current?.item.quiet = true }
+        return current?.item
     }
 
     // MARK: Outcomes
 
-    /// Notes that the device may have the current item.
-    mutating func noteArrival(certain: Bool) {
-        guard let item = current?.item, current?.isWithdrawn == false else { return }
-        if item.ticket == ticket { arrived = max(arrived ?? 0, item.sequence) }
-        if !certain { current?.mayHaveArrived = true }
-    }
-
     /// Ends the current item.
     mutating func finish(_ outcome: LaneReport.Outcome, _ reports: inout [LaneReport]) {
-        guard let held = current else { return }
-        current = nil
-        guard !held.isWithdrawn else { return }
-        reports.append(report(held.item, outcome, mayHaveArrived: held.mayHaveArrived))
+        guard let held = current.take(), !held.isWithdrawn else { return }
+        reports.append(LaneReport(held.item, to: destination, outcome, mayHaveArrived: held.mayHaveArrived))
     }
 
-    /// Says that the current item waits to be tried again.
-    func deferCurrent(_ reason: String, _ reports: inout [LaneReport]) {
+    /// Says that the current item waits to be tried again. An `end` whose answers are lost gives way only after
+    /// `replaysMax` replays.
+    func deferCurrent(_ reason: String, replaysMax: Int, _ reports: inout [LaneReport]) {
         guard let held = current else { return }
-        reports.append(report(held.item, .deferred(reason: reason), mayHaveArrived: held.mayHaveArrived))
+        var report = LaneReport(
+            held.item, to: destination, .deferred(reason: reason), mayHaveArrived: held.mayHaveArrived)
+        report.givesWay = held.mayHaveArrived ? held.item.event != .end || failures >= replaysMax : held.refusal != nil
+        reports.append(report)
     }
+}
 
-    /// Makes a report. A quiet item that will be offered again must stay quiet: an earlier version may have rung.
-    func report(_ item: PushItem, _ outcome: LaneReport.Outcome, mayHaveArrived: Bool = false) -> LaneReport {
-        let comesAgain = outcome == .stale || outcome == .overloaded
-        return LaneReport(
-            destination: destination, ticket: item.ticket, sequence: item.sequence, outcome: outcome,
-            mayHaveArrived: mayHaveArrived || comesAgain && item.quiet)
+extension Lane.Current {
+    /// How the item ends because a newer one waits; nil if the newer one has to wait for it.
+    fileprivate func outcome(before newer: PushItem) -> LaneReport.Outcome? {
+        let isPassed = newer.event == .end && newer.ticket == item.ticket
+        // An `end` is retried until it is confirmed, even if the next instance waits.
+        if mayHaveArrived { return item.event != .end || isPassed ? .unknown : nil }
+        if let refusal { return refusal }
+        return isPassed || !(item.important || item.event == .end) ? .superseded : nil
     }
 }
 

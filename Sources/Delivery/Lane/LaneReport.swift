@@ -8,9 +8,7 @@ public struct LaneReport: Sendable, Hashable {
         case superseded
         /// Its `expiresAt` passed before it was sent.
         case expired
-        /// Its stamp is older than 10 s (stamp rule S2): the core must give it a fresh one and offer it again. When the
-        /// important one of two waiting items is stale, both come back, the important one first, so that they can be
-        /// stamped anew in their order.
+        /// Its stamp is older than 10 s (stamp rule S2): the core must give it a fresh one and offer it again.
         case stale
         /// APNs refused it for good; `reason` in Apple's words or `HTTP <status>`.
         case failed(status: UInt16, reason: String)
@@ -31,12 +29,15 @@ public struct LaneReport: Sendable, Hashable {
     public var ticket: UInt64
     /// `PushItem.sequence`.
     public var sequence: UInt64
+    /// `PushItem.offer`.
+    public var offer: Offer
     /// What became of it.
     public var outcome: Outcome
-    /// Whether the device may have received the item and rung, because an answer was lost. A new version made from it
-    /// (after `stale`) must be quiet. Also true for a quiet item that is to be offered again, because an earlier
-    /// version may have arrived.
+    /// Whether the device may have received the item and rung, because an answer was lost.
     public var mayHaveArrived: Bool
+    /// Whether a deferred item no longer holds up newer ones, even if it is important: it may have arrived, or may be
+    /// the reason why APNs refuses.
+    public var givesWay = false
 
     /// Whether this is the last report for the item.
     public var isFinal: Bool {
@@ -44,13 +45,12 @@ public struct LaneReport: Sendable, Hashable {
         return true
     }
 
-    /// Makes a report.
-    public init(
-        destination: Destination, ticket: UInt64, sequence: UInt64, outcome: Outcome, mayHaveArrived: Bool = false
-    ) {
+    /// Makes a report on an item.
+    public init(_ item: PushItem, to destination: Destination, _ outcome: Outcome, mayHaveArrived: Bool = false) {
         self.destination = destination
-        self.ticket = ticket
-        self.sequence = sequence
+        ticket = item.ticket
+        sequence = item.sequence
+        offer = item.offer
         self.outcome = outcome
         self.mayHaveArrived = mayHaveArrived
     }

@@ -67,8 +67,6 @@ public struct LaneCounters: Hashable, Sendable {
     public var expired = 0
     /// Items given back for a fresh stamp.
     public var stale = 0
-    /// Items offered again while they were waiting or in flight; they count as one.
-    public var repeated = 0
     /// Offers turned away because the table was full.
     public var overloaded = 0
     /// Items dropped without a report because this node no longer owns their key.

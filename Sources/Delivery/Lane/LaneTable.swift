@@ -4,10 +4,9 @@ internal import Randomness
 /// All lanes of one apns loop: the way of every destination to APNs.
 ///
 /// ### Rules
-/// Per destination at most one request is under way and two items wait: the oldest unexpired important one and the
-/// newest. Versions strictly grow towards APNs, except for a retry of the same one. `end` is final and passes
-/// everything else. What may have arrived is never sent again with its alert. Every offered item gets exactly one
-/// final report; two offers of one version while it is held count as one.
+/// Per destination at most one request is under way and one item waits, which the next offer replaces. Items leave in
+/// the order of their offers. A retry gives way to a newer item unless it is important; an `end` passes everything of
+/// its key. What may have arrived is never retried with its alert. Every offer gets exactly one final report.
 ///
 /// Lanes rest longer with each refusal in a row. While lanes of an outlet rest because the server is in trouble or
 /// refuses everything, one of them is tried every few seconds, and its success ends the rest of all.
@@ -83,13 +82,8 @@ public struct LaneTable: Sendable {
         }
         trust.advance(now)
         slots[slot].registrant = item.registrant
-        let placement = slots[slot].place(item, now: now, into: &reports)
-        switch placement {
-        case .placed: wake(slot, now)
-        case .repeated: counters.repeated += 1
-        case .outdated: reject(item, destination, .superseded, &effects)
-        }
-        rest(slot, ifIdleAt: now)
+        slots[slot].place(item, into: &reports)
+        wake(slot, now)
         flush(&effects)
     }
 
@@ -131,7 +125,6 @@ public struct LaneTable: Sendable {
         switch verdict.reaction {
         case _ where slots[slot].isWithdrawn: endWithdrawn(slot, verdict, now)
         case .accepted:
-            slots[slot].noteArrival(certain: true)
             conclude(slot, .accepted)
             outlets[Outlet(slots[slot].destination).index].refusals.accept(now)
             if troubledCount > 0 { noteSuccess(outlet, now) }
@@ -222,8 +215,8 @@ public struct LaneTable: Sendable {
         let outcome = LaneReport.Outcome.gone(
             status: answer.status, reason: answer.text, sinceMilliseconds: answer.sinceMilliseconds)
         slots[slot].finish(outcome, &reports)
-        // Waiting items would get the same answer. The core knows whether the destination was registered again since.
-        slots[slot].clearWaiting(outcome, &reports)
+        // A waiting item would get the same answer. The core knows whether the destination was registered again since.
+        slots[slot].finishWaiting(outcome, &reports)
         conclude(slot, outcome)
     }
 
@@ -235,7 +228,7 @@ public struct LaneTable: Sendable {
     /// Handles a refusal with an unknown reason. The item may be at fault, so a newer item replaces it. A proxy may be
     /// at fault instead, so the item is retried if it is the newest.
     private mutating func doubt(_ slot: Int, _ verdict: Verdict, _ now: Moment) {
-        guard !slots[slot].isSentOnce, !slots[slot].hasNewer else { return refuse(slot, verdict.answer, now) }
+        guard !slots[slot].isSentOnce, !slots[slot].hasWaiting else { return refuse(slot, verdict.answer, now) }
         noteRefused(slot, verdict.answer, now)
         slots[slot].current?.refusal = .failed(status: verdict.answer.status, reason: verdict.answer.text)
         deferCurrent(slot, verdict.answer.text(now: now))
@@ -263,7 +256,9 @@ public struct LaneTable: Sendable {
         case .configuration: sleep(slot, milliseconds: wait, .refusal, now)
         case .unclear: sleep(slot, milliseconds: wait, .unclear, now)
         case _ where verdict.pace == .serverError || verdict.answer.status >= 500:
-            sleep(slot, milliseconds: wait, .serverTrouble, now)
+            // The core offers nothing newer while an important update waits, so no news would shorten this rest.
+            let holdsNews = slots[slot].current.map { $0.item.important && $0.item.event == .update } ?? false
+            sleep(slot, milliseconds: holdsNews ? min(wait, settings.newsWaitMilliseconds) : wait, .serverTrouble, now)
         default: sleep(slot, milliseconds: wait, .asked, now)
         }
     }
@@ -279,11 +274,11 @@ public struct LaneTable: Sendable {
     }
 
     private mutating func replay(_ slot: Int, _ now: Moment) {
-        slots[slot].noteArrival(certain: false)
+        slots[slot].current?.mayHaveArrived = true
         guard !slots[slot].isSentOnce else { return conclude(slot, .unknown) }
         slots[slot].failures = min(slots[slot].failures + 1, 64)
         let further = slots[slot].failures - settings.replaysMax
-        if slots[slot].hasNewer {
+        if slots[slot].hasWaiting {
             let isEnd = slots[slot].current?.item.event == .end
             // A superseded item needs no replay; `choose` reports it.
             if !isEnd, !slots[slot].isSilencer { return goOn(slot, again: false) }
@@ -310,7 +305,7 @@ public struct LaneTable: Sendable {
     }
 
     private mutating func deferCurrent(_ slot: Int, _ reason: String) {
-        slots[slot].deferCurrent(reason, &reports)
+        slots[slot].deferCurrent(reason, replaysMax: settings.replaysMax, &reports)
     }
 
     // MARK: Phases
@@ -464,10 +459,7 @@ public struct LaneTable: Sendable {
     private mutating func reject(
         _ item: PushItem, _ destination: Destination, _ outcome: LaneReport.Outcome, _ effects: inout [LaneEffect]
     ) {
-        let report = LaneReport(
-            destination: destination, ticket: item.ticket, sequence: item.sequence, outcome: outcome,
-            mayHaveArrived: outcome == .overloaded && item.quiet)
-        emit(report, &effects)
+        emit(LaneReport(item, to: destination, outcome), &effects)
     }
 
     // MARK: Slots and the idle list
@@ -480,7 +472,7 @@ public struct LaneTable: Sendable {
             counters.evicted += 1
             forget(Int(idle.head))
         }
-        let lane = Lane(key: key, ticket: ticket)
+        let lane = Lane(key: key)
         let slot: Int
         if let reused = free.popLast() {
             slot = Int(reused)

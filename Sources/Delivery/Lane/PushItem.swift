@@ -4,6 +4,8 @@ public import LiveActivity
 public struct PushItem: Sendable, Hashable {
     /// The core's identifier for the key; opaque here.
     public var ticket: UInt64
+    /// Repeated in every report on the item.
+    public var offer = Offer()
     /// Identifies the producer that supplied the destinations' tokens; 0 if APNs has accepted them before.
     public var registrant: UInt32 = 0
     /// The hash of the event's ID, used to trace its arrival at the lanes; 0 if it is not traced.
@@ -14,7 +16,7 @@ public struct PushItem: Sendable, Hashable {
     public var stampSeconds: Int64
     /// update or end (or start for a push-to-start token).
     public var event: EventKind
-    /// Keeps the important place of the lane until sent or expired.
+    /// Whether the lane goes on with it although a newer item waits, unless that is the end of its key.
     public var important: Bool
     /// Send without the alert member: a replay never rings.
     public var quiet: Bool

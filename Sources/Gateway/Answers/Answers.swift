@@ -49,7 +49,7 @@ extension NodeMessage {
                 version: Int64(clamping: record.version.sequence), stampSeconds: record.stampSeconds,
                 event: record.event, important: record.important, revision: record.revision,
                 storedAtMilliseconds: record.acceptedAtMilliseconds, outcome: Outcome(state.outcome),
-                payload: record.payload))
+                payload: Array(record.payload)))
     }
 
     private static func gone(_ sequence: Int64) -> NodeMessage { .nack(Nack(.unknownKey, sequence: sequence)) }

@@ -14,7 +14,7 @@ extension Gateway {
 
     /// The next hop towards `member`: the member itself or a relay; nil if no route is usable now.
     func neighbour(
-        towards member: Member, shard: UInt16?, _ call: Call, _ core: borrowing NodeCore, now: Moment
+        towards member: Member, shard: UInt16?, _ call: Call, _ core: NodeCore, now: Moment
     ) -> Member? {
         var neighbour = member
         if gaps.contains(member.name, now: now.bootMilliseconds) {
@@ -27,7 +27,7 @@ extension Gateway {
     /// Handles a request that has no route. A node without a lease may have an outdated placement, so if it is missing
     /// links it tries a relay, which may know more. Otherwise the request is refused.
     mutating func refuseOrAskAnother(
-        _ request: OutgoingRequest, _ call: Call, _ fault: Fault, _ core: borrowing NodeCore, now: Moment
+        _ request: OutgoingRequest, _ call: Call, _ fault: Fault, _ core: NodeCore, now: Moment
     ) {
         let boot = now.bootMilliseconds
         guard core.leaseUntil <= boot, call.hops == 0, gaps.areThere(now: boot), forwards.hasRoom(for: call.user),
@@ -37,7 +37,7 @@ extension Gateway {
         handOn(request, call, by: third, isDetour: true, now: now)
     }
 
-    private func third(besides member: NodeID?, _ core: borrowing NodeCore, now: Moment) -> Member? {
+    private func third(besides member: NodeID?, _ core: NodeCore, now: Moment) -> Member? {
         let (own, coordinatorID) = (core.id, core.coordinatorID)
         let connected = core.members.filter { row in
             row.state == .alive && row.member.id != own && row.member.id != member

@@ -14,7 +14,7 @@ extension Gateway {
 
     /// Hands a request to the member that answers it.
     mutating func handOn(
-        _ request: OutgoingRequest, _ call: Call, to member: Member, _ core: borrowing NodeCore, now: Moment
+        _ request: OutgoingRequest, _ call: Call, to member: Member, _ core: NodeCore, now: Moment
     ) {
         // A write is forwarded only once. On a longer route it could be reordered with later requests that its caller
         // sends straight to the new owner.
@@ -50,7 +50,7 @@ extension Gateway {
     }
 
     /// Refuses forwarded requests that have timed out, whose shard has moved, or whose node is gone.
-    public mutating func watchForwards(_ core: borrowing NodeCore, now: Moment) {
+    public mutating func watchForwards(_ core: NodeCore, now: Moment) {
         guard forwards.count > 0 else { return }
         for origin in forwards.expire(now: now.bootMilliseconds) { giveUp(origin, "the key's node is silent") }
         if forwardPlacement != core.state.placement.version {
@@ -69,7 +69,7 @@ extension Gateway {
     }
 
     /// The shard whose owner answers a request; nil: the coordinator does.
-    func shard(of request: ProducerMessage, _ core: borrowing NodeCore) -> UInt16? {
+    func shard(of request: ProducerMessage, _ core: NodeCore) -> UInt16? {
         switch request {
         case .get(let get): core.shard(of: get.target.name)
         case .status(let query): core.shard(of: query.target.name)
@@ -98,7 +98,7 @@ extension Gateway {
     }
 
     /// An answer or a receipt has come back.
-    public mutating func take(_ answer: Forwarded, _ header: MeshHeader, _ core: borrowing NodeCore, now: Moment) {
+    public mutating func take(_ answer: Forwarded, _ header: MeshHeader, _ core: NodeCore, now: Moment) {
         guard isForThisRun(header, core) else { return counters.forwardsMisaddressed += 1 }
         guard answer.isAnswer else { return passReceipt(answer) }
         guard forwards.answered(answer.request, by: header.sender), let request = requests.take(answer.request) else {
@@ -127,7 +127,7 @@ extension Gateway {
     }
 
     /// Whether a message is addressed to this run of this node and does not come from an earlier run of the sender.
-    private func isForThisRun(_ header: MeshHeader, _ core: borrowing NodeCore) -> Bool {
+    private func isForThisRun(_ header: MeshHeader, _ core: NodeCore) -> Bool {
         guard let record = core.record, let charter = core.charter else { return false }
         guard header.cluster == charter.cluster, header.target == record.id,
             header.targetGeneration == record.generation
@@ -138,7 +138,7 @@ extension Gateway {
     // MARK: From other nodes
 
     /// Handles a request that another node has forwarded for a caller.
-    public mutating func take(_ forward: Forward, _ header: MeshHeader, _ core: borrowing NodeCore, now: Moment) {
+    public mutating func take(_ forward: Forward, _ header: MeshHeader, _ core: NodeCore, now: Moment) {
         guard isForThisRun(header, core) else { return counters.forwardsMisaddressed += 1 }
         counters.forwardsTaken += 1
         let peer = PeerCall(
@@ -173,7 +173,7 @@ extension Gateway {
 
     /// Handles a forwarded event. The sender has linted the payload, so only the caller's rights are checked again.
     private mutating func take(
-        _ event: InspectedPublish, _ call: Call, _ peer: PeerCall, _ core: borrowing NodeCore, now: Moment
+        _ event: InspectedPublish, _ call: Call, _ peer: PeerCall, _ core: NodeCore, now: Moment
     ) {
         let publish = event.publish
         let user = String(decoding: call.user, as: UTF8.self)

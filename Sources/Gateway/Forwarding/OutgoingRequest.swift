@@ -11,7 +11,7 @@ struct OutgoingRequest {
     var receipts = false
 
     /// An event, which was inspected here.
-    init(_ event: InspectedPublish, _ core: borrowing NodeCore) {
+    init(_ event: InspectedPublish, _ core: NodeCore) {
         content = .event(event)
         sequence = event.publish.sequence
         kind = .publish

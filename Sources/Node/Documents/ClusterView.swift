@@ -29,7 +29,7 @@ struct ClusterView {
     let rows: Int
     private var copies: CopyCount
 
-    init(_ core: borrowing NodeCore, _ settings: Settings, _ nodeName: String, now: Moment) {
+    init(_ core: NodeCore, _ settings: Settings, _ nodeName: String, now: Moment) {
         self.settings = settings
         self.nodeName = nodeName
         self.now = now
@@ -38,7 +38,7 @@ struct ClusterView {
         for shard in 0...Shard.registry { count(core, shard) }
     }
 
-    private mutating func count(_ core: borrowing NodeCore, _ shard: UInt16) {
+    private mutating func count(_ core: NodeCore, _ shard: UInt16) {
         let entry = core.entry(of: shard)
         if let owner = entry.owner { shares[owner, default: Share()].owned += 1 }
         for node in entry.replicas { shares[node, default: Share()].copies += 1 }
@@ -70,14 +70,14 @@ struct ClusterView {
         return settings.nodes.map(\.name) + settings.cluster.seedEndpoints.map(\.name)
     }
 
-    private func members(_ core: borrowing NodeCore) -> [MemberRow] {
+    private func members(_ core: NodeCore) -> [MemberRow] {
         core.members.sorted { ($0.member.name, $0.member.id) < ($1.member.name, $1.member.id) }
     }
 
     // MARK: Troubles
 
     /// The inputs to the health check that come from the core.
-    func facts(_ core: borrowing NodeCore) -> NodeFacts {
+    func facts(_ core: NodeCore) -> NodeFacts {
         var facts = NodeFacts(name: nodeName)
         facts.isRemoved = core.isRemoved
         if core.cluster == nil { facts.awaitedVoters = founders }
@@ -103,7 +103,7 @@ struct ClusterView {
         return facts
     }
 
-    func write(_ core: borrowing NodeCore, _ troubles: [Trouble], _ peers: MeshPeers, _ json: inout JSONWriter) {
+    func write(_ core: NodeCore, _ troubles: [Trouble], _ peers: MeshPeers, _ json: inout JSONWriter) {
         let channels = core.state.channels.count
         let figures = (term: core.term, stateIndex: core.stateIndex, channels: channels, troubles: troubles)
         Figures.cluster.write(figures, &json) { json in writeCluster(core, troubles, &json) }
@@ -122,7 +122,7 @@ struct ClusterView {
 
     /// Writes an array with a shard count for each node.
     private func write(
-        _ core: borrowing NodeCore, _ shards: [NodeID: Int], _ name: String, _ json: inout JSONWriter
+        _ core: NodeCore, _ shards: [NodeID: Int], _ name: String, _ json: inout JSONWriter
     ) {
         json.name(name)
         json.beginArray()
@@ -138,7 +138,7 @@ struct ClusterView {
 
     private static let enrolledShown = 1_000
 
-    private func writeCluster(_ core: borrowing NodeCore, _ troubles: [Trouble], _ json: inout JSONWriter) {
+    private func writeCluster(_ core: NodeCore, _ troubles: [Trouble], _ json: inout JSONWriter) {
         json.member("name", settings.cluster.name)
         json.member("identity", core.cluster.map { "\($0)" } ?? "")
         json.object("node") { json in
@@ -164,7 +164,7 @@ struct ClusterView {
         json.member("healthy", !troubles.contains { $0.code.isUnhealthy })
     }
 
-    private func write(_ core: borrowing NodeCore, _ row: MemberRow, _ release: Release?, _ json: inout JSONWriter) {
+    private func write(_ core: NodeCore, _ row: MemberRow, _ release: Release?, _ json: inout JSONWriter) {
         let member = row.member
         let share = shares[member.id] ?? Share()
         json.beginObject()

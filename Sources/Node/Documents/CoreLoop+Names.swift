@@ -135,7 +135,8 @@ extension CoreLoop {
         else { return }
         json.member("type", schema.name)
         let kind: RequestKind = row.key.kind == .channel ? .broadcast : record.event == .start ? .start : .device
-        let found = linter.decodingError(in: record.payload, as: kind, nowMilliseconds: record.acceptedAtMilliseconds)
+        let found = linter.decodingError(
+            in: Array(record.payload), as: kind, nowMilliseconds: record.acceptedAtMilliseconds)
         guard let found else { return }
         // The detail and the rest of the path may quote the payload, which not every reader may see.
         let path: String = found.path.split(separator: ".").prefix(3).joined(separator: ".")
@@ -164,7 +165,7 @@ extension CoreLoop {
         if let time = record.expiresAtMilliseconds { json.member("expires_at_ms", time) }
         guard showsPayloads else { return }
         json.name("payload")
-        json.raw(record.payload)
+        json.raw(Array(record.payload))
     }
 
     /// What the phones showed before, as far as that is remembered.

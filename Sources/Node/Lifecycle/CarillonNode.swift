@@ -83,10 +83,9 @@ public final class CarillonNode: Sendable {
         let door = try Door(settings, node, log: log)
         var coreSettings = NodeCoreSettings(settings, node)
         coreSettings.isRestored = isRestored
-        var effects: [NodeEffect] = []
         let description = NodeDescription(node, producers: door.endpoint, speaks: settings.cluster.meshProtocol)
         let core = try door.closingOnFault { () throws(Fault) in
-            try recover(store, coreSettings, description, log: log, into: &effects)
+            try recover(store, coreSettings, description, log: log)
         }
         let mesh = try door.closingOnFault { () throws(Fault) in try door.openMesh(node) }
         let (endpoint, context, authenticator) = (door.endpoint, door.context, door.authenticator)
@@ -104,7 +103,7 @@ public final class CarillonNode: Sendable {
                 }, nodeName: name, log: log.with("core"), audit: door.audit, port: door.port,
                 web: web.map { WebEnd($0) }, mesh: mesh, allowList: door.allowList, identity: door.identity,
                 book: door.book, members: door.members, store: store, apns: apns, rules: rules, core: core,
-                effects: effects, mailboxes: mailboxes, hasBegunAnew: hasBegunAnew, whenOver: whenOver))
+                mailboxes: mailboxes, hasBegunAnew: hasBegunAnew, whenOver: whenOver))
         store.start { batch, failure in mailboxes.commits.post(.transaction(upTo: batch, failure: failure)) }
         apns.start { reports in mailboxes.reports.post(reports) }
         loop.start()
@@ -122,15 +121,14 @@ public final class CarillonNode: Sendable {
 
     /// Reads every stored row into a new core; what is served of it is known when the shards are this node's again.
     private static func recover(
-        _ store: Store, _ settings: NodeCoreSettings, _ description: NodeDescription, log: Logger,
-        into effects: inout [NodeEffect]
+        _ store: Store, _ settings: NodeCoreSettings, _ description: NodeDescription, log: Logger
     ) throws(Fault) -> NodeCore {
         var generator = SystemRandomNumberGenerator()
-        var core = NodeCore(settings: settings, description: description, random: generator.next())
+        let core = NodeCore(settings: settings, description: description, random: generator.next())
         try store.load { core.restore(kind: $0, key: $1, value: $2) }
         let now = Moment(wallMilliseconds: Clock.wallMilliseconds(), bootMilliseconds: Clock.bootMilliseconds())
         let random = (0..<64).map { _ in UInt8.random(in: 0...255, using: &generator) }
-        let faults = core.finishRestore(randomBytes: random, now: now, into: &effects)
+        let faults = core.finishRestore(randomBytes: random, now: now)
         guard core.id != nil else { throw faults.first ?? Fault(.noRandomness) }
         for fault in faults {
             log.error("row left out", stage: .replicate, ["code": .string(fault.code.id), "error": .text(fault)])

@@ -18,11 +18,11 @@ public struct RecoveryReport: Sendable, Hashable {
     /// How long reading took.
     public let milliseconds: Int64
 
-    init(_ summary: RecoverySummary, milliseconds: Int64) {
+    init(_ summary: RecoverySummary, channels: Int, milliseconds: Int64) {
         records = summary.records
         unsettled = summary.unsettled
         quieted = summary.quieted
-        channels = summary.channels
+        self.channels = channels
         tokens = summary.tokens
         unreadable = summary.rowsUnreadable
         self.milliseconds = milliseconds

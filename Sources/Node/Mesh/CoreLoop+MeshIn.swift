@@ -45,7 +45,7 @@ extension CoreLoop {
                 }
                 peers.heard(header, from: core.knownName(of: header.sender))
                 let (leaps, unheard) = (core.counters.leaps, core.counters.unheard)
-                core.handle(.control(control, header), now: now, into: &effects)
+                core.handle(.control(control, header), now: now)
                 if core.counters.leaps != leaps { noteLeap(message.name, now: now) }
                 if core.counters.unheard != unheard { noteUnheard(message.name, now: now) }
                 if case .membership(.ack(let sequence, _)) = control {
@@ -86,7 +86,7 @@ extension CoreLoop {
             for message in messages {
                 switch message {
                 case .replication(let replication):
-                    core.handle(.replication(replication, header), now: now, into: &effects)
+                    core.handle(.replication(replication, header), now: now)
                 case .forward(let forward): gateway.take(forward, header, core, now: now)
                 case .forwarded(let answer): gateway.take(answer, header, core, now: now)
                 }

@@ -10,8 +10,8 @@ extension CoreLoop {
 
     /// Releases what is due and closes the turn's batch.
     func admit(now: Moment) {
-        core.handle(.tick, now: now, into: &effects)
-        core.endTurn(now: now, into: &effects)
+        core.handle(.tick, now: now)
+        core.endTurn(now: now)
     }
 
     /// How long the loop may sleep, in milliseconds.

@@ -111,9 +111,7 @@ extension CoreLoop {
         log.notice(
             "shards taken over", stage: .route, ["shards": .count(shards), "duration_ms": .integer(milliseconds)])
         guard recovery == nil else { return }
-        var found = core.adopted
-        found.channels = core.state.channels.count
-        let report = RecoveryReport(found, milliseconds: milliseconds)
+        let report = RecoveryReport(core.adopted, channels: core.state.channels.count, milliseconds: milliseconds)
         recovery = report
         log.notice("recovered", stage: .replicate, report.fields)
     }

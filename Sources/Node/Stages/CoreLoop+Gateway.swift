@@ -89,7 +89,7 @@ extension CoreLoop {
             } else {
                 counters.receiptsDropped += 1
             }
-        case .input(let input): core.handle(input, now: now, into: &effects)
+        case .input(let input): core.handle(input, now: now)
         case .send(let message, let member): send(message, to: member, now: now)
         case .tell(let answer, let call):
             guard let member = core.member(of: call) else { return }

@@ -64,7 +64,7 @@ extension CoreLoop {
         channelAnswers.take(into: &channelBatch)
         for result in channelBatch {
             core.handle(
-                .channel(.answered(intent: result.intent, answer: result.answer)), now: now, into: &effects)
+                .channel(.answered(intent: result.intent, answer: result.answer)), now: now)
         }
     }
 }

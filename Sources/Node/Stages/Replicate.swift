@@ -30,16 +30,16 @@ extension CoreLoop {
             case .transaction(let upTo, nil):
                 durableBatch = upTo
                 reportedBatch = upTo
-                core.handle(.stored(batch: upTo), now: now, into: &effects)
+                core.handle(.stored(batch: upTo), now: now)
             case .transaction(let upTo, .some(let failure)):
                 let first = reportedBatch + 1
                 reportedBatch = upTo
                 log.error(
                     "batches not stored", stage: .replicate,
                     ["batch": .count(first), "code": .string(failure.code.id), "error": .text(failure)])
-                core.handle(.storeFailed(batch: first, DiskState(failure.code)), now: now, into: &effects)
+                core.handle(.storeFailed(batch: first, DiskState(failure.code)), now: now)
             case .refused(let batch):
-                core.handle(.storeFailed(batch: batch, .hanging), now: now, into: &effects)
+                core.handle(.storeFailed(batch: batch, .hanging), now: now)
             }
         }
     }

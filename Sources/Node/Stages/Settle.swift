@@ -16,7 +16,7 @@ extension CoreLoop {
         for report in reportBatch.joined() where report.outcome == .accepted {
             sentStates.taken(ticket: report.ticket, sequence: report.sequence)
         }
-        for batch in reportBatch { core.handle(.report(batch), now: now, into: &effects) }
+        for batch in reportBatch { core.handle(.report(batch), now: now) }
     }
 
     /// Answers a request. Replies that are JSON documents are rendered here.

@@ -61,7 +61,7 @@ struct CopyChecks: Sendable {
     /// Checks a core after its turn. Appends to `begun` the shards that it has started to serve, and to `purged` the
     /// served shards whose tombstones it has purged.
     mutating func turned(
-        _ core: borrowing NodeCore, on node: Int, at time: Int64, begun: inout [UInt16], purged: inout [UInt16]
+        _ core: NodeCore, on node: Int, at time: Int64, begun: inout [UInt16], purged: inout [UInt16]
     ) -> Checks.Problem? {
         for (at, shard) in watched.enumerated() {
             if let problem = looked(core, node, at, shard, time, &begun) { return problem }
@@ -74,7 +74,7 @@ struct CopyChecks: Sendable {
     }
 
     private mutating func looked(
-        _ core: borrowing NodeCore, _ node: Int, _ at: Int, _ shard: UInt16, _ time: Int64, _ begun: inout [UInt16]
+        _ core: NodeCore, _ node: Int, _ at: Int, _ shard: UInt16, _ time: Int64, _ begun: inout [UInt16]
     ) -> Checks.Problem? {
         let watermark = core.watermark(of: shard)
         if watermark != places[node][at].watermark {
@@ -99,7 +99,7 @@ struct CopyChecks: Sendable {
     }
 
     /// Checks that copies with the same watermark have the same rows.
-    private mutating func isSame(_ core: borrowing NodeCore, _ shard: UInt16) -> Checks.Problem? {
+    private mutating func isSame(_ core: NodeCore, _ shard: UInt16) -> Checks.Problem? {
         guard let digest = core.digest(of: shard), digest.watermark != .zero else { return nil }
         let content = Content(count: digest.count, hash: digest.hash)
         let moment = Moment(shard: shard, version: digest.watermark)

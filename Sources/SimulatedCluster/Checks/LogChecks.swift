@@ -63,7 +63,7 @@ struct LogChecks: Sendable {
     // MARK: Committed
 
     /// Checks the entries that a core applied in its turn. `isFirst` is true if no node has applied that far before.
-    mutating func turned(_ core: borrowing NodeCore, on node: Int) -> (isFirst: Bool, problem: Checks.Problem?) {
+    mutating func turned(_ core: NodeCore, on node: Int) -> (isFirst: Bool, problem: Checks.Problem?) {
         let upTo = core.stateIndex
         guard upTo > seen[node] else { return (false, nil) }
         defer { seen[node] = upTo }
@@ -91,7 +91,7 @@ struct LogChecks: Sendable {
     }
 
     /// Checks that a leader has every entry committed in earlier terms.
-    func elected(_ core: borrowing NodeCore) -> Checks.Problem? {
+    func elected(_ core: NodeCore) -> Checks.Problem? {
         guard core.isLeader, newest.by < core.term, newest.index > core.stateIndex else { return nil }
         let term = core.logTerm(at: newest.index)
         guard term != newest.term else { return nil }

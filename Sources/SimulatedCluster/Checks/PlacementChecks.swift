@@ -35,7 +35,7 @@ struct PlacementChecks: Sendable {
     }
 
     /// A core has ended a turn.
-    mutating func turned(_ core: borrowing NodeCore, at time: Int64) -> Checks.Problem? {
+    mutating func turned(_ core: NodeCore, at time: Int64) -> Checks.Problem? {
         if core.isLeader, core.term >= term { watch(core, at: time) }
         guard core.stateIndex > index else { return nil }
         index = core.stateIndex
@@ -44,7 +44,7 @@ struct PlacementChecks: Sendable {
 
     // MARK: Members
 
-    private mutating func watch(_ core: borrowing NodeCore, at time: Int64) {
+    private mutating func watch(_ core: NodeCore, at time: Int64) {
         if core.term > term {
             term = core.term
             deadSince = [:]

@@ -33,7 +33,7 @@ extension World {
 
     // MARK: The log
 
-    private mutating func inspectLog(_ core: borrowing NodeCore, _ node: Int) {
+    private mutating func inspectLog(_ core: NodeCore, _ node: Int) {
         let (isFirst, problem) = checks.log.turned(core, on: node)
         if let problem = problem ?? checks.log.elected(core) { return fail(problem.0, node, problem.1) }
         if isFirst { checkDurable(core, node) }
@@ -43,7 +43,7 @@ extension World {
     }
 
     /// I5: a committed entry is on the disks of a majority of the voters.
-    private mutating func checkDurable(_ core: borrowing NodeCore, _ node: Int) {
+    private mutating func checkDurable(_ core: NodeCore, _ node: Int) {
         let (index, term, _) = checks.log.newest
         let sets = core.possibleVoters.map(\.voters)
         let isEnough = sets.contains { set in

@@ -79,7 +79,7 @@ final class SimulatedNode {
     /// When the sending loop chose the first item of its next flush.
     var choseAt: Int64 = 0
 
-    init(index: Int, core: consuming NodeCore, gateway: Gateway, loop: SendingLoop, clock: SimulatedClock) {
+    init(index: Int, core: NodeCore, gateway: Gateway, loop: SendingLoop, clock: SimulatedClock) {
         self.index = index
         self.core = core
         self.gateway = gateway

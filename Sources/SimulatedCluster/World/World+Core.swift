@@ -45,17 +45,13 @@ extension World {
     }
 
     mutating func apply(_ input: NodeInput, _ node: Int, _ now: Moment) {
-        var out = effects
-        effects = []
-        nodes[node].core.handle(input, now: now, into: &out)
-        carryOut(&out, node, now)
+        nodes[node].core.handle(input, now: now)
+        carryOutCore(node, now)
     }
 
     mutating func endTurn(_ node: Int, _ now: Moment) {
-        var out = effects
-        effects = []
-        nodes[node].core.endTurn(now: now, into: &out)
-        carryOut(&out, node, now)
+        nodes[node].core.endTurn(now: now)
+        carryOutCore(node, now)
         nodes[node].gateway.adjustCredit(waiting: nodes[node].core.owner.heldBackCount)
         carryOutGateway(node, now)
         inspect(node)
@@ -66,7 +62,10 @@ extension World {
 
     // MARK: Effects
 
-    mutating func carryOut(_ out: inout [NodeEffect], _ node: Int, _ now: Moment) {
+    mutating func carryOutCore(_ node: Int, _ now: Moment) {
+        var out = effects
+        effects = []
+        nodes[node].core.takeEffects(into: &out)
         for effect in out { carryOut(effect, node, now) }
         out.removeAll(keepingCapacity: true)
         effects = out

@@ -34,13 +34,11 @@ extension World {
             guard let value = nodes[node].disk.rows[place] else { continue }
             nodes[node].core.restore(kind: place.kind, key: place.key, value: value)
         }
-        var out = effects
-        effects = []
         let faults = nodes[node].core.finishRestore(
-            randomBytes: dice.bytes(32) + shardSeed + dice.bytes(16), now: now, into: &out)
+            randomBytes: dice.bytes(32) + shardSeed + dice.bytes(16), now: now)
         if let fault = faults.first { fail(.liveness, node, "one of its own rows is refused: \(fault)") }
         if let problem = checks.started(nodes[node].core, on: node) { fail(problem.0, node, problem.1) }
-        carryOut(&out, node, now)
+        carryOutCore(node, now)
         endTurn(node, now)
     }
 

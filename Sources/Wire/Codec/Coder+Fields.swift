@@ -67,6 +67,14 @@ extension Coder {
         if isReading { value = readBytes(limit: limit, prefix: prefix) } else { writeBytes(value, prefix: prefix) }
     }
 
+    /// The same for bytes that are to stay where they are: writes `value`, or steps over the field when reading.
+    /// Returns where the bytes lie, so that the caller can share the memory of the whole.
+    public mutating func place(of value: ArraySlice<UInt8>, limit: Int) -> Range<Int> {
+        let count = isReading ? readCount(.twoBytes, limit: limit, smallest: 1) : writeCount(value.count, .twoBytes)
+        if isReading { _ = advance(count) } else { value.withUnsafeBytes { writeRaw($0, count: count) } }
+        return position - count..<position
+    }
+
     /// Valid UTF-8 behind a two-byte count.
     public mutating func text(_ value: inout String, limit: Int) {
         if isReading { value = readText(limit: limit) } else { writeText(value) }

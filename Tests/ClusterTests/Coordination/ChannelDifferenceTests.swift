@@ -8,7 +8,7 @@ import Wire
 @Suite struct ChannelDifferenceTests {
     private let key = CoreDriver.channel()
 
-    private func answer(_ driver: inout CoreDriver, _ intent: UInt64, _ answer: ChannelAnswer) -> [NodeEffect] {
+    private func answer(_ driver: inout NodeDriver, _ intent: UInt64, _ answer: ChannelAnswer) -> [NodeEffect] {
         driver.manage(.answered(intent: intent, answer: answer)) + driver.commit()
     }
 
@@ -17,7 +17,7 @@ import Wire
     }
 
     /// An event that APNs refuses because it does not know the channel; what comes of it.
-    private func refused(_ driver: inout CoreDriver, _ event: String) -> [NodeEffect] {
+    private func refused(_ driver: inout NodeDriver, _ event: String) -> [NodeEffect] {
         let (item, destinations) = driver.publishDurably(CoreDriver.event(event, key)).offers[0]
         #expect(item.expirationSeconds == item.stampSeconds + driver.settings.storedSeconds)
         return driver.report(
@@ -25,7 +25,7 @@ import Wire
     }
 
     /// The same, and the management host misses the channel for long enough; what comes of that.
-    private func lost(_ driver: inout CoreDriver, _ event: String) -> [NodeEffect] {
+    private func lost(_ driver: inout NodeDriver, _ event: String) -> [NodeEffect] {
         let out = refused(&driver, event)
         #expect(out.outcomes == ["\(event) failed"])
         var operations = out.operations
@@ -40,7 +40,7 @@ import Wire
     }
 
     @Test func lostChannelIsReplacedAndItsNameGoesOn() {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         driver.makeChannel(key)
         let making = lost(&driver, "a")
         #expect(making.notices.contains(.channelLost(app: 0)))
@@ -56,8 +56,42 @@ import Wire
         #expect(all.map(\.replacements) == [1])
     }
 
+    /// APNs has lost the channel, and nobody can make another: its devices miss everything.
+    @Test func whileAChannelIsReplacedItsStateIsMissed() {
+        var driver = NodeDriver()
+        driver.makeChannel()
+        func work(_ out: [NodeEffect], _ created: ChannelAnswer) -> [NodeEffect] {
+            var all = out
+            for operation in out.operations {
+                var answer = created
+                if case .read = operation.operation { answer = .missing }
+                let first = driver.manage(.answered(intent: operation.intent, answer: answer))
+                all += work(first + driver.commit(), created)
+            }
+            return all
+        }
+        let (item, destinations) = driver.publishDurably(CoreDriver.event("a", CoreDriver.channel())).offers[0]
+        let lost = LaneReport.Outcome.gone(status: 400, reason: "ChannelNotRegistered", sinceMilliseconds: nil)
+        _ = work(driver.report(item, destinations[0], lost), .unavailable(reason: "no way"))
+        for _ in 0..<20 { _ = work(driver.wait(milliseconds: 1_000), .unavailable(reason: "no way")) }
+        driver.publishDurably(CoreDriver.event("b", CoreDriver.channel()))
+        for _ in 0..<20 { _ = work(driver.wait(milliseconds: 1_000), .unavailable(reason: "no way")) }
+        #expect(driver.core.owner.ageOfNewestUnsent(now: driver.now) >= 40_000)
+        let late = driver.core.owner.lateStates(longerThan: 15_000, now: driver.now).first
+        #expect(late?.reason == "ChannelNotRegistered" && late?.waiting == 0, "no budget is to blame")
+        let troubles = driver.core.owner.channelTroubles(now: driver.now)
+        #expect(troubles.first?.missing == 1 && troubles.first?.firstMissing == CoreDriver.channel())
+        var offers: [(item: PushItem, destinations: [Destination])] = []
+        for _ in 0..<10 { offers += work(driver.wait(milliseconds: 1_000), .created(channelID: [0x43, 0x32])).offers }
+        #expect(offers.map(\.item.eventName) == ["b"] && offers.first?.destinations.first?.address == [0x43, 0x32])
+        driver.report(offers[0].item, offers[0].destinations[0], .accepted)
+        #expect(driver.core.owner.ageOfNewestUnsent(now: driver.now) == 0)
+        let after = driver.core.owner.channelTroubles(now: driver.now).first
+        #expect(after?.missing == 0 && after?.replaced == 1 && after?.lastReplaced == CoreDriver.channel())
+    }
+
     @Test func oneWrongAnswerDoesNotPartDevicesFromTheirChannel() {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         driver.makeChannel(key)
         let out = refused(&driver, "a")
         let there = answer(&driver, out.operations[0].intent, .policy(.mostRecent))
@@ -73,7 +107,7 @@ import Wire
 
     /// APNs forgot all channels for some seconds: those that follow them must not be left behind.
     @Test func aChannelThatComesBackIsKept() {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         driver.makeChannel(key)
         let first = refused(&driver, "a").operations
         #expect(answer(&driver, first[0].intent, .missing).operations.isEmpty)
@@ -84,12 +118,14 @@ import Wire
     }
 
     @Test func aReplacementThatIsRefusedIsTriedAgain() {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         driver.makeChannel(key)
         let making = lost(&driver, "a").operations
         #expect(answer(&driver, making[0].intent, .refused(reason: "CannotCreateChannelConfig")).operations.isEmpty)
         #expect(driver.publishDurably(CoreDriver.event("b", key)).refusals.isEmpty)
-        let again = driver.wait(milliseconds: 60_000).operations
+        var again = driver.wait(milliseconds: 60_000).operations
+        // Meanwhile the former channel is looked for.
+        for case (let intent, .read) in again { again = answer(&driver, intent, .missing).operations }
         #expect(again.map(\.operation) == [.create(.mostRecent)])
         let made = answer(&driver, again[0].intent, .created(channelID: Array("CH2".utf8)))
         let offers = made.offers + driver.wait(milliseconds: 5_000).offers
@@ -97,7 +133,7 @@ import Wire
     }
 
     @Test func whoeverWantsANameNoMoreNeedNotWaitForItsChannel() {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         driver.makeChannel(key)
         let making = lost(&driver, "a").operations
         _ = answer(&driver, making[0].intent, .refused(reason: "FeatureNotEnabled"))
@@ -106,8 +142,8 @@ import Wire
     }
 
     /// The channel is replaced as if it were lost, and is there all the same.
-    private func replaced() -> CoreDriver {
-        var driver = CoreDriver()
+    private func replaced() -> NodeDriver {
+        var driver = NodeDriver()
         driver.makeChannel(key)
         let making = lost(&driver, "a").operations
         _ = answer(&driver, making[0].intent, .created(channelID: Array("CH2".utf8)))
@@ -116,7 +152,7 @@ import Wire
     }
 
     /// Answers what is asked of APNs for some time: it has these channels. Returns where the newest event went.
-    private func live(_ driver: inout CoreDriver, seconds: Int, _ there: [String]) -> Set<Destination> {
+    private func live(_ driver: inout NodeDriver, seconds: Int, _ there: [String]) -> Set<Destination> {
         var places: Set<Destination> = []
         for _ in 0..<seconds {
             var out = driver.wait(milliseconds: 1_000)
@@ -219,7 +255,7 @@ import Wire
     }
 
     @Test func comparingShowsBothDirectionsAndChangesNothing() {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         for number in 0..<3 { driver.makeChannel(CoreDriver.channel("\(number)"), id: "CH\(number)") }
         let asked = driver.manage(.compare(origin: 7, app: 0, isNext: false)).operations
         #expect(asked.map(\.operation) == [.list])
@@ -235,7 +271,7 @@ import Wire
     }
 
     @Test func discardingNeverHitsAChannelThatANameHas() {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         driver.makeChannel(key)
         let mine = driver.manage(.discard(origin: 1, app: 0, channelID: Array("CH1".utf8)))
         #expect(mine.refusals == ["bad-field"] && mine.operations.isEmpty)

@@ -1,21 +1,22 @@
-import Cluster
 import Delivery
 import LiveActivity
 import Testing
 import Wire
 
+@testable import Cluster
+
 /// One channel per name: intents, lost answers, restarts, deletes.
 @Suite struct ChannelTests {
     private let id = Array("CH1".utf8)
 
-    private func create(_ driver: inout CoreDriver, _ name: String = "match", _ policy: StoragePolicy = .none)
+    private func create(_ driver: inout NodeDriver, _ name: String = "match", _ policy: StoragePolicy = .none)
         -> [NodeEffect]
     {
         let first = driver.manage(.create(origin: 1, app: 0, key: CoreDriver.channel(name), policy: policy))
         return first + driver.commit()
     }
 
-    private func answer(_ driver: inout CoreDriver, _ intent: UInt64, _ answer: ChannelAnswer) -> [NodeEffect] {
+    private func answer(_ driver: inout NodeDriver, _ intent: UInt64, _ answer: ChannelAnswer) -> [NodeEffect] {
         driver.manage(.answered(intent: intent, answer: answer)) + driver.commit()
     }
 
@@ -30,7 +31,7 @@ import Wire
     }
 
     @Test func intentIsDurableBeforeThePOSTAndTheAnswerBeforeTheCallerHears() {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         driver.commit()
         #expect(
             driver.manage(.create(origin: 1, app: 0, key: CoreDriver.channel(), policy: .none)).operations.isEmpty)
@@ -41,7 +42,7 @@ import Wire
     }
 
     @Test func creatingIsIdempotentForTheCaller() {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         let asked = create(&driver).operations
         #expect(create(&driver).isEmpty)
         #expect(
@@ -50,7 +51,7 @@ import Wire
         #expect(create(&driver, "match", .mostRecent).refusals == ["bad-field"])
     }
 
-    private func create(_ driver: inout CoreDriver, _ name: String, by producer: ChannelProducer) -> [NodeEffect] {
+    private func create(_ driver: inout NodeDriver, _ name: String, by producer: ChannelProducer) -> [NodeEffect] {
         let key = CoreDriver.channel(name)
         let first = driver.manage(.create(origin: 1, app: 0, key: key, policy: .none, by: producer))
         return first + driver.commit()
@@ -61,7 +62,7 @@ import Wire
     }
 
     @Test func channelsAreMadeSideBySideAndNobodyTakesAllPlaces() {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         let greedy = (1...20).flatMap { create(&driver, "greedy/\($0)", by: producer("greedy")).operations }
         #expect(greedy.count == 4)
         let modest = (1...2).flatMap { create(&driver, "modest/\($0)", by: producer("modest")).operations }
@@ -72,7 +73,7 @@ import Wire
     }
 
     @Test func whereAnswersAreLostOneIsMadeAtATime() {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         let asked = (1...4).flatMap { create(&driver, "\($0)").operations }
         #expect(asked.count == 4)
         #expect(asked.flatMap { answer(&driver, $0.intent, .lost).operations }.isEmpty)
@@ -80,7 +81,7 @@ import Wire
     }
 
     @Test func aProducerHasSoManyChannelsAndNoMore() {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         for name in ["1", "2"] {
             let asked = create(&driver, name, by: producer("greedy", 2)).operations
             _ = answer(&driver, asked[0].intent, .created(channelID: Array("CH\(name)".utf8)))
@@ -96,7 +97,7 @@ import Wire
     }
 
     @Test func lostAnswerProvesNothing() {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         let asked = create(&driver).operations
         let out = answer(&driver, asked[0].intent, .lost)
         #expect(out.operations.map(\.operation) == [.create(.none)])
@@ -105,13 +106,13 @@ import Wire
     }
 
     @Test func answersLostInARowAreToldAndCostAChannelLessAndLessOften() {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         var asked = create(&driver).operations
         asked = answer(&driver, asked[0].intent, .lost).operations
         var pauses: [Int64] = []
         for _ in 0..<8 {
             #expect(answer(&driver, asked[0].intent, .lost).operations.isEmpty)
-            let due = driver.core.nextDeadline ?? .max
+            let due = driver.core.channels.nextDeadline ?? .max
             pauses.append(due - driver.now.bootMilliseconds)
             asked = driver.wait(milliseconds: pauses.last ?? 0).operations
         }
@@ -121,7 +122,7 @@ import Wire
     @Test func whereAllChannelsAreOursALostOneIsAdopted() {
         var settings = CoreSettings(apps: ["shop"])
         settings.exclusiveApps = [0]
-        var driver = CoreDriver(settings: settings)
+        var driver = NodeDriver(settings: settings)
         driver.makeChannel(CoreDriver.channel("known"), id: "KNOWN", policy: .none)
         let asked = create(&driver).operations
         let listing = answer(&driver, asked[0].intent, .lost).operations
@@ -140,26 +141,25 @@ import Wire
     }
 
     @Test func restartWithAPendingIntentMakesAnother() {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         _ = create(&driver)
         driver.restart()
-        #expect(driver.summary.channelsPending == 1)
         #expect(driver.effects.notices.contains(.channelMayBeLeft(app: 0)))
         let asked = driver.effects.operations + driver.commit().operations
         #expect(asked.map(\.operation) == [.create(.none)])
         _ = answer(&driver, asked[0].intent, .created(channelID: id))
         #expect(driver.publishDurably(CoreDriver.event("a", CoreDriver.channel())).offers.count == 1)
         driver.restart()
-        #expect(driver.summary.channels == 1 && driver.summary.channelsPending == 0)
+        #expect(driver.effects.operations.isEmpty && driver.core.hasChannel(CoreDriver.channel()))
     }
 
     @Test func unavailableIsToldAndTriedAgain() {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         let asked = create(&driver).operations
         let out = answer(&driver, asked[0].intent, .unavailable(reason: "TooManyRequests"))
         #expect(out.refusals == ["channel-failed"])
         #expect(out.operations.isEmpty)
-        #expect(driver.core.nextDeadline != nil)
+        #expect(driver.core.channels.nextDeadline != nil)
         let again = driver.wait(milliseconds: 1_000).operations
         #expect(again.map(\.operation) == [.create(.none)])
         _ = answer(&driver, again[0].intent, .created(channelID: id))
@@ -167,30 +167,31 @@ import Wire
     }
 
     @Test func refusalForgetsTheIntent() {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         let asked = create(&driver).operations
         #expect(answer(&driver, asked[0].intent, .refused(reason: "FeatureNotEnabled")).refusals == ["channel-failed"])
-        #expect(driver.disk.keys.allSatisfy { $0.kind != StoredKind.channel.rawValue })
+        #expect(driver.core.state.channels.isEmpty)
         #expect(create(&driver).operations.count == 1)
     }
 
     @Test(arguments: [.deleted, .missing] as [ChannelAnswer])
     func deletedAndNotFoundAreTheSame(deleted: ChannelAnswer) {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         driver.makeChannel()
         driver.manage(.delete(origin: 2, app: 0, key: CoreDriver.channel()))
-        #expect(driver.publish(CoreDriver.event("a", CoreDriver.channel())).refusals == ["unknown-channel"])
         let asked = driver.commit().operations
+        let early = driver.publish(CoreDriver.event("a", CoreDriver.channel())) + driver.wait(milliseconds: 3_000)
+        #expect(early.refusals == ["unknown-channel"])
         #expect(asked.map(\.operation) == [.delete(channelID: id)])
         #expect(create(&driver, "match", .mostRecent).refusals == ["channel-failed"])
         #expect(answer(&driver, asked[0].intent, deleted).replies == [.channelDeleted(wasKnown: true)])
         driver.manage(.delete(origin: 2, app: 0, key: CoreDriver.channel()))
         #expect(driver.effects.replies == [.channelDeleted(wasKnown: false)])
-        #expect(driver.disk.keys.allSatisfy { $0.kind != StoredKind.channel.rawValue })
+        #expect(driver.core.state.channels.isEmpty)
     }
 
     @Test func deleteGoesOnAfterARestart() {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         driver.makeChannel()
         driver.manage(.delete(origin: 2, app: 0, key: CoreDriver.channel()))
         driver.commit()
@@ -204,13 +205,13 @@ import Wire
     @Test func fullAppIsRefused() {
         var settings = CoreSettings(apps: ["shop"])
         settings.channelsPerAppMax = 1
-        var driver = CoreDriver(settings: settings)
+        var driver = NodeDriver(settings: settings)
         driver.makeChannel(CoreDriver.channel("1"))
         #expect(create(&driver, "2").refusals == ["channel-failed"])
     }
 
     @Test func listIsSorted() {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         for name in ["b", "c", "a"] { driver.makeChannel(CoreDriver.channel(name), id: "CH" + name) }
         guard case .channels(let all)? = driver.manage(.list(origin: 1, app: 0)).replies.first else {
             return #expect(Bool(false))
@@ -220,7 +221,7 @@ import Wire
     }
 
     @Test func strangeAnswersAreIgnored() {
-        var driver = CoreDriver()
+        var driver = NodeDriver()
         let asked = create(&driver).operations
         #expect(answer(&driver, 999, .created(channelID: id)).isEmpty)
         #expect(answer(&driver, asked[0].intent, .created(channelID: [])).refusals == ["channel-failed"])

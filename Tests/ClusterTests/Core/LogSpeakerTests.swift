@@ -17,7 +17,7 @@ import Wire
     }
 
     /// The next term, in which nobody votes any more.
-    private func end(_ core: borrowing NodeCore) -> [ConsensusMessage] {
+    private func end(_ core: NodeCore) -> [ConsensusMessage] {
         let (term, last) = (core.term + 1, core.stateIndex)
         let lastTerm = core.logTerm(at: last) ?? 0
         let entry = LogEntry(term: term, index: last + 1, kind: .voters, payload: Self.ghost.encoded())

@@ -154,8 +154,7 @@ import Wire
         node.core.shards?.place(shard, entry, batch: batch, now: net.now.bootMilliseconds, into: &effects)
         #expect(node.core.role(of: shard) == .owner(.promising))
         node.core.hand([Progress.ShardEpoch(shard: shard, epoch: entry.epoch)])
-        var said: [NodeEffect] = []
-        node.core.watchHanding(now: net.now, into: &said)
+        node.core.watchHanding(now: net.now)
         #expect(node.core.role(of: shard) == .owner(.closed))
     }
 

@@ -12,7 +12,7 @@ struct NodeNet {
         var isUp = true
         var disk: [ConsensusNode.Row: StoreWrite]
 
-        init(core: consuming NodeCore, disk: [ConsensusNode.Row: StoreWrite]) {
+        init(core: NodeCore, disk: [ConsensusNode.Row: StoreWrite]) {
             self.core = core
             self.disk = disk
         }
@@ -99,7 +99,7 @@ struct NodeNet {
         _ name: String, mayHaveFaults: Bool = false, from copy: [ConsensusNode.Row: StoreWrite]? = nil
     ) {
         let number = UInt64(name.utf8.reduce(0) { $0 &* 31 &+ UInt64($1) })
-        var core = NodeCore(
+        let core = NodeCore(
             settings: settings(name),
             description: NodeDescription(
                 name: names[name] ?? name, weight: weightless.contains(name) ? 0 : 100, control: Self.control(name),
@@ -111,11 +111,10 @@ struct NodeNet {
         }
         let spice = number &+ UInt64(bitPattern: now.bootMilliseconds) &* 0x9e37_79b9_7f4a_7c15
         let random = (0..<64).map { UInt8(truncatingIfNeeded: spice >> UInt64($0 % 8 * 8)) &+ UInt8($0) }
-        var effects: [NodeEffect] = []
-        let faults = core.finishRestore(randomBytes: random, now: moment(name), into: &effects)
+        let faults = core.finishRestore(randomBytes: random, now: moment(name))
         precondition(mayHaveFaults || faults.isEmpty, "\(faults)")
         nodes[name] = Node(core: core, disk: disk)
-        carryOut(effects, name)
+        carryOut(name)
         endTurn(name)
     }
 
@@ -227,23 +226,23 @@ struct NodeNet {
             inbox = []
             var touched: Set<String> = []
             for (name, input) in work where nodes[name]?.isUp == true {
-                var effects: [NodeEffect] = []
-                nodes[name]!.core.handle(input, now: moment(name), into: &effects)
+                nodes[name]!.core.handle(input, now: moment(name))
                 touched.insert(name)
-                carryOut(effects, name)
+                carryOut(name)
             }
             for name in touched.sorted() { endTurn(name) }
         }
     }
 
     private mutating func endTurn(_ name: String) {
-        var effects: [NodeEffect] = []
-        nodes[name]!.core.endTurn(now: moment(name), into: &effects)
+        nodes[name]!.core.endTurn(now: moment(name))
         mostHanded = max(mostHanded, nodes[name]!.core.handing.names)
-        carryOut(effects, name)
+        carryOut(name)
     }
 
-    private mutating func carryOut(_ effects: [NodeEffect], _ name: String) {
+    private mutating func carryOut(_ name: String) {
+        var effects: [NodeEffect] = []
+        nodes[name]!.core.takeEffects(into: &effects)
         for effect in effects {
             switch effect {
             case .store(let batch, let writes, _): store(batch, writes, name)
@@ -259,7 +258,7 @@ struct NodeNet {
             case .offer(let item, let destinations):
                 offers.append(item)
                 let reports = destinations.map {
-                    LaneReport(destination: $0, ticket: item.ticket, sequence: item.sequence, outcome: .accepted)
+                    LaneReport(item, to: $0, .accepted)
                 }
                 inbox.append((name, .report(reports)))
             case .manage(let intent, _, let operation):

@@ -12,15 +12,16 @@ import Wire
     /// Starts a node with these rows: why it refuses, or nil, the faults of rows that it leaves out, and whether it
     /// writes anything.
     private func start(_ rows: [StoreWrite]) -> (refusal: Fault?, leftOut: [Fault], writes: Bool) {
-        var core = NodeCore(
+        let core = NodeCore(
             settings: NodeCoreSettings(core: CoreSettings(apps: ["cricket"]), clusterName: "test", voters: ["n1"]),
             description: NodeDescription(name: "n1", control: "tcp://n1:1", data: "tcp://n1:2", producers: ""),
             random: 1)
         for row in rows { core.restore(kind: row.kind.rawValue, key: row.key, value: row.value ?? []) }
         var effects: [NodeEffect] = []
         let random = (0..<64).map { UInt8($0) }
-        let faults = core.finishRestore(randomBytes: random, now: Self.now, into: &effects)
-        core.endTurn(now: Self.now, into: &effects)
+        let faults = core.finishRestore(randomBytes: random, now: Self.now)
+        core.endTurn(now: Self.now)
+        core.takeEffects(into: &effects)
         let writes = effects.contains { if case .store = $0 { true } else { false } }
         return core.id == nil ? (faults.first, [], writes) : (nil, faults, writes)
     }
@@ -35,7 +36,7 @@ import Wire
             StoredLayout.number, run this test once with CARILLON_WRITE_GOLDEN=1, and leave the rows of before.
             """)
         let kinds = Set(StoredRows.all.map(\.row.kind))
-        #expect(kinds == Set(StoredKind.allCases).subtracting([.channel, .cluster]), "these two are written no more")
+        #expect(kinds == Set(StoredKind.allCases).subtracting([.channel]), "channels are rows of the log's state")
     }
 
     @Test func theRowsOfAllLayoutsSinceTheOldestAreRead() throws {
@@ -126,13 +127,12 @@ import Wire
     }
 
     @Test func aKindThatNobodyKnowsHereKeepsTheNodeFromStarting() {
-        var core = NodeCore(
+        let core = NodeCore(
             settings: NodeCoreSettings(core: CoreSettings(apps: []), clusterName: "test", voters: ["n1"]),
             description: NodeDescription(name: "n1", control: "tcp://n1:1", data: "tcp://n1:2", producers: ""),
             random: 1)
         core.restore(kind: 200, key: [1], value: [2])
-        var effects: [NodeEffect] = []
-        let faults = core.finishRestore(randomBytes: [UInt8](repeating: 1, count: 64), now: Self.now, into: &effects)
+        let faults = core.finishRestore(randomBytes: [UInt8](repeating: 1, count: 64), now: Self.now)
         #expect(faults.map(\.code) == [.storageNewer] && core.id == nil)
     }
 }

@@ -148,7 +148,7 @@ enum StoredRows {
         let audience = StartAudience(user: [7], device: [8], attributesType: [65], followsChannel: true, fallback: true)
         let record = Record(
             version: Version(epoch: 2, sequence: 4), born: 4, instance: 2, stampSeconds: 1_800_000_000, event: event,
-            important: true, quiet: true, priority: 5, revision: 6, notBeforeMilliseconds: 7,
+            important: true, priority: 5, revision: 6, notBeforeMilliseconds: 7,
             expiresAtMilliseconds: 8, acceptedAtMilliseconds: 9, eventID: [2, 3], producer: [4],
             audience: event == .start ? audience : nil,
             layout: PayloadLayout(

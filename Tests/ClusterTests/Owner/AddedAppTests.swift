@@ -18,14 +18,13 @@ import Wire
         for app in ["tennis", "shop", "golf"] {
             let known = driver.settings.apps.count
             driver.settings.apps.append(app)
-            var effects: [CoreEffect] = []
-            driver.core.owner.useApps(of: driver.settings, now: driver.now)
-            driver.core.owner.adoptUnread(firstApp: known, now: driver.now, into: &effects)
+            driver.core.useApps(of: driver.settings, now: driver.now)
+            driver.core.adoptUnread(firstApp: known, now: driver.now)
             sent.append(driver.wait(milliseconds: 2_000).offers.map(\.item.eventName))
         }
         #expect(sent == [[], ["1"], []])
         let start = Destination(kind: .startToken, app: 2, address: Array("s1".utf8))
-        #expect(driver.core.owner.deviceTable.token(start) != nil)
-        #expect(driver.core.owner.unreadRows.isEmpty && driver.core.owner.unreadDevices.isEmpty)
+        #expect(driver.core.deviceTable.token(start) != nil)
+        #expect(driver.core.unreadRows.isEmpty && driver.core.unreadDevices.isEmpty)
     }
 }

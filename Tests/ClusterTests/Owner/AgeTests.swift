@@ -29,7 +29,7 @@ import Testing
         driver.now.wallMilliseconds -= hours * Self.hour
         #expect(isEnded(&driver))
         driver.wait(milliseconds: driver.settings.activityKeepMilliseconds)
-        #expect(driver.core.owner.keyCount == 0)
+        #expect(driver.core.keyCount == 0)
     }
 
     @Test func restartsDoNotProlongTheMemoryOfAnEnd() {
@@ -39,7 +39,7 @@ import Testing
         driver.restart(afterMilliseconds: Self.hour)
         // A second look, in case the clock was wrong.
         driver.wait(milliseconds: 600_000)
-        #expect(driver.core.owner.keyCount == 0)
+        #expect(driver.core.keyCount == 0)
     }
 
     @Test func aMachineThatStartsWithAWrongClockForgetsNoEnd() {
@@ -51,30 +51,30 @@ import Testing
         driver.wait(milliseconds: 300_000)
         #expect(isEnded(&driver))
         driver.wait(milliseconds: driver.settings.activityKeepMilliseconds)
-        #expect(driver.core.owner.keyCount == 0)
+        #expect(driver.core.keyCount == 0)
     }
 
     @Test func nothingIsForgottenWithoutALease() {
-        var owner = OwnerCore(settings: CoreSettings(apps: ["shop"]))
-        var effects: [CoreEffect] = []
+        let owner = OwnerCore(settings: CoreSettings(apps: ["shop"]))
         var now = Moment(wallMilliseconds: CoreDriver.start, bootMilliseconds: 1_000)
-        _ = owner.adopt((0..<4096).map { Adoption(shard: $0, epoch: 1, rows: []) }, now: now, into: &effects)
-        owner.handle(.publish(CoreDriver.event("e", .end)), now: now, into: &effects)
+        _ = owner.adopt((0..<4096).map { Adoption(shard: $0, epoch: 1, rows: []) }, now: now)
+        owner.handle(.publish(CoreDriver.event("e", .end)), now: now)
         now = now.advanced(byMilliseconds: 25 * Self.hour)
         owner.maySend = false
-        owner.endTurn(now: now, into: &effects)
+        owner.endTurn(now: now)
         #expect(owner.keyCount == 1)
         owner.maySend = true
-        owner.endTurn(now: now, into: &effects)
+        owner.endTurn(now: now)
         #expect(owner.keyCount == 0)
     }
 
     @Test func timeLineGivesTheEarliestFirst() {
         var line = TimeLine()
+        let name = Name(key: CoreDriver.activity(), shard: 0, account: Account(app: 0, scope: .activity), ticket: 1)
         for time in [5, 1, 4, 4, 9, 0, 7] as [Int64] {
-            line.append(TimeLine.Entry(slot: Int(time), ticket: 1, milliseconds: time))
+            line.append(TimeLine.Entry(name: name, milliseconds: time))
         }
-        line.keep { $0.slot != 7 }
+        line.keep { $0.milliseconds != 7 }
         var times: [Int64] = []
         while let first = line.first {
             times.append(first.milliseconds)

@@ -18,16 +18,14 @@ import Wire
     @Test func turnIsOneBatch() {
         var driver = CoreDriver()
         driver.commit()
-        var out: [NodeEffect] = []
         for step in 0..<10 {
             driver.core.handle(
-                .publish(CoreDriver.event("e\(step)", CoreDriver.activity("k\(step % 2)"))), now: driver.now, into: &out
-            )
+                .publish(CoreDriver.event("e\(step)", CoreDriver.activity("k\(step % 2)"))), now: driver.now)
         }
-        driver.core.endTurn(now: driver.now, into: &out)
-        let batches = out.compactMap { if case .store(_, let writes, _) = $0 { writes } else { nil } }
+        driver.endTurn()
+        let batches = driver.uncommitted.map(\.writes)
         #expect(batches.count == 1)
-        #expect(batches[0].count { $0.kind == .record } == 2)
+        #expect(batches[0].count { $0.kind == StoredKind.record.rawValue } == 2)
     }
 
     @Test func repeatedEventGetsTheSameAnswerAndIsNotSentAgain() {
@@ -93,7 +91,7 @@ import Wire
         event.app = 9
         #expect(driver.publish(event).refusals == ["unknown-app"])
         #expect(driver.publish(CoreDriver.event("a", CoreDriver.channel())).refusals == ["unknown-channel"])
-        #expect(driver.core.owner.counters.refused == 2)
+        #expect(driver.core.counters.refused == 2)
     }
 
     @Test func getServesTheMostRecentMessage() {
@@ -104,7 +102,7 @@ import Wire
         #expect(driver.send(get).replies.isEmpty)
         driver.commit()
         guard case .state(let state)? = driver.send(get).replies.first else { return #expect(Bool(false)) }
-        #expect(state.record.payload == Array("{a}".utf8))
+        #expect(Array(state.record.payload) == Array("{a}".utf8))
         #expect(state.record.state == .live)
         #expect(state.key.instance == 1)
         #expect(driver.send(.get(origin: 1, key: CoreDriver.activity(), instance: 2)).refusals == ["unknown-key"])

@@ -44,10 +44,8 @@ import Wire
         driver.publishDurably(CoreDriver.event("goal2", important: true))
         let out = driver.publishDurably(CoreDriver.event("ball"))
         #expect(out.outcomes == ["goal2 superseded"])
-        let first = driver.wait(milliseconds: 1_000).offers
-        let second = driver.wait(milliseconds: 1_000).offers
-        #expect((first + second).map(\.item.eventName) == ["goal", "ball"])
-        #expect(first[0].item.stampSeconds < second[0].item.stampSeconds)
+        let sent = driver.deliver(seconds: 3)
+        #expect(sent.map(\.eventName) == ["goal", "ball"] && sent[0].stampSeconds < sent[1].stampSeconds)
     }
 
     @Test func expiredImportantGivesItsPlaceUp() {
@@ -122,11 +120,11 @@ import Wire
         #expect(driver.publishDurably(CoreDriver.event("n", key, instance: 2)).acknowledgements.map(\.instance) == [2])
         // The end of the first instance goes first; lanes see another ticket for the second.
         let end = driver.wait(milliseconds: 1_000).offers
+        #expect(driver.report(end[0].item, end[0].destinations[0], .accepted).outcomes == ["e apns_accepted"])
         let next = driver.wait(milliseconds: 3_000).offers
         #expect((end + next).map(\.item.eventName) == ["e", "n"])
         #expect(end[0].item.ticket < next[0].item.ticket)
         #expect(end[0].item.stampSeconds < next[0].item.stampSeconds)
-        #expect(driver.report(end[0].item, end[0].destinations[0], .accepted).outcomes == ["e apns_accepted"])
         #expect(driver.report(next[0].item, next[0].destinations[0], .accepted).outcomes == ["n apns_accepted"])
     }
 
@@ -145,9 +143,7 @@ import Wire
         driver.publishDurably(CoreDriver.event("e", key, .end))
         let out = driver.publishDurably(CoreDriver.event("n", key, instance: 2))
         #expect(out.outcomes == ["goal superseded"])
-        var names: [String] = []
-        for _ in 0..<8 { names += driver.wait(milliseconds: 1_000).offers.map(\.item.eventName) }
-        #expect(names == ["e", "n"])
+        #expect(driver.deliver(seconds: 8).map(\.eventName) == ["e", "n"])
     }
 
     @Test func endedNameIsForgottenAfterItsTime() {
@@ -155,9 +151,9 @@ import Wire
         driver.publishDurably(CoreDriver.event("e", .end))
         driver.wait(milliseconds: 1_000)
         driver.wait(milliseconds: driver.settings.activityKeepMilliseconds)
-        #expect(driver.core.owner.keyCount == 0)
-        #expect(driver.core.owner.tokenCount == 0)
-        #expect(driver.disk.keys.allSatisfy { $0.kind == StoredKind.cluster.rawValue })
+        #expect(driver.core.keyCount == 0)
+        #expect(driver.core.tokenCount == 0)
+        #expect(driver.disk.isEmpty)
         #expect(driver.publishDurably(CoreDriver.event("again")).acknowledgements.count == 1)
     }
 
@@ -174,7 +170,7 @@ import Wire
                 .refused(.init(.overloaded, "the node holds as many names as it may"), retryMilliseconds: 1_000)
             ])
         #expect(driver.publishDurably(CoreDriver.event("d", CoreDriver.activity("1"))).acknowledgements.count == 1)
-        #expect(driver.core.owner.counters.overloaded == 1)
+        #expect(driver.core.counters.overloaded == 1)
     }
 
     @Test func tooManyAnswersThatWaitForTheDiskRefuse() {

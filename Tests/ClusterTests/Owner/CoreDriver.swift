@@ -4,99 +4,102 @@ import Delivery
 import LiveActivity
 import Wire
 
-/// The core of a node alone with a disk in memory, for tests of single rules: every `send` is one turn; `commit` makes
+/// An owner of every shard with a disk in memory, for tests of single rules: every `send` is one turn; `commit` makes
 /// what was written durable.
 struct CoreDriver {
     static let start: Int64 = 1_800_000_000_000
 
     struct Row: Hashable {
+        var shard: UInt16
         var kind: UInt8
         var key: [UInt8]
     }
 
-    var core: LoneCore
+    var core: OwnerCore
     var settings: CoreSettings
     var now = Moment(wallMilliseconds: start, bootMilliseconds: 1_000)
     var disk: [Row: [UInt8]] = [:]
-    var uncommitted: [(batch: UInt64, writes: [StoreWrite])] = []
+    var uncommitted: [(batch: UInt64, writes: [ShardWrite])] = []
     var summary = RecoverySummary()
     /// Everything that came out of the last call.
-    var effects: [NodeEffect] = []
+    var effects: [CoreEffect] = []
+    /// What the coordinator's catalogue says.
+    private var channels: [Key: ChannelEntry] = [:]
     private var lastOrigin: UInt64 = 0
 
     init(settings: CoreSettings = CoreSettings(apps: ["shop"])) {
         self.settings = settings
-        core = LoneCore(settings: settings)
+        core = OwnerCore(settings: settings)
         open()
     }
 
     private mutating func open() {
-        core = LoneCore(settings: settings)
+        for (key, entry) in channels { core.handle(.channelChanged(key: key, entry), now: now) }
+        var adoptions = (0...Shard.registry).map { Adoption(shard: $0, epoch: 1, rows: []) }
         for row in disk.keys.sorted(by: { ($0.kind, $0.key.count) < ($1.kind, $1.key.count) }) {
-            _ = core.restore(kind: row.kind, key: row.key, value: disk[row]!)
+            adoptions[Int(row.shard)].rows.append((row.kind, row.key, disk[row]!))
         }
-        var out: [NodeEffect] = []
-        summary = core.finishRestore(now: now, into: &out)
-        turn()
-        // What is said of the start comes before everything else.
-        effects = out.filter { if case .notice = $0 { true } else { false } } + effects
+        summary = core.adopt(adoptions, now: now)
+        endTurn()
     }
 
     /// kill -9: what was not committed is lost.
     mutating func restart(afterMilliseconds pause: Int64 = 500) {
         now = now.advanced(byMilliseconds: pause)
         uncommitted = []
+        core = OwnerCore(settings: settings)
         open()
     }
 
-    private mutating func turn() {
-        var out: [NodeEffect] = []
-        core.endTurn(now: now, into: &out)
-        take(out)
+    @discardableResult mutating func endTurn() -> [CoreEffect] {
+        core.endTurn(now: now)
+        effects = []
+        core.takeEffects(into: &effects)
+        for case .write(let writes, let batch) in effects { uncommitted.append((batch, writes)) }
+        return effects
     }
 
-    private mutating func take(_ out: [NodeEffect]) {
-        effects = out
-        for case .store(let batch, let writes, _) in out { uncommitted.append((batch, writes)) }
-    }
-
-    @discardableResult mutating func send(_ input: CoreInput) -> [NodeEffect] {
-        var out: [NodeEffect] = []
-        core.handle(input, now: now, into: &out)
-        core.endTurn(now: now, into: &out)
-        take(out)
-        return out
-    }
-
-    /// The same for the catalogue of channels.
-    @discardableResult mutating func manage(_ input: ChannelInput) -> [NodeEffect] {
-        var out: [NodeEffect] = []
-        core.handle(input, now: now, into: &out)
-        core.endTurn(now: now, into: &out)
-        take(out)
-        return out
+    @discardableResult mutating func send(_ input: CoreInput) -> [CoreEffect] {
+        core.handle(input, now: now)
+        return endTurn()
     }
 
     /// Makes everything durable, the batches that this makes the core write among them.
-    @discardableResult mutating func commit() -> [NodeEffect] {
-        var all: [NodeEffect] = []
+    @discardableResult mutating func commit() -> [CoreEffect] {
+        var all: [CoreEffect] = []
         while let last = uncommitted.last?.batch {
             for write in uncommitted.flatMap(\.writes) {
-                disk[Row(kind: write.kind.rawValue, key: write.key)] = write.value
+                disk[Row(shard: write.shard, kind: write.kind, key: write.key)] = write.value
+                core.handle(.committed(shard: write.shard, upTo: last), now: now)
             }
             uncommitted = []
-            all += send(.stored(batch: last))
+            all += endTurn()
         }
         effects = all
         return all
     }
 
     /// Lets time pass and commits what comes of it.
-    @discardableResult mutating func wait(milliseconds: Int64) -> [NodeEffect] {
+    @discardableResult mutating func wait(milliseconds: Int64) -> [CoreEffect] {
         now = now.advanced(byMilliseconds: milliseconds)
         let first = send(.tick)
         effects = first + commit()
         return effects
+    }
+
+    /// Lets APNs accept the offers in `effects` and all that follow within some seconds, and returns their items.
+    mutating func deliver(_ effects: [CoreEffect] = [], seconds: Int) -> [PushItem] {
+        var items: [PushItem] = []
+        var offers = effects.offers
+        for _ in 0...seconds {
+            while !offers.isEmpty {
+                let (item, destinations) = offers.removeFirst()
+                items.append(item)
+                for destination in destinations { offers += report(item, destination, .accepted).offers }
+            }
+            offers = wait(milliseconds: 1_000).offers
+        }
+        return items
     }
 
     mutating func origin() -> UInt64 {
@@ -138,20 +141,20 @@ struct CoreDriver {
         event(id, .update, instance: instance)
     }
 
-    @discardableResult mutating func publish(_ input: PublishInput) -> [NodeEffect] {
+    @discardableResult mutating func publish(_ input: PublishInput) -> [CoreEffect] {
         var input = input
         input.origin = origin()
         return send(.publish(input))
     }
 
     /// Publishes and commits; everything that came out.
-    @discardableResult mutating func publishDurably(_ input: PublishInput) -> [NodeEffect] {
+    @discardableResult mutating func publishDurably(_ input: PublishInput) -> [CoreEffect] {
         let first = publish(input)
         effects = first + commit()
         return effects
     }
 
-    @discardableResult mutating func register(_ token: String, _ key: Key = activity()) -> [NodeEffect] {
+    @discardableResult mutating func register(_ token: String, _ key: Key = activity()) -> [CoreEffect] {
         let first = send(
             .register(RegisterInput(origin: origin(), key: key, destination: CoreDriver.token(token))))
         effects = first + commit()
@@ -165,53 +168,24 @@ struct CoreDriver {
     }
 
     mutating func makeChannel(_ key: Key = channel(), id: String = "CH1", policy: StoragePolicy = .mostRecent) {
-        manage(.create(origin: origin(), app: 0, key: key, policy: policy))
-        for case .manage(let intent, _, .create) in commit() {
-            manage(.answered(intent: intent, answer: .created(channelID: Array(id.utf8))))
-        }
-        commit()
+        var entry = ChannelEntry(app: 0, policy: policy, state: .live)
+        entry.channelID = Array(id.utf8)
+        channels[key] = entry
+        send(.channelChanged(key: key, entry))
     }
 
     @discardableResult mutating func report(
         _ item: PushItem, _ destination: Destination, _ outcome: LaneReport.Outcome, mayHaveArrived: Bool = false
-    ) -> [NodeEffect] {
+    ) -> [CoreEffect] {
         let first = send(
             .report([
                 LaneReport(
-                    destination: destination, ticket: item.ticket, sequence: item.sequence, outcome: outcome,
+                    item, to: destination, outcome,
                     mayHaveArrived: mayHaveArrived)
             ]))
         effects = first + commit()
         return effects
     }
-}
-
-extension [NodeEffect] {
-    var offers: [(item: PushItem, destinations: [Destination])] {
-        compactMap { if case .offer(let item, let destinations) = $0 { (item, destinations) } else { nil } }
-    }
-
-    var replies: [Reply] { compactMap { if case .reply(_, let reply) = $0 { reply } else { nil } } }
-
-    var acknowledgements: [Acknowledgement] {
-        replies.compactMap { if case .acknowledged(let answer) = $0 { answer } else { nil } }
-    }
-
-    /// Slugs of refusals.
-    var refusals: [String] {
-        replies.compactMap { if case .refused(let fault, _) = $0 { fault.code.slug } else { nil } }
-    }
-
-    var receipts: [Receipt] { compactMap { if case .receipt(let receipt) = $0 { receipt } else { nil } } }
-
-    /// `event outcome` of each receipt.
-    var outcomes: [String] { receipts.map { String(decoding: $0.eventID, as: UTF8.self) + " " + $0.outcome.name } }
-
-    var operations: [(intent: UInt64, operation: ChannelOperation)] {
-        compactMap { if case .manage(let intent, _, let operation) = $0 { (intent, operation) } else { nil } }
-    }
-
-    var notices: [Notice] { compactMap { if case .notice(let notice) = $0 { notice } else { nil } } }
 }
 
 extension PushItem {

@@ -20,11 +20,11 @@ import Wire
         driver.restart()
         driver.commit()
         driver.wait(milliseconds: 11 * Self.hour)
-        #expect(driver.core.owner.keyCount == 1)
+        #expect(driver.core.keyCount == 1)
         driver.wait(milliseconds: Self.hour)
         driver.commit()
-        #expect(driver.core.owner.keyCount == 0 && driver.core.owner.tokenCount == 0)
-        #expect(driver.disk.keys.allSatisfy { $0.kind == StoredKind.cluster.rawValue })
+        #expect(driver.core.keyCount == 0 && driver.core.tokenCount == 0)
+        #expect(driver.disk.isEmpty)
     }
 
     @Test func whatHasNotLeftIsNotForgotten() {
@@ -38,7 +38,7 @@ import Wire
             offers += out.offers.map(\.item.eventName)
         }
         #expect(offers == ["later"])
-        #expect(driver.core.owner.keyCount == 1)
+        #expect(driver.core.keyCount == 1)
     }
 
     @Test func aChannelIsKeptUntilItIsDeleted() {
@@ -48,10 +48,9 @@ import Wire
         driver.publishDurably(CoreDriver.event("e", key, .end))
         driver.wait(milliseconds: 100 * Self.hour)
         #expect(driver.publish(CoreDriver.event("late", key)).refusals == ["ended"])
-        driver.manage(.delete(origin: 1, app: 0, key: key))
-        for (intent, _) in driver.commit().operations { driver.manage(.answered(intent: intent, answer: .deleted)) }
-        driver.commit()
-        #expect(driver.core.owner.keyCount == 0)
+        driver.send(.channelChanged(key: key, ChannelEntry(app: 0, policy: .mostRecent, state: .deleting)))
+        driver.send(.channelChanged(key: key, nil))
+        #expect(driver.core.keyCount == 0)
         driver.makeChannel(key, id: "CH2")
         #expect(driver.publishDurably(CoreDriver.event("n", key)).acknowledgements.map(\.instance) == [1])
     }
@@ -64,11 +63,9 @@ import Wire
         for key in [over, live] { driver.makeChannel(key, id: key.name) }
         driver.publishDurably(CoreDriver.event("e", over, .end))
         driver.publishDurably(CoreDriver.event("a", live))
-        driver.wait(milliseconds: 8 * Self.hour)
-        #expect(driver.core.channel(over)?.state == .live)
-        let deletions = (driver.wait(milliseconds: Self.hour) + driver.commit()).operations
-        #expect(deletions.map(\.operation) == [.delete(channelID: Array("over".utf8))])
-        #expect(driver.core.channel(live)?.state == .live)
+        #expect(!driver.wait(milliseconds: 8 * Self.hour).contains(.channelOver(over)))
+        let due = driver.wait(milliseconds: Self.hour)
+        #expect(due.contains(.channelOver(over)) && !due.contains(.channelOver(live)))
     }
 
     /// The next match begins while the coordinator is about to delete the channel of the last one.
@@ -107,7 +104,7 @@ import Wire
         driver.report(first.item, first.destinations[0], .stale)
         #expect(driver.wait(milliseconds: 2_000).offers.isEmpty)
         driver.restart()
-        #expect(driver.core.owner.keyCount == 1 && driver.core.owner.tokenCount == 0)
+        #expect(driver.core.keyCount == 1 && driver.core.tokenCount == 0)
         let again = driver.send(.forget(origin: 1, key: CoreDriver.activity())) + driver.commit()
         #expect(again.replies == [.unregistered(wasKnown: false, instance: 0, tokens: 0)])
     }

@@ -26,8 +26,8 @@ import Wire
         driver.disk.keys.count { $0.kind == kind.rawValue }
     }
 
-    private static func writes(_ effects: [NodeEffect]) -> Int {
-        effects.reduce(0) { if case .store(_, let writes, _) = $1 { $0 + writes.count } else { $0 } }
+    private static func writes(_ effects: [CoreEffect]) -> Int {
+        effects.writes.count
     }
 
     @Test func dismissalsThatAreMadeUpAreFew() {
@@ -92,9 +92,9 @@ import Wire
         #expect(turns.map(Self.writes).max()! <= 1_100)
         #expect(turns.flatMap(\.replies).count { if case .unregistered(true, 1, 0) = $0 { true } else { false } } == 1)
         #expect(driver.starts() == ["d0 dismissed"] && Self.rows(driver, .start) == 1)
-        #expect(driver.core.owner.tokenCount == 1 && Self.rows(driver, .token) == 1)
+        #expect(driver.core.tokenCount == 1 && Self.rows(driver, .token) == 1)
         driver.restart()
-        #expect(driver.starts() == ["d0 dismissed"] && driver.core.owner.tokenCount == 1)
+        #expect(driver.starts() == ["d0 dismissed"] && driver.core.tokenCount == 1)
     }
 
     @Test func manyNamesAtOnceAreForgottenInPieces() {
@@ -109,18 +109,15 @@ import Wire
         }
         driver.commit()
         #expect(Self.rows(driver, .start) == 3_000)
-        var out: [NodeEffect] = []
         for name in 0..<30 {
-            driver.core.handle(.forget(origin: 1, key: CoreDriver.activity("n\(name)")), now: driver.now, into: &out)
+            driver.core.handle(.forget(origin: 1, key: CoreDriver.activity("n\(name)")), now: driver.now)
         }
-        driver.core.endTurn(now: driver.now, into: &out)
-        #expect(Self.writes(out) <= 1_700)
-        for case .store(let batch, let writes, _) in out { driver.uncommitted.append((batch, writes)) }
+        #expect(Self.writes(driver.endTurn()) <= 1_700)
         driver.commit()
         // What its owner has no time to delete the next one does.
         driver.restart()
         for _ in 0..<20 { driver.wait(milliseconds: 20) }
-        #expect(Self.rows(driver, .start) == 0 && driver.core.owner.keyCount == 0)
+        #expect(Self.rows(driver, .start) == 0 && driver.core.keyCount == 0)
     }
 
     @Test func aFallbackCountsAsAStart() {

@@ -35,7 +35,7 @@ import Wire
     /// It has what belongs to the shards of a node that is away, and new names come to them as before.
     @Test func aNodeThatServesForAnotherTakesWhatThatOneWould() {
         var driver = CoreDriver()
-        driver.core.owner.membersCount = 2
+        driver.core.membersCount = 2
         for name in ["a", "b", "c", "d"] {
             #expect(driver.publishDurably(event(name, by: "p1")).acknowledgements.count == 1)
         }

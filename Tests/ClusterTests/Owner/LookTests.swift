@@ -13,16 +13,16 @@ import Wire
         driver.register("t1")
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
         driver.report(item, destinations[0], outcome)
-        let rows = driver.core.owner.recentMisses(atMost: 8, now: driver.now).rows
+        let rows = driver.core.recentMisses(atMost: 8, now: driver.now).rows
         let expected: EventOutcome = outcome == .expired ? .expired : .failed(reason: "BadTopic")
         #expect(rows.first?.outcome == expected)
         driver.commit()
         driver.restart(afterMilliseconds: 2_000)
         driver.commit()
-        #expect(driver.core.owner.missedCount == 1)
+        #expect(driver.core.missedCount == 1)
         let out = driver.publishDurably(CoreDriver.event("b")) + driver.wait(milliseconds: 2_000)
         for (next, places) in out.offers { driver.report(next, places[0], .accepted) }
-        #expect(driver.core.owner.missedCount == 0)
+        #expect(driver.core.missedCount == 0)
     }
 
     @Test func aMissIsNewsForAQuarterOfAnHour() {
@@ -32,18 +32,18 @@ import Wire
         driver.report(item, destinations[0], .expired)
         driver.commit()
         _ = driver.wait(milliseconds: 901_000)
-        let rows = driver.core.owner.recentMisses(atMost: 8, now: driver.now).rows
+        let rows = driver.core.recentMisses(atMost: 8, now: driver.now).rows
         #expect(rows.isEmpty)
     }
 
     @Test func anActivityIsTokenlessUntilATokenComes() {
         var driver = CoreDriver()
         driver.publishDurably(CoreDriver.event("a"))
-        #expect(driver.core.owner.tokenlessCount == 1)
-        #expect(driver.core.owner.names(called: "order", now: driver.now).map(\.isTokenless) == [true])
+        #expect(driver.core.tokenlessCount == 1)
+        #expect(driver.core.names(called: "order", now: driver.now).map(\.isTokenless) == [true])
         driver.register("t1")
         driver.wait(milliseconds: 2_000)
-        #expect(driver.core.owner.tokenlessCount == 0)
+        #expect(driver.core.tokenlessCount == 0)
     }
 
     @Test func everyFollowerIsOnOnePage() {
@@ -53,13 +53,13 @@ import Wire
         _ = driver.publishDurably(CoreDriver.start("s"))
         for number in 0..<120 { driver.register("t\(number)", device: "d\(number)") }
         let name = CoreDriver.activity()
-        let first = driver.core.owner.followerPage(of: name, holding: [], from: 0, atMost: 100)
-        let second = driver.core.owner.followerPage(of: name, holding: [], from: first.next ?? 0, atMost: 100)
+        let first = driver.core.followerPage(of: name, holding: [], from: 0, atMost: 100)
+        let second = driver.core.followerPage(of: name, holding: [], from: first.next ?? 0, atMost: 100)
         let devices: [[UInt8]] = (first.rows + second.rows).map { $0.name.device }
         #expect(devices.count == 121)
         #expect(Set(devices).count == 121)
         #expect(second.next == nil)
-        let found = driver.core.owner.followerPage(of: name, holding: Array("119".utf8), from: 0, atMost: 100)
+        let found = driver.core.followerPage(of: name, holding: Array("119".utf8), from: 0, atMost: 100)
         #expect(found.rows.count == 1)
     }
 
@@ -68,11 +68,11 @@ import Wire
         driver.registerStart("phone", "s1")
         let (item, destinations) = driver.publishDurably(CoreDriver.start("s")).offers[0]
         driver.report(item, destinations[0], .accepted)
-        #expect(driver.core.owner.startsPendingCount == 1)
+        #expect(driver.core.startsPendingCount == 1)
         driver.register("t1", device: "phone")
-        #expect(driver.core.owner.startsPendingCount == 0)
-        #expect(driver.core.owner.startCounts(of: CoreDriver.activity())["joined"] == 1)
+        #expect(driver.core.startsPendingCount == 0)
+        #expect(driver.core.startCounts(of: CoreDriver.activity())["joined"] == 1)
         driver.makeChannel()
-        #expect(driver.core.owner.channelCounts == ["shop": 1])
+        #expect(driver.core.channelCounts == ["shop": 1])
     }
 }

@@ -21,30 +21,29 @@ struct OwnerDriver {
     }
 
     /// Ends the turn and notes what is to be written.
-    @discardableResult mutating func end(_ effects: [CoreEffect]) -> [CoreEffect] {
-        var out = effects
-        core.endTurn(now: now, into: &out)
+    @discardableResult mutating func endTurn() -> [CoreEffect] {
+        core.endTurn(now: now)
+        var out: [CoreEffect] = []
+        core.takeEffects(into: &out)
         for case .write(let writes, let batch) in out { uncommitted.append((batch, writes)) }
         return out
     }
 
     @discardableResult mutating func send(_ input: CoreInput) -> [CoreEffect] {
-        var out: [CoreEffect] = []
-        core.handle(input, now: now, into: &out)
-        return end(out)
+        core.handle(input, now: now)
+        return endTurn()
     }
 
     @discardableResult mutating func adopt(
         _ shards: [UInt16], epoch: UInt64 = 1, copies: Int = 1, isReassertion: Bool = false, isPartial: Bool = false
     ) -> [CoreEffect] {
-        var out: [CoreEffect] = []
         let adoptions = shards.map {
             Adoption(
                 shard: $0, epoch: epoch, copies: copies, rows: rows(of: $0), isReassertion: isReassertion,
                 isPartial: isPartial)
         }
-        summary = core.adopt(adoptions, now: now, into: &out)
-        return end(out)
+        summary = core.adopt(adoptions, now: now)
+        return endTurn()
     }
 
     func rows(of shard: UInt16) -> [Row] {
@@ -54,10 +53,9 @@ struct OwnerDriver {
     }
 
     @discardableResult mutating func relinquish(_ shards: [UInt16]) -> [CoreEffect] {
-        var out: [CoreEffect] = []
-        core.relinquish(shards, into: &out)
+        core.relinquish(shards)
         for index in uncommitted.indices { uncommitted[index].writes.removeAll { shards.contains($0.shard) } }
-        return end(out)
+        return endTurn()
     }
 
     /// Commits the rows of one shard, until nothing of it is left.
@@ -66,7 +64,8 @@ struct OwnerDriver {
         while let last = uncommitted.last(where: { $0.writes.contains { $0.shard == shard } })?.batch {
             for index in uncommitted.indices {
                 for write in uncommitted[index].writes where write.shard == shard {
-                    tables[shard, default: [:]][CoreDriver.Row(kind: write.kind, key: write.key)] = write.value
+                    tables[shard, default: [:]][CoreDriver.Row(shard: shard, kind: write.kind, key: write.key)] =
+                        write.value
                 }
                 uncommitted[index].writes.removeAll { $0.shard == shard }
             }
@@ -115,8 +114,7 @@ struct OwnerDriver {
         send(
             .report(
                 offer.destinations.map {
-                    LaneReport(
-                        destination: $0, ticket: offer.item.ticket, sequence: offer.item.sequence, outcome: outcome)
+                    LaneReport(offer.item, to: $0, outcome)
                 }))
     }
 }
@@ -147,6 +145,13 @@ extension [CoreEffect] {
     var writes: [ShardWrite] {
         flatMap { effect -> [ShardWrite] in if case .write(let writes, _) = effect { writes } else { [] } }
     }
+
+    var receipts: [Receipt] { compactMap { if case .receipt(let receipt) = $0 { receipt } else { nil } } }
+
+    /// `event outcome` of each receipt.
+    var outcomes: [String] { receipts.map { String(decoding: $0.eventID, as: UTF8.self) + " " + $0.outcome.name } }
+
+    var notices: [Notice] { compactMap { if case .notice(let notice) = $0 { notice } else { nil } } }
 
     var stages: [TraceStage] { compactMap { if case .stage(_, let stage) = $0 { stage } else { nil } } }
 }

@@ -12,7 +12,7 @@ import Wire
         for token in ["a", "b", "c"] { driver.register(token) }
         driver.publishDurably(CoreDriver.event("e"))
         driver.wait(milliseconds: 16_000)
-        let late = driver.core.owner.lateStates(longerThan: 15_000, now: driver.now)
+        let late = driver.core.lateStates(longerThan: 15_000, now: driver.now)
         #expect(late.map(\.destinations) == [3])
     }
 
@@ -24,7 +24,7 @@ import Wire
         driver.wait(milliseconds: 16_000)
         driver.publishDurably(CoreDriver.event("b"))
         driver.report(item, destinations[0], .superseded)
-        let late = driver.core.owner.lateStates(longerThan: 15_000, now: driver.now)
+        let late = driver.core.lateStates(longerThan: 15_000, now: driver.now)
         #expect(late.map(\.reason) == ["TopicDisallowed"])
     }
 
@@ -42,7 +42,7 @@ import Wire
             driver.report(last, CoreDriver.token("waiting"), .superseded)
             last = next
         }
-        let late = driver.core.owner.lateStates(longerThan: 15_000, now: driver.now)
+        let late = driver.core.lateStates(longerThan: 15_000, now: driver.now)
         #expect(late.map(\.reason) == ["InternalServerError"])
         #expect(late.map(\.destinations) == [1])
         for token in ["served", "waiting"] { driver.report(last, CoreDriver.token(token), .accepted) }
@@ -57,10 +57,10 @@ import Wire
         driver.publishDurably(CoreDriver.event("e"))
         driver.now.wallMilliseconds -= 86_400_000
         driver.restart()
-        let before = driver.core.owner.stampsAhead(now: driver.now)?.names
+        let before = driver.core.stampsAhead(now: driver.now)?.names
         driver.send(.forget(origin: 9, key: CoreDriver.activity()))
         driver.commit()
-        let after = driver.core.owner.stampsAhead(now: driver.now)?.names
+        let after = driver.core.stampsAhead(now: driver.now)?.names
         #expect(before == 1 && after == nil)
     }
 }

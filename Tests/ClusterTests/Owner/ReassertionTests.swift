@@ -72,7 +72,7 @@ import Wire
         }
         let again = (driver.commitAll() + driver.wait(milliseconds: 2_000) + driver.commitAll()).offers
             .filter { $0.item.event == .end }
-        #expect(again.map(\.destinations) == [[CoreDriver.token("late")]])
+        #expect(Set(again.flatMap(\.destinations)) == [CoreDriver.token("t1"), CoreDriver.token("late")])
         #expect(again.allSatisfy { $0.item.stampSeconds > ends[0].item.stampSeconds })
     }
 

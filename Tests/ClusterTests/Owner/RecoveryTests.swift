@@ -17,7 +17,7 @@ import Wire
         var driver = following()
         let out = driver.publish(CoreDriver.event("goal", rings: true))
         #expect(out.offers.isEmpty)
-        #expect(driver.uncommitted.flatMap(\.writes).contains { $0.kind == .intent })
+        #expect(driver.uncommitted.flatMap(\.writes).contains { $0.kind == StoredKind.intent.rawValue })
         let offers = driver.commit().offers
         #expect(offers.map(\.item.quiet) == [false])
     }
@@ -74,7 +74,7 @@ import Wire
         driver.restart(afterMilliseconds: 60_000)
         #expect(driver.summary.unsettled == 1)
         driver.wait(milliseconds: 2_000)
-        #expect(driver.uncommitted.isEmpty && driver.core.owner.counters.restamped == 0)
+        #expect(driver.uncommitted.isEmpty && driver.core.counters.restamped == 0)
         // Whoever follows it later gets a fresh stamp all the same.
         let offers = driver.register("t1").offers + driver.wait(milliseconds: 2_000).offers
         #expect(offers.map(\.item.eventName) == ["goal"])
@@ -125,11 +125,9 @@ import Wire
         driver.publishDurably(CoreDriver.event("ball"))
         driver.restart(afterMilliseconds: 30_000)
         #expect(driver.summary.importants == 1)
-        var out = driver.effects + driver.commit()
-        for _ in 0..<3 { out += driver.wait(milliseconds: 1_000) }
-        #expect(out.offers.map(\.item.eventName) == ["goal", "ball"])
-        #expect(out.offers.map(\.item.quiet) == [false, false])
-        #expect(out.offers[0].item.stampSeconds < out.offers[1].item.stampSeconds)
+        let sent = driver.deliver(driver.effects + driver.commit(), seconds: 3)
+        #expect(sent.map(\.eventName) == ["goal", "ball"] && sent.map(\.quiet) == [false, false])
+        #expect(sent[0].stampSeconds < sent[1].stampSeconds)
     }
 
     @Test func importantThatMayHaveLeftDoesNotFollowANewerState() {
@@ -162,17 +160,18 @@ import Wire
     }
 
     @Test func unreadableRowsAreLeftOutAndNamed() {
-        var core = OwnerCore(settings: CoreSettings(apps: ["shop"]))
+        let core = OwnerCore(settings: CoreSettings(apps: ["shop"]))
         let name = Array(CoreDriver.activity().nameBytes)
         let shard = core.shard(of: CoreDriver.activity())
         var rows: [(kind: UInt8, key: [UInt8], value: [UInt8])] = [
             (1, name, [1, 2, 3]), (1, name, [9, 2, 3]), (99, name, [1]),
         ]
         for kind in StoredKind.allCases { rows.append((kind.rawValue, [7], [])) }
-        var out: [CoreEffect] = []
         let summary = core.adopt(
             [Adoption(shard: shard, epoch: 1, rows: rows)],
-            now: Moment(wallMilliseconds: 1, bootMilliseconds: 1), into: &out)
+            now: Moment(wallMilliseconds: 1, bootMilliseconds: 1))
+        var out: [CoreEffect] = []
+        core.takeEffects(into: &out)
         let codes = out.compactMap { effect -> Code? in
             if case .notice(.rowLeftOut(shard, let fault)) = effect { fault.code } else { nil }
         }
@@ -193,34 +192,5 @@ import Wire
         driver.now = driver.now.advanced(byMilliseconds: 1_000)
         #expect(driver.send(.tick).offers.isEmpty)
         #expect(driver.commit().offers.map(\.item.eventName) == ["goal", "e"])
-    }
-
-    @Test func failedBatchRefusesItsEventsAndIsWrittenAgain() {
-        var driver = following()
-        driver.publish(CoreDriver.event("a"))
-        let batch = driver.uncommitted[0].batch
-        driver.uncommitted = []
-        let out = driver.send(.storeFailed(batch: batch))
-        #expect(out.refusals == ["not-stored"])
-        #expect(out.notices.count == 1)
-        #expect(driver.publish(CoreDriver.event("b")).refusals == ["not-stored"])
-        #expect(driver.publish(CoreDriver.event("a")).refusals == ["not-stored"])
-        #expect(driver.uncommitted.isEmpty)
-        let again = driver.wait(milliseconds: 1_000)
-        #expect(again.offers.map(\.item.eventName) == ["a"])
-        // The producer's repetition finds it stored.
-        #expect(driver.publishDurably(CoreDriver.event("a")).acknowledgements.map(\.isRepeated) == [true])
-    }
-
-    @Test func nothingBehindAFailedBatchCountsAsStored() {
-        var driver = following()
-        driver.publish(CoreDriver.event("a", CoreDriver.activity("1")))
-        driver.publish(CoreDriver.event("b", CoreDriver.activity("2")))
-        let batches = driver.uncommitted.map(\.batch)
-        driver.uncommitted = []
-        #expect(driver.send(.storeFailed(batch: batches[0])).refusals == ["not-stored", "not-stored"])
-        #expect(driver.send(.stored(batch: batches[1])).isEmpty)
-        driver.wait(milliseconds: 1_000)
-        #expect(driver.disk.keys.count { $0.kind == StoredKind.record.rawValue } == 2)
     }
 }

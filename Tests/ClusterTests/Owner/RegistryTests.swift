@@ -28,23 +28,22 @@ import Wire
         let first = owner.send(.registerDevice(input("phone", "s1")))
         #expect(first.writes.allSatisfy { $0.shard == Shard.registry } && first.replies.isEmpty)
         #expect(owner.commitAll().replies.count == 1)
-        var out: [CoreEffect] = []
-        reader.core.observe(registry: changes(first), into: &out)
+        reader.core.observe(registry: changes(first))
         #expect(reader.core.deviceTokenCount == 1)
         reader.publish(CoreDriver.start("s"))
         #expect(reader.commitAll().offers.map(\.destinations) == [[CoreDriver.startToken("s1")]])
 
         // Another token of the device, then the token on another device, whichever row comes first.
-        reader.core.observe(registry: changes(owner.send(.registerDevice(input("phone", "s2")))), into: &out)
+        reader.core.observe(registry: changes(owner.send(.registerDevice(input("phone", "s2")))))
         #expect(reader.core.deviceTokenCount == 1)
         let moved = changes(owner.send(.registerDevice(input("pad", "s2"))))
-        reader.core.observe(registry: moved.reversed(), into: &out)
+        reader.core.observe(registry: moved.reversed())
         #expect(reader.core.deviceTokenCount == 1)
-        reader.core.observe(registry: changes(owner.send(.unregisterDevice(input("pad", "s2")))), into: &out)
-        #expect(reader.core.deviceTokenCount == 0 && out.isEmpty)
+        reader.core.observe(registry: changes(owner.send(.unregisterDevice(input("pad", "s2")))))
+        #expect(reader.core.deviceTokenCount == 0 && reader.endTurn().isEmpty)
         // What cannot be read is left out and said.
-        reader.core.observe(registry: [(9, [1], [1]), (1, [1], [1])], into: &out)
-        #expect(out.count == 2)
+        reader.core.observe(registry: [(9, [1], [1]), (1, [1], [1])])
+        #expect(reader.endTurn().count == 2)
     }
 
     @Test func wholeRegistryReplacesWhatWasKnown() {
@@ -55,17 +54,16 @@ import Wire
         let rows = owner.rows(of: Shard.registry).map { (kind: $0.kind, key: $0.key, value: Optional($0.value)) }
         owner.send(.registerDevice(input("pad", "s2")))
         var reader = OwnerDriver()
-        var out: [CoreEffect] = []
-        reader.core.observe(registry: changes([.write(owner.uncommitted.flatMap(\.writes), batch: 1)]), into: &out)
+        reader.core.observe(registry: changes([.write(owner.uncommitted.flatMap(\.writes), batch: 1)]))
         #expect(reader.core.deviceTokenCount == 1)
-        reader.core.observe(registry: rows, isWhole: true, into: &out)
-        #expect(reader.core.deviceTokenCount == 1 && out.isEmpty)
+        reader.core.observe(registry: rows, isWhole: true)
+        #expect(reader.core.deviceTokenCount == 1 && reader.endTurn().isEmpty)
         // Who becomes its owner goes by the rows alone.
         reader.tables[Shard.registry] = owner.tables[Shard.registry]
         reader.adopt([Shard.registry], epoch: 2)
         #expect(reader.core.deviceTokenCount == 1)
         // Its owner hears of nobody else's.
-        reader.core.observe(registry: [], isWhole: true, into: &out)
+        reader.core.observe(registry: [], isWhole: true)
         #expect(reader.core.deviceTokenCount == 1)
         // Who was its owner goes on reading.
         reader.relinquish([Shard.registry])
@@ -76,10 +74,9 @@ import Wire
     func refusedTokenIsSparedHereAndToldToTheOwner(status: UInt16, reason: String) {
         var owner = OwnerDriver()
         owner.adopt([Shard.registry])
-        var out: [CoreEffect] = []
         var reader = OwnerDriver()
         reader.adopt([reader.shard(key)])
-        reader.core.observe(registry: changes(owner.send(.registerDevice(input("phone", "s1")))), into: &out)
+        reader.core.observe(registry: changes(owner.send(.registerDevice(input("phone", "s1")))))
         reader.publish(CoreDriver.start("s"))
         let offer = reader.commitAll().offers[0]
         let told = reader.report(offer, .gone(status: status, reason: reason, sinceMilliseconds: nil))
@@ -102,8 +99,7 @@ import Wire
             reader.adopt([reader.shard(key)])
             var device = input("phone", "s1")
             device.producer = Array(producer.utf8)
-            var out: [CoreEffect] = []
-            reader.core.observe(registry: changes(owner.send(.registerDevice(device))), into: &out)
+            reader.core.observe(registry: changes(owner.send(.registerDevice(device))))
             reader.publish(CoreDriver.start("s"))
             return reader.commitAll().offers.first?.item.registrant
         }
@@ -119,9 +115,8 @@ import Wire
         owner.send(.registerDevice(input("new", "new")))
         var reader = OwnerDriver()
         reader.adopt([reader.shard(key)])
-        var out: [CoreEffect] = []
         let rows = changes([.write(owner.uncommitted.flatMap(\.writes), batch: 1)])
-        reader.core.observe(registry: rows, into: &out)
+        reader.core.observe(registry: rows)
         reader.now = owner.now
         reader.publish(CoreDriver.start("s", device: "used"))
         let told = reader.report(reader.commitAll().offers[0], .accepted)

@@ -23,14 +23,14 @@ import Wire
     }
 
     private func planned(_ driver: inout CoreDriver) {
-        driver.core.owner.use(Rights(users: ["p1", "p2"]), now: driver.now)
+        driver.core.use(Rights(users: ["p1", "p2"]), now: driver.now)
         driver.registerStart("phone", "s1")
         var start = CoreDriver.start("s")
         start.notBeforeMilliseconds = driver.now.wallMilliseconds + 60_000
         driver.publishDurably(start)
     }
 
-    private func offers(_ driver: inout CoreDriver, minutes: Int) -> [NodeEffect] {
+    private func offers(_ driver: inout CoreDriver, minutes: Int) -> [CoreEffect] {
         (0..<minutes * 6).flatMap { _ in driver.wait(milliseconds: 10_000) }
     }
 
@@ -38,20 +38,20 @@ import Wire
         var driver = CoreDriver()
         planned(&driver)
         if isTakenOver { driver.restart(afterMilliseconds: 1_000) }
-        driver.core.owner.use(Rights(users: ["p2"]), now: driver.now)
+        driver.core.use(Rights(users: ["p2"]), now: driver.now)
         let early = offers(&driver, minutes: 5)
         #expect(early.offers.isEmpty && early.outcomes.isEmpty)
         let late = offers(&driver, minutes: 10)
         #expect(late.offers.isEmpty && late.receipts.map(\.outcome) == [.failed(reason: "not-allowed")])
         // Nor is it there for somebody who comes later.
         #expect(driver.register("t1", device: "phone").offers.isEmpty)
-        driver.core.owner.use(Rights(users: ["p1", "p2"]), now: driver.now)
+        driver.core.use(Rights(users: ["p1", "p2"]), now: driver.now)
         #expect(offers(&driver, minutes: 1).offers.isEmpty)
     }
 
     @Test func aTokenOfADeviceMovesOnlyAmongOnesOwnUsers() {
         var driver = CoreDriver()
-        driver.core.owner.use(Rights(users: ["p1", "p2"]), now: driver.now)
+        driver.core.use(Rights(users: ["p1", "p2"]), now: driver.now)
         var refusals: [[String]] = []
         for (producer, user) in [("p1", "p1/a"), ("p2", "p2/x"), ("p1", "p1/b")] {
             var input = DeviceTokenInput(
@@ -66,7 +66,7 @@ import Wire
     @Test func aRightToStartIsAskedForAsWell() {
         var driver = CoreDriver()
         planned(&driver)
-        driver.core.owner.use(Rights(users: ["p1"], starters: []), now: driver.now)
+        driver.core.use(Rights(users: ["p1"], starters: []), now: driver.now)
         #expect(offers(&driver, minutes: 15).offers.isEmpty)
     }
 
@@ -74,19 +74,19 @@ import Wire
     @Test func itIsHeldAndNotLostWhileTheConfigurationChanges() {
         var driver = CoreDriver()
         planned(&driver)
-        driver.core.owner.use(Rights(users: []), now: driver.now)
+        driver.core.use(Rights(users: []), now: driver.now)
         #expect(offers(&driver, minutes: 5).offers.isEmpty)
-        driver.core.owner.use(Rights(users: ["p1"]), now: driver.now)
+        driver.core.use(Rights(users: ["p1"]), now: driver.now)
         #expect(driver.wait(milliseconds: 2_000).offers.map(\.item.event) == [.start])
     }
 
     @Test func othersDoNotWaitBehindIt() {
         var driver = CoreDriver()
-        driver.core.owner.use(Rights(users: ["p1", "p2"]), now: driver.now)
+        driver.core.use(Rights(users: ["p1", "p2"]), now: driver.now)
         driver.register("t1")
         driver.publishDurably(CoreDriver.event("0"))
         driver.publishDurably(CoreDriver.event("old", important: true))
-        driver.core.owner.use(Rights(users: ["p2"]), now: driver.now)
+        driver.core.use(Rights(users: ["p2"]), now: driver.now)
         #expect(offers(&driver, minutes: 1).offers.isEmpty)
         var next = CoreDriver.event("new")
         next.producer = Array("p2".utf8)
@@ -97,19 +97,19 @@ import Wire
 
     @Test func whatDevicesHaveStaysTheState() {
         var driver = CoreDriver()
-        driver.core.owner.use(Rights(users: ["p1"]), now: driver.now)
+        driver.core.use(Rights(users: ["p1"]), now: driver.now)
         driver.register("t1")
         let offer = driver.publishDurably(CoreDriver.event("1")).offers[0]
         driver.report(offer.item, offer.destinations[0], .accepted)
-        driver.core.owner.use(Rights(users: []), now: driver.now)
+        driver.core.use(Rights(users: []), now: driver.now)
         driver.wait(milliseconds: 2_000)
         #expect(driver.register("t2").offers.map(\.item.eventName) == ["1"])
     }
 
     @Test func aTokenIsNotTakenFromAnothersActivity() {
         var driver = CoreDriver()
-        driver.core.owner.use(Rights(users: ["p1", "p2"]), now: driver.now)
-        func register(_ name: String, by producer: String) -> [NodeEffect] {
+        driver.core.use(Rights(users: ["p1", "p2"]), now: driver.now)
+        func register(_ name: String, by producer: String) -> [CoreEffect] {
             var input = RegisterInput(
                 origin: 1, key: CoreDriver.activity(name), destination: CoreDriver.token("t"), device: [1])
             input.producer = Array(producer.utf8)
@@ -122,8 +122,8 @@ import Wire
         #expect(register("order", by: "p1").refusals.isEmpty)
         #expect(register("p2/a", by: "p2").refusals.isEmpty)
         // Nobody is left whose it could be: the backend has another name now.
-        driver.core.owner.use(Rights(users: ["p1"]), now: driver.now)
+        driver.core.use(Rights(users: ["p1"]), now: driver.now)
         #expect(register("p1/a", by: "p1").refusals.isEmpty)
-        #expect(driver.core.owner.tokenCount == 1)
+        #expect(driver.core.tokenCount == 1)
     }
 }

@@ -27,6 +27,8 @@ import Wire
         var driver = CoreDriver()
         for token in ["t1", "t2", "t3"] { driver.register(token) }
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
+        // Without a newer event, a follower whose lane says `superseded` would still lack this one.
+        driver.publishDurably(CoreDriver.event("b"))
         var receipts: [Receipt] = []
         for (destination, outcome) in zip(destinations, outcomes) {
             #expect(receipts.isEmpty)
@@ -45,11 +47,10 @@ import Wire
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
         driver.send(
             .report([
-                LaneReport(
-                    destination: destinations[0], ticket: item.ticket, sequence: item.sequence, outcome: .accepted)
+                LaneReport(item, to: destinations[0], .accepted)
             ]))
-        #expect(driver.uncommitted.flatMap(\.writes).allSatisfy { $0.kind != .record })
-        #expect(driver.uncommitted.flatMap(\.writes).contains { $0.kind == .settlement })
+        #expect(driver.uncommitted.flatMap(\.writes).allSatisfy { $0.kind != StoredKind.record.rawValue })
+        #expect(driver.uncommitted.flatMap(\.writes).contains { $0.kind == StoredKind.settlement.rawValue })
     }
 
     @Test func deadTokenIsRemovedAndStaysSo() {
@@ -59,10 +60,10 @@ import Wire
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
         let out = driver.report(item, destinations[0], Self.gone)
         #expect(out.notices == [.tokenGone(app: 0, status: 410, reason: "Unregistered")])
-        #expect(driver.core.owner.tokenCount == 1)
+        #expect(driver.core.tokenCount == 1)
         driver.restart()
         driver.commit()
-        #expect(driver.core.owner.tokenCount == 1)
+        #expect(driver.core.tokenCount == 1)
         let next = driver.publishDurably(CoreDriver.event("b")).offers + driver.wait(milliseconds: 1_000).offers
         #expect(next.last?.destinations == [destinations[1]])
     }
@@ -74,13 +75,13 @@ import Wire
         driver.report(
             item, destinations[0],
             .gone(status: 410, reason: "Unregistered", sinceMilliseconds: CoreDriver.start - 1))
-        #expect(driver.core.owner.tokenCount == 1)
+        #expect(driver.core.tokenCount == 1)
         driver.publishDurably(CoreDriver.event("b"))
         let next = driver.wait(milliseconds: 1_000).offers[0]
         driver.report(
             next.item, next.destinations[0],
             .gone(status: 410, reason: "Unregistered", sinceMilliseconds: CoreDriver.start + 1))
-        #expect(driver.core.owner.tokenCount == 0)
+        #expect(driver.core.tokenCount == 0)
     }
 
     @Test func channelWithoutStorageGetsNoExpiration() {
@@ -111,17 +112,17 @@ import Wire
             driver.report(strange, destinations[0], .accepted)
         }
         var late = item
-        late.sequence = 77
+        late.offer.event = 77
         driver.report(late, destinations[0], .accepted)
         driver.report(item, destinations[0], .accepted)
         driver.report(item, destinations[0], .accepted)
-        #expect(driver.core.owner.counters.reportsUnmatched == 6)
+        #expect(driver.core.counters.reportsUnmatched == 6)
     }
 
     @Test func conflationDoesNotHideHowLongDevicesHaveWaited() {
         var driver = CoreDriver()
         driver.register("t1")
-        driver.core.owner.maySend = false
+        driver.core.maySend = false
         for step in 0..<5 {
             driver.publishDurably(CoreDriver.event("e\(step)"))
             driver.wait(milliseconds: 1_000)
@@ -133,13 +134,13 @@ import Wire
     @Test func aScheduledEventIsMissedFromItsTimeOn() {
         var driver = CoreDriver()
         driver.register("t1")
-        driver.core.owner.maySend = false
+        driver.core.maySend = false
         driver.publishDurably(CoreDriver.event("a", notBefore: CoreDriver.start + 60_000))
         driver.wait(milliseconds: 50_000)
         #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 0)
         driver.wait(milliseconds: 30_000)
         #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 20_000)
-        #expect(driver.core.owner.lateStates(longerThan: 15_000, now: driver.now).map(\.names) == [1])
+        #expect(driver.core.lateStates(longerThan: 15_000, now: driver.now).map(\.names) == [1])
         driver.publishDurably(CoreDriver.event("b", notBefore: CoreDriver.start + 600_000))
         #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 0)
         driver.publishDurably(CoreDriver.event("c"))
@@ -150,15 +151,15 @@ import Wire
     /// Under load there are many more states that have arrived than any that is late.
     @Test func whatHasArrivedDoesNotHideWhatIsLate() {
         var driver = CoreDriver()
-        driver.core.owner.maySend = false
+        driver.core.maySend = false
         for number in 0..<10_100 { driver.publish(CoreDriver.event("e", CoreDriver.activity("\(number)"))) }
         driver.commit()
-        driver.core.owner.maySend = true
+        driver.core.maySend = true
         for _ in 0..<12 { driver.wait(milliseconds: 100) }
         driver.register("t1", CoreDriver.activity("late"))
         driver.publishDurably(CoreDriver.event("a", CoreDriver.activity("late")))
         driver.wait(milliseconds: 20_000)
-        let late = driver.core.owner.lateStates(longerThan: 15_000, now: driver.now)
+        let late = driver.core.lateStates(longerThan: 15_000, now: driver.now)
         #expect(late.map(\.names) == [1] && late.first?.example.name == "late")
     }
 
@@ -173,40 +174,6 @@ import Wire
         #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 0)
     }
 
-    /// APNs has lost the channel, and nobody can make another: its devices miss everything.
-    @Test func whileAChannelIsReplacedItsStateIsMissed() {
-        var driver = CoreDriver()
-        driver.makeChannel()
-        func work(_ out: [NodeEffect], _ created: ChannelAnswer) -> [NodeEffect] {
-            var all = out
-            for operation in out.operations {
-                var answer = created
-                if case .read = operation.operation { answer = .missing }
-                let first = driver.manage(.answered(intent: operation.intent, answer: answer))
-                all += work(first + driver.commit(), created)
-            }
-            return all
-        }
-        let (item, destinations) = driver.publishDurably(CoreDriver.event("a", CoreDriver.channel())).offers[0]
-        let lost = LaneReport.Outcome.gone(status: 400, reason: "ChannelNotRegistered", sinceMilliseconds: nil)
-        _ = work(driver.report(item, destinations[0], lost), .unavailable(reason: "no way"))
-        for _ in 0..<20 { _ = work(driver.wait(milliseconds: 1_000), .unavailable(reason: "no way")) }
-        driver.publishDurably(CoreDriver.event("b", CoreDriver.channel()))
-        for _ in 0..<20 { _ = work(driver.wait(milliseconds: 1_000), .unavailable(reason: "no way")) }
-        #expect(driver.core.ageOfNewestUnsent(now: driver.now) >= 40_000)
-        let late = driver.core.owner.lateStates(longerThan: 15_000, now: driver.now).first
-        #expect(late?.reason == "ChannelNotRegistered" && late?.waiting == 0, "no budget is to blame")
-        let troubles = driver.core.owner.channelTroubles(now: driver.now)
-        #expect(troubles.first?.missing == 1 && troubles.first?.firstMissing == CoreDriver.channel())
-        var offers: [(item: PushItem, destinations: [Destination])] = []
-        for _ in 0..<10 { offers += work(driver.wait(milliseconds: 1_000), .created(channelID: [0x43, 0x32])).offers }
-        #expect(offers.map(\.item.eventName) == ["b"] && offers.first?.destinations.first?.address == [0x43, 0x32])
-        driver.report(offers[0].item, offers[0].destinations[0], .accepted)
-        #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 0)
-        let after = driver.core.owner.channelTroubles(now: driver.now).first
-        #expect(after?.missing == 0 && after?.replaced == 1 && after?.lastReplaced == CoreDriver.channel())
-    }
-
     /// The newer state that took the place of the first one tells whether the token has any.
     @Test func aTokenWhoseFirstStateMayBeLostStaysBehind() {
         var driver = CoreDriver()
@@ -215,26 +182,26 @@ import Wire
         let first = driver.register("t1").offers + driver.wait(milliseconds: 1_000).offers
         let next = driver.publishDurably(CoreDriver.event("b")).offers
         driver.report(first[0].item, first[0].destinations[0], .unknown, mayHaveArrived: true)
-        #expect(driver.core.owner.tokens[CoreDriver.token("t1")]!.isBehind)
+        #expect(driver.core.tokens[CoreDriver.token("t1")]!.follower.isBehind)
         let second = (next + driver.wait(milliseconds: 1_000).offers)[0]
         driver.report(second.item, second.destinations[0], .accepted)
-        #expect(!driver.core.owner.tokens[CoreDriver.token("t1")]!.isBehind)
+        #expect(!driver.core.tokens[CoreDriver.token("t1")]!.follower.isBehind)
     }
 
     @Test func namesThatAreLateAreCountedByApp() {
         var driver = CoreDriver()
         driver.register("t1")
-        #expect(driver.core.owner.lateStates(longerThan: 0, now: driver.now) == [])
+        #expect(driver.core.lateStates(longerThan: 0, now: driver.now) == [])
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
         driver.wait(milliseconds: 16_000)
-        #expect(driver.core.owner.lateStates(longerThan: 16_000, now: driver.now) == [])
-        let late = driver.core.owner.lateStates(longerThan: 15_000, now: driver.now)
+        #expect(driver.core.lateStates(longerThan: 16_000, now: driver.now) == [])
+        let late = driver.core.lateStates(longerThan: 15_000, now: driver.now)
         #expect(late.count == 1 && late[0].names == 1 && late[0].channels == 0 && late[0].waiting == 0)
         #expect(late.first?.milliseconds == 16_000 && late.first?.reason == "")
         driver.report(item, destinations[0], .deferred(reason: "TooManyRequests"))
-        #expect(driver.core.owner.lateStates(longerThan: 0, now: driver.now).first?.reason == "TooManyRequests")
+        #expect(driver.core.lateStates(longerThan: 0, now: driver.now).first?.reason == "TooManyRequests")
         driver.report(item, destinations[0], .accepted)
-        #expect(driver.core.owner.lateStates(longerThan: 0, now: driver.now) == [])
+        #expect(driver.core.lateStates(longerThan: 0, now: driver.now) == [])
     }
 
     @Test func ageOfTheNewestUnsentStateGrowsUntilAPNsHasIt() {

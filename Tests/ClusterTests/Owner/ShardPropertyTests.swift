@@ -61,14 +61,13 @@ import Wire
         for shard in shards where run.driver.core.owns(shard) { run.note(run.driver.relinquish([shard])) }
         #expect(run.driver.core.heldBackCount == 0)
         #expect(run.driver.core.keyCount == 0 && run.driver.core.tokenCount == 0)
-        #expect(run.driver.core.owners.isEmpty && run.driver.core.newcomers.isEmpty)
-        #expect(run.driver.core.waitingCount == 0 && run.driver.core.catchUps.isEmpty)
+        #expect(run.driver.core.owners.isEmpty)
+        #expect(run.driver.core.waitingCount == 0)
         #expect(run.origins.keys.allSatisfy { run.answered.contains($0) })
         // Everything that was acknowledged is in the rows.
         for shard in shards { run.adopt(shard) }
         for key in keys {
-            let slot = run.driver.core.index[key]
-            let sequence = slot.map { run.driver.core.slots[$0].lastSequence } ?? 0
+            let sequence = run.driver.core.index[key]?.lastSequence ?? 0
             #expect(sequence >= run.acknowledged[key] ?? 0)
         }
     }

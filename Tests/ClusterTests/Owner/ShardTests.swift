@@ -150,7 +150,7 @@ import Wire
         #expect(driver.send(.committed(shard: shard, upTo: batches[0])).isEmpty)
         #expect(driver.send(.committed(shard: driver.shard(two), upTo: batches[2])).isEmpty)
         #expect(driver.send(.committed(shard: 60_000, upTo: batches[2])).isEmpty)
-        #expect(driver.send(.stored(batch: batches[2])).acknowledgements.count == 1)
+        #expect(driver.send(.committed(shard: shard, upTo: batches[2])).acknowledgements.count == 1)
     }
 
     @Test func fullShardLeavesRoomForOthers() {
@@ -182,12 +182,11 @@ import Wire
 
     @Test func rowsOfTheTurnInWhichAShardGoesAreNotWritten() {
         var driver = owner()
-        var out: [CoreEffect] = []
         for (name, key) in [("a", one), ("b", two)] {
-            driver.core.handle(.publish(CoreDriver.event(name, key)), now: driver.now, into: &out)
+            driver.core.handle(.publish(CoreDriver.event(name, key)), now: driver.now)
         }
-        driver.core.relinquish([driver.shard(one)], into: &out)
-        driver.core.endTurn(now: driver.now, into: &out)
+        driver.core.relinquish([driver.shard(one)])
+        let out = driver.endTurn()
         #expect(out.refusals == ["shard-moves"])
         #expect(!out.writes.isEmpty && out.writes.allSatisfy { $0.shard == driver.shard(two) })
     }
@@ -195,13 +194,12 @@ import Wire
     @Test func adoptedAgainInOneTurnStartsAfresh() {
         var driver = owner()
         let shard = driver.shard(one)
-        var out: [CoreEffect] = []
-        driver.core.handle(.publish(CoreDriver.event("a", one)), now: driver.now, into: &out)
-        driver.core.relinquish([shard], into: &out)
+        driver.core.handle(.publish(CoreDriver.event("a", one)), now: driver.now)
+        driver.core.relinquish([shard])
         _ = driver.core.adopt(
-            [Adoption(shard: shard, epoch: 2, rows: driver.rows(of: shard))], now: driver.now, into: &out)
-        driver.core.handle(.publish(CoreDriver.event("b", one)), now: driver.now, into: &out)
-        driver.end(out)
+            [Adoption(shard: shard, epoch: 2, rows: driver.rows(of: shard))], now: driver.now)
+        driver.core.handle(.publish(CoreDriver.event("b", one)), now: driver.now)
+        driver.endTurn()
         #expect(driver.commitAll().acknowledgements.map(\.version) == [Version(epoch: 2, sequence: 1)])
     }
 

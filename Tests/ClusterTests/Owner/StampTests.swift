@@ -54,7 +54,7 @@ import Testing
         #expect(driver.publish(CoreDriver.event("a")).offers.isEmpty)
         driver.publish(CoreDriver.event("b"))
         driver.publish(CoreDriver.event("c"))
-        #expect(driver.core.owner.counters.pinned == 1)
+        #expect(driver.core.counters.pinned == 1)
         let first = driver.commit().offers
         #expect(first.map(\.item.eventName) == ["a"])
         #expect(first.map(\.item.stampSeconds) == [Self.second])
@@ -89,15 +89,14 @@ import Testing
         #expect(offers.allSatisfy { $0.item.sequence > item.sequence })
         #expect(offers.allSatisfy { $0.item.stampSeconds == Self.second + 12 })
         #expect(offers.flatMap(\.destinations).count == 2)
-        #expect(driver.core.owner.counters.restamped == 1)
+        #expect(driver.core.counters.restamped == 1)
     }
 
     @Test func freshStampIsStoredBeforeItIsSent() {
         var driver = following()
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
         driver.now = driver.now.advanced(byMilliseconds: 12_000)
-        let report = LaneReport(
-            destination: destinations[0], ticket: item.ticket, sequence: item.sequence, outcome: .stale)
+        let report = LaneReport(item, to: destinations[0], .stale)
         #expect(driver.send(.report([report])).offers.isEmpty)
         #expect(!driver.uncommitted.isEmpty)
         #expect(driver.commit().offers.map(\.item.stampSeconds) == [Self.second + 12])
@@ -115,22 +114,10 @@ import Testing
         var driver = following()
         let goal = driver.publishDurably(CoreDriver.event("goal", important: true)).offers[0]
         driver.publishDurably(CoreDriver.event("ball"))
-        let ball = driver.wait(milliseconds: 1_000).offers[0]
-        driver.now = driver.now.advanced(byMilliseconds: 15_000)
-        // A lane gives both back at once.
-        var out = driver.send(
-            .report(
-                [goal, ball].map {
-                    LaneReport(
-                        destination: $0.destinations[0], ticket: $0.item.ticket, sequence: $0.item.sequence,
-                        outcome: .stale)
-                }))
-        out += driver.commit()
-        for _ in 0..<3 { out += driver.wait(milliseconds: 1_000) }
-        #expect(out.offers.map(\.item.eventName) == ["goal", "ball"])
-        #expect(out.offers[0].item.sequence < out.offers[1].item.sequence)
-        #expect(out.offers[0].item.stampSeconds < out.offers[1].item.stampSeconds)
-        #expect(out.offers[0].item.stampSeconds >= Self.second + 16)
+        driver.wait(milliseconds: 16_000)
+        let sent = driver.deliver(driver.report(goal.item, goal.destinations[0], .stale), seconds: 3)
+        #expect(sent.map(\.eventName) == ["goal", "ball"] && sent[0].sequence < sent[1].sequence)
+        #expect(sent[0].stampSeconds < sent[1].stampSeconds && sent[0].stampSeconds >= Self.second + 16)
     }
 
     @Test func staleImportantPassesANewestThatHasNotLeft() {
@@ -138,17 +125,18 @@ import Testing
         let goal = driver.publishDurably(CoreDriver.event("goal", important: true)).offers[0]
         driver.now = driver.now.advanced(byMilliseconds: 15_000)
         driver.publish(CoreDriver.event("ball", notBefore: driver.now.wallMilliseconds + 3_000))
-        var out = driver.commit() + driver.report(goal.item, goal.destinations[0], .stale)
-        for _ in 0..<5 { out += driver.wait(milliseconds: 1_000) }
-        #expect(out.offers.map(\.item.eventName) == ["goal", "ball"])
-        #expect(out.offers[0].item.stampSeconds < out.offers[1].item.stampSeconds)
-        #expect(out.offers[0].item.sequence < out.offers[1].item.sequence)
+        let sent = driver.deliver(driver.commit() + driver.report(goal.item, goal.destinations[0], .stale), seconds: 5)
+        #expect(sent.map(\.eventName) == ["goal", "ball"] && sent[0].sequence < sent[1].sequence)
+        #expect(sent[0].stampSeconds < sent[1].stampSeconds)
     }
 
     @Test func staleImportantStaysAwayWhereTheNewestMayHaveBeenSent() {
         var driver = following()
         let goal = driver.publishDurably(CoreDriver.event("goal", important: true)).offers[0]
         driver.publishDurably(CoreDriver.event("ball"))
+        var refused = LaneReport(goal.item, to: goal.destinations[0], .deferred(reason: "SomethingNew"))
+        refused.givesWay = true
+        driver.send(.report([refused]))
         let ball = driver.wait(milliseconds: 1_000).offers[0]
         driver.now = driver.now.advanced(byMilliseconds: 11_000)
         var out = driver.report(goal.item, goal.destinations[0], .stale)

@@ -25,15 +25,15 @@ import Wire
     @Test func startWaitsUntilTheNodeKnowsWhichDevicesThereAre() {
         var driver = CoreDriver()
         let phone = driver.registerStart("phone", "s1")
-        driver.core.owner.knowsDevices = false
+        driver.core.knowsDevices = false
         #expect(driver.publishDurably(CoreDriver.start("s")).offers.isEmpty)
         #expect(driver.wait(milliseconds: 5_000).offers.isEmpty)
-        driver.core.owner.knowsDevices = true
+        driver.core.knowsDevices = true
         let offers = driver.wait(milliseconds: 1_200).offers + driver.commit().offers
         #expect(offers.map(\.destinations) == [[phone]])
         // Where the registry is out of reach it does not hold up the name for ever.
         var other = CoreDriver()
-        other.core.owner.knowsDevices = false
+        other.core.knowsDevices = false
         other.publishDurably(CoreDriver.start("s"))
         #expect(other.wait(milliseconds: 31_000).outcomes == ["s failed"])
     }
@@ -49,8 +49,8 @@ import Wire
         var driver = CoreDriver()
         driver.registerStart("phone", "s1")
         #expect(driver.publish(CoreDriver.start("s")).offers.isEmpty)
-        #expect(driver.uncommitted.flatMap(\.writes).contains { $0.kind == .start })
-        #expect(driver.uncommitted.flatMap(\.writes).contains { $0.kind == .intent })
+        #expect(driver.uncommitted.flatMap(\.writes).contains { $0.kind == StoredKind.start.rawValue })
+        #expect(driver.uncommitted.flatMap(\.writes).contains { $0.kind == StoredKind.intent.rawValue })
         #expect(driver.commit().offers.count == 1)
     }
 
@@ -126,7 +126,7 @@ import Wire
         var notices: [Notice] = []
         for _ in 0..<20 { notices += driver.wait(milliseconds: 60_000).notices }
         #expect(notices == [.startOverdue(app: 0, waitedMilliseconds: 900_500)])
-        #expect(driver.starts() == ["phone overdue"] && driver.core.owner.counters.startsOverdue == 1)
+        #expect(driver.starts() == ["phone overdue"] && driver.core.counters.startsOverdue == 1)
         driver.register("t1", device: "phone")
         #expect(driver.starts() == ["phone joined"])
     }
@@ -178,7 +178,7 @@ import Wire
         settings.startsPerDeviceHourMax = 2
         var driver = CoreDriver(settings: settings)
         driver.registerStart("phone", "s1")
-        func start(_ driver: inout CoreDriver, _ name: String) -> [NodeEffect] {
+        func start(_ driver: inout CoreDriver, _ name: String) -> [CoreEffect] {
             driver.wait(milliseconds: 2_000)
             return driver.publishDurably(CoreDriver.start(name, key: CoreDriver.activity(name)))
         }
@@ -243,7 +243,7 @@ import Wire
         // APNs is well: only this token is dead.
         driver.report(out.offers[0].item, ordinary, .accepted)
         driver.wait(milliseconds: 61_000)
-        #expect(driver.core.owner.deviceTokenCount == 1)
+        #expect(driver.core.deviceTokenCount == 1)
     }
 
     /// APNs was wrong for some seconds while rides began.
@@ -258,7 +258,7 @@ import Wire
         }
         driver.publishDurably(CoreDriver.event("e", .end))
         driver.wait(milliseconds: 90_000)
-        #expect(driver.core.owner.deviceTokenCount == 3)
+        #expect(driver.core.deviceTokenCount == 3)
         let next = driver.publishDurably(CoreDriver.start("next")).offers
         #expect(next.map(\.destinations) == [phones])
     }
@@ -308,7 +308,7 @@ import Wire
         var driver = CoreDriver()
         driver.registerStart("phone", "s1")
         let fresh = driver.registerStart("phone", "s2")
-        #expect(driver.core.owner.deviceTokenCount == 1)
+        #expect(driver.core.deviceTokenCount == 1)
         driver.restart()
         #expect(driver.publishDurably(CoreDriver.start("s")).offers.map(\.destinations) == [[fresh]])
     }

@@ -57,12 +57,12 @@ import Wire
         var driver = drivers(users)
         let first = ride("first", &driver, users: users)
         #expect(answer(first, &driver, seconds: 8, outcome) == users)
-        #expect(driver.core.owner.startTokensDoubted(app: 0, now: driver.now) == (users < 3 ? 0 : users))
+        #expect(driver.core.startTokensDoubted(app: 0, now: driver.now) == (users < 3 ? 0 : users))
         driver.wait(milliseconds: 37_000)
         let next = ride("next", &driver, users: users)
         #expect(next.count <= 3, "scouts go first")
         #expect(answer(next, &driver, seconds: 8, .accepted) == users)
-        #expect(driver.core.owner.startTokensDoubted(app: 0, now: driver.now) == 0)
+        #expect(driver.core.startTokensDoubted(app: 0, now: driver.now) == 0)
         #expect(answer(ride("last", &driver, users: users), &driver, seconds: 1, .accepted) == users)
     }
 
@@ -74,7 +74,7 @@ import Wire
         }
         driver.wait(milliseconds: 60_000)
         driver.wait(milliseconds: 60_000)
-        #expect(driver.core.owner.deviceTokenCount == 4)
+        #expect(driver.core.deviceTokenCount == 4)
         #expect(answer(ride("next", &driver, users: 4), &driver, seconds: 8, .accepted) == 4)
     }
 
@@ -87,7 +87,7 @@ import Wire
             driver.wait(milliseconds: 3_600_000)
         }
         #expect((3...30).contains(count), "\(count)")
-        #expect(driver.core.owner.deviceTokenCount < 100)
+        #expect(driver.core.deviceTokenCount < 100)
     }
 
     @Test func aDeadTokenAmongOthersIsForgotten() {
@@ -99,7 +99,7 @@ import Wire
         driver.wait(milliseconds: 2_000)
         #expect(ride("next", &driver, users: 1).isEmpty)
         driver.wait(milliseconds: 60_000)
-        #expect(driver.core.owner.deviceTokenCount == 3)
+        #expect(driver.core.deviceTokenCount == 3)
     }
 
     /// The node that knew is gone: whoever reads the row tries the token.
@@ -110,6 +110,6 @@ import Wire
         }
         driver.restart()
         #expect(answer(ride("next", &driver, users: 2), &driver, seconds: 3, .accepted) == 2)
-        #expect(driver.core.owner.deviceTokenCount == 2)
+        #expect(driver.core.deviceTokenCount == 2)
     }
 }

@@ -24,7 +24,7 @@ import Wire
             } else {
                 driver.report(item, destinations[0], gone(CoreDriver.start + 2_000))
             }
-            #expect(driver.core.owner.tokenCount == 1)
+            #expect(driver.core.tokenCount == 1)
         }
     }
 
@@ -38,7 +38,7 @@ import Wire
         // APNs says the same of what left after it: no third time, and the token stays.
         #expect(driver.report(again[0].item, end.destinations[0], gone(CoreDriver.start - 1)).outcomes == ["e failed"])
         #expect((driver.wait(milliseconds: 5_000) + driver.commit()).offers.isEmpty)
-        #expect(driver.core.owner.tokenCount == 1)
+        #expect(driver.core.tokenCount == 1)
     }
 
     @Test func updateAndEndThatMeetOneOlderRefusalDoNotCountTwice() {
@@ -71,7 +71,7 @@ import Wire
         driver.publishDurably(CoreDriver.start("n"))
         let next = driver.wait(milliseconds: 2_000).offers + driver.commit().offers
         driver.report(next[0].item, phone, gone(CoreDriver.start + 3_000))
-        #expect(driver.core.owner.deviceTokenCount == 1)
+        #expect(driver.core.deviceTokenCount == 1)
     }
 
     @Test func lateRepetitionDoesNotReplaceTheTokenOfTheNextInstance() {
@@ -103,7 +103,7 @@ import Wire
         #expect(Set(offers.flatMap(\.destinations)) == [CoreDriver.token("t2"), CoreDriver.token("t3")])
         driver.report(
             offers[0].item, CoreDriver.token("t2"), .gone(status: 410, reason: "Unregistered", sinceMilliseconds: nil))
-        #expect(driver.core.owner.tokenCount == 1)
+        #expect(driver.core.tokenCount == 1)
     }
 
     /// The token of the instance before is known, so this one can only be the device's next.
@@ -133,7 +133,7 @@ import Wire
             }
             driver.wait(milliseconds: 70_000)
         }
-        #expect(driver.core.owner.tokenCount == 8)
+        #expect(driver.core.tokenCount == 8)
     }
 
     /// A phone shows these at once, and they cost its hourly budget little: there are two in an activity's life.

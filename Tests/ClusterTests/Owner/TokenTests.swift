@@ -45,7 +45,7 @@ import Wire
         let late = driver.register("t2").offers[0]
         let out = driver.report(late.item, late.destinations[0], SettleTests.gone)
         #expect(out.receipts.isEmpty)
-        #expect(driver.core.owner.tokenCount == 1)
+        #expect(driver.core.tokenCount == 1)
         #expect(driver.report(item, destinations[0], .accepted).outcomes == ["a apns_accepted"])
     }
 
@@ -110,7 +110,7 @@ import Wire
         var driver = CoreDriver()
         driver.register("t1")
         driver.register("t1", CoreDriver.activity("other"))
-        #expect(driver.core.owner.tokenCount == 1)
+        #expect(driver.core.tokenCount == 1)
         #expect(driver.publishDurably(CoreDriver.event("a")).offers.isEmpty)
         #expect(driver.publishDurably(CoreDriver.event("b", CoreDriver.activity("other"))).offers.count == 1)
     }
@@ -123,7 +123,7 @@ import Wire
             origin: driver.origin(), key: CoreDriver.activity("former"), destination: CoreDriver.token("t1"))
         let out = driver.send(.unregister(input, end: .dismissed)) + driver.commit()
         #expect(out.replies == [.unregistered(wasKnown: false, instance: 0, tokens: 0)])
-        #expect(driver.core.owner.tokenCount == 1)
+        #expect(driver.core.tokenCount == 1)
     }
 
     @Test func unregisteredTokenGetsNothing() {
@@ -162,7 +162,7 @@ import Wire
         driver.publishDurably(CoreDriver.event("a"))
         driver.publishDurably(CoreDriver.event("e", .end))
         driver.wait(milliseconds: 2_000)
-        func register(_ driver: inout CoreDriver, _ token: String, _ instance: UInt32) -> [NodeEffect] {
+        func register(_ driver: inout CoreDriver, _ token: String, _ instance: UInt32) -> [CoreEffect] {
             let input = RegisterInput(
                 origin: 1, key: CoreDriver.activity(), instance: instance, destination: CoreDriver.token(token))
             return driver.send(.register(input)) + driver.commit()

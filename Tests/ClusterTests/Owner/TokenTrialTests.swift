@@ -59,16 +59,16 @@ import Wire
         driver.settings.appChecksums = [0: 2]
         driver.restart()
         #expect(pass(seconds: 60, &driver) { _ in .accepted } == 10)
-        #expect(driver.core.owner.tokenCount == 10 && driver.core.owner.quarantinedCount == 0)
+        #expect(driver.core.tokenCount == 10 && driver.core.quarantinedCount == 0)
         driver.restart()
-        #expect(driver.core.owner.tokenCount == 10)
+        #expect(driver.core.tokenCount == 10)
     }
 
     @Test func otherSettingsDoSoWithoutARestart() {
         var driver = phones()
         _ = send("a", &driver) { _ in Self.foreign }
         driver.settings.appChecksums = [0: 2]
-        driver.core.owner.useApps(of: driver.settings, now: driver.now)
+        driver.core.useApps(of: driver.settings, now: driver.now)
         #expect(pass(seconds: 60, &driver) { _ in .accepted } == 10)
     }
 
@@ -78,7 +78,7 @@ import Wire
         #expect(pass(seconds: 280, &driver) { _ in Self.foreign } == 0)
         let tries = pass(seconds: 24 * 3600, &driver) { _ in Self.foreign }
         #expect((10...40).contains(tries), "\(tries) in a day")
-        #expect(driver.core.owner.quarantinedCount == 10 || driver.core.owner.keyCount == 0)
+        #expect(driver.core.quarantinedCount == 10 || driver.core.keyCount == 0)
     }
 
     @Test func tokensThatDieTogetherAreKeptAndComeBack() {
@@ -87,13 +87,13 @@ import Wire
             _ = send("a", &driver) { _ in .accepted }
             let notices = send("b", &driver, Self.dead) + driver.wait(milliseconds: 1_000).notices
             #expect(notices.count { $0 == .tokensDied(app: 0) } == 1)
-            #expect(driver.core.owner.tokenCount == 0 && driver.core.owner.quarantinedCount == 0)
-            #expect(driver.core.owner.tokensDoubted(app: 0, now: driver.now) == 10)
+            #expect(driver.core.tokenCount == 0 && driver.core.quarantinedCount == 0)
+            #expect(driver.core.tokensDoubted(app: 0, now: driver.now) == 10)
             // APNs is not well yet when the first are tried.
             #expect(pass(seconds: 15, &driver, Self.dead) == 3)
             if restarts { driver.restart() }
             #expect(pass(seconds: 120, &driver) { _ in .accepted } == 10)
-            #expect(driver.core.owner.tokenCount == 10 && driver.core.owner.deadKeptCount == 0)
+            #expect(driver.core.tokenCount == 10 && driver.core.deadKeptCount == 0)
         }
     }
 
@@ -122,7 +122,7 @@ import Wire
         var driver = phones()
         _ = send("a", &driver, Self.dead)
         #expect(pass(seconds: 120, &driver) { _ in .accepted } == 10)
-        #expect(driver.core.owner.tokenCount == 10 && driver.core.owner.deadKeptCount == 0)
+        #expect(driver.core.tokenCount == 10 && driver.core.deadKeptCount == 0)
     }
 
     /// As where events of many names come one after the other.
@@ -137,7 +137,7 @@ import Wire
             }
         }
         _ = pass(seconds: 180, &driver) { _ in .accepted }
-        #expect(driver.core.owner.tokenCount == 10 && driver.core.owner.deadKeptCount == 0)
+        #expect(driver.core.tokenCount == 10 && driver.core.deadKeptCount == 0)
     }
 
     @Test func aMassRefusalThatGoesOnIsStillToldAfterARestart() {
@@ -147,7 +147,7 @@ import Wire
         driver.wait(milliseconds: 1_000)
         driver.restart()
         _ = pass(seconds: 15, &driver, Self.dead)
-        #expect(driver.core.owner.tokensDoubted(app: 0, now: driver.now) == 10)
+        #expect(driver.core.tokensDoubted(app: 0, now: driver.now) == 10)
     }
 
     @Test func tokensThatStayDeadAreForgotten() {
@@ -155,7 +155,7 @@ import Wire
         _ = send("a", &driver) { _ in .accepted }
         _ = send("b", &driver, Self.dead)
         #expect(pass(seconds: 3600, &driver, Self.dead) < 40)
-        #expect(driver.core.owner.tokenCount == 0 && driver.core.owner.deadKeptCount == 0)
+        #expect(driver.core.tokenCount == 0 && driver.core.deadKeptCount == 0)
         driver.restart()
         #expect(driver.summary.tokens == 0 && driver.summary.tokensQuarantined == 0)
     }
@@ -171,18 +171,9 @@ import Wire
                 driver.report(offer.item, destination, isDead ? Self.dead(driver) : .accepted)
             }
         }
-        #expect(driver.core.owner.tokenCount == 8 && driver.core.owner.tokensDoubted(app: 0, now: driver.now) == 0)
+        #expect(driver.core.tokenCount == 8 && driver.core.tokensDoubted(app: 0, now: driver.now) == 0)
         #expect(pass(seconds: 100, &driver) { _ in .accepted } == 0)
         driver.restart()
         #expect(driver.summary.tokens == 8 && driver.summary.tokensQuarantined == 0)
-    }
-
-    /// A node of the release before takes the shard over: it knows two faults, and leaves out what it cannot read.
-    @Test func olderProgramsCanReadTheRowsOfRefusedTokens() {
-        var driver = phones()
-        _ = send("a", &driver) { _ in .accepted }
-        _ = send("b", &driver, Self.dead)
-        let rows = driver.disk.filter { $0.key.kind == 5 && $0.value.first == 2 }.map(\.value)
-        #expect(rows.count == 10 && rows.allSatisfy { (1...2).contains($0.last ?? 0) })
     }
 }

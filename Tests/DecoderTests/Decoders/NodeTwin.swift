@@ -7,26 +7,26 @@ import Wire
 final class NodeTwin {
     static let start = Moment(wallMilliseconds: 1_800_000_000_000, bootMilliseconds: 1_000_000)
 
-    private(set) var core: NodeCore
+    let core: NodeCore
     private(set) var now: Moment
     var gateway = Gateway(NodeTwin.gatewaySettings)
     /// The frames of everything that the gateway has sent to callers.
     private(set) var answers: [[[UInt8]]] = []
     private var effects: [NodeEffect] = []
 
-    init(_ core: consuming NodeCore, now: Moment) {
+    init(_ core: NodeCore, now: Moment) {
         self.core = core
         self.now = now
     }
 
     func handle(_ input: NodeInput) {
-        core.handle(input, now: now, into: &effects)
+        core.handle(input, now: now)
         settle()
     }
 
     /// Does something to the core that no message does.
-    func change(_ body: (inout NodeCore, Moment) -> Void) {
-        body(&core, now)
+    func change(_ body: (NodeCore, Moment) -> Void) {
+        body(core, now)
         settle()
     }
 
@@ -47,7 +47,8 @@ final class NodeTwin {
         gateway.watchNewChannels(core, now: now)
         gateway.watchForwards(core, now: now)
         _ = obeyGateway()
-        core.endTurn(now: now, into: &effects)
+        core.endTurn(now: now)
+        core.takeEffects(into: &effects)
     }
 
     /// Carries out the gateway's effects. Returns whether the core was given work; only then is a turn worth its time.
@@ -58,7 +59,7 @@ final class NodeTwin {
         for effect in wanted {
             switch effect {
             case .input(let input):
-                core.handle(input, now: now, into: &effects)
+                core.handle(input, now: now)
                 hasWork = true
             case .answer(let response, _), .receipt(let response, _): answers.append(response.frames)
             case .look(_, let origin, _), .reload(let origin, _): gateway.finish(origin, document: Array("{}".utf8))
@@ -72,16 +73,16 @@ final class NodeTwin {
         switch effect {
         case .reply(let origin, let reply): gateway.reply(origin, reply)
         case .receipt(let receipt): gateway.tell(receipt, now: now)
-        case .store(let batch, _, _): core.handle(.stored(batch: batch), now: now, into: &effects)
+        case .store(let batch, _, _): core.handle(.stored(batch: batch), now: now)
         case .offer(let item, let destinations):
             let reports = destinations.map {
-                LaneReport(destination: $0, ticket: item.ticket, sequence: item.sequence, outcome: .accepted)
+                LaneReport(item, to: $0, .accepted)
             }
-            core.handle(.report(reports), now: now, into: &effects)
+            core.handle(.report(reports), now: now)
         case .manage(let intent, _, let operation):
             var answer = ChannelAnswer.listed([])
             if case .create = operation { answer = .created(channelID: Array("channel\(intent)".utf8)) }
-            core.handle(.channel(.answered(intent: intent, answer: answer)), now: now, into: &effects)
+            core.handle(.channel(.answered(intent: intent, answer: answer)), now: now)
         default: break
         }
     }

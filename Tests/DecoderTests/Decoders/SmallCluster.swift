@@ -7,7 +7,7 @@ import Wire
 final class SmallCluster {
     private final class Node {
         var core: NodeCore
-        init(_ core: consuming NodeCore) { self.core = core }
+        init(_ core: NodeCore) { self.core = core }
     }
 
     // Nothing changes in them after they were made.
@@ -37,15 +37,14 @@ final class SmallCluster {
             seeds: names.filter { $0 != name }.map { Seed(name: $0, control: "tcp://\($0):1") })
         settings.core.traces = true
         if names.count == 1 { settings.mutant = .sendWithoutLease }
-        var core = NodeCore(
+        let core = NodeCore(
             settings: settings,
             description: NodeDescription(
                 name: name, control: "tcp://\(name):1", data: "tcp://\(name):2", producers: "tcp://\(name):3"),
             random: UInt64(number))
-        var effects: [NodeEffect] = []
-        _ = core.finishRestore(randomBytes: (1...64).map { $0 &* number }, now: now, into: &effects)
+        _ = core.finishRestore(randomBytes: (1...64).map { $0 &* number }, now: now)
         nodes[name] = Node(core)
-        carryOut(effects, name)
+        carryOut(name)
     }
 
     private func advance() {
@@ -55,21 +54,21 @@ final class SmallCluster {
             let work = inbox
             inbox = []
             for (name, input) in work {
-                var effects: [NodeEffect] = []
-                nodes[name]!.core.handle(input, now: now, into: &effects)
-                carryOut(effects, name)
+                nodes[name]!.core.handle(input, now: now)
+                carryOut(name)
             }
             for name in names { endTurn(name) }
         }
     }
 
     private func endTurn(_ name: String) {
-        var effects: [NodeEffect] = []
-        nodes[name]!.core.endTurn(now: now, into: &effects)
-        carryOut(effects, name)
+        nodes[name]!.core.endTurn(now: now)
+        carryOut(name)
     }
 
-    private func carryOut(_ effects: [NodeEffect], _ name: String) {
+    private func carryOut(_ name: String) {
+        var effects: [NodeEffect] = []
+        nodes[name]!.core.takeEffects(into: &effects)
         for effect in effects {
             switch effect {
             case .store(let batch, _, _): inbox.append((name, .stored(batch: batch)))
@@ -101,7 +100,7 @@ final class SmallCluster {
 
     /// A node as it stands now, as often as wanted.
     func twin(of name: String) -> NodeTwin {
-        var core = nodes[name]!.core.twin()
+        let core = nodes[name]!.core.twin()
         // Who is alone needs no plans of who owns what, which take longer than everything else.
         if names.count == 1 { core.coordinator = nil }
         return NodeTwin(core, now: now)

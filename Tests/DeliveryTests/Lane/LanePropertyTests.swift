@@ -71,8 +71,6 @@ struct LaneWorld {
         if event == .end { lanes[destination]!.end = sequence }
         lanes[destination]!.open[sequence] = new
         table.offer(new, to: destination, now: now, into: &effects)
-        // The same version again counts as the same.
-        if random.once(in: 10) { table.offer(new, to: destination, now: now, into: &effects) }
         look()
     }
 
@@ -143,7 +141,7 @@ struct LaneWorld {
         if flights.contains(where: { $0.version.destination == destination }) { fail("two in flight") }
         if item.sequence < lane.lastSent { fail("\(item.sequence) after \(lane.lastSent)") }
         if item.sequence == lane.lastSent, lane.retry != item.sequence { fail("\(item.sequence) sent again unasked") }
-        if item.event != .end, let end = lane.end, item.sequence < end { fail("\(item.sequence) after end \(end)") }
+        if item.event != .end, let end = lane.end, lane.open[end] != nil { fail("\(item.sequence) after end \(end)") }
         if !item.quiet, lane.mayHaveRung.contains(item.sequence) { fail("\(item.sequence) rings twice") }
         if item.isExpired(now) { fail("expired \(item.sequence) sent") }
         if item.isStale(now, 10_000) { fail("stale \(item.sequence) sent") }
@@ -170,9 +168,6 @@ struct LaneWorld {
 
     private mutating func checkSuperseded(_ item: PushItem, _ lane: Lane) {
         if item.sequence == lane.lastOffered { fail("the newest \(item.sequence) superseded") }
-        guard item.important, !(item.sequence < lane.end ?? 0) else { return }
-        let older = lane.open.values.contains { $0.important && $0.sequence < item.sequence }
-        if !older { fail("important \(item.sequence) superseded without an older one") }
     }
 
     /// What the core does with a stale record: a new version with a fresh stamp, quiet if it may have rung.

@@ -67,58 +67,28 @@ struct LaneBench {
         #expect(bench.send()?.item.sequence == 5)
     }
 
-    @Test func anImportantItemKeepsItsPlace() throws {
+    @Test func anImportantItemThatWaitsForAConnectionIsNotReplaced() throws {
         var bench = LaneBench()
-        bench.offer(item(1))
+        for sequence in 1...3 { bench.offer(item(UInt64(sequence), important: sequence == 1)) }
         let first = try bench.sent()
-        bench.offer(item(2, important: true))
-        bench.offer(item(3))
-        bench.offer(item(4, important: true))
-        bench.offer(item(5))
-        #expect(bench.reports() == ["3: superseded", "4: superseded"])
         bench.answer(first.id)
-        let second = try bench.sent()
-        #expect(second.item.sequence == 2)
-        bench.answer(second.id)
-        #expect(bench.send()?.item.sequence == 5)
-    }
-
-    @Test func anExpiredImportantItemGivesItsPlaceAway() throws {
-        var bench = LaneBench()
-        bench.offer(item(1))
-        let first = try bench.sent()
-        bench.offer(item(2, important: true, expiresAt: moment(500).wallMilliseconds))
-        bench.offer(item(3, important: true))
-        bench.wait(600)
-        bench.offer(item(4))
-        #expect(bench.reports() == ["2: expired"])
-        bench.answer(first.id)
+        #expect(bench.reports() == ["2: superseded", "1: accepted"])
         #expect(bench.send()?.item.sequence == 3)
     }
 
-    @Test func endPassesEverythingAndIsFinal() throws {
+    @Test func endPassesEvenAnImportantRetry() throws {
         var bench = LaneBench()
-        bench.offer(item(1))
+        bench.offer(item(1, important: true))
         let first = try bench.sent()
-        bench.offer(item(2, important: true))
-        bench.offer(item(3))
-        bench.offer(item(5, .end))
-        bench.offer(item(4, important: true))
-        bench.offer(item(6))
-        #expect(
-            bench.reports() == ["2: superseded", "3: superseded", "4: superseded", "6: superseded"])
+        bench.offer(item(2, .end))
         bench.answer(first.id, 503, "ServiceUnavailable")
         #expect(bench.reports() == ["1: deferred(reason: \"ServiceUnavailable\")"])
         bench.wait(5_000)
-        let end = try bench.sent()
-        #expect(end.item.event == .end)
-        bench.answer(end.id)
-        #expect(bench.reports() == ["1: superseded", "5: accepted"])
-        bench.offer(item(7))
-        #expect(bench.reports() == ["7: superseded"])
+        try bench.answer(bench.sent().id)
+        #expect(bench.reports() == ["1: superseded", "2: accepted"])
     }
 
-    @Test func staleItemsGoBackInOrder() {
+    @Test func aStaleItemGoesBackAndAFreshOneGoesOn() {
         var bench = LaneBench()
         bench.offer(item(1, important: true))
         bench.wait(5_000)
@@ -127,8 +97,22 @@ struct LaneBench {
         var copy = bench
         #expect(copy.send()?.item.sequence == 1)
         bench.wait(1)
-        #expect(bench.send() == nil)
-        #expect(bench.reports() == ["1: stale", "2: stale"])
+        #expect(bench.send()?.item.sequence == 2)
+        #expect(bench.reports() == ["1: stale"])
+    }
+
+    /// The core holds newer events back meanwhile, so it has to hear when that is of no use any more.
+    @Test func anImportantItemSaysWhenItGivesWay() throws {
+        func givesWay(_ event: EventKind = .update, after trouble: (inout LaneBench, SendID) -> Void) throws -> Bool {
+            var bench = LaneBench()
+            bench.offer(item(1, event, important: true))
+            trouble(&bench, try bench.sent().id)
+            return bench.effects.contains { if case .report(let report) = $0 { report.givesWay } else { false } }
+        }
+        #expect(try givesWay { $0.fail($1, .unknown) })
+        #expect(try givesWay { $0.answer($1, 400, "SomethingNew") })
+        #expect(try !givesWay { $0.answer($1, 503, "ServiceUnavailable") })
+        #expect(try !givesWay(.end) { $0.fail($1, .unknown) })
     }
 
     @Test func unprocessedMayStillRingAndALostAnswerMayNot() throws {
@@ -210,15 +194,6 @@ struct LaneBench {
         #expect(bench.reports().last == "1: stale may have arrived")
     }
 
-    /// An earlier version may have rung: what is made from this one must not.
-    @Test func aQuietItemThatGrowsStaleStaysQuiet() {
-        var bench = LaneBench()
-        bench.offer(item(1, quiet: true))
-        bench.wait(10_001)
-        #expect(bench.send() == nil)
-        #expect(bench.reports() == ["1: stale may have arrived"])
-    }
-
     @Test func aStartIsSentOnceAndStartsDoNotConflate() throws {
         var bench = LaneBench()
         let start = Outlet(app: 0, broadcast: false)
@@ -262,12 +237,11 @@ struct LaneBench {
         bench.offer(item(2))
         let sent = try bench.sent()
         bench.offer(item(3, important: true))
-        bench.offer(item(4))
         bench.answer(sent.id, 400, "ChannelNotRegistered")
         let gone = "gone(status: 400, reason: \"ChannelNotRegistered\", sinceMilliseconds: nil)"
         #expect(
             bench.reports() == [
-                "1: failed(status: 413, reason: \"PayloadTooLarge\")", "2: \(gone)", "3: \(gone)", "4: \(gone)",
+                "1: failed(status: 413, reason: \"PayloadTooLarge\")", "2: \(gone)", "3: \(gone)",
             ])
         #expect(bench.send() == nil)
     }
@@ -336,26 +310,9 @@ struct LaneBench {
         #expect(bench.reports() == ["1: accepted"])
     }
 
-    @Test func aLateImportantItemGoesBeforeTheNewestOrNotAtAll() throws {
-        var bench = LaneBench()
-        bench.offer(item(5))
-        let first = try bench.sent()
-        bench.offer(item(9))
-        bench.offer(item(3, important: true))
-        bench.offer(item(7))
-        #expect(bench.reports() == ["3: superseded", "7: superseded"])
-        bench.offer(item(8, important: true))
-        bench.offer(item(6, important: true))
-        #expect(bench.reports() == ["6: superseded"])
-        bench.answer(first.id)
-        let second = try bench.sent()
-        bench.answer(second.id)
-        #expect(try second.item.sequence == 8 && bench.sent().item.sequence == 9)
-    }
-
     @Test func anEndWhoseAnswerWasLostIsSentAgainAlthoughTheNameWasStartedAgain() throws {
         var bench = LaneBench()
-        bench.offer(item(4, .end, ticket: 1))
+        bench.offer(item(4, .end, important: true, ticket: 1))
         let first = try bench.sent()
         bench.offer(item(1, ticket: 2))
         bench.fail(first.id, .unknown)
@@ -369,7 +326,7 @@ struct LaneBench {
 
     @Test func anEndWhoseAnswersAreLostDoesNotHoldTheNextKeyForEver() throws {
         var bench = LaneBench()
-        bench.offer(item(4, .end, ticket: 1))
+        bench.offer(item(4, .end, important: true, ticket: 1))
         bench.offer(item(1, ticket: 2))
         for _ in 0..<3 {
             try bench.fail(bench.sent().id, .unknown)
@@ -381,32 +338,18 @@ struct LaneBench {
         #expect(try bench.sent().item.ticket == 2)
     }
 
-    @Test func theLateEndOfAnotherKeyDoesNotReplaceAReplay() throws {
+    @Test func everyOfferOfOneVersionHasItsOwnReport() throws {
         var bench = LaneBench()
-        bench.offer(item(4, ticket: 2))
-        let first = try bench.sent()
-        bench.offer(item(9, .end, ticket: 1))
-        bench.fail(first.id, .unknown)
-        bench.wait(1_000)
-        let second = try bench.sent()
-        #expect(second.item.ticket == 2)
-        bench.answer(second.id)
-        let third = try bench.sent()
-        #expect(third.item.ticket == 1 && third.item.event == .end)
-    }
-
-    @Test func oneVersionOfferedTwiceIsOne() throws {
-        var bench = LaneBench()
-        bench.offer(item(1))
-        bench.offer(item(1))
-        let sent = try bench.sent()
-        bench.offer(item(1))
-        bench.answer(sent.id)
-        #expect(bench.reports() == ["1: accepted"])
-        // A re-assertion of what was accepted goes out, but does not ring.
-        bench.offer(item(1))
-        #expect(bench.send()?.item.quiet == true)
-        #expect(bench.table.counters.repeated == 2)
+        for number in 1...2 {
+            var again = item(1)
+            again.offer.number = UInt64(number)
+            bench.offer(again)
+        }
+        try bench.answer(bench.sent().id)
+        let numbers: [UInt64] = bench.effects.compactMap {
+            if case .report(let one) = $0 { one.offer.number } else { nil }
+        }
+        #expect(numbers == [1, 2])
     }
 
     @Test func expiredItemsAreNotTaken() {
@@ -421,7 +364,7 @@ struct LaneBench {
 
     @Test func aNameStartedAgainOnItsChannel() throws {
         var bench = LaneBench()
-        bench.offer(item(9, .end, ticket: 1))
+        bench.offer(item(9, .end, important: true, ticket: 1))
         bench.offer(item(1, ticket: 2))
         bench.offer(item(2, ticket: 2))
         let end = try bench.sent()
@@ -429,14 +372,6 @@ struct LaneBench {
         bench.answer(end.id)
         let next = try bench.sent()
         #expect(next.item.ticket == 2 && next.item.sequence == 2)
-        // The old end comes back with a fresh stamp: it does not end the new instance.
-        bench.offer(item(10, .end, ticket: 1))
-        bench.offer(item(3, ticket: 2))
-        bench.answer(next.id)
-        let again = try bench.sent()
-        #expect(again.item.ticket == 1 && again.item.event == .end)
-        bench.answer(again.id)
-        #expect(bench.send()?.item.sequence == 3)
     }
 
     @Test func idleLanesAreForgotten() throws {

@@ -1,4 +1,5 @@
 import Delivery
+import LiveActivity
 import Loops
 import Testing
 
@@ -16,7 +17,11 @@ extension CoreLoop {
     /// Lanes report while the loop is told to end, as those do that end just before it.
     fileprivate func finishWithAReport() -> Mailbox<[LaneReport]> {
         let channel = Destination(kind: .channel, app: 0, address: [0x41])
-        reports.post([LaneReport(destination: channel, ticket: 1, sequence: 1, outcome: .accepted)])
+        let item = PushItem(
+            ticket: 1, sequence: 1, stampSeconds: 0, event: .update, important: false, quiet: false, priority: 5,
+            expirationSeconds: 0, expiresAtMilliseconds: nil, payload: [],
+            layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .alone))
+        reports.post([LaneReport(item, to: channel, .accepted)])
         finish(withinMilliseconds: 20_000)
         return reports
     }

@@ -38,7 +38,7 @@ struct LeaseWorld {
         /// Batches become durable in order.
         var diskFreeAt: Int64 = 0
 
-        init(core: consuming NodeCore) { self.core = core }
+        init(core: NodeCore) { self.core = core }
     }
 
     enum Event {
@@ -74,7 +74,7 @@ struct LeaseWorld {
 
     private mutating func core(_ index: Int) -> NodeCore {
         let names = (1...settings.nodes).map { "n\($0)" }
-        var core = NodeCoreSettings(
+        let core = NodeCoreSettings(
             core: CoreSettings(apps: ["cricket"]), clusterName: "bench", voters: names,
             seeds: names.filter { $0 != names[index] }.map { Seed(name: $0, control: "tcp://\($0):1") })
         core.coordinator.leaseMilliseconds = settings.leaseMilliseconds
@@ -98,7 +98,8 @@ struct LeaseWorld {
         }
         for (place, value) in rows { core.restore(kind: place.kind, key: place.key, value: value) }
         let random = (0..<64).map { _ in UInt8(truncatingIfNeeded: dice.next()) }
-        _ = core.finishRestore(randomBytes: random, now: moment, into: &effects)
+        _ = core.finishRestore(randomBytes: random, now: moment)
+        core.takeEffects(into: &effects)
         nodes[index].core = core
         nodes[index].isUp = true
         nodes[index].run += 1
@@ -148,8 +149,9 @@ struct LeaseWorld {
         guard time >= nodes[index].stillUntil else { return wake(index, at: time) }
         let inbox = nodes[index].inbox
         nodes[index].inbox = []
-        for input in inbox { nodes[index].core.handle(input, now: moment, into: &effects) }
-        nodes[index].core.endTurn(now: moment, into: &effects)
+        for input in inbox { nodes[index].core.handle(input, now: moment) }
+        nodes[index].core.endTurn(now: moment)
+        nodes[index].core.takeEffects(into: &effects)
         carryOut(index)
         watch.placement(of: index, nodes, now: moment.bootMilliseconds)
         if let deadline = nodes[index].core.nextDeadline {

@@ -1,0 +1,81 @@
+import Delivery
+
+/// One destination of a name, and how far it has come: a channel, an update token, or a device that a start goes to.
+/// Events are named by `Sending.born`, which grows within a name.
+final class Follower {
+    /// The latest offer that the follower's lane has not finished.
+    private struct Flight {
+        let sending: Sending
+        let number: UInt64
+        /// What `sent` returns to if the offer certainly did not arrive.
+        let sentBefore: UInt64
+        /// Whether it counts in `Sending.heldFollowers`.
+        var holds = true
+    }
+
+    let destination: Destination
+    /// The instance whose records it gets; nil for a channel, which gets those of every instance, and for a device.
+    let instance: UInt32?
+    /// The name's `offerCount` when it joined.
+    let since: UInt64
+    /// It needs no event up to this one: APNs has answered for good, or a newer event has passed it.
+    var has: UInt64 = 0
+    /// Events up to this one may have arrived, so they never ring here again, and no older one may follow.
+    var sent: UInt64 = 0
+    private var flight: Flight?
+    /// Whether it is in `Name.owed`.
+    var isOwed = false
+    /// Whether a row says that the token has had no state since it registered. A settled record means that all other
+    /// followers have it.
+    var isBehind = false
+    /// `PushItem.registrant`: who brought the token; 0 once APNs has accepted a push for it.
+    var registrant: UInt32 = 0
+    /// Its index among the tokens of its instance.
+    var position: Int32 = 0
+
+    init(_ destination: Destination, instance: UInt32?, since: UInt64) {
+        self.destination = destination
+        self.instance = instance
+        self.since = since
+    }
+
+    /// Whether the record is meant for this follower at all.
+    func follows(_ sending: Sending) -> Bool {
+        guard !sending.isStart else { return sending.devices.contains { $0 === self } }
+        return destination.kind != .startToken && (instance == nil || instance == sending.record.instance)
+    }
+
+    /// Whether it has not had the record, and would not go back to an older state by getting it.
+    func lacks(_ sending: Sending) -> Bool { has < sending.born && sent <= sending.born && follows(sending) }
+
+    // MARK: Offers
+
+    func hasUnderWay(_ sending: Sending) -> Bool { flight?.sending === sending }
+
+    /// Whether it has the record under way, and its lane would lose that if it were offered a newer one.
+    func isHeld(by sending: Sending) -> Bool { hasUnderWay(sending) && flight?.holds == true }
+
+    /// Whether a report is about the latest offer.
+    func awaits(_ offer: Offer) -> Bool { flight?.number == offer.number }
+
+    func noteOffer(of sending: Sending, number: UInt64) {
+        giveWay()
+        flight = Flight(sending: sending, number: number, sentBefore: sent)
+        sending.heldFollowers += 1
+        sent = sending.born
+    }
+
+    /// Lets newer records be offered although the lane still has this one.
+    func giveWay() {
+        guard flight?.holds == true else { return }
+        flight?.holds = false
+        flight?.sending.heldFollowers -= 1
+    }
+
+    /// The lane is done with the latest offer.
+    func finishOffer(mayHaveArrived: Bool) {
+        giveWay()
+        if !mayHaveArrived, let before = flight?.sentBefore { sent = before }
+        flight = nil
+    }
+}

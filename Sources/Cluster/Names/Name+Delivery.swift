@@ -1,0 +1,200 @@
+import Delivery
+import LiveActivity
+
+/// Who lacks what. Nothing here remembers why a follower lacks a record: a token that has just registered, an offer
+/// that a lane gave back, a restart and a channel that came late all look the same (Docs/Decisions/0014).
+extension Name {
+    /// What a follower is to be offered at the name's next turn; nil if it has everything, or has to wait for its lane.
+    func next(for follower: Follower, now: Moment) -> Sending? {
+        if let beside, isWanted(beside, by: follower, now: now) {
+            guard follower.hasUnderWay(beside) else { return beside }
+            if holdsBack(beside), follower.isHeld(by: beside) { return nil }
+        }
+        guard let newest, isWanted(newest, by: follower, now: now), !follower.hasUnderWay(newest) else { return nil }
+        return newest
+    }
+
+    /// Whether a follower is still to get one of the name's two records. A latecomer skips the older one, unless that
+    /// is the last state that its instance has.
+    func isWanted(_ sending: Sending, by follower: Follower, now: Moment) -> Bool {
+        guard sending.isReleased, follower.lacks(sending), !sending.isExpired(now: now) else { return false }
+        if sending === newest { return true }
+        return sending === beside && (sending.counts(follower) || sending.stands || isApart(sending))
+    }
+
+    /// Whether the older record goes to other tokens than the newest, because it is of an earlier instance.
+    func isApart(_ older: Sending) -> Bool { !isChannel && older.record.instance != instance }
+
+    /// Whether the newest record is the end of the older one's instance. An end waits for nothing.
+    func isPassed(_ older: Sending) -> Bool { hasEnded && older.record.instance == instance }
+
+    /// Whether followers get nothing newer until their lanes have delivered the older record. A lane has only one place
+    /// to wait in, so the newer record would replace it.
+    private func holdsBack(_ older: Sending) -> Bool {
+        older.record.keepsPlace && !older.isStart && !isApart(older) && !isPassed(older)
+    }
+
+    /// The followers that a record is meant for.
+    func audience(of sending: Sending) -> [Follower] {
+        sending.isStart ? sending.devices : followers.of(sending.record.instance)
+    }
+
+    // MARK: Joining and leaving
+
+    /// Makes a follower that lacks everything. Whatever has left before it came is old news to it, and does not ring.
+    func makeFollower(_ destination: Destination, instance: UInt32?) -> Follower {
+        let follower = Follower(destination, instance: instance, since: offerCount)
+        catchUp(follower, hasSettled: false)
+        return follower
+    }
+
+    /// Tells a new or restored follower what may have rung, and with `hasSettled` that it has the settled records.
+    func catchUp(_ follower: Follower, hasSettled: Bool) {
+        for case let sending? in [beside, newest] where follower.follows(sending) {
+            if sending.isReleased || hasIntent(for: sending) { follower.sent = sending.born }
+            guard sending.isReleased else { return }
+            if hasSettled { follower.has = sending.born }
+        }
+    }
+
+    /// Notes that a follower may have something to get.
+    func owe(_ follower: Follower, now: Moment) {
+        guard !follower.isOwed, next(for: follower, now: now) != nil else { return }
+        follower.isOwed = true
+        owed.append(follower)
+    }
+
+    /// Takes a follower out of use. Events that it was still waiting for count it as gone.
+    func dismiss(_ follower: Follower, now: Moment) {
+        for case let sending? in [beside, newest] where sending.waitingCount > 0 && sending.counts(follower) {
+            if isWanted(sending, by: follower, now: now), !follower.hasUnderWay(sending) { sending.tally.gone += 1 }
+        }
+        follower.finishOffer(mayHaveArrived: true)
+        follower.has = .max
+    }
+
+    /// Sets where a channel's events go. `isRevised` says that APNs had lost the channel and knows it again.
+    func setChannels(_ destinations: [Destination], isRevised: Bool, now: Moment) {
+        // An event that found no channel is released again, with its alert.
+        if !destinations.isEmpty, let newest, newest.isUnoffered, !newest.isStart { newest.release = nil }
+        let outcome = newest.flatMap { recent.outcome(ofSequence: $0.sequence) }
+        let wasRefused = outcome?.isFailure == true
+        let startsAfresh = isRevised && (wasRefused || outcome == .unknown)
+        let kept = startsAfresh ? [] : followers.channels.filter { destinations.contains($0.destination) }
+        for channel in followers.channels where !kept.contains(where: { $0 === channel }) { dismiss(channel, now: now) }
+        followers.channels = destinations.map { destination in
+            if let known = kept.first(where: { $0.destination == destination }) { return known }
+            let channel = makeFollower(destination, instance: nil)
+            // A record that APNs refused has not rung.
+            if wasRefused { channel.sent = 0 }
+            owe(channel, now: now)
+            return channel
+        }
+    }
+
+    // MARK: Turns
+
+    /// What a name asks Admit for.
+    struct Turn: Hashable {
+        /// Whether a record is released to all followers, besides what single ones are owed.
+        var releases: Bool
+        /// Whether it may use the reserve of the budgets.
+        var isUrgent: Bool
+        /// In milliseconds since 1970.
+        var notBefore: Int64?
+        /// How many requests to APNs it causes.
+        var cost: Int
+    }
+
+    /// The record that is to be released next; nil if both are released. The newest is not released while every
+    /// follower is held by the older one, so that it goes on conflating here and costs no budget.
+    var waiting: Sending? {
+        if let beside, !beside.isReleased { return beside }
+        guard let newest, !newest.isReleased else { return nil }
+        return heldCount > 0 && takerCount(of: newest) == 0 ? nil : newest
+    }
+
+    /// How many followers cannot take the newest record yet.
+    var heldCount: Int { beside.map { holdsBack($0) ? Int($0.heldFollowers) : 0 } ?? 0 }
+
+    /// How many followers could take a record now. A start's devices are looked up only at its release. A user has few,
+    /// so they count as one.
+    private func takerCount(of sending: Sending) -> Int {
+        if sending.isStart { return 1 }
+        let count = isChannel ? followers.channels.count : followers.tokenCount(of: sending.record.instance)
+        return sending === newest ? max(0, count - heldCount) : count
+    }
+
+    private var newestIsUrgent: Bool { newest.map { !$0.isReleased && ($0.record.important || $0.isEnd) } ?? false }
+
+    /// The turn that the name needs; nil if it has nothing to send.
+    func nextTurn(now: Moment) -> Turn? {
+        guard let waiting, owed.isEmpty || waiting === beside || waiting.isDue(now: now) else {
+            return owed.isEmpty ? nil : Turn(releases: false, isUrgent: false, notBefore: nil, cost: owed.count)
+        }
+        let takers = takerCount(of: waiting)
+        let isNewest = waiting === newest
+        return Turn(
+            releases: true,
+            isUrgent: !isNewest && waiting.record.keepsPlace || newestIsUrgent,
+            notBefore: isNewest && waiting.dueAtMilliseconds > .min ? waiting.dueAtMilliseconds : nil,
+            cost: isNewest && !isChannel ? takers + owed.count : takers)
+    }
+
+    /// Releases a record to its audience, and returns the followers that can take it now. The others are held by the
+    /// older record, and are owed this one when their lanes have reported.
+    func release(_ sending: Sending, now: Moment) -> [Follower] {
+        let lacking = audience(of: sending).filter { $0.lacks(sending) }
+        offerCount += 1
+        sending.markReleased(as: offerCount, to: lacking.count)
+        if sending === newest { releasedAtMilliseconds = now.wallMilliseconds }
+        return beside == nil ? lacking : lacking.filter { next(for: $0, now: now) === sending }
+    }
+
+    /// Removes and returns the followers that are owed this record. Those that are owed nothing are dropped too.
+    @discardableResult func takeOwed(_ sending: Sending?, now: Moment) -> [Follower] {
+        guard !owed.isEmpty else { return [] }
+        var taken: [Follower] = []
+        owed = owed.filter { follower in
+            let next = next(for: follower, now: now)
+            if next != nil, next === sending { taken.append(follower) }
+            follower.isOwed = next != nil && next !== sending
+            return follower.isOwed
+        }
+        return taken
+    }
+
+    // MARK: Reports
+
+    /// Applies a lane's report. `follower` is nil if the destination has left since the offer. Returns the event that
+    /// the report is about, unless that is settled and replaced.
+    func take(_ report: LaneReport, from follower: Follower?, now: Moment) -> Sending? {
+        let sending = sending(born: report.offer.event)
+        let awaiting = follower?.awaits(report.offer) == true ? follower : nil
+        defer { if let follower { owe(follower, now: now) } }
+        guard report.isFinal else {
+            if report.givesWay { awaiting?.giveWay() }
+            return sending
+        }
+        awaiting?.finishOffer(mayHaveArrived: report.mayHaveArrived || !report.isGivenBack)
+        let counted = report.offer.counts && sending?.isSettled == false ? sending : nil
+        if let counted { counted.inLanes -= min(1, counted.inLanes) }
+        if report.outcome == .stale, sending?.sequence == report.sequence { sending?.isTooOld = true }
+        // A follower whose offer was given back still lacks the record, and nothing is counted yet.
+        if report.isGivenBack, let awaiting, let sending, isWanted(sending, by: awaiting, now: now) { return sending }
+        if let follower { follower.has = max(follower.has, report.offer.event) }
+        counted?.count(report.isGivenBack && counted?.isExpired(now: now) == true ? .expired : report.outcome)
+        return sending
+    }
+
+    /// One of the two records, or a replaced event that is not settled.
+    func sending(born: UInt64) -> Sending? {
+        if newest?.born == born { return newest }
+        return beside?.born == born ? beside : unsettled.first { $0.born == born }
+    }
+}
+
+extension LaneReport {
+    /// Whether the lane has ended the offer without an answer from APNs and without a reason to give the event up.
+    var isGivenBack: Bool { outcome == .stale || outcome == .overloaded || outcome == .superseded }
+}

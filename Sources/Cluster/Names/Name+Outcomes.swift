@@ -1,0 +1,70 @@
+import Delivery
+import Wire
+
+/// What has become of a name's events, and since when its devices have lacked the newest state.
+extension Name {
+    /// Records an event's final outcome.
+    func settle(_ sending: Sending, _ outcome: EventOutcome) {
+        sending.isSettled = true
+        if !sending.isReleased { sending.markReleased(as: 0, to: 0) }
+        recent.settle(sending.sequence, outcome)
+        // Most names rest for long with no event on its way, so an empty list gives its memory back.
+        if unsettled.count == 1 { unsettled = [] } else { unsettled.removeAll { $0 === sending } }
+    }
+
+    func receipt(for sending: Sending, _ outcome: EventOutcome) -> Receipt {
+        Receipt(
+            producer: sending.record.producer, origin: sending.origin,
+            key: sending.record.instance == 1 ? key : key.with(instance: sending.record.instance),
+            eventID: sending.record.eventID, outcome: outcome, tally: sending.tally)
+    }
+
+    /// The answer to `status`; nil if the event is not among the recent ones.
+    func status(of eventID: [UInt8]) -> StatusAnswer? {
+        guard let known = recent.find(id: eventID) else { return nil }
+        let sending = unsettled.first { $0.sequence == known.sequence }
+        let isDeferred = sending?.isDeferred == true && known.outcome == .accepted
+        return StatusAnswer(
+            eventID: eventID, key: key.with(instance: known.instance), sequence: known.sequence,
+            outcome: isDeferred ? .deferred : known.outcome, tally: sending?.tally ?? Tally())
+    }
+
+    /// How many followers have no outcome for the last released event; all tokens if no event is on its way.
+    var unservedCount: Int { unsettled.last { $0.tally.offered > 0 }.map { Int($0.tally.outstanding) } ?? tokenCount }
+
+    /// Why a lane has last put off an event that is still unsettled. Newer ones wait behind it, and nothing is
+    /// reported of them.
+    var deferral: String? { unsettled.last(where: \.isDeferred)?.deferral }
+
+    /// Whether a lane has yet to report on any event.
+    var awaitsReports: Bool { unsettled.contains { $0.inLanes > 0 } }
+
+    // MARK: The unsent mark
+
+    /// Records that the devices lack the newest state. Returns false if they have lacked it at least as long already.
+    func markUnsent(since milliseconds: Int64) -> Bool {
+        if let known = unsentSinceMilliseconds, known <= milliseconds { return false }
+        unsentSinceMilliseconds = milliseconds
+        return true
+    }
+
+    /// What an event's outcome did to the unsent mark.
+    enum UnsentChange {
+        case unchanged
+        case cleared
+        /// The mark was cleared for an older event, and is to be set again for the newest.
+        case newestIsPending(since: Int64)
+    }
+
+    /// Clears the unsent mark if the event that was just settled ends the devices' wait.
+    func clearUnsent(after sending: Sending, _ outcome: EventOutcome) -> UnsentChange {
+        // APNs does not know the channel, so the devices lack the state until there is a channel again.
+        if isChannel, sending.tally.gone > 0, sending.tally.accepted == 0 { return .unchanged }
+        // A superseded event delivered nothing either.
+        guard outcome != .superseded, let since = unsentSinceMilliseconds, let newest else { return .unchanged }
+        // An event whose answer was lost may not have arrived. The outcome of the pending newest event decides.
+        if outcome == .unknown, !newest.isSettled { return .unchanged }
+        unsentSinceMilliseconds = nil
+        return newest.isSettled ? .cleared : .newestIsPending(since: newest.acceptedHereAt ?? since)
+    }
+}

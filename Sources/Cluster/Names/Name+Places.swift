@@ -1,0 +1,100 @@
+import Delivery
+import LiveActivity
+
+/// Which record keeps the place beside the newest.
+extension Name {
+    /// How long a settled end keeps its place for tokens that registered late, in milliseconds. This is a safety bound,
+    /// so that no name is blocked for ever.
+    private static let lateTokensMilliseconds: Int64 = 60_000
+
+    /// Whether a record waits for its release, for the outcome of its offers, or, as an end, for tokens that have no
+    /// other state to show.
+    func isAwaited(_ sending: Sending) -> Bool {
+        !sending.isReleased || !sending.isSettled && sending.tally.outstanding > 0
+            || sending.isEnd && followers.hasTokensBehind(sending.record.instance)
+    }
+
+    /// The record that is the current state while the newest one waits for its `not_before_ms`.
+    var standing: Sending? { beside?.stands == true ? beside : nil }
+
+    /// Whether the place is held by an end that may not yield it.
+    private func holdsEnd(now: Moment) -> Bool {
+        guard let beside, beside.isEnd else { return false }
+        return !beside.isSettled
+            || now.isWithin(Self.lateTokensMilliseconds, ofStored: beside.record.acceptedAtMilliseconds)
+    }
+
+    /// Whether the record in the place has yet to be handed to a lane for some follower.
+    private func holdsUnsent(now: Moment) -> Bool {
+        guard let beside, !beside.isExpired(now: now) else { return false }
+        return !beside.isReleased || beside.waitingCount > 0
+    }
+
+    /// What becomes of the newest record when another event arrives.
+    enum Fate {
+        case replaced
+        /// It moves to the place beside the newest until its followers have it.
+        case kept
+        /// It moves there until the new event is due.
+        case stands
+    }
+
+    /// An important record, a start and an end are kept. The oldest keeps the place until lanes have it, but yields to
+    /// an end, which keeps it until all its tokens have it.
+    func fateOfNewest(before next: PublishInput, now: Moment) -> Fate {
+        guard let old = newest, !old.isExpired(now: now) else { return .replaced }
+        // Only a new instance can follow an end, so an end that is scheduled for later is kept and sent early.
+        guard old.isReleased || old.isDue(now: now) || old.isEnd else { return .replaced }
+        let stands = next.waits(now) && old.record.event == .update
+        // A start must reach the devices before the updates that follow it, unless the end comes first.
+        let isCancelled = old.isStart && next.event == .end && !old.isReleased
+        guard stands || old.record.keepsPlace && !isCancelled && isAwaited(old) else { return .replaced }
+        if beside != nil {
+            let takesPlace = old.isEnd || !holdsUnsent(now: now) && (stands || waiting === old)
+            guard takesPlace, !holdsEnd(now: now) else { return .replaced }
+        }
+        return stands ? .stands : .kept
+    }
+
+    /// Moves the newest record to the empty place beside it.
+    func moveAside(stands: Bool) {
+        guard let old = newest else { return }
+        old.stands = stands
+        // One that lanes have already is of no use after a restart, unless it is the last state of its instance.
+        old.isStored = !old.isReleased || stands || old.isEnd && !isChannel
+        beside = old
+    }
+
+    /// Empties the place. Followers that its record held may get the newest now.
+    func clearBeside(now: Moment) {
+        let held = heldCount > 0 ? beside : nil
+        beside = nil
+        guard let held else { return }
+        for follower in audience(of: held) { owe(follower, now: now) }
+    }
+
+    /// Why an event has to be refused for now: accepting it would drop a record that must not be dropped, because the
+    /// place is taken. Nil if there is no such reason.
+    func lackOfPlace(for event: PublishInput, beginsInstance: Bool, now: Moment) -> String? {
+        guard let beside, let newest else { return nil }
+        if beginsInstance {
+            return holdsEnd(now: now) && isAwaited(newest) ? "the ends of two instances are still on their way" : nil
+        }
+        if event.event == .update, newest.isStart, !newest.isReleased, !newest.record.audience.isEmpty,
+            holdsEnd(now: now) || holdsUnsent(now: now)
+        {
+            return "the start waits for the end of the instance before"
+        }
+        if event.waits(now), newest.record.event == .update, newest.isDue(now: now), !beside.stands,
+            holdsEnd(now: now) || isAwaited(beside) && !beside.isExpired(now: now)
+        {
+            return "what came before the state that stands until then has not left"
+        }
+        return nil
+    }
+}
+
+extension PublishInput {
+    /// Whether it is not to be sent yet.
+    func waits(_ now: Moment) -> Bool { (notBeforeMilliseconds ?? .min) > now.wallMilliseconds }
+}

@@ -1,0 +1,45 @@
+import Delivery
+
+/// How a name's records get their versions and stamps.
+extension Name {
+    /// Makes the event the newest record.
+    func accept(_ event: PublishInput, instance: UInt32, epoch: UInt64, stamp: Int64, now: Moment) -> Sending {
+        let lastRevision = instance == self.instance ? newest?.record.revision : nil
+        let version = nextVersion(stamp: stamp, epoch: epoch)
+        let record = Record(
+            version: version, born: version.sequence, instance: instance, stampSeconds: stamp, event: event.event,
+            important: event.important, priority: event.priority,
+            revision: event.revision ?? lastRevision, notBeforeMilliseconds: event.notBeforeMilliseconds,
+            expiresAtMilliseconds: event.expiresAtMilliseconds, acceptedAtMilliseconds: now.wallMilliseconds,
+            eventID: event.eventID, producer: event.producer, audience: event.audience, layout: event.layout,
+            payload: event.payload[...])
+        let sending = Sending(record, of: event, ticket: tickets.current, now: now)
+        self.instance = instance
+        newest = sending
+        unsettled.append(sending)
+        let content = RecentEvents.content(of: event.payload, event.layout)
+        recent.append(id: event.eventID, content: content, sequence: version.sequence, instance: instance)
+        takeOwed(nil, now: now)
+        return sending
+    }
+
+    /// Gives a record a fresh stamp, which makes it a new version of the same event (rule S2).
+    func restamp(_ sending: Sending, _ stamp: Int64, epoch: UInt64) {
+        let version = nextVersion(stamp: stamp, epoch: epoch)
+        recent.renumber(sending.sequence, to: version.sequence)
+        sending.record.version = version
+        sending.record.stampSeconds = stamp
+        sending.isTooOld = false
+    }
+
+    private func nextVersion(stamp: Int64, epoch: UInt64) -> Version {
+        lastSequence += 1
+        // A reused stamp may be lower than that of an earlier instance's end, which went to separate tokens. The next
+        // stamp must exceed both.
+        lastStamp = max(lastStamp, stamp)
+        return Version(epoch: epoch, sequence: lastSequence)
+    }
+
+    /// Whether the intent to send the record was written, so that its alert may have rung.
+    func hasIntent(for sending: Sending) -> Bool { intended >= sending.born }
+}

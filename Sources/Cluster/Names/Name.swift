@@ -1,0 +1,113 @@
+import Delivery
+import LiveActivity
+import Wire
+
+/// A channel or activity on its owner: its two records, its followers, and its events that have no outcome yet.
+///
+/// All instances of a name share this state: versions and stamps go on growing from one instance to the next, because
+/// on a channel they reach the same devices.
+///
+/// A name holds the rules that need nothing else; Name+Delivery.swift has the central one, who lacks what. `OwnerCore`
+/// adds rows, budgets and answers.
+final class Name {
+    /// App, kind and name, with instance 1.
+    let key: Key
+    /// The key of the name's rows. The shard's table shares its memory.
+    let rowKey: [UInt8]
+    let shard: UInt16
+    let isChannel: Bool
+    var account: Account
+    /// The name's index in `ShardPlace.names`.
+    var position = 0
+    /// False once the name is forgotten or its shard has moved away.
+    private(set) var isUsed = true
+    /// The producer that created the name; empty if a restart found only tokens.
+    private(set) var creator: [UInt8] = []
+    /// A hash of `creator`, by which Admit shares turns among producers.
+    private(set) var payer: UInt32 = 0
+    /// The newest instance.
+    var instance: UInt32 = 1
+    var tickets: Tickets
+    var lifetime = Lifetime()
+
+    /// The most recent event; nil while only tokens are registered.
+    var newest: Sending?
+    /// The one older record that is kept: the oldest important one that followers still wait for, the end of the
+    /// previous instance, or the state that stands until the newest one is due.
+    var beside: Sending?
+    /// The events without an outcome, oldest first. Replaced ones stay until their lanes have reported.
+    var unsettled: [Sending] = []
+    var recent = RecentEvents()
+    var lastSequence: UInt64 = 0
+    var lastStamp: Int64 = 0
+    /// Alerts of events up to this one may have been handed to a lane.
+    var intended: UInt64 = 0
+    /// Until when event IDs of ended instances count as repeats, in milliseconds since boot.
+    var formerRepeatsUntil = Int64.min
+
+    var followers = Followers()
+    /// The followers that may have a `next`, so that a turn need not look at all of them.
+    var owed: [Follower] = []
+    /// How many offers and releases the name has numbered.
+    var offerCount: UInt64 = 0
+    /// The turn that Admit was asked for, so that a fast producer does not ask again with every event.
+    var asked: Turn?
+    /// When the newest record was last released, in milliseconds since 1970.
+    var releasedAtMilliseconds = Int64.min
+    /// The batch that the last offer waited for.
+    private(set) var offeredBatch: UInt64 = 0
+    /// Since when the devices lack the newest state, in milliseconds since boot.
+    var unsentSinceMilliseconds: Int64?
+
+    var recordIsDirty = false
+    var settlementIsDirty = false
+
+    init(key: Key, shard: UInt16, account: Account, ticket: UInt64) {
+        self.key = key
+        self.shard = shard
+        self.account = account
+        rowKey = Array(key.nameBytes)
+        isChannel = key.kind == .channel
+        tickets = Tickets(first: ticket)
+    }
+
+    /// The key of the newest instance, for people and answers.
+    var instanceKey: Key { instance == 1 ? key : key.with(instance: instance) }
+
+    /// Whether the name is that of a channel which cannot be sent to now.
+    var lacksChannel: Bool { isChannel && followers.channels.isEmpty }
+
+    /// The tickets by which lanes may know the name.
+    var ticketsInLanes: [UInt64] { newest == nil ? [] : tickets.all }
+
+    /// Records the producer that created the name. Returns false if one is recorded already.
+    func setCreator(_ producer: [UInt8]) -> Bool {
+        guard creator.isEmpty else { return false }
+        creator = producer
+        payer = StartTime.number(of: producer)
+        return true
+    }
+
+    /// Returns the batch that an offer must wait for, at least `batch`. On a slow disk an earlier record may still wait
+    /// for its intent, and the offer must not pass it.
+    func queueOffer(after batch: UInt64) -> UInt64 {
+        offeredBatch = max(offeredBatch, batch)
+        return offeredBatch
+    }
+
+    /// Drops the name's records. Its tokens stay until their rows are deleted, which may take many turns.
+    func vacate() {
+        isUsed = false
+        (newest, beside, unsettled, owed, asked) = (nil, nil, [], [], nil)
+        recent = RecentEvents()
+        unsentSinceMilliseconds = nil
+    }
+}
+
+/// Names are compared by identity, so that tables of what only few names have can be keyed by them.
+extension Name: Hashable, Comparable {
+    static func == (left: Name, right: Name) -> Bool { left === right }
+    /// The order in which the names were made here.
+    static func < (left: Name, right: Name) -> Bool { left.tickets.first < right.tickets.first }
+    func hash(into hasher: inout Hasher) { hasher.combine(tickets.first) }
+}

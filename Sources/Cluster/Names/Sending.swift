@@ -1,0 +1,132 @@
+import Delivery
+import LiveActivity
+
+/// One event on its way to a name's followers: its record, and what has become of it so far.
+final class Sending {
+    var record: Record
+    /// Identifies the record's instance to the lanes.
+    var ticket: UInt64
+    /// The batch that makes the record's present version durable.
+    var batch: UInt64 = 0
+    /// The name's `offerCount` when Admit released the record; nil while it waits for that. Followers that joined
+    /// later get it without its alert, and do not count for its receipt.
+    var release: UInt64?
+    /// Whether the stamp may have reached a device, so that no other record may reuse it (rule S1).
+    private(set) var mayHaveLeft: Bool
+    /// When it may be released, in milliseconds since 1970.
+    var dueAtMilliseconds: Int64
+    /// When it was accepted, in milliseconds since boot; nil if that was before the name was served here.
+    let acceptedHereAt: Int64?
+    /// Whether a lane found the present version too old, whatever the clock of this thread says.
+    var isTooOld = false
+    /// Whether it is the current state until the newest record is due.
+    var stands = false
+    /// Whether it has a row of its own beside the newest record's.
+    var isStored = false
+    /// The devices of a start, which goes to them and not to the name's followers.
+    var devices: [Follower] = []
+
+    /// The request that published it, if that came to this run of the node.
+    let origin: UInt64?
+    let wantsReceipts: Bool
+    var isSettled = false
+    var tally = Tally()
+    /// How many offers that count for the receipt are in lanes.
+    var inLanes: UInt32 = 0
+    /// How many followers have it under way and may get nothing newer meanwhile.
+    var heldFollowers: UInt32 = 0
+    /// The reason for the latest deferral by a lane; empty if there was none.
+    var deferral = ""
+    private(set) var refusal = ""
+
+    /// An event that a producer has just published.
+    init(_ record: Record, of event: PublishInput, ticket: UInt64, now: Moment) {
+        self.record = record
+        self.ticket = ticket
+        mayHaveLeft = false
+        dueAtMilliseconds = record.notBeforeMilliseconds ?? .min
+        acceptedHereAt = now.bootMilliseconds
+        origin = event.origin
+        wantsReceipts = event.wantsReceipts
+    }
+
+    /// A record that was loaded from a row. A former owner may have sent it.
+    init(loaded record: Record, ticket: UInt64) {
+        self.record = record
+        self.ticket = ticket
+        mayHaveLeft = true
+        dueAtMilliseconds = .min
+        acceptedHereAt = nil
+        origin = nil
+        wantsReceipts = true
+    }
+
+    /// Numbers the event within its name. Unlike its version, this survives a fresh stamp.
+    var born: UInt64 { record.born }
+    var sequence: UInt64 { record.version.sequence }
+    var isStart: Bool { record.event == .start }
+    var isEnd: Bool { record.event == .end }
+    var isReleased: Bool { release != nil }
+    var isDeferred: Bool { !deferral.isEmpty }
+    /// Whether no follower was there to get it. It then stays unsettled for the first one that comes.
+    var isUnoffered: Bool { !isSettled && tally.offered == 0 }
+    /// The stamp, if it was certainly never sent.
+    var unusedStamp: Int64? { mayHaveLeft ? nil : record.stampSeconds }
+
+    func isDue(now: Moment) -> Bool { dueAtMilliseconds <= now.wallMilliseconds }
+    func isExpired(now: Moment) -> Bool { record.isExpired(atMilliseconds: now.wallMilliseconds) }
+
+    /// Whether the follower was there when the record was released.
+    func counts(_ follower: Follower) -> Bool { release.map { follower.since < $0 } ?? false }
+
+    func markReleased(as number: UInt64, to count: Int) {
+        (release, mayHaveLeft) = (number, true)
+        tally.offered = UInt32(clamping: count)
+    }
+
+    /// Expires the record, so that it is sent neither now, nor to new tokens, nor by later owners.
+    func expire() {
+        record.expiresAtMilliseconds = min(record.expiresAtMilliseconds ?? .max, record.acceptedAtMilliseconds)
+    }
+
+    // MARK: The outcome
+
+    /// How many followers count for the receipt and have neither answered nor an offer in a lane.
+    var waitingCount: UInt32 { isSettled ? 0 : tally.outstanding - min(inLanes, tally.outstanding) }
+
+    /// Whether every follower that counts has an outcome, so that the event can be settled.
+    var isAnswered: Bool { !isSettled && tally.offered > 0 && tally.outstanding == 0 }
+
+    /// One outcome for many followers: accepted if APNs took the event for any; else unknown if it may have; else
+    /// superseded or expired if that kept it from being sent; else failed, with the recorded refusal.
+    var outcome: EventOutcome {
+        if tally.accepted > 0 { return .apnsAccepted }
+        if tally.unknown > 0 { return .unknown }
+        if tally.superseded > 0 { return .superseded }
+        if tally.expired > 0 { return .expired }
+        return .failed(reason: refusal)
+    }
+
+    /// Counts one follower's final outcome.
+    func count(_ outcome: LaneReport.Outcome) {
+        switch outcome {
+        case .accepted: tally.accepted += 1
+        case .superseded, .stale, .overloaded: tally.superseded += 1
+        case .expired: tally.expired += 1
+        case .unknown: tally.unknown += 1
+        case .failed(_, let reason):
+            tally.failed += 1
+            refusal = reason
+        case .gone(_, let reason, _):
+            tally.gone += 1
+            if refusal.isEmpty { refusal = reason }
+        case .deferred: break
+        }
+    }
+
+    /// Gives up the followers that still wait for it. Offers that are in lanes go on.
+    func giveUpWaiting(as outcome: EventOutcome) {
+        let count = waitingCount
+        if outcome == .expired { tally.expired += count } else { tally.superseded += count }
+    }
+}

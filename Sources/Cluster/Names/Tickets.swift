@@ -1,0 +1,33 @@
+/// The numbers that identify a name to Admit and to the lanes.
+struct Tickets: Sendable {
+    /// Limit of `former`. A next instance waits for the ends before it, so lanes hold few.
+    private static let formerMax = 64
+
+    /// Identifies the name to Admit. Lower tickets with the same slot belong to a name that was forgotten.
+    let first: UInt64
+    /// Identifies the name to the lanes. Each instance gets a new ticket, so that the fences of an ended instance do
+    /// not block the next.
+    private(set) var current: UInt64
+    /// The tickets of earlier instances, oldest first. Lanes held up by APNs may still contain their ends.
+    private var former: [UInt64] = []
+
+    init(first: UInt64) {
+        self.first = first
+        current = first
+    }
+
+    /// The name's index in `OwnerCore.slots`, which is the low half of each of its tickets.
+    static func slot(of ticket: UInt64) -> Int { Int(ticket & 0xffff_ffff) }
+
+    var all: [UInt64] { former + [current] }
+
+    /// Whether a ticket with the name's slot was issued for this name.
+    func covers(_ ticket: UInt64) -> Bool { first <= ticket && ticket <= current }
+
+    /// Switches to a new ticket and remembers the old one.
+    mutating func renew(_ ticket: UInt64) {
+        if former.count == Self.formerMax { former.removeFirst() }
+        former.append(current)
+        current = ticket
+    }
+}

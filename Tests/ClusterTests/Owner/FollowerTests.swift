@@ -1,0 +1,87 @@
+import Cluster
+import Delivery
+import LiveActivity
+import Testing
+
+/// Who lacks what: each follower gets the record beside the newest first, and is not held up by other followers.
+@Suite struct FollowerTests {
+    private let slow = CoreDriver.token("slow")
+    private let fast = CoreDriver.token("fast")
+
+    /// A goal that has reached `fast` and is still under way to `slow`, and a ball after it.
+    private func afterGoal() -> (driver: CoreDriver, goal: PushItem) {
+        var driver = CoreDriver()
+        for token in ["slow", "fast"] { driver.register(token) }
+        let goal = driver.publishDurably(CoreDriver.event("goal", rings: true, important: true)).offers[0].item
+        driver.report(goal, fast, .accepted)
+        driver.publishDurably(CoreDriver.event("ball"))
+        return (driver, goal)
+    }
+
+    @Test func aSlowFollowerGetsTheImportantEventFirstAndHoldsUpNobody() {
+        var (driver, goal) = afterGoal()
+        let first = driver.wait(milliseconds: 1_000).offers
+        #expect(first.map(\.item.eventName) == ["ball"] && first[0].destinations == [fast])
+        #expect(driver.report(first[0].item, fast, .accepted).outcomes == [])
+        #expect(driver.report(goal, slow, .accepted).outcomes == ["goal apns_accepted"])
+        let second = driver.wait(milliseconds: 1_000).offers
+        #expect(second.map(\.item.eventName) == ["ball"] && second[0].destinations == [slow])
+        #expect(driver.report(second[0].item, slow, .accepted).receipts.map(\.tally.accepted) == [2])
+    }
+
+    @Test func aFollowerThatIsSentTheImportantEventAgainCostsTheOthersNoTurn() {
+        var (driver, goal) = afterGoal()
+        driver.report(goal, slow, .stale)
+        let offers = driver.wait(milliseconds: 1_000).offers
+        #expect(offers.map(\.item.eventName) == ["goal", "ball"] && offers.map(\.destinations) == [[slow], [fast]])
+        #expect(!offers[0].item.quiet && offers[0].item.stampSeconds < offers[1].item.stampSeconds)
+    }
+
+    @Test func anImportantEventThatGivesWayHoldsNothingBack() {
+        var (driver, goal) = afterGoal()
+        var report = LaneReport(goal, to: slow, .deferred(reason: "answer lost"), mayHaveArrived: true)
+        report.givesWay = true
+        driver.send(.report([report]))
+        #expect(Set(driver.wait(milliseconds: 1_000).offers.flatMap(\.destinations)) == [slow, fast])
+    }
+
+    @Test func anEndWaitsForNothing() {
+        var (driver, goal) = afterGoal()
+        driver.publishDurably(CoreDriver.event("over", .end))
+        #expect(Set(driver.wait(milliseconds: 1_000).offers.flatMap(\.destinations)) == [slow, fast])
+        #expect(driver.report(goal, slow, .stale).outcomes == ["goal apns_accepted"])
+        #expect(driver.wait(milliseconds: 1_000).offers.isEmpty)
+    }
+
+    @Test func aFollowerThatLeavesWhileItWaitsCountsAsGone() {
+        var (driver, _) = afterGoal()
+        let ball = driver.wait(milliseconds: 1_000).offers[0].item
+        driver.report(ball, fast, .accepted)
+        driver.unregister("slow")
+        #expect(driver.effects.outcomes == ["ball apns_accepted"] && driver.effects.receipts[0].tally.gone == 1)
+    }
+
+    @Test func aChannelThatIsHeldGoesOnConflatingAndSpendsNoBudget() {
+        var driver = CoreDriver()
+        let key = CoreDriver.channel()
+        driver.makeChannel(key)
+        let goal = driver.publishDurably(CoreDriver.event("goal", key, important: true)).offers[0]
+        for ball in 1...5 {
+            driver.publishDurably(CoreDriver.event("ball\(ball)", key))
+            #expect(driver.wait(milliseconds: 1_000).offers.isEmpty)
+        }
+        #expect(driver.core.counters.released == 1)
+        #expect(driver.report(goal.item, goal.destinations[0], .accepted).offers.map(\.item.eventName) == ["ball5"])
+    }
+
+    @Test func everyPromiseHoldsUnderRandomTrouble() {
+        var heldBack = 0
+        for seed in 1...UInt64(300) {
+            var world = FollowerWorld(seed: seed)
+            world.live(steps: 600)
+            heldBack += world.heldBack
+            guard world.problems.isEmpty else { return #expect(world.problems == [], "seed \(seed)") }
+        }
+        #expect(heldBack > 1_000)
+    }
+}
