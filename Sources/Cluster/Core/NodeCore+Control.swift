@@ -86,7 +86,7 @@ extension NodeCore {
             lease?.handle(message, from: header.sender, now: now.bootMilliseconds, into: &answers)
             carryOut(answers)
             // The report sent at the election may have arrived before the new leader began to coordinate.
-            if lease?.term != term { shards?.reportAll(into: &shardEffects) }
+            if lease?.term != term { shards?.reportAll() }
         case .handOver(let term, let shards):
             guard term == consensus?.term, mayCoordinate(header.sender, now) else { return }
             hand(shards)
@@ -158,7 +158,7 @@ extension NodeCore {
         guard takesPart, !(disk.isCongested && message.isToBeWritten) else { return counters.notTaken += 1 }
         shards?.handle(
             message, from: header.sender, generation: header.generation, batch: disk.openBatch,
-            now: now.bootMilliseconds, into: &shardEffects)
+            now: now.bootMilliseconds)
     }
 
     // MARK: Sending

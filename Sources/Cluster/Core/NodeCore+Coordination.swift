@@ -18,7 +18,7 @@ extension NodeCore {
         watchLeader(now: boot)
         guard takesPart else { return settle(now: now) }
         consensus?.tick(now: boot, into: &consensusEffects)
-        shards?.tick(batch: disk.openBatch, now: boot, into: &shardEffects)
+        shards?.tick(batch: disk.openBatch, now: boot)
         watchLinks(now: now)
         settle(now: now)
         coordinate(now: now)
@@ -47,7 +47,7 @@ extension NodeCore {
             knownCoordinator = consensus.leader
             let name = consensus.leader.flatMap { state.members[$0]?.member.name ?? membership?.row($0)?.member.name }
             effects.append(.clusterNotice(.coordinator(name: name, term: consensus.term)))
-            shards?.reportAll(into: &shardEffects)
+            shards?.reportAll()
             coordinator?.know(coordinator: consensus.leader)
             lease?.know(coordinator: consensus.leader, now: now.bootMilliseconds)
         }

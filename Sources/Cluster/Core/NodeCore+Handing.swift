@@ -55,7 +55,7 @@ extension NodeCore {
             released.append(Progress.ShardEpoch(shard: shard, epoch: state.placement[shard].epoch))
         }
         if !gone.isEmpty {
-            shards?.release(gone, into: &shardEffects)
+            shards?.release(gone)
             settle(now: now)
         }
         if let leader = consensus?.leader, !released.isEmpty {

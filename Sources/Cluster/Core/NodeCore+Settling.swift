@@ -13,7 +13,7 @@ extension NodeCore {
                 settleConsensus(now: now)
             } else if !coordinatorEffects.isEmpty {
                 settleCoordinator(now: now)
-            } else if !shardEffects.isEmpty {
+            } else if shards?.effects.isEmpty == false {
                 settleShards(now: now)
             } else if !loopback.isEmpty {
                 hearMyself(now: now)
@@ -175,7 +175,7 @@ extension NodeCore {
             placedAt[shard] = now.bootMilliseconds
             if before.epoch != entry.epoch { handing.forget(shard) }
         }
-        shards?.place(shard, entry, batch: disk.openBatch, now: now.bootMilliseconds, into: &shardEffects)
+        shards?.place(shard, entry, batch: disk.openBatch, now: now.bootMilliseconds)
     }
 
     /// Takes a snapshot when the log is long. It uses the `index` just applied to `state`, because `consensus.applied`
@@ -189,8 +189,7 @@ extension NodeCore {
     // MARK: Shards
 
     private func settleShards(now: Moment) {
-        let wanted = shardEffects
-        shardEffects = []
+        let wanted = shards?.takeEffects() ?? []
         var gone: [UInt16] = []
         for effect in wanted {
             switch effect {
@@ -306,7 +305,7 @@ extension NodeCore {
         for effect in wanted {
             switch effect {
             case .write(let writes, let batch):
-                shards?.write(writes, batch: batch, now: now.bootMilliseconds, into: &shardEffects)
+                shards?.write(writes, batch: batch, now: now.bootMilliseconds)
             case .reply(let origin, let reply): effects.append(.reply(origin: origin, reply))
             case .receipt(let receipt): effects.append(.receipt(receipt))
             case .offer(let item, let destinations): effects.append(.offer(item, destinations))

@@ -95,7 +95,6 @@ public final class NodeCore {
     // Reused buffers for the effects of the parts.
     var ownerEffects: [CoreEffect] = []
     var consensusEffects: [ConsensusEffect] = []
-    var shardEffects: [ShardEffect] = []
     var membershipEffects: [MembershipEffect] = []
     var coordinatorEffects: [CoordinatorEffect] = []
 
@@ -161,7 +160,7 @@ public final class NodeCore {
         answerOverdue(now: now)
         serve(now: now)
         settle(now: now)
-        shards?.endTurn(batch: disk.openBatch, now: now.bootMilliseconds, into: &shardEffects)
+        shards?.endTurn(batch: disk.openBatch, now: now.bootMilliseconds)
         settle(now: now)
         disk.close(into: &effects)
         alignBatches()
@@ -240,7 +239,7 @@ public final class NodeCore {
             consensus?.mayStand = true
             handOver(.storeRecovered, now: now)
         }
-        shards?.stored(upTo: disk.durableBatch, now: now.bootMilliseconds, into: &shardEffects)
+        shards?.stored(upTo: disk.durableBatch, now: now.bootMilliseconds)
         if let mark = disk.takeMark() {
             consensus?.saved(mark: mark, now: now.bootMilliseconds, into: &consensusEffects)
         }

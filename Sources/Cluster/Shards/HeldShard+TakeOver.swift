@@ -4,13 +4,13 @@ import Wire
 extension HeldShard {
     /// Marks a replica's never-used table as valid if there are no former replicas to read. That is safe: either the
     /// shard never had a change, or W replicas of this same set have its changes.
-    mutating func trustFreshTable(me: NodeID) {
+    func trustFreshTable(me: NodeID) {
         guard table.validity == .fresh, entry.former.isEmpty, entry.replicas.contains(me) else { return }
         table.validity = .valid
     }
 
     /// Accepts a damaged table as valid if no other node has a copy of the shard.
-    mutating func trustOnlyCopy(me: NodeID) {
+    func trustOnlyCopy(me: NodeID) {
         let validity = table.validity
         guard validity == .spoilt || validity == .distrusted, entry.replicas == [me],
             entry.former.allSatisfy({ $0 == me })
@@ -36,30 +36,29 @@ extension HeldShard {
     }
 
     /// The member with the highest watermark; nil when nobody has more than this node.
-    func memberAhead(mutant: Mutant?) -> Int? {
-        var best: Int?
+    func memberAhead(mutant: Mutant?) -> ShardMember? {
+        var best: ShardMember?
         if mutant == .lowestWatermarkWins { return memberBehind() }
         var highest = table.isValid ? table.watermark : .zero
         var isNeeded = !table.isValid
-        for (offset, member) in members.enumerated() where member.isSource {
+        for member in members where member.isSource {
             guard isNeeded || member.watermark > highest else { continue }
             isNeeded = false
             highest = member.watermark
-            best = offset
+            best = member
         }
         return best
     }
 
     /// The fault `lowestWatermarkWins`.
-    private func memberBehind() -> Int? {
-        let read = members.indices.filter { members[$0].isSource }
-        let best = read.min { members[$0].watermark < members[$1].watermark }
-        guard let best, members[best].watermark < table.watermark else { return nil }
+    private func memberBehind() -> ShardMember? {
+        let best = members.filter(\.isSource).min { $0.watermark < $1.watermark }
+        guard let best, best.watermark < table.watermark else { return nil }
         return best
     }
 
     /// Makes the first change of the epoch, which has no rows.
-    mutating func openEpoch(batch: UInt64, uncommittedMax: Int) {
+    func openEpoch(batch: UInt64, uncommittedMax: Int) {
         table.base = table.watermark
         table.watermark = ShardVersion(epoch: epoch, count: 1)
         table.validity = .valid

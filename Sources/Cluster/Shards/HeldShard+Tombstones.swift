@@ -8,7 +8,7 @@ extension HeldShard {
 
     /// The version up to which this change drops tombstones. Once `tombstonesKept` have accumulated, it covers those
     /// that every replica and learner has stored.
-    @inline(__always) func purgeWithWrite(mutant: Mutant?) -> ShardVersion {
+    func purgeWithWrite(mutant: Mutant?) -> ShardVersion {
         let purge = table.purge
         guard table.tombstoneCount >= Self.tombstonesKept, mutant != .tombstonesDroppedEarly
         else { return purge }
@@ -18,7 +18,7 @@ extension HeldShard {
     }
 
     /// The version up to which a sweep drops tombstones. While a member is away, they are kept for `keepMilliseconds`.
-    mutating func purgeDue(now: Int64, keepMilliseconds: Int64) -> ShardVersion {
+    func purgeDue(now: Int64, keepMilliseconds: Int64) -> ShardVersion {
         let watermark = table.watermark
         let passed = members.durableOnAll(own: ownDurable)
         if passed > 0 { return ShardVersion(epoch: watermark.epoch, count: passed) }

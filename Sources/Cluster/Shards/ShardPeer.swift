@@ -2,7 +2,7 @@ import Delivery
 import Wire
 
 /// The state of replication between this node and one peer, for all shards.
-struct ShardPeer: Sendable {
+final class ShardPeer {
     /// A section that the peer has not acknowledged.
     struct Copy: Sendable {
         var stream: UInt64
@@ -69,16 +69,38 @@ struct ShardPeer: Sendable {
         Int32(truncatingIfNeeded: (stream >> 32) &- (other >> 32)) > 0
     }
 
+    /// Numbers what follows as a new stream; nothing may be under way.
+    func beginStream() {
+        stream = (stream >> 32 + 1) << 32
+        isRefused = false
+    }
+
+    /// Gives up the transfer of a shard, if there is one.
+    func removeTransfer(of shard: UInt16) {
+        guard let found = transfers.firstIndex(where: { $0.job.shard == shard }) else { return }
+        rowBytesUnderWay -= transfers.remove(at: found).bytesUnderWay
+    }
+
+    /// Tells the peer with the next acknowledgement that a change of a shard was not taken.
+    func refuse(_ shard: UInt16, _ version: ShardVersion) {
+        isAcknowledgementDue = true
+        refused[shard] = max(version, refused[shard] ?? .zero)
+    }
+
     /// Clears a shard's refusal if the table, now complete up to `version`, includes the refused change.
-    mutating func makeUp(_ shard: UInt16, upTo version: ShardVersion) {
+    func makeUp(_ shard: UInt16, upTo version: ShardVersion) {
         guard let newest = refused[shard], newest <= version else { return }
         refused[shard] = nil
     }
 
     /// Resets the state after the peer restarted: its new run knows nothing of the earlier streams.
-    mutating func restart(generation: UInt64) {
-        self = ShardPeer(node: node, stream: (stream >> 32 + 1) << 32)
+    func restart(generation: UInt64) {
         self.generation = generation
+        beginStream()
+        (copies, messages, bytesUnderWay, probedAt, sections) = (FIFO(), FIFO(), 0, 0, [])
+        (received, isAcknowledgementDue, lostStream, refused) = (0, false, nil, [:])
+        (toAsk, mayBeUnknown, askAt, askDelay, wanted) = ([], false, 0, 0, [])
+        (jobs, transfers, rowBytesUnderWay) = (FIFO(), [], 0)
     }
 }
 
@@ -107,11 +129,32 @@ struct RowsTransfer: Sendable {
     /// Pieces that were not answered.
     var underWay = FIFO<(piece: UInt32, byteCount: Int)>()
     var progressAt: Int64
+
+    var bytesUnderWay: Int { underWay.all.reduce(0) { $0 + $1.byteCount } }
+
+    /// Cuts off the next piece, and returns it with what it takes of the peer's credit.
+    mutating func cut(atMost bytes: Int) -> (piece: RowsPiece, byteCount: Int) {
+        let (first, number) = (next, piece)
+        var byteCount = 0
+        while next < rows.count {
+            let size = rows[next].key.count + (rows[next].value?.count ?? 0) + 32
+            if byteCount > 0, byteCount + size > bytes { break }
+            byteCount += size
+            next += 1
+        }
+        piece += 1
+        isSent = next == rows.count
+        underWay.append((number, byteCount + 64))
+        let cut = RowsPiece(
+            shard: job.shard, epoch: job.epoch, from: job.from, to: to, base: base, isWhole: job.isWhole, piece: number,
+            isLast: isSent, purge: purge, rows: Array(rows[first..<next]))
+        return (cut, byteCount + 64)
+    }
 }
 
 /// Rows of a shard that come from a peer.
-struct RowsArrival: Sendable {
-    var peer: Int
+struct RowsArrival {
+    var peer: ShardPeer
     var epoch: UInt64
     var to: ShardVersion
     var nextPiece: UInt32 = 0

@@ -2,26 +2,26 @@ import Wire
 
 /// Receives transfers of rows, as a member that is catching up or as a new owner that fetches what it lacks.
 extension ShardSet {
-    mutating func rows(_ piece: RowsPiece, from place: Int, now: Int64, into effects: inout [ShardEffect]) {
+    func rows(_ piece: RowsPiece, from peer: ShardPeer, now: Int64) {
         guard piece.shard <= Shard.registry else { return counters.unknownShards += 1 }
-        let index = Int(piece.shard)
-        let isFetching = shards[index].stage == .fetching && shards[index].source == place
-        guard piece.epoch == shards[index].promised,
-            isFetching || !shards[index].isLeading && mayLead(place, index, piece.epoch)
+        let shard = shards[Int(piece.shard)]
+        let isFetching = shard.stage == .fetching && shard.source === peer
+        guard piece.epoch == shard.promised,
+            isFetching || !shard.isLeading && shard.mayBeLed(by: peer, in: piece.epoch)
         else {
             counters.piecesDropped += 1
             return
         }
-        if isOutrun(piece, index) {
+        if isOutrun(piece, shard) {
             counters.piecesDropped += 1
             return
         }
-        if piece.piece == 0 { beginArrival(piece, index, place, into: &effects) }
+        if piece.piece == 0 { beginArrival(piece, shard, peer) }
         guard var arrival = arrivals.removeValue(forKey: piece.shard) else {
             counters.piecesDropped += 1
             return
         }
-        guard arrival.peer == place, arrival.epoch == piece.epoch, arrival.to == piece.to,
+        guard arrival.peer === peer, arrival.epoch == piece.epoch, arrival.to == piece.to,
             arrival.nextPiece == piece.piece
         else {
             stagedBytes -= arrival.byteCount
@@ -29,48 +29,48 @@ extension ShardSet {
             return
         }
         arrival.nextPiece += 1
-        if isFetching { shards[index].sourceSince = now }
+        if isFetching { shard.sourceSince = now }
         if piece.isLast {
             stagedBytes -= arrival.byteCount
-            complete(piece, staged: arrival.staged, index, place, into: &effects)
+            complete(piece, staged: arrival.staged, shard, peer)
         } else {
-            keep(piece, arrival, index, place, into: &effects)
+            keep(piece, arrival, shard, peer)
         }
     }
 
     /// Whether the table already has later changes of the same epoch than this transfer. Such a piece was delayed on a
     /// connection that has since been replaced, and applying it would roll the table back.
-    private func isOutrun(_ piece: RowsPiece, _ index: Int) -> Bool {
-        let table = shards[index].table
+    private func isOutrun(_ piece: RowsPiece, _ shard: HeldShard) -> Bool {
+        let table = shard.table
         return table.isValid && table.watermark.epoch == piece.epoch && piece.to < table.watermark
     }
 
-    private mutating func beginArrival(
-        _ piece: RowsPiece, _ index: Int, _ place: Int, into effects: inout [ShardEffect]
+    private func beginArrival(
+        _ piece: RowsPiece, _ shard: HeldShard, _ peer: ShardPeer
     ) {
         dropArrival(piece.shard)
-        let table = shards[index].table
+        let table = shard.table
         guard piece.isWhole || (table.isValid && table.watermark == piece.from) else {
             // The transfer does not start at this table's watermark. The refusal makes the owner ask for the watermark
             // again; a fetch by this node times out and is retried.
-            if !shards[index].isLeading { refuse(index, piece.to, to: place) }
+            if !shard.isLeading { peer.refuse(shard.number, piece.to) }
             return
         }
-        arrivals[piece.shard] = RowsArrival(peer: place, epoch: piece.epoch, to: piece.to)
+        arrivals[piece.shard] = RowsArrival(peer: peer, epoch: piece.epoch, to: piece.to)
         // An invalid table need not be preserved, so it is cleared and the pieces are applied without staging.
         guard piece.isWhole, !table.isValid, !piece.isLast else { return }
         var writes: [StoreWrite] = []
-        removeAll(index, but: [], writes: &writes)
-        if shards[index].table.validity != .distrusted { shards[index].table.validity = .invalid }
-        writes.append(stateRow(index))
+        removeAll(shard, but: [], writes: &writes)
+        if shard.table.validity != .distrusted { shard.table.validity = .invalid }
+        writes.append(stateRow(shard))
         effects.append(.store(writes))
     }
 
-    private mutating func keep(
-        _ piece: RowsPiece, _ arrival: RowsArrival, _ index: Int, _ place: Int, into effects: inout [ShardEffect]
+    private func keep(
+        _ piece: RowsPiece, _ arrival: RowsArrival, _ shard: HeldShard, _ peer: ShardPeer
     ) {
         var arrival = arrival
-        if shards[index].table.isValid {
+        if shard.table.isValid {
             let byteCount = piece.rows.reduce(0) { $0 + $1.key.count + ($1.value?.count ?? 0) + 32 }
             guard stagedBytes + byteCount <= settings.stagedBytesMax else {
                 stagedBytes -= arrival.byteCount
@@ -82,61 +82,60 @@ extension ShardSet {
             arrival.staged.append(contentsOf: piece.rows)
         } else {
             var writes: [StoreWrite] = []
-            for row in piece.rows { put(index, row, version: row.version, rows: &writes) }
+            for row in piece.rows { put(shard, row, version: row.version, rows: &writes) }
             effects.append(.store(writes))
-            tell(piece.rows, index, into: &effects)
+            tell(piece.rows, shard)
         }
         arrivals[piece.shard] = arrival
         effects.append(
             .send(
                 .rowsTaken(shard: piece.shard, epoch: piece.epoch, piece: piece.piece, to: piece.to),
-                to: peers[place].node))
+                to: peer.node))
     }
 
     /// Applies the last piece, after which the table equals the sender's at the start of the transfer.
-    private mutating func complete(
-        _ piece: RowsPiece, staged: [ShardRow], _ index: Int, _ place: Int, into effects: inout [ShardEffect]
+    private func complete(
+        _ piece: RowsPiece, staged: [ShardRow], _ shard: HeldShard, _ peer: ShardPeer
     ) {
         let isFirst = piece.piece == 0
-        guard piece.isWhole || shards[index].table.watermark == piece.from else {
+        guard piece.isWhole || shard.table.watermark == piece.from else {
             counters.piecesDropped += 1
-            if !shards[index].isLeading { refuse(index, piece.to, to: place) }
+            if !shard.isLeading { peer.refuse(shard.number, piece.to) }
             return
         }
         let rows = staged.isEmpty ? piece.rows : staged + piece.rows
         var writes: [StoreWrite] = []
-        if piece.isWhole, isFirst || shards[index].table.isValid {
+        if piece.isWhole, isFirst || shard.table.isValid {
             let kept = Set(rows.map { ShardTable.Name(kind: $0.kind, key: $0.key) })
-            tell(removeAll(index, but: kept, writes: &writes), index, into: &effects)
+            tell(removeAll(shard, but: kept, writes: &writes), shard)
         }
-        for row in rows { put(index, row, version: row.version, rows: &writes) }
-        shards[index].table.rebuildTombstones()
-        drop(index, upTo: piece.purge, rows: &writes)
-        shards[index].table.watermark = piece.to
-        shards[index].table.base = piece.base
-        shards[index].table.validity = .valid
-        peers[place].makeUp(piece.shard, upTo: piece.to)
-        writes.append(stateRow(index))
+        for row in rows { put(shard, row, version: row.version, rows: &writes) }
+        shard.table.rebuildTombstones()
+        drop(shard, upTo: piece.purge, rows: &writes)
+        shard.table.watermark = piece.to
+        shard.table.base = piece.base
+        shard.table.validity = .valid
+        peer.makeUp(piece.shard, upTo: piece.to)
+        writes.append(stateRow(shard))
         effects.append(.store(writes))
-        tell(rows, index, into: &effects)
+        tell(rows, shard)
         let taken = ReplicationMessage.rowsTaken(
             shard: piece.shard, epoch: piece.epoch, piece: piece.piece, to: piece.to)
-        effects.append(.sendAfterStored(taken, to: peers[place].node))
-        evaluate(index)
+        effects.append(.sendAfterStored(taken, to: peer.node))
+        evaluate(shard)
     }
 
     /// Empties the table. Rows that are not in `kept` are also deleted on disk and returned as deletions.
     @discardableResult
-    private mutating func removeAll(
-        _ index: Int, but kept: Set<ShardTable.Name>, writes: inout [StoreWrite]
+    private func removeAll(
+        _ shard: HeldShard, but kept: Set<ShardTable.Name>, writes: inout [StoreWrite]
     ) -> [ShardRow] {
-        let shard = UInt16(truncatingIfNeeded: index)
-        let removed = shards[index].table.removeAll(but: kept)
+        let removed = shard.table.removeAll(but: kept)
         for row in removed {
             writes.append(
                 StoreWrite(
                     kind: StoredKind(rawValue: row.name.kind) ?? .record,
-                    key: StoredShard.key(shard: shard, row.name.key),
+                    key: StoredShard.key(shard: shard.number, row.name.key),
                     value: nil))
         }
         return removed.compactMap {
@@ -144,8 +143,8 @@ extension ShardSet {
         }
     }
 
-    private func tell(_ rows: [ShardRow], _ index: Int, into effects: inout [ShardEffect]) {
-        guard index == Int(Shard.registry), !shards[index].isLeading, !rows.isEmpty else { return }
+    private func tell(_ rows: [ShardRow], _ shard: HeldShard) {
+        guard shard.number == Shard.registry, !shard.isLeading, !rows.isEmpty else { return }
         effects.append(.registryChanged(rows))
     }
 }

@@ -51,8 +51,7 @@ extension ShardSet {
 
     /// Whether another member gets every change of a shard that is owned here, and has some durably.
     public func isInStep(_ shard: UInt16, _ node: NodeID) -> Bool {
-        guard shard <= Shard.registry, let place = knownPeer(node) else { return false }
-        return shards[Int(shard)].members.contains { $0.peer == place && $0.isInStep }
+        shard <= Shard.registry && shards[Int(shard)].members.contains { $0.peer.node == node && $0.isInStep }
     }
 
     /// Count and hash of a shard's rows at its watermark.
@@ -86,11 +85,11 @@ extension ShardSet {
 
     /// Shards that are placed here and not served yet.
     public var closedCount: Int {
-        shards.indices.count { shards[$0].stage != nil && shards[$0].stage != .active }
+        shards.count { $0.stage != nil && $0.stage != .active }
     }
 
     /// Shards that are served here.
-    public var activeCount: Int { shards.indices.count { shards[$0].stage == .active } }
+    public var activeCount: Int { shards.count { $0.stage == .active } }
 
     /// How many copies make a change of a shard committed.
     public func copiesNeeded(_ shard: UInt16) -> Int {

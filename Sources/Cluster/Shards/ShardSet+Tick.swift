@@ -12,37 +12,36 @@ extension ShardSet {
     }
 
     /// Runs the work that is due: retries, timeouts, repeated reports, digests and the sweep of tombstones.
-    public mutating func tick(batch: UInt64, now: Int64, into effects: inout [ShardEffect]) {
-        if now >= retryAt { retry(now: now, into: &effects) }
+    public func tick(batch: UInt64, now: Int64) {
+        if now >= retryAt { retry(now: now) }
         if now >= repeatAt {
             repeatAt = now + Self.repeatMilliseconds
             repeatReports()
-            reportWaiting(into: &effects)
+            reportWaiting()
         }
         if now >= sweepAt {
             let isFirst = sweepAt == .min
             sweepAt = now + Self.sweepMilliseconds
-            if !isFirst { sweepTombstones(batch: batch, now: now, into: &effects) }
+            if !isFirst { sweepTombstones(batch: batch, now: now) }
         }
         if now >= digestAt {
             let isFirst = digestAt == .min
             digestAt = now + settings.digestMilliseconds
-            if !isFirst { sendDigests(into: &effects) }
+            if !isFirst { sendDigests() }
         }
     }
 
     // MARK: Retries
 
-    private mutating func retry(now: Int64, into effects: inout [ShardEffect]) {
+    private func retry(now: Int64) {
         retryAt = .max
-        for place in peers.indices {
-            askAgain(place, now: now)
-            expireTransfers(place, now: now)
-            probe(place, now: now, into: &effects)
+        for peer in peers {
+            askAgain(peer, now: now)
+            expireTransfers(peer, now: now)
+            probe(peer, now: now)
         }
         expireFetches(now: now)
-        for place in peers.indices {
-            let peer = peers[place]
+        for peer in peers {
             if peer.mayBeUnknown { retryAt = min(retryAt, max(peer.askAt, now + 1)) }
             if !peer.transfers.isEmpty || !peer.messages.isEmpty || !peer.jobs.isEmpty {
                 retryAt = min(retryAt, now + settings.promiseRetryMilliseconds)
@@ -50,110 +49,106 @@ extension ShardSet {
         }
     }
 
-    private mutating func askAgain(_ place: Int, now: Int64) {
-        guard peers[place].mayBeUnknown, now >= peers[place].askAt else { return }
-        peers[place].toAsk = []
-        for index in shards.indices {
-            guard shards[index].isLeading, shards[index].stage != .promising,
-                let member = shards[index].members.place(of: place)
+    private func askAgain(_ peer: ShardPeer, now: Int64) {
+        guard peer.mayBeUnknown, now >= peer.askAt else { return }
+        peer.toAsk = []
+        for shard in shards {
+            guard shard.isLeading, shard.stage != .promising,
+                let member = shard.member(peer)
             else { continue }
-            let held = shards[index].members[member]
             // A member whose table was invalid may have a valid one by now.
-            if held.state == .answered, !held.isValid { shards[index].members[member].state = .unknown }
-            guard shards[index].members[member].state == .unknown else { continue }
-            peers[place].toAsk.append(UInt16(truncatingIfNeeded: index))
+            if member.state == .answered, !member.isValid { member.state = .unknown }
+            guard member.state == .unknown else { continue }
+            peer.toAsk.append(shard.number)
         }
-        peers[place].mayBeUnknown = !peers[place].toAsk.isEmpty
-        let delay = max(peers[place].askDelay, settings.promiseRetryMilliseconds)
-        peers[place].askDelay = min(delay * 2, settings.promiseRetryMilliseconds * 10)
-        peers[place].askAt = now + delay
+        peer.mayBeUnknown = !peer.toAsk.isEmpty
+        let delay = max(peer.askDelay, settings.promiseRetryMilliseconds)
+        peer.askDelay = min(delay * 2, settings.promiseRetryMilliseconds * 10)
+        peer.askAt = now + delay
     }
 
     /// Sends an empty message when acknowledgements are overdue, and eventually restarts the stream. A peer detects
     /// loss by a gap in the numbers, so it would not notice that the last message was lost.
-    private mutating func probe(_ place: Int, now: Int64, into effects: inout [ShardEffect]) {
-        guard let oldest = peers[place].messages.first, now - oldest.sentAt >= fetchMilliseconds else { return }
-        if now - oldest.sentAt >= fetchMilliseconds * 5 { return loseStream(place, now: now) }
-        guard now - peers[place].probedAt >= fetchMilliseconds else { return }
-        peers[place].probedAt = now
-        sendCopies([], 0, place, now: now, into: &effects)
+    private func probe(_ peer: ShardPeer, now: Int64) {
+        guard let oldest = peer.messages.first, now - oldest.sentAt >= fetchMilliseconds else { return }
+        if now - oldest.sentAt >= fetchMilliseconds * 5 { return loseStream(peer, now: now) }
+        guard now - peer.probedAt >= fetchMilliseconds else { return }
+        peer.probedAt = now
+        sendCopies([], 0, peer, now: now)
     }
 
-    private mutating func expireFetches(now: Int64) {
-        for index in shards.indices where shards[index].stage == .fetching {
-            guard now - shards[index].sourceSince >= fetchMilliseconds else {
-                retryAt = min(retryAt, shards[index].sourceSince + fetchMilliseconds)
+    private func expireFetches(now: Int64) {
+        for shard in shards where shard.stage == .fetching {
+            guard now - shard.sourceSince >= fetchMilliseconds else {
+                retryAt = min(retryAt, shard.sourceSince + fetchMilliseconds)
                 continue
             }
             // Other members may suffice for the read quorum. The stalled source counts again once it has answered anew.
-            if let source = shards[index].source, let member = shards[index].members.place(of: source) {
-                shards[index].members[member].hasPromised = false
-                forget(index, member)
+            if let source = shard.source, let member = shard.member(source) {
+                member.hasPromised = false
+                member.forgetWatermark()
             }
-            dropArrival(UInt16(truncatingIfNeeded: index))
-            shards[index].source = nil
-            shards[index].stage = .asking
-            evaluate(index)
+            dropArrival(shard.number)
+            shard.source = nil
+            shard.stage = .asking
+            evaluate(shard)
         }
     }
 
     // MARK: Reports
 
     /// Reports members that have come in step with a shard that is owned here.
-    mutating func reportMembers(_ index: Int) {
-        for member in shards[index].members.indices {
-            let held = shards[index].members[member]
-            guard held.isInStep, !held.isReported, shards[index].stage == .active else { continue }
-            shards[index].members[member].isReported = true
-            openProgress.synced.append(synced(index, held))
+    func reportMembers(_ shard: HeldShard) {
+        for member in shard.members {
+            guard member.isInStep, !member.isReported, shard.stage == .active else { continue }
+            member.isReported = true
+            openProgress.synced.append(synced(shard, member))
         }
     }
 
-    private func synced(_ index: Int, _ member: ShardMember) -> Progress.ShardMember {
+    private func synced(_ shard: HeldShard, _ member: ShardMember) -> Progress.ShardMember {
         Progress.ShardMember(
-            shard: UInt16(truncatingIfNeeded: index), epoch: shards[index].epoch, member: peers[member.peer].node)
+            shard: shard.number, epoch: shard.epoch, member: member.peer.node)
     }
 
     /// Repeats reports that may have been lost: active shards that the coordinator has not confirmed, learners that it
     /// may promote, and shards that are placed here but closed.
-    private mutating func repeatReports() {
-        for index in shards.indices where shards[index].stage == .closed {
+    private func repeatReports() {
+        for shard in shards where shard.stage == .closed {
             // Wait one round before reporting: after a restart the coordinator assigns new epochs unasked.
-            if shards[index].isGivenUp { giveUp(index) } else { shards[index].isGivenUp = true }
+            if shard.isGivenUp { giveUp(shard) } else { shard.isGivenUp = true }
         }
-        for index in shards.indices where shards[index].stage == .active {
-            if !shards[index].entry.former.isEmpty {
+        for shard in shards where shard.stage == .active {
+            if !shard.entry.former.isEmpty {
                 openProgress.active.append(
-                    Progress.ShardEpoch(shard: UInt16(truncatingIfNeeded: index), epoch: shards[index].epoch))
+                    shard.placed)
             }
-            for member in shards[index].members where member.isLearner && member.isInStep {
-                openProgress.synced.append(synced(index, member))
+            for member in shard.members where member.isLearner && member.isInStep {
+                openProgress.synced.append(synced(shard, member))
             }
         }
     }
 
     /// Tells the coordinator which shards cannot be opened before more of their copies have answered.
-    private func reportWaiting(into effects: inout [ShardEffect]) {
-        let waiting = shards.indices.filter { shards[$0].stage == .asking }.map {
-            Progress.ShardEpoch(shard: UInt16(truncatingIfNeeded: $0), epoch: shards[$0].epoch)
-        }
+    private func reportWaiting() {
+        let waiting = shards.filter { $0.stage == .asking }.map(\.placed)
         if !waiting.isEmpty { effects.append(.waiting(waiting)) }
     }
 
     /// Reports everything again, for a coordinator that is new.
-    public mutating func reportAll(into effects: inout [ShardEffect]) {
+    public func reportAll() {
         openProgress = Progress()
-        for index in shards.indices where shards[index].stage == .active {
+        for shard in shards where shard.stage == .active {
             openProgress.active.append(
-                Progress.ShardEpoch(shard: UInt16(truncatingIfNeeded: index), epoch: shards[index].epoch))
-            for member in shards[index].members where member.isInStep {
-                openProgress.synced.append(synced(index, member))
+                shard.placed)
+            for member in shard.members where member.isInStep {
+                openProgress.synced.append(synced(shard, member))
             }
         }
-        flushProgress(into: &effects)
+        flushProgress()
     }
 
-    mutating func flushProgress(into effects: inout [ShardEffect]) {
+    func flushProgress() {
         guard openProgress != Progress() else { return }
         effects.append(.progress(openProgress))
         openProgress = Progress()
@@ -167,72 +162,73 @@ extension ShardSet {
 
     /// Drops tombstones that every replica and learner has stored, and those that have expired. A change without rows
     /// tells the other members to do the same.
-    private mutating func sweepTombstones(batch: UInt64, now: Int64, into effects: inout [ShardEffect]) {
+    private func sweepTombstones(batch: UInt64, now: Int64) {
         guard settings.mutant != .tombstonesDroppedEarly else { return }
         serial += 1
         var writes: [StoreWrite] = []
         while sweepPlace < shards.count, writes.count < Self.sweptAtOnce {
-            let index = sweepPlace
+            let shard = shards[sweepPlace]
             sweepPlace += 1
-            guard shards[index].stage == .active, shards[index].table.tombstoneCount > 0 else {
-                shards[index].tombstonesSince = nil
+            guard shard.stage == .active, shard.table.tombstoneCount > 0 else {
+                shard.tombstonesSince = nil
                 continue
             }
-            let purge = shards[index].purgeDue(now: now, keepMilliseconds: settings.tombstoneMilliseconds)
-            guard purge > shards[index].table.purge else { continue }
-            change(index, purge: purge, batch: batch, writes: &writes)
+            let purge = shard.purgeDue(now: now, keepMilliseconds: settings.tombstoneMilliseconds)
+            guard purge > shard.table.purge else { continue }
+            change(shard, purge: purge, batch: batch, writes: &writes)
         }
         if sweepPlace < shards.count { sweepAt = now + Self.sweepPauseMilliseconds } else { sweepPlace = 0 }
         if !writes.isEmpty { effects.append(.store(writes)) }
     }
 
-    private mutating func change(_ index: Int, purge: ShardVersion, batch: UInt64, writes: inout [StoreWrite]) {
+    private func change(_ shard: HeldShard, purge: ShardVersion, batch: UInt64, writes: inout [StoreWrite]) {
         var sections: [CopySection] = []
-        begin(index, batch: batch, sections: &sections)
+        begin(shard, batch: batch, sections: &sections)
         sections[0].purge = purge
         finish(sections[0], rows: &writes)
     }
 
     // MARK: Digests
 
-    private mutating func sendDigests(into effects: inout [ShardEffect]) {
-        var digests = [[ShardDigest]](repeating: [], count: peers.count)
-        for index in shards.indices where shards[index].stage == .active {
-            let digest = digest(UInt16(truncatingIfNeeded: index))
-            for member in shards[index].members where member.isInStep { digests[member.peer].append(digest) }
+    private func sendDigests() {
+        var digests: [NodeID: [ShardDigest]] = [:]
+        for shard in shards where shard.stage == .active {
+            let digest = digest(shard.number)
+            for member in shard.members where member.isInStep { digests[member.peer.node, default: []].append(digest) }
         }
-        for place in peers.indices where !digests[place].isEmpty {
-            flushCopies(place, now: digestAt - settings.digestMilliseconds, into: &effects)
-            effects.append(.send(.digests(digests[place]), to: peers[place].node))
+        for peer in peers {
+            guard let digests = digests[peer.node] else { continue }
+            flushCopies(peer, now: digestAt - settings.digestMilliseconds)
+            effects.append(.send(.digests(digests), to: peer.node))
         }
     }
 
     /// A member compares the owner's digests with its own and sends back those that differ. An owner that gets one back
     /// sends that member the whole shard.
-    mutating func compare(_ digests: [ShardDigest], from place: Int, into effects: inout [ShardEffect]) {
+    func compare(_ digests: [ShardDigest], from peer: ShardPeer) {
         var differing: [ShardDigest] = []
         for theirs in digests {
             guard theirs.shard <= Shard.registry else {
                 counters.unknownShards += 1
                 continue
             }
-            let index = Int(theirs.shard)
-            if !shards[index].isLeading {
+            let shard = shards[Int(theirs.shard)]
+            if !shard.isLeading {
                 let ours = digest(theirs.shard)
-                guard theirs.watermark.epoch == shards[index].promised, ours.watermark == theirs.watermark,
+                guard theirs.watermark.epoch == shard.promised, ours.watermark == theirs.watermark,
                     ours.count != theirs.count || ours.hash != theirs.hash
                 else { continue }
                 differing.append(ours)
-            } else if shards[index].isOpen, theirs.watermark.epoch == shards[index].epoch,
-                let member = shards[index].members.place(of: place), shards[index].members[member].isInStep
+            } else if shard.isOpen, theirs.watermark.epoch == shard.epoch,
+                let member = shard.member(peer), member.isInStep
             {
                 counters.digestsDiffered += 1
-                effects.append(.notice(.digestsDiffer(shard: theirs.shard, member: peers[place].node)))
-                shards[index].members[member].needsWhole = true
-                queueRows(index, member)
+                effects.append(.notice(.digestsDiffer(shard: theirs.shard, member: peer.node)))
+                member.needsWhole = true
+                queueRows(shard, member)
             }
         }
         counters.digestsDiffered += UInt64(differing.count)
-        if !differing.isEmpty { effects.append(.send(.digests(differing), to: peers[place].node)) }
+        if !differing.isEmpty { effects.append(.send(.digests(differing), to: peer.node)) }
     }
 }

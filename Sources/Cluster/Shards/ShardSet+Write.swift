@@ -5,8 +5,8 @@ import Wire
 extension ShardSet {
     /// Applies a turn's writes to shards that are active here; writes to others are dropped and counted. Call it once
     /// per turn, since each call uses one version per shard.
-    public mutating func write(
-        _ writes: [ShardWrite], batch: UInt64, now: Int64, into effects: inout [ShardEffect]
+    public func write(
+        _ writes: [ShardWrite], batch: UInt64, now: Int64
     ) {
         serial += 1
         var sections: [CopySection] = []
@@ -15,10 +15,10 @@ extension ShardSet {
                 counters.writesDropped += 1
                 continue
             }
-            let index = Int(write.shard)
-            if shards[index].sectionTurn != serial { begin(index, batch: batch, sections: &sections) }
-            let version = shards[index].table.watermark
-            sections[shards[index].section].rows.append(
+            let shard = shards[Int(write.shard)]
+            if shard.sectionTurn != serial { begin(shard, batch: batch, sections: &sections) }
+            let version = shard.table.watermark
+            sections[shard.section].rows.append(
                 ShardRow(kind: write.kind, key: write.key, version: version, value: write.value))
         }
         guard !sections.isEmpty else { return }
@@ -26,62 +26,61 @@ extension ShardSet {
         rows.reserveCapacity(writes.count)
         for section in sections { finish(section, rows: &rows) }
         effects.append(.store(rows))
-        for place in peers.indices { flushCopies(place, now: now, into: &effects) }
+        for peer in peers { flushCopies(peer, now: now) }
     }
 
     /// Gives the next version of a shard and begins its section.
-    mutating func begin(_ index: Int, batch: UInt64, sections: inout [CopySection]) {
-        let previous = shards[index].table.watermark
+    func begin(_ shard: HeldShard, batch: UInt64, sections: inout [CopySection]) {
+        let previous = shard.table.watermark
         let version = ShardVersion(epoch: previous.epoch, count: previous.count + 1)
-        shards[index].sectionTurn = serial
-        shards[index].section = sections.count
-        shards[index].table.watermark = version
-        shards[index].note(count: version.count, batch: batch, limit: settings.uncommittedMax)
-        let shard = UInt16(truncatingIfNeeded: index)
-        ownChanges.append(OwnChange(batch: batch, shard: shard, epoch: version.epoch, count: version.count))
-        let purge = shards[index].purgeWithWrite(mutant: settings.mutant)
-        sections.append(CopySection(shard: shard, version: version, previous: previous, purge: purge, rows: []))
+        shard.sectionTurn = serial
+        shard.section = sections.count
+        shard.table.watermark = version
+        shard.note(count: version.count, batch: batch, limit: settings.uncommittedMax)
+        ownChanges.append(OwnChange(batch: batch, shard: shard.number, epoch: version.epoch, count: version.count))
+        let purge = shard.purgeWithWrite(mutant: settings.mutant)
+        sections.append(CopySection(shard: shard.number, version: version, previous: previous, purge: purge, rows: []))
     }
 
-    mutating func finish(_ section: CopySection, rows: inout [StoreWrite]) {
-        let index = Int(section.shard)
+    func finish(_ section: CopySection, rows: inout [StoreWrite]) {
+        let shard = shards[Int(section.shard)]
         apply(section, rows: &rows)
-        for member in shards[index].members where member.state == .streaming {
-            peers[member.peer].sections.append(section)
+        for member in shard.members where member.state == .streaming {
+            member.peer.sections.append(section)
         }
     }
 
     /// Puts a section's rows into the table and on disk, on the owner and on each replica alike.
-    mutating func apply(_ section: CopySection, rows: inout [StoreWrite]) {
-        let index = Int(section.shard)
+    func apply(_ section: CopySection, rows: inout [StoreWrite]) {
+        let shard = shards[Int(section.shard)]
         for row in section.rows {
-            put(index, row, version: section.version, rows: &rows)
+            put(shard, row, version: section.version, rows: &rows)
         }
-        guard section.purge > shards[index].table.purge else { return }
-        drop(index, upTo: section.purge, rows: &rows)
-        rows.append(stateRow(index))
+        guard section.purge > shard.table.purge else { return }
+        drop(shard, upTo: section.purge, rows: &rows)
+        rows.append(stateRow(shard))
     }
 
-    mutating func put(_ index: Int, _ row: ShardRow, version: ShardVersion, rows: inout [StoreWrite]) {
+    func put(_ shard: HeldShard, _ row: ShardRow, version: ShardVersion, rows: inout [StoreWrite]) {
         guard let kind = StoredKind(rawValue: row.kind), row.kind < StoredKind.node.rawValue else { return }
         let name = ShardTable.Name(kind: row.kind, key: row.key)
-        let key = StoredShard.key(shard: UInt16(truncatingIfNeeded: index), row.key)
+        let key = StoredShard.key(shard: shard.number, row.key)
         if row.value == nil, settings.mutant == .tombstonesDroppedEarly {
-            shards[index].table.remove(name)
+            shard.table.remove(name)
             rows.append(StoreWrite(kind: kind, key: key, value: nil))
         } else {
-            shards[index].table.put(name, version: version, value: row.value)
+            shard.table.put(name, version: version, value: row.value)
             rows.append(
                 StoreWrite(kind: kind, key: key, value: StoredShard.value(row.value, version: version, key: key)))
         }
     }
 
     /// Forgets tombstones.
-    mutating func drop(_ index: Int, upTo purge: ShardVersion, rows: inout [StoreWrite]) {
-        shards[index].table.purge = purge
-        for name in shards[index].table.drop(upTo: purge) {
+    func drop(_ shard: HeldShard, upTo purge: ShardVersion, rows: inout [StoreWrite]) {
+        shard.table.purge = purge
+        for name in shard.table.drop(upTo: purge) {
             counters.tombstonesDropped += 1
-            let key = StoredShard.key(shard: UInt16(truncatingIfNeeded: index), name.key)
+            let key = StoredShard.key(shard: shard.number, name.key)
             rows.append(StoreWrite(kind: StoredKind(rawValue: name.kind) ?? .record, key: key, value: nil))
         }
     }
@@ -89,122 +88,110 @@ extension ShardSet {
     // MARK: Streams
 
     /// Sends what was collected for a peer.
-    mutating func flushCopies(_ place: Int, now: Int64, into effects: inout [ShardEffect]) {
-        guard !peers[place].sections.isEmpty else { return }
-        let sections = peers[place].sections
-        peers[place].sections = []
+    func flushCopies(_ peer: ShardPeer, now: Int64) {
+        guard !peer.sections.isEmpty else { return }
+        let sections = peer.sections
+        peer.sections = []
         var message: [CopySection] = []
         var byteCount = 0
         for section in sections {
             let size = section.rows.reduce(40) { $0 + $1.key.count + ($1.value?.count ?? 0) + 16 }
             if byteCount + size > settings.messageBytes, !message.isEmpty {
-                sendCopies(message, byteCount, place, now: now, into: &effects)
+                sendCopies(message, byteCount, peer, now: now)
                 message = []
                 byteCount = 0
             }
             message.append(section)
             byteCount += size
         }
-        sendCopies(message, byteCount, place, now: now, into: &effects)
-        if peers[place].bytesUnderWay > settings.copiesBytesMax { loseStream(place, now: now) }
+        sendCopies(message, byteCount, peer, now: now)
+        if peer.bytesUnderWay > settings.copiesBytesMax { loseStream(peer, now: now) }
     }
 
-    mutating func sendCopies(
-        _ sections: [CopySection], _ byteCount: Int, _ place: Int, now: Int64, into effects: inout [ShardEffect]
+    func sendCopies(
+        _ sections: [CopySection], _ byteCount: Int, _ peer: ShardPeer, now: Int64
     ) {
-        peers[place].stream += 1
-        let stream = peers[place].stream
+        peer.stream += 1
+        let stream = peer.stream
         for section in sections {
-            peers[place].copies.append(
+            peer.copies.append(
                 ShardPeer.Copy(
                     stream: stream, shard: section.shard, epoch: section.version.epoch, count: section.version.count))
         }
-        peers[place].messages.append(ShardPeer.Message(stream: stream, byteCount: byteCount, sentAt: now))
-        peers[place].bytesUnderWay += byteCount
+        peer.messages.append(ShardPeer.Message(stream: stream, byteCount: byteCount, sentAt: now))
+        peer.bytesUnderWay += byteCount
         retryAt = min(retryAt, now + fetchMilliseconds)
-        effects.append(.send(.copies(stream: stream, sections: sections), to: peers[place].node))
+        effects.append(.send(.copies(stream: stream, sections: sections), to: peer.node))
     }
 
     /// Restarts the stream after a message was lost or the peer stopped answering. The peer must report its watermark
     /// again for every shard with unacknowledged copies.
-    mutating func loseStream(_ place: Int, now: Int64) {
+    func loseStream(_ peer: ShardPeer, now: Int64) {
         counters.streamsLost += 1
-        for copy in peers[place].copies.all {
-            let index = Int(copy.shard)
-            guard isOpen(index, copy.epoch),
-                let member = shards[index].members.place(of: place),
-                shards[index].members[member].state == .streaming
+        for copy in peer.copies.all {
+            let shard = shards[Int(copy.shard)]
+            guard shard.isOpen(in: copy.epoch),
+                let member = shard.member(peer),
+                member.state == .streaming
             else { continue }
-            forget(index, member)
+            member.forgetWatermark()
         }
-        peers[place].copies = FIFO()
-        peers[place].messages = FIFO()
-        peers[place].bytesUnderWay = 0
-        beginStream(place)
+        peer.copies = FIFO()
+        peer.messages = FIFO()
+        peer.bytesUnderWay = 0
+        peer.beginStream()
         retryAt = min(retryAt, now + settings.promiseRetryMilliseconds)
     }
 
     /// Restarts the stream above a number that the peer acknowledged but this run never sent, which anyone with this
     /// node's key can cause. Otherwise the peer would ignore all further copies.
-    private mutating func beginAbove(_ stream: UInt64, _ place: Int, now: Int64) {
-        peers[place].stream = (stream >> 32) << 32
-        forgetProgress(of: place)
-        peers[place].mayBeUnknown = true
-        loseStream(place, now: now)
-    }
-
-    /// Numbers what follows as a new stream; nothing may be under way.
-    private mutating func beginStream(_ place: Int) {
-        peers[place].stream = (peers[place].stream >> 32 + 1) << 32
-        peers[place].isRefused = false
-    }
-
-    /// Marks a member's watermark as unknown, so that the member is asked again.
-    mutating func forget(_ index: Int, _ member: Int) {
-        shards[index].members[member].forgetWatermark()
-        peers[shards[index].members[member].peer].mayBeUnknown = true
+    private func beginAbove(_ stream: UInt64, _ peer: ShardPeer, now: Int64) {
+        peer.stream = (stream >> 32) << 32
+        forgetProgress(of: peer)
+        peer.mayBeUnknown = true
+        loseStream(peer, now: now)
     }
 
     /// A peer has acknowledged copies.
-    mutating func copied(
-        _ stream: UInt64, _ refused: [CopyRefusal], from place: Int, now: Int64, into effects: inout [ShardEffect]
+    func copied(
+        _ stream: UInt64, _ refused: [CopyRefusal], from peer: ShardPeer, now: Int64
     ) {
-        if ShardPeer.isNewer(stream, than: peers[place].stream) { return beginAbove(stream, place, now: now) }
-        guard stream >> 32 == peers[place].stream >> 32, stream <= peers[place].stream else { return }
+        if ShardPeer.isNewer(stream, than: peer.stream) { return beginAbove(stream, peer, now: now) }
+        guard stream >> 32 == peer.stream >> 32, stream <= peer.stream else { return }
         // A message count of 0 means that the peer found a gap in the stream.
-        guard stream & 0xffff_ffff != 0 else { return loseStream(place, now: now) }
+        guard stream & 0xffff_ffff != 0 else { return loseStream(peer, now: now) }
         serial += 1
         for refusal in refused where refusal.shard <= Shard.registry {
             shards[Int(refusal.shard)].refusalTurn = serial
         }
-        while let message = peers[place].messages.first, message.stream <= stream {
-            peers[place].messages.removeFirst()
-            peers[place].bytesUnderWay -= message.byteCount
+        while let message = peer.messages.first, message.stream <= stream {
+            peer.messages.removeFirst()
+            peer.bytesUnderWay -= message.byteCount
         }
-        while let copy = peers[place].copies.first, copy.stream <= stream {
-            peers[place].copies.removeFirst()
-            let index = Int(copy.shard)
-            guard isOpen(index, copy.epoch), shards[index].refusalTurn != serial,
-                let member = shards[index].members.place(of: place)
+        while let copy = peer.copies.first, copy.stream <= stream {
+            peer.copies.removeFirst()
+            let shard = shards[Int(copy.shard)]
+            guard shard.isOpen(in: copy.epoch), shard.refusalTurn != serial,
+                let member = shard.member(peer)
             else { continue }
-            shards[index].members[member].noteDurable(upTo: copy.count)
-            scheduleCheck(index)
+            member.noteDurable(upTo: copy.count)
+            scheduleCheck(shard)
         }
-        for refusal in refused { refusedBy(place, refusal, stream: stream, into: &effects) }
-        if !refused.isEmpty { peers[place].isRefused = true }
-        if peers[place].isRefused, peers[place].messages.isEmpty { beginStream(place) }
+        for refusal in refused { refusedBy(peer, refusal, stream: stream) }
+        if !refused.isEmpty { peer.isRefused = true }
+        if peer.isRefused, peer.messages.isEmpty { peer.beginStream() }
     }
 
-    private mutating func refusedBy(
-        _ place: Int, _ refusal: CopyRefusal, stream: UInt64, into effects: inout [ShardEffect]
+    private func refusedBy(
+        _ peer: ShardPeer, _ refusal: CopyRefusal, stream: UInt64
     ) {
         guard refusal.shard <= Shard.registry else { return counters.unknownShards += 1 }
-        let index = Int(refusal.shard)
-        guard shards[index].isOpen, let member = shards[index].members.place(of: place) else { return }
-        if refusal.promised > shards[index].epoch { return fence(index, into: &effects) }
-        guard shards[index].members[member].state == .streaming, stream >= shards[index].members[member].since
+        let shard = shards[Int(refusal.shard)]
+        guard shard.isOpen, let member = shard.member(peer) else { return }
+        if refusal.promised > shard.epoch { return fence(shard) }
+        guard member.state == .streaming, stream >= member.since
         else { return }
-        forget(index, member)
-        ask(index)
+        member.forgetWatermark()
+        shard.askMembers()
     }
 }

@@ -149,9 +149,8 @@ import Wire
         entry.epoch += 1
         entry.replicas = [me] + entry.replicas.filter { $0 != me }
         _ = node.core.state.apply(ClusterCommand.encode([.place([PlacedShard(shard: shard, entry: entry)])]))
-        var effects: [ShardEffect] = []
         let batch = node.core.disk.openBatch
-        node.core.shards?.place(shard, entry, batch: batch, now: net.now.bootMilliseconds, into: &effects)
+        node.core.shards?.place(shard, entry, batch: batch, now: net.now.bootMilliseconds)
         #expect(node.core.role(of: shard) == .owner(.promising))
         node.core.hand([Progress.ShardEpoch(shard: shard, epoch: entry.epoch)])
         node.core.watchHanding(now: net.now)

@@ -4,8 +4,8 @@ extension ShardSet {
     /// As if the disk had lost all that was promised, although the node is still the same: no table counts, and this
     /// node may own no shard, until the shard's owner has replaced the table. After `finishRestore`; the rows are to be
     /// stored.
-    mutating func distrust() -> [StoreWrite] {
-        for index in shards.indices { shards[index].table.validity = .distrusted }
-        return shards.indices.map(stateRow)
+    func distrust() -> [StoreWrite] {
+        for shard in shards { shard.table.validity = .distrusted }
+        return shards.map(stateRow)
     }
 }

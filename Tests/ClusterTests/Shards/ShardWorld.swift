@@ -120,14 +120,13 @@ struct ShardWorld {
     // MARK: Nodes
 
     /// One turn of a node.
-    mutating func turn(_ node: Int, _ body: (inout ShardSet, UInt64, Int64, inout [ShardEffect]) -> Void) {
-        var effects: [ShardEffect] = []
-        body(&nodes[node].set, nodes[node].openBatch, now, &effects)
+    mutating func turn(_ node: Int, _ body: (ShardSet, UInt64, Int64) -> Void) {
+        body(nodes[node].set, nodes[node].openBatch, now)
         // Some turns hold more than one input.
         if !dice.chance(percent: 30) {
-            nodes[node].set.endTurn(batch: nodes[node].openBatch, now: now, into: &effects)
+            nodes[node].set.endTurn(batch: nodes[node].openBatch, now: now)
         }
-        for effect in effects { carryOut(effect, node) }
+        for effect in nodes[node].set.takeEffects() { carryOut(effect, node) }
         closeBatch(node)
     }
 
@@ -170,16 +169,16 @@ struct ShardWorld {
         if aimsAtPromises, batch.held.contains(where: Self.isPromise), dice.chance(percent: 15) {
             return crash(node, down: dice.between(1, 10))
         }
-        turn(node) { set, _, now, effects in set.stored(upTo: batch.number, now: now, into: &effects) }
+        turn(node) { set, _, now in set.stored(upTo: batch.number, now: now) }
     }
 
     private mutating func tick(_ node: Int) {
         agenda.plan(.tick(node: node), at: now + dice.between(20, 120))
         restoreTrust()
         guard nodes[node].isUp else { return }
-        turn(node) { set, batch, now, effects in
-            set.tick(batch: batch, now: now, into: &effects)
-            set.endTurn(batch: batch, now: now, into: &effects)
+        turn(node) { set, batch, now in
+            set.tick(batch: batch, now: now)
+            set.endTurn(batch: batch, now: now)
         }
     }
 
@@ -199,7 +198,7 @@ struct ShardWorld {
         guard !writes.isEmpty else { return }
         let batch = nodes[node].openBatch
         let before = (0..<shardCount).map { nodes[node].set.watermark($0) }
-        turn(node) { set, batch, now, effects in set.write(writes, batch: batch, now: now, into: &effects) }
+        turn(node) { set, batch, now in set.write(writes, batch: batch, now: now) }
         for write in writes {
             let last = before[Int(write.shard)]
             let version = ShardVersion(epoch: last.epoch, count: last.count + 1)
@@ -226,8 +225,8 @@ struct ShardWorld {
             return
         }
         nodes[node].entries[shard] = entry
-        turn(node) { set, batch, now, effects in
-            set.place(shard, entry, batch: batch, now: now, into: &effects)
+        turn(node) { set, batch, now in
+            set.place(shard, entry, batch: batch, now: now)
         }
     }
 
@@ -249,8 +248,8 @@ struct ShardWorld {
     private mutating func deliver(_ message: ReplicationMessage, from: Int, generation: UInt64, to: Int) {
         guard nodes[to].isUp else { return }
         let sender = nodes[from].id
-        turn(to) { set, batch, now, effects in
-            set.handle(message, from: sender, generation: generation, batch: batch, now: now, into: &effects)
+        turn(to) { set, batch, now in
+            set.handle(message, from: sender, generation: generation, batch: batch, now: now)
         }
     }
 }

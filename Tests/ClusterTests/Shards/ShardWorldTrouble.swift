@@ -146,8 +146,8 @@ extension ShardWorld {
         for shard in 0..<shardCount {
             // The node has the placement that it had on disk; the coordinator sees the new generation later.
             if let entry = nodes[node].entries[shard] {
-                turn(node) { set, batch, now, effects in
-                    set.place(shard, entry, batch: batch, now: now, into: &effects)
+                turn(node) { set, batch, now in
+                    set.place(shard, entry, batch: batch, now: now)
                 }
             }
             if coordinator.entries[Int(shard)].owner == id {

@@ -11,7 +11,7 @@ extension NodeCore {
         twin.state = state
         twin.membership = membership
         twin.consensus = consensus
-        twin.shards = shards
+        twin.shards = shards?.twin(generation: generation)
         twin.lease = lease
         twin.clock = clock
         twin.coordinator = coordinator
@@ -41,6 +41,31 @@ extension NodeCore {
         twin.owner.shards = owner.shards
         twin.owner.openBatch = owner.openBatch
         twin.owner.membersCount = owner.membersCount
+        return twin
+    }
+}
+
+extension ShardSet {
+    /// The same for shards that are at rest: nothing is under way to or from a peer.
+    fileprivate func twin(generation: UInt64) -> ShardSet {
+        let twin = ShardSet(settings: settings, me: me, generation: generation)
+        for peer in peers {
+            let copy = twin.peer(peer.node)
+            (copy.generation, copy.stream, copy.received) = (peer.generation, peer.stream, peer.received)
+        }
+        for (shard, copy) in zip(shards, twin.shards) {
+            (copy.entry, copy.table, copy.promised, copy.stage) = (
+                shard.entry, shard.table, shard.promised, shard.stage
+            )
+            (copy.ownDurable, copy.committed) = (shard.ownDurable, shard.committed)
+            for member in shard.members {
+                let other = ShardMember(twin.peer(member.peer.node))
+                (other.isReplica, other.state, other.matched) = (member.isReplica, member.state, member.matched)
+                (other.isValid, other.isReported, other.since) = (member.isValid, member.isReported, member.since)
+                copy.members.append(other)
+            }
+        }
+        (twin.retryAt, twin.repeatAt, twin.sweepAt, twin.digestAt) = (retryAt, repeatAt, sweepAt, digestAt)
         return twin
     }
 }

@@ -1,0 +1,92 @@
+import Wire
+
+/// What an owner knows of another member of its shard.
+final class ShardMember {
+    enum State: Sendable {
+        /// The member must be asked for its watermark.
+        case unknown
+        /// The member has reported its watermark; nothing is sent to it yet.
+        case answered
+        /// The rows that the member lacks are queued or in transit.
+        case syncing
+        /// It gets each change as it is made.
+        case streaming
+    }
+
+    let peer: ShardPeer
+    var isReplica = false
+    var isLearner = false
+    var isFormer = false
+    var state = State.unknown
+    /// Whether it has promised this epoch.
+    var hasPromised = false
+    /// The watermark that the member reported.
+    var watermark = ShardVersion.zero
+    var isValid = false
+    /// Its table must be replaced although its watermark fits.
+    var needsWhole = false
+    /// The count of the last change of this epoch that is durable on the member; 0: none.
+    var matched: UInt64 = 0
+    /// The number of the first `copies` message since streaming began. Refusals of earlier messages are ignored.
+    var since: UInt64 = 0
+    /// The serial of the member's newest `RowsJob`; older jobs are skipped.
+    var job: UInt64 = 0
+    /// Whether it was reported as in step.
+    var isReported = false
+
+    init(_ peer: ShardPeer) { self.peer = peer }
+
+    var isInStep: Bool { state == .streaming && matched > 0 }
+    /// False for a former replica, which is only read.
+    var getsCopies: Bool { isReplica || isLearner }
+    /// Whether a take-over may fetch rows from the member.
+    var isSource: Bool { hasPromised && isValid && (isReplica || isFormer) }
+
+    func notePromise(_ answer: PromiseAnswer) {
+        hasPromised = true
+        watermark = answer.watermark
+        isValid = answer.isValid
+        state = .answered
+    }
+
+    func noteDurable(upTo count: UInt64) { matched = max(matched, count) }
+
+    /// Stops streaming to the member until it has reported its watermark again.
+    func forgetWatermark() {
+        state = .unknown
+        isReported = false
+        peer.mayBeUnknown = true
+    }
+
+    /// From here on every change goes to the member as it is made.
+    func beginStreaming() {
+        state = .streaming
+        since = peer.stream + 1
+    }
+}
+
+extension [ShardMember] {
+    /// The highest change count that is durable on `needed` replicas (1 or 2). The owner counts with `own`.
+    func durable(on needed: Int, own: UInt64) -> UInt64 {
+        guard needed > 1 else { return own }
+        var first = own
+        var second: UInt64 = 0
+        for member in self where member.isReplica {
+            if member.matched > first {
+                second = first
+                first = member.matched
+            } else if member.matched > second {
+                second = member.matched
+            }
+        }
+        return second
+    }
+
+    /// The highest change count that is durable on the owner and on every replica and learner.
+    func durableOnAll(own: UInt64) -> UInt64 {
+        reduce(own) { lowest, member in
+            guard member.getsCopies else { return lowest }
+            return Swift.min(lowest, member.state == .streaming ? member.matched : 0)
+        }
+    }
+}
