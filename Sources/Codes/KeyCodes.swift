@@ -49,7 +49,8 @@ extension Code {
     /// The client's key is nobody's.
     public static let keyUnknown = Code(
         "CRL-K111", "key-unknown", "No certificate here has the client's key.",
-        "Put the client's public file into the directory of its role, as NAME.key: it counts within two seconds.",
+        "If the key was withdrawn, leave it out. Otherwise put the client's public file into the directory of its "
+            + "role, as NAME.key: it counts within two seconds.",
         exit: .permission)
     /// The client's key opens another port.
     public static let keyElsewhere = Code(

@@ -17,7 +17,7 @@ extension Code {
         100, "node-silent", "A node does not answer.",
         "Start it, with its own disk. Only when that is lost and all other nodes are there: start one with an empty "
             + "disk under its name, or: carillon node remove NAME. Of two nodes, with one disk lost: "
-            + "carillon cluster recover.")
+            + "carillon cluster recover. If its key was withdrawn, give it a new one first.")
     /// It drains.
     public static let nodeStopping = trouble(
         101, "node-stopping", "A node is about to stop.", "Wait until it runs again.")

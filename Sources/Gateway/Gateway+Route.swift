@@ -73,7 +73,8 @@ extension Gateway {
             expiresAtMilliseconds: publish.expiresAtMilliseconds,
             audience: event.event == .start ? StartAudience(event) : nil, payload: publish.payload,
             layout: event.layout, wantsReceipts: publish.receipts)
-        input.namesMax = limits(of: call.user).names
+        let limits = limits(of: call.user)
+        (input.namesMax, input.startsMax) = (limits.names, limits.updateTokens)
         return input
     }
 

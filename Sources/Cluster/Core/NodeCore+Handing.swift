@@ -29,6 +29,7 @@ extension NodeCore {
         handing.drain(
             isFinal: isFinal, announceUntil: now.bootMilliseconds + settings.drainMilliseconds,
             giveUpAt: now.bootMilliseconds + patience)
+        owner.prepareToStop()
         lease?.hurry()
         membership?.describe({ $0.drain(forGood: isFinal) }, now: now)
     }

@@ -71,6 +71,10 @@ extension Name {
         }
         follower.finishOffer(mayHaveArrived: true)
         follower.has = .max
+        guard follower.isOwed else { return }
+        // Followers that have left must not fill the list while the name waits for its turn.
+        dismissedCount += 1
+        if 2 * dismissedCount > owed.count { takeOwed(nil, now: now) }
     }
 
     /// Sets where a channel's events go. `isRevised` says that APNs had lost the channel and knows it again.
@@ -125,12 +129,16 @@ extension Name {
         return sending === newest ? max(0, count - heldCount) : count
     }
 
+    private var owedCount: Int { owed.count - dismissedCount }
+
     private var newestIsUrgent: Bool { newest.map { !$0.isReleased && ($0.record.important || $0.isEnd) } ?? false }
 
     /// The turn that the name needs; nil if it has nothing to send.
     func nextTurn(now: Moment) -> Turn? {
         guard let waiting, owed.isEmpty || waiting === beside || waiting.isDue(now: now) else {
-            return owed.isEmpty ? nil : Turn(releases: false, isUrgent: false, notBefore: nil, cost: owed.count)
+            guard !owed.isEmpty else { return nil }
+            let isUrgent = [beside, newest].contains { $0.map { $0.record.keepsPlace && $0.waitingCount > 0 } ?? false }
+            return Turn(releases: false, isUrgent: isUrgent, notBefore: nil, cost: owedCount)
         }
         let takers = takerCount(of: waiting)
         let isNewest = waiting === newest
@@ -138,7 +146,7 @@ extension Name {
             releases: true,
             isUrgent: !isNewest && waiting.record.keepsPlace || newestIsUrgent,
             notBefore: isNewest && waiting.dueAtMilliseconds > .min ? waiting.dueAtMilliseconds : nil,
-            cost: isNewest && !isChannel ? takers + owed.count : takers)
+            cost: isNewest && !isChannel ? takers + owedCount : takers)
     }
 
     /// Releases a record to its audience, and returns the followers that can take it now. The others are held by the
@@ -154,6 +162,7 @@ extension Name {
     /// Removes and returns the followers that are owed this record. Those that are owed nothing are dropped too.
     @discardableResult func takeOwed(_ sending: Sending?, now: Moment) -> [Follower] {
         guard !owed.isEmpty else { return [] }
+        dismissedCount = 0
         var taken: [Follower] = []
         owed = owed.filter { follower in
             let next = next(for: follower, now: now)
@@ -183,6 +192,10 @@ extension Name {
         // A follower whose offer was given back still lacks the record, and nothing is counted yet.
         if report.isGivenBack, let awaiting, let sending, isWanted(sending, by: awaiting, now: now) { return sending }
         if let follower { follower.has = max(follower.has, report.offer.event) }
+        if report.isGivenBack, follower == nil {
+            counted?.tally.gone += 1
+            return sending
+        }
         counted?.count(report.isGivenBack && counted?.isExpired(now: now) == true ? .expired : report.outcome)
         return sending
     }

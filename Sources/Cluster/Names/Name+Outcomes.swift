@@ -6,6 +6,7 @@ extension Name {
     /// Records an event's final outcome.
     func settle(_ sending: Sending, _ outcome: EventOutcome) {
         sending.isSettled = true
+        sending.devices = []
         if !sending.isReleased { sending.markReleased(as: 0, to: 0) }
         recent.settle(sending.sequence, outcome)
         // Most names rest for long with no event on its way, so an empty list gives its memory back.

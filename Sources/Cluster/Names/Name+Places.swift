@@ -20,14 +20,14 @@ extension Name {
     /// Whether the place is held by an end that may not yield it.
     private func holdsEnd(now: Moment) -> Bool {
         guard let beside, beside.isEnd else { return false }
-        return !beside.isSettled
+        return beside.isUnsent || beside.inLanes > 0
             || now.isWithin(Self.lateTokensMilliseconds, ofStored: beside.record.acceptedAtMilliseconds)
     }
 
     /// Whether the record in the place has yet to be handed to a lane for some follower.
     private func holdsUnsent(now: Moment) -> Bool {
         guard let beside, !beside.isExpired(now: now) else { return false }
-        return !beside.isReleased || beside.waitingCount > 0
+        return beside.isUnsent
     }
 
     /// What becomes of the newest record when another event arrives.
@@ -39,7 +39,7 @@ extension Name {
         case stands
     }
 
-    /// An important record, a start and an end are kept. The oldest keeps the place until lanes have it, but yields to
+    /// An important record, a start and an end are kept. The older one keeps the place until lanes have it, but yields to
     /// an end, which keeps it until all its tokens have it.
     func fateOfNewest(before next: PublishInput, now: Moment) -> Fate {
         guard let old = newest, !old.isExpired(now: now) else { return .replaced }
@@ -50,7 +50,7 @@ extension Name {
         let isCancelled = old.isStart && next.event == .end && !old.isReleased
         guard stands || old.record.keepsPlace && !isCancelled && isAwaited(old) else { return .replaced }
         if beside != nil {
-            let takesPlace = old.isEnd || !holdsUnsent(now: now) && (stands || waiting === old)
+            let takesPlace = old.isEnd || !holdsUnsent(now: now) && (stands || old.isUnsent)
             guard takesPlace, !holdsEnd(now: now) else { return .replaced }
         }
         return stands ? .stands : .kept
@@ -61,7 +61,7 @@ extension Name {
         guard let old = newest else { return }
         old.stands = stands
         // One that lanes have already is of no use after a restart, unless it is the last state of its instance.
-        old.isStored = !old.isReleased || stands || old.isEnd && !isChannel
+        old.isStored = !old.isReleased || stands || old.isEnd
         beside = old
     }
 

@@ -29,15 +29,15 @@ extension Name {
     }
 
     /// Whether the loaded record beside the newest is still of use. An older state must not follow a newer one, and
-    /// is useless without its alert, so it is kept only if neither record can have been sent. The end of an earlier
-    /// instance has tokens of its own, and is always safe to send.
+    /// is useless without its alert, so it is kept only if neither record can have been sent. An end is of use without
+    /// its alert: on a channel it goes again unless a newer record may have left, and tokens of its own always get it.
     var needsLoadedBeside: Bool {
         guard let beside, let newest else { return false }
         if beside.stands { return true }
-        guard isApart(beside), beside.isEnd else {
-            return !isLoadedSettled(beside) && beside.sequence < newest.sequence && !hasIntent(for: beside)
-        }
-        return !isLoadedSettled(beside) || followers.hasTokensBehind(beside.record.instance)
+        let isOpen = !isLoadedSettled(beside)
+        if beside.isEnd, isApart(beside) { return isOpen || followers.hasTokensBehind(beside.record.instance) }
+        return isOpen && beside.sequence < newest.sequence
+            && (beside.isEnd ? intended <= beside.born : !hasIntent(for: beside))
     }
 
     /// Settling deletes the row beside the newest, so there a record that is no longer among the recent events counts

@@ -14,12 +14,13 @@ extension Name {
             eventID: event.eventID, producer: event.producer, audience: event.audience, layout: event.layout,
             payload: event.payload[...])
         let sending = Sending(record, of: event, ticket: tickets.current, now: now)
+        let wasOwed = newest?.isReleased == true
         self.instance = instance
         newest = sending
         unsettled.append(sending)
         let content = RecentEvents.content(of: event.payload, event.layout)
         recent.append(id: event.eventID, content: content, sequence: version.sequence, instance: instance)
-        takeOwed(nil, now: now)
+        if wasOwed { takeOwed(nil, now: now) }
         return sending
     }
 

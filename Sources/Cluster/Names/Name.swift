@@ -48,6 +48,8 @@ final class Name {
     var followers = Followers()
     /// The followers that may have a `next`, so that a turn need not look at all of them.
     var owed: [Follower] = []
+    /// How many of them have left.
+    var dismissedCount = 0
     /// How many offers and releases the name has numbered.
     var offerCount: UInt64 = 0
     /// The turn that Admit was asked for, so that a fast producer does not ask again with every event.
@@ -90,7 +92,7 @@ final class Name {
 
     /// Returns the batch that an offer must wait for, at least `batch`. On a slow disk an earlier record may still wait
     /// for its intent, and the offer must not pass it.
-    func queueOffer(after batch: UInt64) -> UInt64 {
+    @discardableResult func queueOffer(after batch: UInt64) -> UInt64 {
         offeredBatch = max(offeredBatch, batch)
         return offeredBatch
     }
@@ -98,6 +100,8 @@ final class Name {
     /// Drops the name's records. Its tokens stay until their rows are deleted, which may take many turns.
     func vacate() {
         isUsed = false
+        // A start and its devices refer to each other while it is under way.
+        for sending in unsettled { sending.devices = [] }
         (newest, beside, unsettled, owed, asked) = (nil, nil, [], [], nil)
         recent = RecentEvents()
         unsentSinceMilliseconds = nil

@@ -25,6 +25,8 @@ final class Sending {
     var isStored = false
     /// The devices of a start, which goes to them and not to the name's followers.
     var devices: [Follower] = []
+    /// `PublishInput.startsMax`; nil if the record was loaded from a row.
+    private(set) var startsMax: Int?
 
     /// The request that published it, if that came to this run of the node.
     let origin: UInt64?
@@ -47,6 +49,7 @@ final class Sending {
         dueAtMilliseconds = record.notBeforeMilliseconds ?? .min
         acceptedHereAt = now.bootMilliseconds
         origin = event.origin
+        startsMax = event.startsMax
         wantsReceipts = event.wantsReceipts
     }
 
@@ -68,7 +71,10 @@ final class Sending {
     var isEnd: Bool { record.event == .end }
     var isReleased: Bool { release != nil }
     var isDeferred: Bool { !deferral.isEmpty }
-    /// Whether no follower was there to get it. It then stays unsettled for the first one that comes.
+    /// Whether it has yet to be handed to the lane of a follower that counts.
+    var isUnsent: Bool { !isReleased || waitingCount > 0 }
+    /// Whether it has no follower that counts, because it is not released or found none. In the second case it stays
+    /// unsettled for the first follower that comes.
     var isUnoffered: Bool { !isSettled && tally.offered == 0 }
     /// The stamp, if it was certainly never sent.
     var unusedStamp: Int64? { mayHaveLeft ? nil : record.stampSeconds }
@@ -104,8 +110,11 @@ final class Sending {
         if tally.unknown > 0 { return .unknown }
         if tally.superseded > 0 { return .superseded }
         if tally.expired > 0 { return .expired }
-        return .failed(reason: refusal)
+        return .failed(reason: refusal.isEmpty ? Self.followersLeft : refusal)
     }
+
+    /// The reason of an event that failed because all its followers were removed before they had it.
+    static let followersLeft = "followers-left"
 
     /// Counts one follower's final outcome.
     func count(_ outcome: LaneReport.Outcome) {

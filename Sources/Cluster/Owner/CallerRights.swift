@@ -51,11 +51,12 @@ extension OwnerCore {
     /// Whether the name's due record is held back because its producer has lost the right to publish it. A record that
     /// was already sent to devices remains the name's state.
     func withhold(_ name: Name) -> Bool {
-        guard rights != nil, let waiting = name.waiting, let newest = name.newest else { return false }
-        // The usual case: the record was accepted on this node under the current rights.
-        if let accepted = waiting.acceptedHereAt, accepted > rightsSince { return false }
-        guard waiting !== newest || newest.isDue(now: now), !mayLeave(waiting.record, name) else {
-            withheld[name] = nil
+        guard rights != nil else { return false }
+        // Usually the record was accepted on this node under the current rights, and needs no second look.
+        guard let waiting = name.waiting, let newest = name.newest, waiting.acceptedHereAt ?? .min <= rightsSince,
+            waiting !== newest || newest.isDue(now: now), !mayLeave(waiting.record, name)
+        else {
+            if !withheld.isEmpty { withheld[name] = nil }
             return false
         }
         let since = withheld[name] ?? now.bootMilliseconds

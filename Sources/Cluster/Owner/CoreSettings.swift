@@ -16,6 +16,8 @@ public struct CoreSettings: Hashable, Sendable {
     public var startTokenWaitMilliseconds: Int64 = 15 * 60_000
     /// Most starts remembered for one activity; a further device is not started, and a further dismissal not noted.
     public var startsPerActivityMax = 10_000
+    /// Most starts remembered for one producer's names when a start is released whose own limit a take-over has lost.
+    public var startsPerProducerMax = 400_000
     /// Most dismissals recorded on one producer's names for devices with neither a token nor a start; further ones are
     /// dropped.
     public var unknownDeviceDismissalsMax = 1_000
@@ -48,6 +50,8 @@ public struct CoreSettings: Hashable, Sendable {
     public var endedChannelMilliseconds: [UInt16: Int64] = [:]
     /// How long APNs may store a message that has no `expires_at`, in seconds; 8 h is its own limit for channels.
     public var storedSeconds: Int64 = 8 * 3600
+    /// How long outcomes may wait for other rows to be written with, in milliseconds.
+    public var settlementMilliseconds: Int64 = 20
     /// Pause before a failed batch is written again, in milliseconds.
     public var storeRetryMilliseconds: Int64 = 1_000
     /// The retry time told to a caller whose key's shard is on its way to another node, in milliseconds.

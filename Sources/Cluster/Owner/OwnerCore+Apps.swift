@@ -60,7 +60,7 @@ extension OwnerCore {
     private func isStagedForUnknownApp(_ kind: UInt8, _ key: [UInt8], _ value: [UInt8]) -> Bool {
         let name: [UInt8]?
         switch StoredKind(rawValue: kind) {
-        case .important?, .intent?, .settlement?: name = key
+        case .beside?, .intent?, .settlement?: name = key
         case .start?: name = DeviceRows.decodeStart(key: key, value: value)?.activity
         default: name = nil
         }

@@ -80,7 +80,7 @@ extension OwnerCore {
         let tickets = name.ticketsInLanes
         if !tickets.isEmpty { effects.append(.withdraw(tickets: tickets)) }
         fallbacks.keep { $0 !== name }
-        for kind in [StoredKind.record, .important, .intent, .settlement] { writeNamed(name, kind, nil) }
+        for kind in [StoredKind.record, .beside, .intent, .settlement] { writeNamed(name, kind, nil) }
         shards[Int(name.shard)].remove(name)
         var rest = Remains(of: name)
         rest.tokens = .all

@@ -73,6 +73,7 @@ extension OwnerCore {
     func noteCreator(_ name: Name, _ producer: [UInt8]) {
         guard name.setCreator(producer) else { return }
         namesByProducer.add(producer)
+        startsByProducer.add(producer, starts[name]?.all.count ?? 0)
         dismissalsByProducer.add(producer, starts[name]?.dismissals ?? 0)
     }
 }

@@ -14,7 +14,7 @@ extension OwnerCore {
             }
             counters.repeated += 1
             guard !storeIsFailing else { return refuseNotStored(event.origin) }
-            return answerAfterWrites(name.shard, event.origin, .acknowledged(answer))
+            return afterWrites(of: name, .reply(origin: event.origin, .acknowledged(answer)))
         }
         switch check(event, key, name) {
         case .failure(let fault): refuse(event.origin, fault.code, fault.detail, at: fault.place)
@@ -94,6 +94,10 @@ extension OwnerCore {
         if let audience = event.audience, !audience.isShort {
             return .failure(Fault(.badField, "has more than \(DeviceName.bytesMax) bytes", at: "attributes-type"))
         }
+        if event.event == .start, hasReached(event.startsMax, startsByProducer[name?.creator ?? event.producer]) {
+            let detail = "\(event.startsMax) starts on devices are remembered here for its names"
+            return .failure(Fault(.producerLimit, detail, at: "update_tokens"))
+        }
         return instance(for: event, name)
     }
 
@@ -135,6 +139,7 @@ extension OwnerCore {
         let isNext = instance != name.instance && name.newest != nil
         if isNext { forgetStarts(name) }
         if !withheld.isEmpty { withheld[name] = nil }
+        settleWhatIsOver(name)
         let stamp = nextStamp(name, unused: makeWay(name, for: event))
         counters.accepted += 1
         noteCreator(name, event.producer)

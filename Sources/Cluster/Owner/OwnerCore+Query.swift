@@ -12,7 +12,7 @@ extension OwnerCore {
         let answer = StateAnswer(
             key: name.instanceKey, record: current,
             outcome: name.recent.outcome(ofSequence: current.version.sequence) ?? .unknown)
-        answerAfterWrites(name.shard, origin, .state(answer))
+        afterWrites(of: name, .reply(origin: origin, .state(answer)))
     }
 
     func status(_ origin: UInt64, _ eventID: [UInt8], _ key: Key?) {
@@ -20,7 +20,7 @@ extension OwnerCore {
             return refuseUnknown(
                 origin, key, "no such event among the last 16 of its key")
         }
-        answerAfterWrites(name.shard, origin, .status(answer))
+        afterWrites(of: name, .reply(origin: origin, .status(answer)))
     }
 
     /// Refuses a request as unknown, or as moved if this node does not own the key's shard.

@@ -88,8 +88,8 @@ extension OwnerCore {
         var registrant: UInt32
     }
 
-    /// Hands a version to the lanes once it and its intent are durable. A record beside a newer one gets an intent
-    /// even without an alert: if a restart finds none, neither record was sent, and both may go in order.
+    /// Hands a version to the lanes once it and its intent are durable. While there are two records, each gets an intent
+    /// even without an alert, so that a restart knows which of them may have left.
     private func offer(_ sending: Sending, of name: Name, to followers: [Follower]) {
         guard !followers.isEmpty else { return }
         if !tokenless.isEmpty { tokenless.remove(name) }
@@ -110,9 +110,8 @@ extension OwnerCore {
         }
         let rings = sending.isStart || sending.record.layout.hasAlert && groups.contains { !$0.treatment.isQuiet }
         var batch = sending.batch
-        if rings || sending === name.beside, !name.hasIntent(for: sending) {
-            name.intended = sending.born
-            writeNamed(name, .intent, SmallRows.encodeIntent(born: sending.born))
+        if rings || name.beside != nil, !name.hasIntent(for: sending) {
+            writeIntent(for: sending, of: name)
             batch = openBatch
         }
         batch = name.queueOffer(after: batch)

@@ -5,7 +5,7 @@ import Wire
 
 /// Rows that can be applied only after all records are loaded, each with the shard it came from.
 struct StagedRows: Sendable {
-    var importants: [(shard: UInt16, key: [UInt8], record: Record)] = []
+    var besides: [(shard: UInt16, key: [UInt8], record: Record)] = []
     var intents: [(shard: UInt16, key: [UInt8], born: UInt64)] = []
     var settlements: [(shard: UInt16, key: [UInt8], outcomes: [(sequence: UInt64, outcome: EventOutcome)])] = []
     var tokens: [(shard: UInt16, destination: Destination, row: TokenRow)] = []
@@ -24,9 +24,9 @@ extension OwnerCore {
         guard let kind = StoredKind(rawValue: kind) else { return Fault(.rowUnknown, "kind \(kind)") }
         switch kind {
         case .record: return restoreRecord(shard, key, value)
-        case .important:
+        case .beside:
             guard let record = RecordCodec.decode(value)?.record else { return unreadable(kind, value) }
-            staged.importants.append((shard, key, record))
+            staged.besides.append((shard, key, record))
         case .intent:
             guard let born = SmallRows.decodeIntent(value) else { return unreadable(kind, value) }
             staged.intents.append((shard, key, born))
@@ -129,7 +129,7 @@ extension OwnerCore {
             guard let name = name(stored: rowKey, in: shard) else { continue }
             name.intended = born
         }
-        for (shard, rowKey, record) in rows.importants {
+        for (shard, rowKey, record) in rows.besides {
             guard let name = name(stored: rowKey, in: shard) else { continue }
             name.restoreBeside(record)
         }
@@ -232,7 +232,7 @@ extension OwnerCore {
     }
 
     private func clearLoadedBeside(_ name: Name) {
-        if name.beside.take() != nil { writeNamed(name, .important, nil) }
+        if name.beside.take() != nil { writeNamed(name, .beside, nil) }
     }
 }
 

@@ -47,9 +47,10 @@ extension OwnerCore {
         case .deferred(let reason) where report.offer.counts: noteDeferred(sending, reason, name)
         case .failed(let status, let reason) where report.offer.counts && sending.tally.failed == 1:
             effects.append(.notice(.refused(app: report.destination.app, status: status, reason: reason)))
-        // An event that found no follower is settled by the first one that takes it.
-        case .accepted where sending.isUnoffered && sending.isReleased:
-            (sending.tally.offered, sending.tally.accepted) = (1, 1)
+        // Otherwise an event that found no follower, or only tokens that were replaced since, would not count as sent.
+        case .accepted where !report.offer.counts && sending.tally.accepted == 0:
+            sending.tally.offered += 1
+            sending.tally.accepted += 1
         default: break
         }
         if sending.isAnswered { conclude(sending, of: name, sending.outcome, afterWrites: false) }
@@ -73,11 +74,12 @@ extension OwnerCore {
             noteOutcome(name, report.sequence, .failed(reason: reason))
         // The answer was lost, so the report on the newer record decides.
         case .unknown where !isNewest && follower.instance == name.instance: return
-        case .failed, .unknown, .expired: break
-        case .gone, .superseded, .stale, .overloaded, .deferred: return
+        case .gone where name.isChannel: return
+        case .failed, .unknown, .expired, .gone: break
+        case .superseded, .stale, .overloaded, .deferred: return
         }
-        // The event was settled while APNs did not know the channel, and has only now reached the devices.
-        if name.isChannel, isNewest, name.newest?.isSettled == true { name.unsentSinceMilliseconds = nil }
+        // An event may be settled before it reaches the devices, as while APNs does not know their channel.
+        if isNewest, name.newest?.isSettled == true { name.unsentSinceMilliseconds = nil }
         guard follower.isBehind else { return }
         name.followers.setBehind(follower, false)
         write(name, .behind, tokenKey(follower.destination), nil)
@@ -126,7 +128,10 @@ extension OwnerCore {
         guard let beside = name.beside else { return }
         giveUp(beside, of: name, as: outcome)
         name.clearBeside(now: now)
-        if beside.isStored { writeNamed(name, .important, nil) }
+        guard beside.isStored else { return }
+        writeNamed(name, .beside, nil)
+        // From now on the newest record gets no intent, so it must not leave while a restart would still find this row.
+        name.queueOffer(after: openBatch)
     }
 
     /// Settles an event. `afterWrites` holds the receipt back until the shard's pending writes are committed.
@@ -137,7 +142,7 @@ extension OwnerCore {
         touchSettlement(name)
         if sending.wantsReceipts {
             let receipt = CoreEffect.receipt(name.receipt(for: sending, outcome))
-            if afterWrites { self.afterWrites(name.shard, receipt) } else { effects.append(receipt) }
+            if afterWrites { self.afterWrites(of: name, receipt) } else { effects.append(receipt) }
         }
         if settings.traces { effects.append(.stage(eventID: sending.record.eventID, .settled(outcome))) }
         switch name.clearUnsent(after: sending, outcome) {

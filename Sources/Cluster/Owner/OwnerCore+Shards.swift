@@ -100,6 +100,7 @@ extension OwnerCore {
     public func pause(_ shard: UInt16) {
         guard owns(shard) else { return }
         shards[Int(shard)].isPaused = true
+        hurrySettlements()
     }
 
     /// How many names the shard has here.

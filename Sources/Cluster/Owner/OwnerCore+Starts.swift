@@ -16,7 +16,11 @@ extension OwnerCore {
                 firstFailure = firstFailure ?? starts[name]?.all[known].state
                 continue
             }
-            guard hasRoomForStart(name) else { continue }
+            // Starts that waited were accepted below the limit, and each may be for many devices.
+            guard hasRoomForStart(name, ofProducer: sending.startsMax ?? settings.startsPerProducerMax) else {
+                firstFailure = firstFailure ?? .limited
+                continue
+            }
             let start = makeStart(name, device, audience, record, ifRefused: mayTry)
             if let destination = start.destination {
                 let follower = Follower(destination, instance: nil, since: name.offerCount)
@@ -72,8 +76,11 @@ extension OwnerCore {
         starts[name]?.place(of: device, instance)
     }
 
-    private func hasRoomForStart(_ name: Name) -> Bool {
-        guard starts[name]?.all.count ?? 0 >= settings.startsPerActivityMax else { return true }
+    private func hasRoomForStart(_ name: Name, ofProducer most: Int = .max) -> Bool {
+        guard
+            starts[name]?.all.count ?? 0 >= settings.startsPerActivityMax
+                || hasReached(most, startsByProducer[name.creator])
+        else { return true }
         counters.startsDropped += 1
         return false
     }
@@ -83,11 +90,12 @@ extension OwnerCore {
         writeStart(name, start)
     }
 
-    /// Changes a name's starts, and updates the counts of pending starts and of the creating producer's dismissals.
+    /// Changes a name's starts, and updates the counts of pending starts and of what its producer holds.
     private func changeStarts(_ name: Name, _ change: (inout StartList) -> Void) {
         let before = starts[name]?.dismissals ?? 0
-        let awaited = starts[name]?.awaited ?? 0
+        let (awaited, count) = (starts[name]?.awaited ?? 0, starts[name]?.all.count ?? 0)
         change(&starts[name, default: StartList()])
+        startsByProducer.add(name.creator, (starts[name]?.all.count ?? 0) - count)
         startsPendingCount += (starts[name]?.awaited ?? 0) - awaited
         dismissalsByProducer.add(name.creator, (starts[name]?.dismissals ?? 0) - before)
     }
@@ -120,6 +128,7 @@ extension OwnerCore {
     func takeStarts(_ name: Name) -> [DeviceStart] {
         guard let list = starts.removeValue(forKey: name) else { return [] }
         dismissalsByProducer.add(name.creator, -list.dismissals)
+        startsByProducer.add(name.creator, -list.all.count)
         startsPendingCount -= list.awaited
         return list.all
     }

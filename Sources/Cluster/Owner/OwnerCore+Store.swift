@@ -78,21 +78,51 @@ extension OwnerCore {
     func writeBeside(_ name: Name) {
         guard let beside = name.beside else { return }
         beside.batch = openBatch
-        if beside.isStored {
-            writeNamed(name, .important, RecordCodec.encode(sharing: &beside.record, recent: RecentEvents()))
-        }
+        guard beside.isStored else { return }
+        writeNamed(name, .beside, RecordCodec.encode(sharing: &beside.record, recent: RecentEvents()))
+        // Without an intent a restart would take it for unsent, and might send it after the newest.
+        if beside.isReleased, !name.hasIntent(for: beside) { writeIntent(for: beside, of: name) }
     }
 
-    /// The outcomes of a name are to be written in this batch.
+    /// Records that the event may have left.
+    func writeIntent(for sending: Sending, of name: Name) {
+        name.intended = sending.born
+        writeNamed(name, .intent, SmallRows.encodeIntent(born: sending.born))
+    }
+
+    /// The outcomes of a name are to be written with the next batch, or after `settlementMilliseconds` at the latest.
+    /// Nobody waits for them, and a flush of their own would double the flushes of a lightly loaded node. If they are
+    /// lost, the event is sent once more, without its alert.
     func touchSettlement(_ name: Name) {
-        shards[Int(name.shard)].written = openBatch
+        let wait = isStopping || shards[Int(name.shard)].isPaused ? 0 : settings.settlementMilliseconds
+        settlementsAt = min(settlementsAt, now.bootMilliseconds + wait)
         guard !name.settlementIsDirty else { return }
         name.settlementIsDirty = true
         dirtySettlements.append(name)
     }
 
+    /// Emits an effect once everything that is known of a name is committed, its outcomes too.
+    func afterWrites(of name: Name, _ effect: CoreEffect) {
+        if name.settlementIsDirty {
+            shards[Int(name.shard)].written = openBatch
+            hurrySettlements()
+        }
+        afterWrites(name.shard, effect)
+    }
+
+    func hurrySettlements() {
+        if !dirtySettlements.isEmpty { settlementsAt = min(settlementsAt, now.bootMilliseconds) }
+    }
+
+    /// The node is about to stop, so no outcome waits to be written any more.
+    func prepareToStop() {
+        isStopping = true
+        hurrySettlements()
+    }
+
     func closeBatch() {
-        guard !openWrites.isEmpty || !dirtyRecords.isEmpty || !dirtySettlements.isEmpty else { return }
+        guard !openWrites.isEmpty || !dirtyRecords.isEmpty || settlementsAt <= now.bootMilliseconds else { return }
+        settlementsAt = .max
         encodeDirty()
         guard !openWrites.isEmpty else { return }
         let writes = openWrites

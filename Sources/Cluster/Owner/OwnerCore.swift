@@ -76,7 +76,8 @@ public final class OwnerCore {
     var deviceSearch: (left: Int, nextAt: Int64) = (0, 0)
     /// On which devices a name was started.
     var starts: [Name: StartList] = [:]
-    /// How many dismissals are recorded on the names that each producer has created.
+    /// How many starts and dismissals are recorded on the names that each producer has created, and the latter alone.
+    var startsByProducer = Holdings()
     var dismissalsByProducer = Holdings()
     /// Deletions queued for later turns, the one in progress, and when the next piece is due.
     var remains = FIFO<Remains>()
@@ -113,6 +114,9 @@ public final class OwnerCore {
     var openWrites: [ShardWrite] = []
     var dirtyRecords: [Name] = []
     var dirtySettlements: [Name] = []
+    /// When `dirtySettlements` get a batch of their own, in milliseconds since boot.
+    var settlementsAt = Int64.max
+    var isStopping = false
     var openBatch: UInt64 = 1
     /// True while disk writes fail. Events are refused meanwhile.
     var storeIsFailing = false
@@ -200,7 +204,8 @@ public final class OwnerCore {
 
     /// When a turn is due even if nothing happens, in milliseconds since boot.
     public var nextDeadline: Int64? {
-        [mayRelease ? admission.nextDeadline : nil, remainsDeadline].compactMap { $0 }.min()
+        let next = min(mayRelease ? admission.nextDeadline ?? .max : .max, remainsDeadline ?? .max, settlementsAt)
+        return next == .max ? nil : next
     }
 
     /// Admit also pauses when too many effects wait for replication. Events keep conflating meanwhile.

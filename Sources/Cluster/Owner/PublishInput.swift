@@ -40,6 +40,8 @@ public struct PublishInput: Hashable, Sendable {
     public var wantsReceipts: Bool
     /// Most names that the producer may have begun here.
     public var namesMax = Int.max
+    /// Most starts on devices that may be remembered here for the names that the producer has begun.
+    public var startsMax = Int.max
 
     /// Makes an event; what is left out is absent or has the protocol's default.
     public init(

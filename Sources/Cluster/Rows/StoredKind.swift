@@ -2,8 +2,8 @@
 public enum StoredKind: UInt8, Sendable, CaseIterable {
     /// The newest record of a name with hashes of its last 16 event IDs. Row key: `Key.nameBytes`.
     case record = 1
-    /// An important record that a newer one displaced while it waited. Row key: `Key.nameBytes`.
-    case important = 2
+    /// The record that is kept beside the newest. Row key: `Key.nameBytes`.
+    case beside = 2
     /// Up to which event the alerts of a name may have been handed to APNs. Row key: `Key.nameBytes`.
     case intent = 3
     /// Outcomes of the last events of a name, apart from the record so that settling rewrites no payload.

@@ -68,7 +68,13 @@ enum ClusterRecoverCommand {
         var reach = Reach()
         reach.timeoutMilliseconds = 1500
         var members: [NodeCircle.Member] = []
+        let known = settings.nodes.filter { program.hasKey($0, settings) }
         for node in settings.nodes {
+            guard known.isEmpty || program.hasKey(node, settings) else {
+                program.console.say(
+                    Printable.text("\(node.name) has no key here and is not asked: make sure that it is stopped."))
+                continue
+            }
             members.append((node.name, try program.connection(settings, reach, [node])))
         }
         let circle = NodeCircle(members)

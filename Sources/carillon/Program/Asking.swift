@@ -112,7 +112,9 @@ extension Program {
         _ settings: Settings, _ reach: Reach, _ nodes: [NodeSettings]
     ) throws(Fault) -> CarillonClient.ProducerSettings {
         var addresses: [CarillonClient.ProducerSettings.Node] = []
-        for node in nodes {
+        // A node whose key was withdrawn must not keep a command from asking the others.
+        let known = nodes.filter { hasKey($0, settings) }
+        for node in known.isEmpty ? nodes : known {
             let endpoint = reach.endpoint ?? node.clientEndpoint
             guard !settings.cluster.insecure else {
                 addresses.append(.init(endpoint))
@@ -131,6 +133,11 @@ extension Program {
         if addresses.count > 1 { connection.connectMilliseconds = connection.answerMilliseconds / turns }
         connection.name = "carillon"
         return connection
+    }
+
+    /// Whether a node can be asked from here: its public key is there, or none is needed.
+    func hasKey(_ node: NodeSettings, _ settings: Settings) -> Bool {
+        settings.cluster.insecure || CertificateFiles(settings, .node, node.name).exists
     }
 
     /// The certificate of the named admin, producer or reader, or of the first of these.

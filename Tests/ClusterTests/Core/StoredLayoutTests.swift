@@ -55,7 +55,7 @@ import Wire
     private func isRead(_ kind: StoredKind, _ shard: UInt16, _ key: [UInt8], _ value: [UInt8]) -> Bool {
         let apps = StoredRows.apps
         return switch kind {
-        case .record, .important: RecordCodec.decode(value) != nil
+        case .record, .beside: RecordCodec.decode(value) != nil
         case .intent: SmallRows.decodeIntent(value) != nil
         case .settlement: SmallRows.decodeSettlement(value) != nil
         case .token: TokenRow(bytes: value) != nil && TokenRow.destination(key: key, apps: apps) != nil

@@ -102,7 +102,7 @@ enum StoredRows {
         let start = DeviceStart(name: device, instance: 2, state: .pending, sinceMilliseconds: 6, reason: "why")
         let rows: [(String, StoredKind, [UInt8], [UInt8]?)] = [
             ("record", .record, name, record(.update)), ("record-start", .record, name, record(.start)),
-            ("important", .important, name, record(.end)), ("intent", .intent, name, SmallRows.encodeIntent(born: 4)),
+            ("beside", .beside, name, record(.end)), ("intent", .intent, name, SmallRows.encodeIntent(born: 4)),
             ("settlement", .settlement, name, SmallRows.encodeSettlement(recent)),
             ("token", .token, TokenRow.key(token, app: "cricket"), row.bytes),
             ("behind", .behind, TokenRow.key(token, app: "cricket"), []),

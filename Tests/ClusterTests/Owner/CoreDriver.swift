@@ -27,9 +27,11 @@ struct CoreDriver {
     private var channels: [Key: ChannelEntry] = [:]
     private var lastOrigin: UInt64 = 0
 
-    init(settings: CoreSettings = CoreSettings(apps: ["shop"])) {
+    /// Outcomes are written at once unless a test asks otherwise, so that `commit` makes everything durable.
+    init(settings: CoreSettings = CoreSettings(apps: ["shop"]), settlementMilliseconds: Int64 = 0) {
         self.settings = settings
-        core = OwnerCore(settings: settings)
+        self.settings.settlementMilliseconds = settlementMilliseconds
+        core = OwnerCore(settings: self.settings)
         open()
     }
 

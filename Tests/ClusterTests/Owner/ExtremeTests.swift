@@ -57,7 +57,7 @@ import Wire
 
     private func poisoned(_ kind: StoredKind?, _ value: [UInt8], _ time: Int64) -> [UInt8] {
         switch kind {
-        case .record, .important:
+        case .record, .beside:
             guard let stored = RecordCodec.decode(value) else { return [] }
             var record = stored.record
             record.stampSeconds = time

@@ -74,6 +74,86 @@ import Testing
         #expect(driver.report(goal.item, goal.destinations[0], .accepted).offers.map(\.item.eventName) == ["ball5"])
     }
 
+    @Test func aSecondImportantEventIsKeptWhileTheFirstIsWithAPNs() {
+        var (driver, goal) = afterGoal()
+        driver.publishDurably(CoreDriver.event("goal2", rings: true, important: true))
+        driver.report(driver.wait(milliseconds: 1_000).offers[0].item, fast, .accepted)
+        driver.publishDurably(CoreDriver.event("ball2"))
+        let offers = driver.wait(milliseconds: 1_000).offers
+        #expect(offers.map(\.item.eventName) == ["goal2", "ball2"] && offers.map(\.destinations) == [[slow], [fast]])
+        #expect(!offers[0].item.quiet && driver.report(goal, slow, .accepted).outcomes == ["goal apns_accepted"])
+    }
+
+    @Test func anExpiredEventDoesNotCostTheNextImportantOneItsPlace() {
+        var driver = CoreDriver()
+        driver.register("t1")
+        _ = driver.deliver(driver.publishDurably(CoreDriver.event("first")), seconds: 0)
+        driver.core.maySend = false
+        driver.publishDurably(CoreDriver.event("goal", important: true, expiresAt: driver.now.wallMilliseconds + 100))
+        driver.publishDurably(CoreDriver.event("goal2", important: true))
+        driver.wait(milliseconds: 200)
+        driver.publishDurably(CoreDriver.event("ball"))
+        driver.core.maySend = true
+        #expect(driver.deliver(seconds: 3).map(\.eventName) == ["goal2", "ball"])
+    }
+
+    @Test(arguments: [true, false]) func aStateThatReachesAPhonesNextTokenIsNotMissed(beforeTheOldLaneReports: Bool) {
+        var driver = CoreDriver()
+        driver.register("slow")
+        let item = driver.publishDurably(CoreDriver.event("a")).offers[0].item
+        driver.unregister("slow")
+        driver.register("fast")
+        var outcomes = beforeTheOldLaneReports ? [] : driver.report(item, slow, .stale).outcomes
+        driver.report(driver.wait(milliseconds: 1_000).offers[0].item, fast, .accepted)
+        if beforeTheOldLaneReports { outcomes = driver.report(item, slow, .stale).outcomes }
+        #expect(outcomes == [beforeTheOldLaneReports ? "a apns_accepted" : "a failed"])
+        #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 0 && driver.core.missedCount == 0)
+    }
+
+    @Test func anEndForATokenThatAPNsCallsDeadDoesNotKeepItsPlace() {
+        var driver = CoreDriver()
+        driver.publishDurably(CoreDriver.event("e", .end))
+        driver.register("slow")
+        let dead = LaneReport.Outcome.gone(status: 410, reason: "Unregistered", sinceMilliseconds: 1)
+        for _ in 1...2 { driver.report(driver.wait(milliseconds: 1_000).offers[0].item, slow, dead) }
+        #expect(driver.publishDurably(CoreDriver.event("n", instance: 2)).outcomes == ["e superseded"])
+    }
+
+    @Test func aStandingEventThatHasLeftDoesNotFollowANewerOneAfterARestart() {
+        var driver = CoreDriver()
+        for token in ["slow", "fast"] { driver.register(token) }
+        driver.report(driver.publishDurably(CoreDriver.event("a", important: true)).offers[0].item, fast, .accepted)
+        driver.publishDurably(CoreDriver.event("b", notBefore: driver.now.wallMilliseconds + 2_000))
+        driver.report(driver.wait(milliseconds: 2_000).offers[0].item, fast, .accepted)
+        driver.restart(afterMilliseconds: 30_000)
+        #expect(driver.deliver(driver.effects + driver.commit(), seconds: 3).map(\.eventName) == ["b"])
+    }
+
+    @Test(arguments: [false, true]) func theEndOfAChannelSurvivesARestartUnlessTheNextMatchHasLeft(hasLeft: Bool) {
+        var driver = CoreDriver()
+        let key = CoreDriver.channel()
+        driver.makeChannel(key)
+        let end = driver.publishDurably(CoreDriver.event("e", key, .end)).offers[0]
+        driver.publishDurably(CoreDriver.event("n", key, instance: 2))
+        var report = LaneReport(end.item, to: end.destinations[0], .deferred(reason: "ServiceUnavailable"))
+        report.givesWay = hasLeft
+        driver.send(.report([report]))
+        #expect(driver.wait(milliseconds: 2_000).offers.count == (hasLeft ? 1 : 0))
+        driver.restart()
+        let sent = driver.deliver(driver.effects + driver.commit(), seconds: 3)
+        #expect(sent.map(\.eventName) == (hasLeft ? ["n"] : ["e", "n"]))
+    }
+
+    @Test func tokensThatComeAndGoWithoutATurnLeaveNothingBehind() {
+        var driver = CoreDriver()
+        driver.publishDurably(CoreDriver.event("a"))
+        for number in 0..<100 {
+            driver.register("t\(number)")
+            driver.unregister("t\(number)")
+        }
+        #expect(driver.core.waitingCount == 0)
+    }
+
     @Test func everyPromiseHoldsUnderRandomTrouble() {
         var heldBack = 0
         for seed in 1...UInt64(300) {

@@ -66,7 +66,7 @@ import Wire
         for (item, destinations) in offers(&driver, driver.effects) where item.event == .end {
             driver.report(item, destinations[0], .accepted)
         }
-        #expect(!driver.disk.keys.contains { $0.kind == StoredKind.important.rawValue })
+        #expect(!driver.disk.keys.contains { $0.kind == StoredKind.beside.rawValue })
         driver.restart()
         #expect(ends(offers(&driver, driver.effects)).isEmpty)
         #expect(driver.summary.tokensBehind == 0)
@@ -87,7 +87,7 @@ import Wire
         var driver = followed()
         driver.unregister("late")
         driver.commit()
-        #expect(!driver.disk.keys.contains { $0.kind == StoredKind.important.rawValue })
+        #expect(!driver.disk.keys.contains { $0.kind == StoredKind.beside.rawValue })
     }
 
     /// Nobody followed when the first instance ended. Then a token registers, the next instance begins, and the token
@@ -104,7 +104,7 @@ import Wire
             }
         }
         driver.commit()
-        #expect(!driver.disk.keys.contains { $0.kind == StoredKind.important.rawValue })
+        #expect(!driver.disk.keys.contains { $0.kind == StoredKind.beside.rawValue })
         #expect(driver.publishDurably(CoreDriver.event("m", instance: 3)).acknowledgements.map(\.instance) == [3])
     }
 

@@ -8,6 +8,25 @@ import Wire
 
 /// What one producer can pile up, and that it goes without a long turn.
 @Suite struct HoarderTests {
+    /// Each start is remembered for every device of its user, also when it could not be sent.
+    @Test func startsOnDevicesAreBoundedForEachProducer() {
+        var driver = CoreDriver()
+        for device in 0..<8 { driver.registerStart("d\(device)", "s\(device)") }
+        func start(_ number: Int) -> PublishInput {
+            var event = CoreDriver.start("s", key: CoreDriver.activity("n\(number)"))
+            event.startsMax = 20
+            return event
+        }
+        driver.core.maySend = false
+        for number in 0..<10 { #expect(driver.publishDurably(start(number)).refusals == []) }
+        driver.core.maySend = true
+        let failed = driver.wait(milliseconds: 1_000).receipts.map(\.outcome)
+        #expect(Self.rows(driver, .start) == 20 && failed == Array(repeating: .failed(reason: "limited"), count: 7))
+        #expect(driver.publishDurably(start(10)).refusals == ["producer-limit"])
+        driver.send(.forget(origin: 1, key: CoreDriver.activity("n0")))
+        #expect(driver.publishDurably(start(10)).refusals == [])
+    }
+
     private static func input(_ token: String, _ device: String, tokensMax: Int = .max) -> RegisterInput {
         var input = RegisterInput(
             origin: 1, key: CoreDriver.activity(), destination: CoreDriver.token(token), device: Array(device.utf8))

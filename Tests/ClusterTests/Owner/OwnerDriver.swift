@@ -17,6 +17,8 @@ struct OwnerDriver {
     private var lastOrigin: UInt64 = 0
 
     init(settings: CoreSettings = CoreSettings(apps: ["shop"])) {
+        var settings = settings
+        settings.settlementMilliseconds = 0
         core = OwnerCore(settings: settings, shardSeed: (1, 2))
     }
 

@@ -41,6 +41,23 @@ import Wire
         #expect(receipts.allSatisfy { $0.origin != nil })
     }
 
+    @Test(arguments: ["time", "event", "question"]) func anOutcomeWaitsForOtherRowsButNotLong(until reason: String) {
+        var driver = CoreDriver(settlementMilliseconds: 20)
+        driver.register("t1")
+        let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
+        let out = driver.report(item, destinations[0], .accepted)
+        #expect(out.outcomes == ["a apns_accepted"] && driver.core.nextDeadline == driver.now.bootMilliseconds + 20)
+        switch reason {
+        case "time": driver.wait(milliseconds: 20)
+        case "event": driver.publishDurably(CoreDriver.event("b", CoreDriver.activity("other"), .end))
+        default:
+            #expect(driver.send(.status(origin: 1, eventID: Array("a".utf8), key: CoreDriver.activity())).replies == [])
+            #expect(driver.commit().replies.count == 1)
+        }
+        driver.restart()
+        #expect(driver.effects.offers.isEmpty && driver.commit().offers.isEmpty)
+    }
+
     @Test func settlingRewritesNoPayload() {
         var driver = CoreDriver()
         driver.register("t1")

@@ -89,7 +89,7 @@ import Wire
     }
 
     @Test func aLoneNodeCommitsWhenItsDiskHasIt() {
-        var set = set(0)
+        let set = set(0)
         var effects = turn(set, batch: 1) { $0.place(shard, entry(1, [0]), batch: 1, now: 0) }
         #expect(set.role(shard) == .owner(.opening))
         effects = turn(set, batch: 2) { $0.stored(upTo: 1, now: 0) }
@@ -102,7 +102,7 @@ import Wire
     }
 
     @Test func aShardThatIsReleasedWhileItIsTakenOverIsNotServed() {
-        var set = set(0)
+        let set = set(0)
         _ = turn(set, batch: 1) { $0.place(shard, entry(1, [0]), batch: 1, now: 0) }
         #expect(set.role(shard) == .owner(.opening))
         #expect(turn(set, batch: 2) { $0.release([shard]) }.isEmpty)
@@ -111,7 +111,7 @@ import Wire
     }
 
     @Test func twoReplicasCommitTogether() {
-        var sets = [set(0), set(1)]
+        let sets = [set(0), set(1)]
         let first = placed(sets, entry(1, [0, 1]))
         #expect(first.contains(.activated(shard: shard, epoch: 1)))
         var effects = turn(sets[0], batch: 10) { $0.write([write(1, [7])], batch: 10, now: 0) }
@@ -131,7 +131,7 @@ import Wire
     }
 
     @Test func aNewOwnerFindsWhatAnotherReplicaHasAndTheOldOneIsFenced() {
-        var sets = [set(0), set(1), set(2)]
+        let sets = [set(0), set(1), set(2)]
         _ = placed(sets, entry(1, [0, 1, 2]))
         // Only node 1 hears of the change.
         let effects = turn(sets[0], batch: 10) { $0.write([write(1, [7])], batch: 10, now: 0) }
@@ -154,11 +154,11 @@ import Wire
     }
 
     @Test func anEpochIsNotServedTwice() {
-        var first = set(0)
+        let first = set(0)
         var rows = stored(turn(first, batch: 1) { $0.place(shard, entry(4, [0]), batch: 1, now: 0) })
         _ = turn(first, batch: 2) { $0.stored(upTo: 1, now: 0) }
         rows += stored(turn(first, batch: 2) { $0.write([write(1, [7])], batch: 2, now: 0) })
-        var second = set(0, rows: rows, generation: 2)
+        let second = set(0, rows: rows, generation: 2)
         #expect(second.watermark(shard) == ShardVersion(epoch: 4, count: 2))
         _ = turn(second, batch: 1) { $0.place(shard, entry(4, [0]), batch: 1, now: 0) }
         #expect(second.role(shard) == .owner(.closed) && second.closedCount == 1)
@@ -168,7 +168,7 @@ import Wire
     }
 
     @Test func aSectionThatDoesNotFollowIsRefused() {
-        var set = set(1)
+        let set = set(1)
         _ = turn(set, batch: 1) { $0.place(shard, entry(1, [0, 1, 2]), batch: 1, now: 0) }
         _ = turn(set, batch: 1) {
             $0.handle(
@@ -196,7 +196,7 @@ import Wire
 
     /// Copies stand on rows that come after them in the same turn: the acknowledgement must not claim those copies.
     @Test func aRefusalStaysUntilWhatWasRefusedIsHere() {
-        var set = set(1)
+        let set = set(1)
         _ = turn(set, batch: 1) { $0.place(shard, entry(1, [0, 1, 2]), batch: 1, now: 0) }
         func hear(_ messages: [ReplicationMessage], batch: UInt64) -> [ShardEffect] {
             turn(set, batch: batch) { set in
@@ -228,7 +228,7 @@ import Wire
 
     /// Rows that were under way on a connection that broke come behind the changes that followed them.
     @Test func rowsThatWereOutrunDoNotTakeATableBack() {
-        var set = set(1)
+        let set = set(1)
         _ = turn(set, batch: 1) { $0.place(shard, entry(1, [0, 1, 2]), batch: 1, now: 0) }
         func hear(_ message: ReplicationMessage, batch: UInt64) -> [ShardEffect] {
             turn(set, batch: batch) {
@@ -254,7 +254,7 @@ import Wire
     }
 
     @Test func anUntrustedDiskOwnsNothingAndDoesNotCount() {
-        var set = set(0)
+        let set = set(0)
         let rows = set.distrust()
         #expect(rows.count == 4097)
         _ = turn(set, batch: 1) { $0.place(shard, entry(2, [0, 1]), batch: 1, now: 0) }
@@ -285,7 +285,7 @@ import Wire
 
     @Test func nothingThatArrivesTraps() {
         var dice = Dice(seed: 4711)
-        var sets = [set(0), set(1), set(2)]
+        let sets = [set(0), set(1), set(2)]
         _ = placed(sets, entry(1, [0, 1, 2]))
         func number() -> UInt64 { dice.chance(percent: 5) ? .max : UInt64(dice.below(4)) }
         func version() -> ShardVersion { ShardVersion(epoch: number(), count: number()) }

@@ -15,11 +15,11 @@ extension ShardSetTests {
     }
 
     @Test func aLossIsAcceptedOnlyWhereAShardWaits() {
-        var sets = [set(0), set(1), set(2)]
+        let sets = [set(0), set(1), set(2)]
         _ = placed(sets, entry(1, [0, 1, 2]))
         _ = wrote(sets, [write(1, [7])], batch: 10)
         // Two of three are gone for good, and nobody answers.
-        var last = [sets[2]]
+        let last = [sets[2]]
         last[0].acceptLoss(shard)
         _ = turn(last[0], batch: 20) {
             $0.place(shard, entry(2, [2], former: [0, 1, 2]), batch: 20, now: 0)
@@ -39,7 +39,7 @@ extension ShardSetTests {
     }
 
     @Test func learnersOfTheRegistryHearOfEveryChange() {
-        var sets = [set(0), set(1), set(2)]
+        let sets = [set(0), set(1), set(2)]
         let entry = ShardEntry(epoch: 1, replicas: [Self.ids[0], Self.ids[1]], learners: [Self.ids[2]])
         _ = placed(sets, entry, of: Shard.registry)
         func changed(_ effects: [ShardEffect]) -> [[[UInt8]?]] {
@@ -58,7 +58,7 @@ extension ShardSetTests {
     }
 
     @Test func tombstonesGoWhenEverybodyHasPassedThem() {
-        var sets = [set(0), set(1), set(2)]
+        let sets = [set(0), set(1), set(2)]
         _ = placed(sets, entry(1, [0, 1, 2]))
         _ = ticked(sets, 0, batch: 10)
         _ = wrote(sets, [write(1, [7]), write(2, [8])], batch: 11)
@@ -120,7 +120,7 @@ extension ShardSetTests {
     }
 
     @Test func aTableThatDiffersIsSentWhole() throws {
-        var sets = [set(0), set(1)]
+        let sets = [set(0), set(1)]
         _ = placed(sets, entry(1, [0, 1]))
         _ = ticked(sets, 0, batch: 10)
         // A fault on the way: the replica writes another key than the owner.
@@ -147,7 +147,7 @@ extension ShardSetTests {
     @Test func aLargeShardTravelsInPieces() {
         var settings = ShardSettings()
         settings.pieceBytes = 256
-        var sets = [set(0, settings: settings), set(1)]
+        let sets = [set(0, settings: settings), set(1)]
         _ = placed(sets, entry(1, [0]))
         let writes = (0..<100 as Range<UInt8>).map { write($0, [UInt8](repeating: $0, count: 20)) }
         _ = wrote(sets, writes, batch: 10)

@@ -141,7 +141,7 @@ extension ShardWorld {
         let tells = dice.chance(percent: 50)
         for other in nodes.indices where other != node && nodes[other].isUp && tells {
             let generation = nodes[node].generation
-            turn(other) { set, _, now, _ in set.peerChanged(id, generation: generation, now: now) }
+            turn(other) { set, _, now in set.peerChanged(id, generation: generation, now: now) }
         }
         for shard in 0..<shardCount {
             // The node has the placement that it had on disk; the coordinator sees the new generation later.

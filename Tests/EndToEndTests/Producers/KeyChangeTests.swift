@@ -64,6 +64,23 @@ extension EndToEnd {
             #expect(try eventually { try former() == 0 })
         }
 
+        @Test(.timeLimit(.minutes(1))) func commandsAskTheOthersWhenANodesKeyIsWithdrawn() throws {
+            let trial = try Trial()
+            defer { trial.end() }
+            let path = trial.cluster.configuration
+            let withdrawn = """
+
+                [node.gone]
+                producers = "tcp://127.0.0.1:1"
+                control = "tcp://127.0.0.1:2"
+                data = "tcp://127.0.0.1:3"
+
+                """
+            try TextFile.write(TextFile.read(path) + withdrawn, to: path)
+            let listed = try trial.run(["channel", "list", "--app", Trial.app])
+            #expect(listed.status == .success, "\(listed.errors)")
+        }
+
         @Test(.timeLimit(.minutes(1))) func rightsCountAfterAReloadAndAWrongFileChangesNothing() async throws {
             let trial = try Trial()
             defer { trial.end() }

@@ -1,1 +1,1 @@
-../../../ClusterTests/World/Agenda.swift
+../../../ClusterTests/Support/Agenda.swift

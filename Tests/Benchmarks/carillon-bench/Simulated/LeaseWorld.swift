@@ -74,7 +74,7 @@ struct LeaseWorld {
 
     private mutating func core(_ index: Int) -> NodeCore {
         let names = (1...settings.nodes).map { "n\($0)" }
-        let core = NodeCoreSettings(
+        var core = NodeCoreSettings(
             core: CoreSettings(apps: ["cricket"]), clusterName: "bench", voters: names,
             seeds: names.filter { $0 != names[index] }.map { Seed(name: $0, control: "tcp://\($0):1") })
         core.coordinator.leaseMilliseconds = settings.leaseMilliseconds
@@ -90,7 +90,7 @@ struct LeaseWorld {
 
     mutating func start(_ index: Int) {
         guard !nodes[index].isUp else { return }
-        var core = core(index)
+        let core = core(index)
         let rows = nodes[index].disk.sorted {
             ($0.key.kind, $0.key.key.count) == ($1.key.kind, $1.key.key.count)
                 ? $0.key.key.lexicographicallyPrecedes($1.key.key)
