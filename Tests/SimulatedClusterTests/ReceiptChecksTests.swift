@@ -24,6 +24,7 @@ import Wire
         #expect(try judge([.apnsAccepted]) == [false], "APNs has not seen it")
         #expect(try judge([.apnsAccepted], isAtAPNs: true) == [true])
         #expect(try judge([.superseded], newest: 3) == [false], "there is nothing newer")
+        #expect(try judge([.expired]) == [false], "it has no expiry")
     }
 
     @Test func anEventIDNamesItsMark() {

@@ -98,6 +98,11 @@ struct AppleSide: Sendable {
         return (device, Array(token.utf8))
     }
 
+    /// Gives a device a token for ordinary notifications.
+    mutating func addOrdinaryToken(app: UInt16, device: Int) -> [UInt8]? {
+        (try? apns.addOrdinaryToken(bundleID: Self.bundle(app), device: device)).map { Array($0.utf8) }
+    }
+
     /// The activities started since the last call.
     mutating func takeStarted() -> [(device: Int, activity: Int, token: [UInt8])] {
         guard apns.counters.started > startsTaken else { return [] }
@@ -163,21 +168,20 @@ struct AppleSide: Sendable {
 
     /// A push to a token or a broadcast on a channel.
     mutating func push(
-        connection: UInt64, stream: Int32, app: UInt16, channel: Bool, address: [UInt8], priority: UInt8,
-        expiration: Int64,
-        body: [UInt8], now: Int64
+        connection: UInt64, stream: Int32, app: UInt16, channel: Bool, ordinary: Bool, address: [UInt8],
+        priority: UInt8, expiration: Int64, body: [UInt8], now: Int64
     ) -> [AppleEffect] {
         let address = String(decoding: address, as: UTF8.self)
         var fields = RequestFields()
         fields.add(":method", "POST")
         fields.add(":path", channel ? "/4/broadcasts/apps/\(Self.bundle(app))" : "/3/device/\(address)")
-        fields.add("apns-push-type", "liveactivity")
+        fields.add("apns-push-type", ordinary ? "alert" : "liveactivity")
         fields.add("apns-priority", String(priority))
         fields.add("apns-expiration", String(max(0, expiration)))
         if channel {
             fields.add("apns-channel-id", address)
         } else {
-            fields.add("apns-topic", Self.topic(Self.bundle(app)))
+            fields.add("apns-topic", ordinary ? Self.bundle(app) : Self.topic(Self.bundle(app)))
         }
         return handle(connection, stream, fields, body, now)
     }

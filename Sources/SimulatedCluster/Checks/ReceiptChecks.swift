@@ -1,3 +1,4 @@
+internal import Delivery
 internal import Wire
 
 /// I26 for receipts: an event has at most one final outcome, and it is true.
@@ -16,7 +17,8 @@ struct ReceiptChecks: Sendable {
         var epoch: UInt64
     }
 
-    private struct Owner: Sendable {
+    /// One run of a node during one epoch of a shard.
+    struct Owner: Equatable, Sendable {
         var node: Int
         var run: Int
         var epoch: UInt64
@@ -26,6 +28,8 @@ struct ReceiptChecks: Sendable {
     private var outcomes: [EventMark: Outcome] = [:]
     /// What APNs has accepted.
     private var taken: Set<EventMark> = []
+    /// What APNs has accepted from the event's first owner, for a follower that counts for its receipt.
+    private var counted: Set<EventMark> = []
     private(set) var owed: [Owed] = []
     /// Events that no node has answered yet, and how many of them went over each connection.
     private var asked: Set<Int64> = []
@@ -47,8 +51,15 @@ struct ReceiptChecks: Sendable {
     /// Producers ask for receipts for every third event.
     static func areWanted(_ mark: EventMark) -> Bool { mark.number % 3 == 0 }
 
-    /// APNs has answered 200.
-    mutating func accepted(_ mark: EventMark) { taken.insert(mark) }
+    /// APNs has answered 200 to a request.
+    mutating func accepted(_ mark: EventMark, _ push: PushUnderWay? = nil) {
+        taken.insert(mark)
+        guard let push, push.item.offer.counts, let owner = owners[mark] else { return }
+        if owner.node == push.node, owner.run == push.run { counted.insert(mark) }
+    }
+
+    /// Who has acknowledged an event that asks for receipts.
+    func owner(of mark: EventMark) -> Owner? { owners[mark] }
 
     /// A core acknowledges an event that it has just accepted.
     mutating func acknowledged(_ mark: EventMark, by node: Int, run: Int, epoch: UInt64) {
@@ -67,7 +78,9 @@ struct ReceiptChecks: Sendable {
     func isTold(_ mark: EventMark) -> Bool { outcomes[mark] != nil }
 
     /// Checks a receipt as it reaches its producer. `newest` is the producer's latest event.
-    mutating func told(_ mark: EventMark, _ report: EventReport, newest: EventMark) -> Checks.Problem? {
+    mutating func told(
+        _ mark: EventMark, _ report: EventReport, newest: EventMark, mayHaveExpired: Bool = false
+    ) -> Checks.Problem? {
         guard Self.areWanted(mark) else { return (.answersAreTrue, "nobody wanted a receipt of \(mark)") }
         guard report.outcome.isFinal else { return nil }
         if let before = outcomes.updateValue(report.outcome, forKey: mark) {
@@ -80,8 +93,7 @@ struct ReceiptChecks: Sendable {
             switch report.outcome {
             case .apnsAccepted: taken.contains(mark)
             case .superseded: newest > mark
-            // No event expires during a simulation.
-            case .expired: false
+            case .expired: mayHaveExpired && !counted.contains(mark)
             case .failed, .unknown, .accepted, .deferred: true
             }
         return isTrue ? nil : (.answersAreTrue, "\(mark) is said to be \(report.outcome.rawValue), and it is not")

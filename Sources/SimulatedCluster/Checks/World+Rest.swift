@@ -10,7 +10,7 @@ extension World {
         // later epoch than the one that the owner still serves.
         let entry = nodes[node].core.state.placement[shard]
         let needed = !isLost ? min(2, nodes.count) : entry.epoch > epoch ? 1 : entry.copiesNeeded
-        let newest = nodes.map { $0.disk.newest(mark.producer) }
+        let newest = nodes.map { $0.disk.newest(producers[mark.producer]) }
         // A recently lost disk still counts as a copy, because the owner cannot know of the loss yet.
         let lost = nodes.count {
             mayCountOn(diskLostAt: $0.lostAt, node) && $0.lostEvents[mark.producer].map { $0 >= mark } ?? false
@@ -31,6 +31,7 @@ extension World {
         for index in phones.indices { checkShown(index) }
         for index in producers.indices { checkAnswered(index) }
         checkReceipts()
+        checkForgotten()
     }
 
     private mutating func checkAnswered(_ index: Int) {
@@ -39,11 +40,12 @@ extension World {
     }
 
     /// I17: every device shows the newest acknowledged state of its instance, or a newer one.
-    private mutating func checkShown(_ index: Int) {
+    mutating func checkShown(_ index: Int) {
         let phone = phones[index]
         guard phone.isRegistered, !phone.isLate, !phone.isDead, !phone.mayBeBehind else { return }
         let producer = producers[phone.producer]
-        guard let newest = producer.acknowledged[phone.instance] else { return }
+        guard let newest = producer.acknowledged[phone.instance], !producer.mayEndExpired(phone.instance, from: newest)
+        else { return }
         let (state, hasEnded, stamp, _) = apple.shown(activity: phone.activity)
         let shown = EventMark(in: Array("\"content-state\":".utf8) + state)?.number ?? -1
         let name = "\(phone.producer)#\(phone.instance)"

@@ -1,4 +1,5 @@
 internal import Cluster
+internal import Wire
 
 /// A node's disk and the thread that writes it: batches become durable in order and each as a whole, several at a time;
 /// what was not durable is lost in a crash. It may be slow and it may fail for a while.
@@ -125,10 +126,14 @@ struct SimulatedDisk: Sendable {
         return copy
     }
 
-    /// The newest event of a producer on this disk.
-    func newest(_ producer: Int) -> EventMark? {
+    /// The newest event of a producer's name on this disk.
+    func newest(_ producer: Producer) -> EventMark? {
         var newest: EventMark?
-        for mark in events.values where mark.producer == producer {
+        let isPaired = producer.twin != nil || producer.pairedWith != nil
+        for (place, var mark) in events where mark.producer == producer.source {
+            // The halves of an event for two names differ only in the keys of their rows.
+            if isPaired, !place.key.reversed().starts(with: producer.key.nameBytes.reversed()) { continue }
+            mark.producer = producer.index
             if newest.map({ $0 < mark }) ?? true { newest = mark }
         }
         return newest

@@ -77,6 +77,8 @@ struct Seat: Sendable {
             settings.coordinator.brakeMilliseconds = 500
         case .disks: settings.markMilliseconds = Self.markMilliseconds
         case .budgets: settings.admission = Self.tightBudgets
+        case .limits: tightenLimits(&settings.core)
+        case .memory: settings.core.activityKeepMilliseconds = World.keepMilliseconds
         default: break
         }
     }
@@ -96,7 +98,8 @@ struct Seat: Sendable {
             return (
                 Self.user(producer.index),
                 AccessControl.Grant(
-                    apps: [producer.key.app], prefixes: [producer.key.name], devices: [user], starts: [user])
+                    apps: [producer.key.app], prefixes: [producer.key.name, producer.twin?.key.name].compactMap { $0 },
+                    devices: [user], starts: [user])
             )
         }
         let linter = AppLinters.Rule(linter: PayloadLinter(inspector: PayloadInspector()))
@@ -105,6 +108,7 @@ struct Seat: Sendable {
             access: AccessControl(producers: Dictionary(uniqueKeysWithValues: grants), admins: [:], insecure: false),
             linters: AppLinters(apps.map { _ in [linter] }))
         settings.credit = Self.credit
+        if plan == .limits { settings.otherLimits = Self.tightLimits }
         settings.mutant = mutant
         return Gateway(settings)
     }

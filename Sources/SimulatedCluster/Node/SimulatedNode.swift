@@ -26,6 +26,10 @@ final class SimulatedNode {
     var gateway: Gateway
     /// The connections of producers to this run, by producer.
     var lines: [Int: UInt64] = [:]
+    /// Which kind of name each unanswered publish is for, by origin (plan `pairs`).
+    var halves: [UInt64: Key.Kind] = [:]
+    /// How many names this run had forgotten at the end of its last turn.
+    var forgotten: UInt64 = 0
     var loop: SendingLoop
     var disk = SimulatedDisk()
     var clock: SimulatedClock

@@ -32,6 +32,18 @@ public enum NemesisPlan: String, CaseIterable, Sendable {
     case budgets
     /// Some events have a `not_before_ms`.
     case times
+    /// Some events have an `expires_at_ms`.
+    case expiry
+    /// Events are for a channel and an activity at once.
+    case pairs
+    /// Starts fail on some devices, which get an ordinary alert instead.
+    case fallbacks
+    /// Nodes reach their limits of names and tokens.
+    case limits
+    /// Activities are forgotten after seconds, ended or not, and some go on afterwards.
+    case memory
+    /// APNs throttles one of the two tokens of every activity.
+    case followers
 
     /// Chooses a seed's plan from those possible with this number of nodes.
     static func drawn(seed: UInt64, nodes: Int) -> NemesisPlan {
@@ -45,7 +57,9 @@ public enum NemesisPlan: String, CaseIterable, Sendable {
     /// Random faults that would usually disrupt the plan. They are disabled in half of its seeds.
     var disturbing: FaultKinds {
         switch self {
-        case .none, .clocks, .gaps, .tokens, .budgets, .times: []
+        case .none, .clocks, .gaps, .tokens, .budgets, .times, .expiry, .pairs, .fallbacks, .limits, .memory,
+            .followers:
+            []
         case .votes, .tails, .voters, .fence, .moves, .drains, .losses, .disks, .links:
             [.cuts, .crashes, .restarts, .pauses, .stalls, .lostDisks, .failingDisks, .aimed]
         }

@@ -28,8 +28,8 @@ extension World {
     /// avoid an error when most clocks are wrong, or when it knows only two clocks and they differ.
     mutating func noteClock(of node: Int, _ lease: SendingLease) {
         let boot = nodes[node].now(time).bootMilliseconds
-        guard scheme.plan == .clocks || faults.contains(.wrongClock), lease.untilBootMilliseconds > boot,
-            let clock = lease.clockMilliseconds
+        guard scheme.plan == .clocks || scheme.plan == .expiry || faults.contains(.wrongClock),
+            lease.untilBootMilliseconds > boot, let clock = lease.clockMilliseconds
         else { return }
         let ahead = boot + clock - SimulatedClock.start - time
         scheme.clocksAheadMost = max(scheme.clocksAheadMost, ahead)

@@ -40,7 +40,7 @@ extension World {
         nodes[node].lostAt = time
         if let id = nodes[node].core.record?.id { lostIdentities[id] = time }
         nodes[node].lostEvents = [:]
-        for index in producers.indices { nodes[node].lostEvents[index] = nodes[node].disk.newest(index) }
+        for index in producers.indices { nodes[node].lostEvents[index] = nodes[node].disk.newest(producers[index]) }
         nodes[node].disk = SimulatedDisk()
     }
 

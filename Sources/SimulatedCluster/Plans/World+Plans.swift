@@ -31,7 +31,8 @@ extension World {
         case .disks: plotDisks()
         case .links: plotLinks()
         case .tokens: plotTokens()
-        case .none, .budgets, .times: break
+        case .fallbacks: plotFallbacks()
+        case .none, .budgets, .times, .expiry, .pairs, .limits, .memory, .followers: break
         }
     }
 

@@ -11,6 +11,8 @@ struct Attempt: Sendable {
         case device(Int)
         /// Unregisters a push-to-start token.
         case deviceLeaves(Int)
+        /// Registers a token for ordinary notifications.
+        case ordinary(device: Int)
     }
 
     var wish: Wish

@@ -11,18 +11,27 @@ enum ClientAnswer: Sendable {
     case channel(id: [UInt8]?)
     /// Refused, but a retry may succeed.
     case later(String)
+    /// Refused because a limit of names or tokens is reached.
+    case full(String)
     /// Refused permanently.
     case never(String)
 
     /// Returns nil if the message does not answer an `Attempt.Wish`.
     init?(_ message: NodeMessage) {
         switch message {
-        case .ack(let ack): self = .acknowledged(copies: ack.copies, isRepeated: ack.repeated)
+        case .ack(let ack):
+            self = .acknowledged(copies: ack.copies, isRepeated: ack.repeated || ack.activity?.repeated == true)
         case .registered: self = .registered
         case .channel(let answer):
             self = .channel(id: answer.channels.first.flatMap { $0.channelID.isEmpty ? nil : Array($0.channelID.utf8) })
+        case .nack(let nack) where Self.isForLimit(nack.known, nack.text): self = .full(nack.text)
         case .nack(let nack): self = nack.known?.retryable == true ? .later(nack.slug) : .never(nack.slug)
         default: return nil
         }
+    }
+
+    /// Tells a full table from a full queue, which has the same code.
+    static func isForLimit(_ code: Code?, _ text: String) -> Bool {
+        code == .producerLimit || code == .overloaded && text.contains("as many")
     }
 }

@@ -23,6 +23,12 @@ struct Phone: Sendable {
     var reason: Registration.Reason?
     /// Whether the token was registered after its instance had ended.
     var isLate = false
+    /// Whether the cluster has forgotten the token together with its name.
+    var isForgotten = false
+    /// Whether APNs throttles its token at times.
+    var isSlow = false
+    /// The number of the newest event that APNs has accepted for it.
+    var newestTaken = 0
     var isOnline = true
     /// APNs was told that the token is dead.
     var isDead = false

@@ -8,23 +8,43 @@ struct Producer: Sendable {
     static let unansweredMax = 12
     /// The most instances started by push, to stay within a device's limits on starts per hour and on activities.
     static let startsMax = 6
+    /// One of so many events is important. All of those ask for receipts.
+    static let importantEvery = 21
 
     let index: Int
     let key: Key
     /// Index of its app.
     var app: UInt16 { UInt16(Seat.apps.firstIndex(of: key.app) ?? 0) }
     /// Between two events, in milliseconds.
-    let periodMilliseconds: Int64
+    var periodMilliseconds: Int64
     /// Makes no events from then on.
-    let stopsAt: Int64
+    var stopsAt: Int64
     /// How many of 1000 events are ends.
-    let endsPerMille: Int64
+    var endsPerMille: Int64
     /// Whether its instances are started by push-to-start.
     var startsByPush = false
     /// Whether some of its events have a `not_before_ms`.
     var namesTimes = false
     /// Those times, by event.
     private(set) var times: [EventMark: Int64] = [:]
+    /// Whether some of its events have an `expires_at_ms`, and those times.
+    var namesExpiries = false
+    private(set) var expiries: [EventMark: Int64] = [:]
+    /// Whether its starts ask for a fallback alert.
+    var wantsFallbacks = false
+    /// The activity that gets all events of this channel too.
+    var twin: (index: Int, key: Key)?
+    /// For such an activity, the channel's producer.
+    var pairedWith: Int?
+    /// The producer that makes the name's events.
+    var source: Int { pairedWith ?? index }
+    /// It makes no events during this time.
+    var pause: Range<Int64> = 0..<0
+    /// When it sent its latest request, and the latest that certainly counted as a use of the name.
+    var askedAt: Int64 = 0
+    var usedAt: Int64?
+    /// The latest important event that has reached all followers.
+    var delivered: (number: Int, owner: ReceiptChecks.Owner)?
     var instance = 1
     var number = 0
     /// Not yet answered, oldest first.
@@ -55,11 +75,16 @@ struct Producer: Sendable {
         waitsForStart = starts
         var event = SimulatedEvent(
             mark: EventMark(producer: index, instance: instance, number: number),
-            kind: starts ? .start : ends ? .end : .update, important: number % 21 == 0,
+            kind: starts ? .start : ends ? .end : .update, important: number % Self.importantEvery == 0,
             hasAlert: starts || number % 7 == 0)
         if namesTimes, !starts, ends || number % 5 == 0 {
             event.notBefore = time + 5_000 + Int64(number % 8) * 1_000
             times[event.mark] = event.notBefore
+        }
+        if namesExpiries, !starts, dice.chance(perMille: 350) {
+            let life = dice.chance(perMille: 500) ? dice.between(100, 1_500) : dice.between(1_500, 14_000)
+            event.expiresAt = (event.notBefore ?? time) + life
+            expiries[event.mark] = event.expiresAt
         }
         unanswered.append(event)
         return event
@@ -77,7 +102,21 @@ struct Producer: Sendable {
 
     /// The event is refused for good.
     mutating func refuse(_ mark: EventMark) {
-        if let event = event(mark) { settle(event) }
+        guard let event = event(mark) else { return }
+        if event.expiresAt == nil { settle(event) } else { abandon(mark) }
+    }
+
+    /// Gives up an event that met a limit or may have expired. A start or an end is then still to be made.
+    mutating func abandon(_ mark: EventMark) {
+        guard let event = event(mark) else { return }
+        if event.kind == .start { startedAt[mark.instance] = nil }
+        if event.kind == .end { waitsForEnd = false }
+        settle(event)
+    }
+
+    /// Whether the instance's last state may be an event that has expired, so that devices may show any older one.
+    func mayEndExpired(_ instance: Int, from number: Int) -> Bool {
+        expiries.keys.contains { $0.instance == instance && $0.number >= number }
     }
 
     /// Stops all retries after data loss, because devices may already show a newer event. If a start or an end is

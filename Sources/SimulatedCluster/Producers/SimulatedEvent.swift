@@ -9,6 +9,8 @@ struct SimulatedEvent: Sendable {
     var hasAlert: Bool
     /// The earliest world time at which the event may be sent, in milliseconds.
     var notBefore: Int64?
+    /// The world time from which it must not be sent, in milliseconds.
+    var expiresAt: Int64?
 
     private static let opening = "{\"aps\":{"
 
@@ -27,14 +29,21 @@ struct SimulatedEvent: Sendable {
     }
 
     /// The event as its producer sends it.
-    func message(_ sequence: Int64, key: Key) -> ProducerMessage? {
+    func message(_ sequence: Int64, of producer: Producer) -> ProducerMessage? {
         guard let id = EventID(bytes: mark.eventID) else { return nil }
+        let key = producer.key
+        let activity = producer.twin.flatMap { Target(app: key.app, kind: .activity, name: $0.key.name) }
+        // An event for two names must not name an instance.
+        let instance = activity == nil ? UInt32(mark.instance) : nil
+        guard let target = Target(app: key.app, kind: key.kind, name: key.name, instance: instance) else { return nil }
         return .publish(
             Publish(
-                sequence: sequence, target: Target(key: key.with(instance: UInt32(mark.instance))), id: id,
+                sequence: sequence, target: target, id: id,
                 payload: payload, event: kind, important: important, revision: Int64(mark.number),
                 notBeforeMilliseconds: notBefore.map { SimulatedClock.start + $0 },
-                receipts: ReceiptChecks.areWanted(mark),
-                user: kind == .start ? String(decoding: StartDevice.user(mark.producer), as: UTF8.self) : ""))
+                expiresAtMilliseconds: expiresAt.map { SimulatedClock.start + $0 },
+                receipts: ReceiptChecks.areWanted(mark), activity: activity,
+                user: kind == .start ? String(decoding: StartDevice.user(mark.producer), as: UTF8.self) : "",
+                fallback: kind == .start && producer.wantsFallbacks))
     }
 }

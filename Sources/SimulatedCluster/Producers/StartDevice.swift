@@ -1,4 +1,5 @@
 internal import Cluster
+internal import Delivery
 
 /// A device with a push-to-start token, whose activities are all started by push.
 struct StartDevice: Sendable {
@@ -19,6 +20,11 @@ struct StartDevice: Sendable {
     var isDead = false
     /// The phone that each instance's start has made, by instance.
     var phones: [Int: Int] = [:]
+    /// The token for ordinary notifications, and when the cluster confirmed its registration.
+    var ordinaryToken: [UInt8]?
+    var ordinarySince: Int64?
+    /// For which of its tokens APNs has accepted the alert of each instance's start.
+    var rings: [Int: Destination.Kind] = [:]
 
     /// The `attributes-type` of the started activities.
     static let attributesType = Array("Score".utf8)

@@ -47,6 +47,8 @@ enum Happening: Sendable {
     case online(phone: Int, Bool)
     /// APNs learns that a token is dead.
     case die(phone: Int)
+    /// A phone must have been sent this event by now, or a newer one.
+    case served(phone: Int, number: Int)
 
     // MARK: Faults
 

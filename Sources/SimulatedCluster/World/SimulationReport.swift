@@ -24,6 +24,16 @@ public struct SimulationReport: Sendable {
     public var startsOwed = 0
     /// Events for which a receipt was required, because no fault interfered.
     public var receiptsOwed = 0
+    /// Receipts that said `expired`.
+    public var expired = 0
+    /// Fallback alerts that APNs accepted.
+    public var fallbacks = 0
+    /// Requests that were refused at a limit of names or tokens.
+    public var limitsMet = 0
+    /// Times that a name in use was forgotten because of its age.
+    public var namesForgotten = 0
+    /// Times that a follower was sent an important event which nothing newer was allowed to pass.
+    public var importantsOwed = 0
     /// Shards whose loss an operator accepted.
     public var shardsRecovered = 0
     /// Crashes, disks lost for good among them.

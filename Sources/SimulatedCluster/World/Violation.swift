@@ -58,6 +58,12 @@ public struct Violation: Hashable, Sendable {
         case budgetsHold = "I27"
         /// Nothing is sent before the time that its producer named.
         case nothingIsEarly = "I29"
+        /// Nothing is sent after its expiry.
+        case nothingIsLate = "I30"
+        /// A name is kept for its time, and not much longer.
+        case namesAreKept = "I31"
+        /// A follower gets an important event before anything newer, and a slow follower holds up no other.
+        case followersAreServed = "I32"
         /// Nothing rings twice.
         case ringsOnce = "P5"
         /// A request is answered in the end.

@@ -18,11 +18,15 @@ extension World {
         push.isReset = appleWeather.resetsUntil > time
         // The node does not learn whether its request was carried out.
         if push.isReset, dice.chance(perMille: 500) { return reset(push) }
+        guard !isThrottled(push.destination) else {
+            let refusal = AppleAnswer(status: 429, reason: "TooManyRequests")
+            return answer(push, .answer(connection: push.appleConnection, stream: push.stream, refusal))
+        }
         noteArrival(push)
         let effects = apple.push(
             connection: push.appleConnection, stream: push.stream, app: push.destination.app, channel: isChannel,
-            address: push.destination.address, priority: push.item.priority,
-            expiration: push.item.expirationSeconds, body: push.body, now: wall)
+            ordinary: push.destination.kind == .ordinaryToken, address: push.destination.address,
+            priority: push.item.priority, expiration: push.item.expirationSeconds, body: push.body, now: wall)
         for effect in effects { answer(push, effect) }
         afterDelivery(push.node)
         planDelivery()
@@ -44,7 +48,7 @@ extension World {
         case .answer(_, _, let answer):
             hash.mix(answer.status)
             trace(push.node, "APNs says \(answer.status) \(answer.reason ?? "") to \(push.item.sequence)")
-            if answer.status == 200, let mark = EventMark(in: push.item.payload) { checks.receipts.accepted(mark) }
+            if answer.status == 200 { noteAccepted(push) }
             guard !push.losesAnswer else { return lose(push) }
             guard !push.isReset else { return reset(push) }
             let read = Answer(
@@ -57,6 +61,17 @@ extension World {
         case .cut(let number): cutApple(node, number)
         case .goAway(_, let last, let reason):
             plan(.apple(node, run: run, .goAway(push.connection, lastStream: last, reason: reason)), after: back)
+        }
+    }
+
+    private mutating func noteAccepted(_ push: PushUnderWay) {
+        if scheme.plan == .fallbacks { checkRing(push) }
+        guard let mark = EventMark(in: push.item.payload) else { return }
+        let own = half(mark, isChannel: push.destination.kind == .channel)
+        checks.receipts.accepted(own, push)
+        noteReached(push.destination, own)
+        for phone in audience[push.destination] ?? [] {
+            phones[phone].newestTaken = max(phones[phone].newestTaken, mark.number)
         }
     }
 

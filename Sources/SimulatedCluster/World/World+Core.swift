@@ -52,6 +52,7 @@ extension World {
     mutating func endTurn(_ node: Int, _ now: Moment) {
         nodes[node].core.endTurn(now: now)
         carryOutCore(node, now)
+        noteForgotten(node, now)
         nodes[node].gateway.adjustCredit(waiting: nodes[node].core.owner.heldBackCount)
         carryOutGateway(node, now)
         inspect(node)
@@ -81,9 +82,11 @@ extension World {
         case .sendControl(let message, let target): sendControl(message, target, node)
         case .sendReplication(let message, let member): sendData(.replication(message), member, node)
         case .reply(let origin, let reply):
-            replied(node, reply)
+            replied(node, origin, reply)
             nodes[node].gateway.reply(origin, reply)
-        case .receipt(let receipt): nodes[node].gateway.tell(receipt, now: now)
+        case .receipt(let receipt):
+            noteDelivered(receipt, by: node)
+            nodes[node].gateway.tell(receipt, now: now)
         case .notice, .stage: break
         case .offer(let item, let places):
             trace(node, "offers v\(item.sequence) of ticket \(item.ticket) to \(places.count)")

@@ -40,11 +40,11 @@ extension World {
         }
     }
 
-    private func producer(of wish: Attempt.Wish) -> Int {
+    func producer(of wish: Attempt.Wish) -> Int {
         switch wish {
         case .publish(let mark): mark.producer
         case .register(let phone), .unregister(let phone): phones[phone].producer
-        case .device(let device), .deviceLeaves(let device): startDevices[device].producer
+        case .device(let device), .deviceLeaves(let device), .ordinary(let device): startDevices[device].producer
         case .channel(let producer): producer
         }
     }
@@ -52,7 +52,7 @@ extension World {
     private func message(_ sequence: Int64, _ wish: Attempt.Wish) -> ProducerMessage? {
         switch wish {
         case .publish(let mark):
-            return producers[mark.producer].event(mark)?.message(sequence, key: producers[mark.producer].key)
+            return producers[mark.producer].event(mark)?.message(sequence, of: producers[mark.producer])
         case .register(let phone): return registration(sequence, phone).map { .register($0) }
         case .unregister(let phone):
             guard var registration = registration(sequence, phone) else { return nil }
@@ -60,6 +60,13 @@ extension World {
             return .unregister(registration)
         case .device(let index): return registration(sequence, device: index).map { .register($0) }
         case .deviceLeaves(let index): return registration(sequence, device: index).map { .unregister($0) }
+        case .ordinary(let index):
+            let device = startDevices[index]
+            guard let token = device.ordinaryToken.flatMap({ PushToken($0) }) else { return nil }
+            return .register(
+                Registration(
+                    sequence: sequence, app: producers[device.producer].key.app, ordinaryToken: token,
+                    user: Self.text(device.name.user), device: Self.text(device.name.device)))
         case .channel(let producer):
             return .channel(
                 ChannelRequest(
@@ -104,7 +111,9 @@ extension World {
         switch effect {
         case .answer(let response, let connection): hearAnswer(response.frames, connection, node)
         case .receipt(let response, let connection): hearReceipt(response.frames, connection, node)
-        case .input(let input): apply(input, node, now)
+        case .input(let input):
+            noteHalf(input, node)
+            if scheme.plan == .limits { applyWithinLimits(input, node, now) } else { apply(input, node, now) }
         case .send(let message, let member): hand(message, to: member, node)
         case .tell(let answer, let call):
             guard let member = nodes[node].core.member(of: call) else { return }
@@ -161,12 +170,29 @@ extension World {
         let newest = EventMark(
             producer: mark.producer, instance: producers[mark.producer].instance,
             number: producers[mark.producer].number)
-        if let problem = checks.receipts.told(mark, report, newest: newest) { fail(problem.0, node, problem.1) }
+        let isChannel = report.key.kind == .channel
+        if report.outcome == .expired { self.report.expired += 1 }
+        let problem = checks.receipts.told(
+            half(mark, isChannel: isChannel), report, newest: half(newest, isChannel: isChannel),
+            mayHaveExpired: mayHaveExpired(mark))
+        if let problem { fail(problem.0, node, problem.1) }
+    }
+
+    /// Checks a core's reply before its gateway passes it on.
+    mutating func replied(_ node: Int, _ origin: UInt64, _ reply: Reply) {
+        let kind = nodes[node].halves.removeValue(forKey: origin)
+        switch reply {
+        case .acknowledged(let ack): check(ack, isChannel: kind == .channel, node)
+        case .acknowledgedBoth(let channel, let activity):
+            check(channel, isChannel: true, node)
+            check(activity, isChannel: false, node)
+        default: checkRefusal(node, reply)
+        }
     }
 
     /// Checks that the copies which an acknowledgement claims are already durable.
-    mutating func replied(_ node: Int, _ reply: Reply) {
-        guard case .acknowledged(let ack) = reply, let mark = EventMark(eventID: ack.eventID) else { return }
+    private mutating func check(_ ack: Acknowledgement, isChannel: Bool, _ node: Int) {
+        guard let mark = EventMark(eventID: ack.eventID).map({ half($0, isChannel: isChannel) }) else { return }
         checkCopies(of: mark, claimed: ack.copies, epoch: ack.version.epoch, node)
         if !ack.isRepeated {
             checks.receipts.acknowledged(mark, by: node, run: nodes[node].run, epoch: ack.version.epoch)
@@ -185,7 +211,7 @@ extension World {
         }
         for owed in checks.receipts.owed {
             guard owed.at > options.chaosMilliseconds, owed.at < time - Self.receiptMilliseconds,
-                nodes[owed.entry].isUp, nodes[owed.entry].lines[owed.mark.producer] == owed.line,
+                nodes[owed.entry].isUp, nodes[owed.entry].lines[producers[owed.mark.producer].source] == owed.line,
                 nodes[owed.owner].isUp, nodes[owed.owner].run == owed.ownerRun,
                 nodes[owed.owner].core.opened(shardNumber(ofProducer: owed.mark.producer))?.epoch == owed.epoch,
                 hasFollowers(owed.mark), !isHeldUp(owed.mark.producer)

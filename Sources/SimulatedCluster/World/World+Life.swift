@@ -16,6 +16,7 @@ extension World {
         nodes[node].core = seat(node, of: nodes.count).makeCore(random: dice.next())
         nodes[node].gateway = seat(node, of: nodes.count).makeGateway(producers: producers)
         nodes[node].lines = [:]
+        nodes[node].forgotten = 0
         nodes[node].loop = SendingLoop(
             seed: dice.next(), now: now, mutant: options.mutant)
         nodes[node].coreStillUntil = 0

@@ -6,14 +6,15 @@ extension World {
 
     /// Tokens belong to one instance of an activity: each instance gets devices of its own, the first at once.
     mutating func addPhones(_ producer: Int, instance: Int) {
-        for number in 0..<1 + dice.below(2) {
+        let throttles = scheme.plan == .followers || scheme.plan == .expiry
+        for number in 0..<(scheme.plan == .followers ? 2 : 1 + dice.below(2)) {
             guard let made = apple.addActivity(app: producers[producer].app, now: wall) else { return }
             let place = Destination(kind: .token, app: producers[producer].app, address: made.token)
             audience[place, default: []].append(phones.count)
             phones.append(
                 Phone(
                     producer: producer, instance: instance, device: made.device, activity: made.activity,
-                    token: made.token))
+                    token: made.token, isSlow: throttles && number == 1))
             let wait = number == 0 ? 0 : dice.between(0, 8_000)
             plan(.retry(.register(phone: phones.count - 1)), after: 700 + wait)
             if !isHealed, dice.chance(perMille: 50) { plan(.die(phone: phones.count - 1), after: dice.below(20_000)) }

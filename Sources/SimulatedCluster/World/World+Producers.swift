@@ -31,7 +31,14 @@ extension World {
             plan(.publish(index), after: 1_000 + dice.below(2_000))
         }
         for index in names..<names + Self.startersCount { makeStarter(index, of: names) }
-        for index in producers.indices { producers[index].namesTimes = scheme.plan == .times }
+        for index in producers.indices {
+            producers[index].namesTimes = scheme.plan == .times || scheme.plan == .expiry && index % 3 == 2
+            producers[index].namesExpiries = scheme.plan == .expiry
+            producers[index].wantsFallbacks = scheme.plan == .fallbacks
+        }
+        if scheme.plan == .pairs { makePairs() }
+        if scheme.plan == .memory { makePauses() }
+        if scheme.plan == .followers { prolongActivities() }
     }
 
     /// Makes a producer that uses push-to-start. It continues after healing, so that some starts meet no faults. Every
@@ -50,9 +57,11 @@ extension World {
     }
 
     mutating func publish(_ index: Int) {
-        guard time < producers[index].stopsAt else { return }
+        guard time < producers[index].stopsAt, producers[index].pairedWith == nil else { return }
         plan(.publish(index), after: producers[index].periodMilliseconds)
-        guard let event = producers[index].next(&dice, at: time) else { return }
+        guard !producers[index].pause.contains(time), let event = producers[index].next(&dice, at: time) else { return }
+        watch(event)
+        if scheme.plan == .memory { registerAgain(index) }
         if event.kind == .end { producers[index].endedAt[event.mark.instance] = time }
         if event.kind == .start { producers[index].startedAt[event.mark.instance] = time }
         attempt(.publish(event.mark))
@@ -64,6 +73,7 @@ extension World {
     mutating func attempt(_ wish: Attempt.Wish) {
         guard isWanted(wish) else { return }
         noteRequest(wish)
+        producers[producer(of: wish)].askedAt = time
         if case .publish(let mark) = wish, producers[mark.producer].waitsSince == nil {
             producers[mark.producer].waitsSince = time
         }
@@ -84,6 +94,7 @@ extension World {
         case .unregister(let phone): phones[phone].isRegistered
         case .device(let device): startDevices[device].registeredAt == nil
         case .deviceLeaves(let device): startDevices[device].registeredAt != nil
+        case .ordinary(let device): startDevices[device].ordinarySince == nil
         case .channel(let producer): producers[producer].channelID == nil
         }
     }
@@ -106,21 +117,32 @@ extension World {
         guard let attempt = attempts.removeValue(forKey: origin) else { return }
         switch (attempt.wish, answer) {
         case (.publish(let mark), .acknowledged(_, let isRepeated)):
-            if !isRepeated { checks.receipts.heard(mark, entry: attempt.entry, line: attempt.line, at: time) }
+            for half in halves(mark) where !isRepeated {
+                checks.receipts.heard(half, entry: attempt.entry, line: attempt.line, at: time)
+                noteUse(half.producer, attempt)
+            }
             acknowledged(mark)
         case (.publish(let mark), .never): producers[mark.producer].refuse(mark)
-        case (.register(let phone), .registered): registered(phone)
+        case (.register(let phone), .registered):
+            noteUse(phones[phone].producer, attempt)
+            registered(phone)
         case (.unregister(let phone), .registered): left(phone)
         case (.device(let device), .registered): deviceRegistered(device)
         case (.deviceLeaves(let device), .registered): deviceLeft(device)
-        case (.device, .never(let text)): fail(.liveness, nil, "a push-to-start token is refused: \(text)")
+        case (.ordinary(let device), .registered): startDevices[device].ordinarySince = time
+        case (.device, .never(let text)), (.ordinary, .never(let text)):
+            fail(.liveness, nil, "a token of a device is refused: \(text)")
+        case (_, .full) where scheme.plan == .limits: metLimit(attempt.wish)
         case (.register(let phone), .never): phones[phone].isDead = true
         case (.channel(let producer), .channel(let id?)): made(producer, id)
         case (.channel, .never), (.unregister, .never), (.deviceLeaves, .never), (_, .later), (_, .channel),
-            (_, .acknowledged),
-            (_, .registered):
+            (_, .acknowledged), (_, .registered), (_, .full):
             plan(.retry(attempt.wish), after: dice.between(150, 500))
         }
+    }
+
+    private mutating func noteUse(_ producer: Int, _ attempt: Attempt) {
+        producers[producer].usedAt = max(producers[producer].usedAt ?? 0, attempt.sentAt)
     }
 
     private mutating func acknowledged(_ mark: EventMark) {
@@ -131,6 +153,11 @@ extension World {
         }
         let instance = producers[mark.producer].instance
         producers[mark.producer].acknowledge(mark)
+        if let twin = producers[mark.producer].twin?.index {
+            producers[twin].acknowledged = producers[mark.producer].acknowledged
+            producers[twin].ended = producers[mark.producer].ended
+        }
+        expectServed(mark)
         producers[mark.producer].waitsSince = producers[mark.producer].unanswered.isEmpty ? nil : time
         let next = producers[mark.producer].instance
         if next != instance, !producers[mark.producer].startsByPush { addPhones(mark.producer, instance: next) }

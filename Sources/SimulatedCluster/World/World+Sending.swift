@@ -91,19 +91,13 @@ extension World {
         _ node: Int, _ id: SendID, _ connection: ConnectionID, _ place: Destination, _ item: PushItem
     ) {
         report.sends += 1
-        guard let mark = EventMark(in: item.payload) else { return fail(.liveness, node, "a payload without a mark") }
-        trace(node, "writes \(mark) v\(item.sequence) stamp \(item.stampSeconds)\(item.quiet ? " quiet" : "")")
-        if place.kind == .startToken, isAimed, dice.chance(perMille: 200) { strike(node, within: 40) }
-        checkLease(node)
-        checkPlace(node, mark.producer)
-        checkAge(node, item)
-        checkFollows(node, place, mark)
-        checkTime(node, mark)
-        if let text = checks.written(
-            mark, item, wallMilliseconds: SimulatedClock.start + time + scheme.clocksAheadMost)
-        {
-            return fail(text.0, node, text.1)
+        if place.kind == .ordinaryToken {
+            trace(node, "writes the fallback \(String(decoding: item.payload, as: UTF8.self))")
+            checkLease(node)
+        } else {
+            checkWrite(node, place, item)
         }
+        guard violation == nil else { return }
         guard let number = nodes[node].connections[connection.rawValue], var link = links[number] else { return }
         var body: [UInt8] = []
         guard
@@ -118,6 +112,26 @@ extension World {
             losesAnswer: dice.chance(perMille: appleWeather.lostAnswersPerMille))
         agenda.plan(.push(push), at: link.lastArrival)
         if dice.chance(perMille: appleWeather.cutsPerMille) { cutApple(node, number) }
+    }
+
+    private mutating func checkWrite(_ node: Int, _ place: Destination, _ item: PushItem) {
+        guard let mark = EventMark(in: item.payload).map({ half($0, isChannel: place.kind == .channel) }) else {
+            return fail(.liveness, node, "a payload without a mark")
+        }
+        trace(
+            node,
+            "writes \(mark) v\(item.sequence) stamp \(item.stampSeconds)\(item.quiet ? " quiet" : "") to phones"
+                + " \(audience[place] ?? [])")
+        if place.kind == .startToken, isAimed, dice.chance(perMille: 200) { strike(node, within: 40) }
+        checkLease(node)
+        checkPlace(node, mark.producer)
+        checkAge(node, item)
+        checkFollows(node, place, mark)
+        checkTime(node, mark)
+        checkExpiry(node, mark)
+        checkOrder(node, place, mark, item)
+        let latest = SimulatedClock.start + time + scheme.clocksAheadMost
+        if let problem = checks.written(mark, item, wallMilliseconds: latest) { fail(problem.0, node, problem.1) }
     }
 
     /// I23: a node writes to APNs only within the lease that the coordinator granted, with some tolerance.
@@ -142,7 +156,7 @@ extension World {
     /// next instance has begun.
     private mutating func checkTime(_ node: Int, _ mark: EventMark) {
         let producer = producers[mark.producer]
-        guard scheme.plan == .times, let due = producer.times[mark], mark.instance == producer.instance else { return }
+        guard let due = producer.times[mark], mark.instance == producer.instance else { return }
         let early = due - time - scheme.clocksAheadMost
         guard early > 3_000 else { return }
         fail(.nothingIsEarly, node, "writes \(mark) \(early) ms before its time")

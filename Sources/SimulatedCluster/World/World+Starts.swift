@@ -8,14 +8,17 @@ extension World {
     /// milliseconds.
     static var startMilliseconds: Int64 { 5_000 }
 
-    /// The devices of a producer's user; one of them registers late.
+    /// The devices of a producer's user; one of them registers late. A third, for fallbacks, never registers its
+    /// push-to-start token.
     mutating func addStartDevices(_ producer: Int) {
         let app = producers[producer].app
-        for number in 0..<2 {
+        for number in 0..<(scheme.plan == .fallbacks ? 3 : 2) {
             guard let made = apple.addStartDevice(app: app, attributesType: StartDevice.attributesType) else { return }
             let name = DeviceName(app: app, user: StartDevice.user(producer), device: Array("d\(number)".utf8))
             startDevices.append(
                 StartDevice(producer: producer, device: made.device, name: name, token: made.token))
+            if scheme.plan == .fallbacks { addOrdinaryToken(startDevices.count - 1) }
+            guard number < 2 else { continue }
             let wait = number == 0 ? dice.between(0, 500) : dice.between(0, 40_000)
             plan(.retry(.device(startDevices.count - 1)), after: 700 + wait)
         }
@@ -89,6 +92,7 @@ extension World {
                 else { continue }
                 // An activity that ends before its start is sent is never started.
                 if let end = producer.endedAt[instance], end < at + Self.startMilliseconds { continue }
+                checkFallbacks(producer.index, instance, startedAt: at)
                 for device in startDevices where device.producer == producer.index && !device.isDead {
                     guard let since = device.registeredAt, since + Self.startMilliseconds <= at else { continue }
                     report.startsOwed += 1

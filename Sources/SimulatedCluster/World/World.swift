@@ -44,6 +44,8 @@ struct World {
     var startDevices: [StartDevice] = []
     /// Phones by destination.
     var audience: [Destination: [Int]] = [:]
+    /// The important event that is watched, by producer.
+    var importants: [Int: Important] = [:]
     var attempts: [UInt64: Attempt] = [:]
     var lastOrigin: UInt64 = 0
     var lastLine: UInt64 = 0
@@ -205,6 +207,7 @@ struct World {
         case .answer(let origin, let answer): answered(origin, answer)
         case .online(let phone, let isOnline): setOnline(phone, isOnline)
         case .die(let phone): die(phone)
+        case .served(let phone, let number): checkServed(phone, number)
         case .fault(let fate): inject(fate)
         case .nemesis: lookAround()
         case .scheme: plot()

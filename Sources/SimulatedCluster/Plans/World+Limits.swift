@@ -1,0 +1,51 @@
+internal import Cluster
+internal import Codes
+internal import Delivery
+internal import Gateway
+
+/// The plan `limits`: nodes have room for fewer names and tokens than there are. A take-over may exceed the limits,
+/// since what was acknowledged must not be lost; I14 and I17 see to that.
+extension World {
+    /// I22: passes a request to a core, and checks that no table grows beyond its limit by it.
+    mutating func applyWithinLimits(_ input: NodeInput, _ node: Int, _ now: Moment) {
+        let before = nodes[node].core.owner.fillings
+        apply(input, node, now)
+        for (old, new) in zip(before, nodes[node].core.owner.fillings) where new.count > max(old.count, new.most) {
+            fail(.queuesAreBounded, node, "has \(new.count) \(new.setting), and may have \(new.most)")
+        }
+    }
+
+    /// I26: a refusal at a limit says when to try again, and a node that has no room for a name has none.
+    mutating func checkRefusal(_ node: Int, _ reply: Reply) {
+        guard scheme.plan == .limits, case .refused(let fault, let retry) = reply,
+            ClientAnswer.isForLimit(fault.code, fault.detail)
+        else { return }
+        report.limitsMet += 1
+        let owner = nodes[node].core.owner
+        let hasRoom = fault.detail.contains("as many names") && owner.keyCount < owner.settings.keysMax
+        if retry == nil || hasRoom { fail(.answersAreTrue, node, "refuses wrongly: \(fault.detail)") }
+    }
+
+    /// A producer gives up an event that met a limit. Apps try again after some seconds.
+    mutating func metLimit(_ wish: Attempt.Wish) {
+        guard case .publish(let mark) = wish else { return plan(.retry(wish), after: dice.between(3_000, 9_000)) }
+        producers[mark.producer].abandon(mark)
+    }
+}
+
+extension Seat {
+    /// Makes the node's tables about as large as its share of the names and tokens.
+    func tightenLimits(_ core: inout CoreSettings) {
+        core.keysMax = max(2, 14 / nodes)
+        core.tokensMax = max(3, 24 / nodes)
+        core.deviceTokensMax = 3
+        if index == 0 { core.tokensPerActivityMax = 1 }
+    }
+
+    /// The limits of each producer in the plan `limits`.
+    static var tightLimits: CallerLimits {
+        var limits = CallerLimits.unlimited
+        limits.updateTokens = 5
+        return limits
+    }
+}
