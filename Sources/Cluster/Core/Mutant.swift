@@ -133,6 +133,12 @@ public enum Mutant: String, CaseIterable, Sendable {
     case startTokenStaysStored
     /// A release costs one request, however many follow the name.
     case audienceNotCounted
+    /// A follower is offered the newest record while an important one may still wait in its lane.
+    case importantNotHeld
+    /// A follower whose lane gave an offer back counts as having the record.
+    case givenBackForgotten
+    /// Lanes are not told when an event expires.
+    case expiryNotPassedOn
 
     // MARK: Gateway
 

@@ -66,6 +66,7 @@ struct StartTrials: Sendable {
 
     mutating func doubt(_ destination: Destination) { doubted.insert(destination) }
 
+    /// The token was accepted, or is gone.
     mutating func trust(_ destination: Destination) { doubted.remove(destination) }
 
     mutating func forgetDoubts() { doubted = [] }

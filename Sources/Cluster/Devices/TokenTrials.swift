@@ -71,6 +71,23 @@ struct TokenTrials: Sendable {
         waiting[tries].append(Entry(destination: destination, dueAt: now + max(0, Self.patience[tries] - age)))
     }
 
+    /// How many entries wait for a trial. Tokens that have left the quarantine, or have entered it again, are among
+    /// them.
+    var queuedCount: Int { waiting.reduce(hopeful.count) { $0 + $1.count } }
+
+    /// Keeps only the last entry in each queue of each token for which `waits` is true.
+    mutating func dropObsolete(where waits: (Destination) -> Bool) {
+        func thinned(_ queue: FIFO<Entry>) -> FIFO<Entry> {
+            var seen: Set<Destination> = []
+            var kept = FIFO<Entry>()
+            let last = queue.all.reversed().filter { waits($0.destination) && seen.insert($0.destination).inserted }
+            for entry in last.reversed() { kept.append(entry) }
+            return kept
+        }
+        hopeful = thinned(hopeful)
+        waiting = waiting.map(thinned)
+    }
+
     /// Records APNs' answer for a token on trial. Returns whether it is the first success.
     mutating func tried(isTaken: Bool, now: Int64) -> Bool {
         guard isTaken else {

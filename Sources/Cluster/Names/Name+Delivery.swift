@@ -186,6 +186,7 @@ extension Name {
             return sending
         }
         awaiting?.finishOffer(mayHaveArrived: report.mayHaveArrived || !report.isGivenBack)
+        if report.mayHaveArrived { sending?.mayHaveArrived = true }
         let counted = report.offer.counts && sending?.isSettled == false ? sending : nil
         if let counted { counted.inLanes -= min(1, counted.inLanes) }
         if report.outcome == .stale, sending?.sequence == report.sequence { sending?.isTooOld = true }

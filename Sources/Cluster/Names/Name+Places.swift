@@ -39,8 +39,8 @@ extension Name {
         case stands
     }
 
-    /// An important record, a start and an end are kept. The older one keeps the place until lanes have it, but yields to
-    /// an end, which keeps it until all its tokens have it.
+    /// An important record, a start and an end are kept. The older one keeps the place until lanes have it, but yields
+    /// to an end, which keeps it until all its tokens have it.
     func fateOfNewest(before next: PublishInput, now: Moment) -> Fate {
         guard let old = newest, !old.isExpired(now: now) else { return .replaced }
         // Only a new instance can follow an end, so an end that is scheduled for later is kept and sent early.

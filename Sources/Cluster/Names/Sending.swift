@@ -33,6 +33,8 @@ final class Sending {
     let wantsReceipts: Bool
     var isSettled = false
     var tally = Tally()
+    /// Whether the answer to one of its requests was lost.
+    var mayHaveArrived = false
     /// How many offers that count for the receipt are in lanes.
     var inLanes: UInt32 = 0
     /// How many followers have it under way and may get nothing newer meanwhile.
@@ -109,7 +111,7 @@ final class Sending {
         if tally.accepted > 0 { return .apnsAccepted }
         if tally.unknown > 0 { return .unknown }
         if tally.superseded > 0 { return .superseded }
-        if tally.expired > 0 { return .expired }
+        if tally.expired > 0 { return mayHaveArrived ? .unknown : .expired }
         return .failed(reason: refusal.isEmpty ? Self.followersLeft : refusal)
     }
 

@@ -14,6 +14,7 @@ extension OwnerCore {
             appIndex[new.apps[number]] = UInt16(truncatingIfNeeded: number)
         }
         settings.apps = new.apps
+        settings.startsPerProducerMax = new.startsPerProducerMax
         settings.appChecksums = new.appChecksums
         settings.exclusiveApps = new.exclusiveApps
         settings.endedChannelMilliseconds = new.endedChannelMilliseconds

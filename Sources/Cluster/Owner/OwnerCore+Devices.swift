@@ -76,6 +76,7 @@ extension OwnerCore {
     func removeDeviceToken(_ destination: Destination) {
         guard let name = deviceTable.owner(of: destination), let token = deviceTable.token(destination) else { return }
         deviceTable.remove(destination)
+        startTrials[destination.app]?.trust(destination)
         guard owns(Shard.registry), mutant != .startTokenStaysStored else { return }
         write(Shard.registry, .deviceToken, rowKey(token, of: name), nil)
     }

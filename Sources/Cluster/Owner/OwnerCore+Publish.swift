@@ -64,12 +64,13 @@ extension OwnerCore {
         guard answers.count == 2, let first = index[channel.key.base], let second = index[activity.key.base] else {
             return
         }
+        for name in [first, second] { awaitSettlement(of: name) }
         let reply = Reply.acknowledgedBoth(channel: answers[0], activity: answers[1])
         afterWrites(
             first.shard, and: second.shard, .reply(origin: channel.origin, reply))
     }
 
-    private static let full = "the node holds as many names as it may"
+    static let full = "the node holds as many names as it may"
 
     /// Why an event is refused, or which instance takes it.
     private func check(
@@ -94,8 +95,8 @@ extension OwnerCore {
         if let audience = event.audience, !audience.isShort {
             return .failure(Fault(.badField, "has more than \(DeviceName.bytesMax) bytes", at: "attributes-type"))
         }
-        if event.event == .start, hasReached(event.startsMax, startsByProducer[name?.creator ?? event.producer]) {
-            let detail = "\(event.startsMax) starts on devices are remembered here for its names"
+        if event.event == .start, hasReached(event.startsMax, startCount(of: event.producer, name)) {
+            let detail = "\(event.startsMax) of its starts on devices are remembered here"
             return .failure(Fault(.producerLimit, detail, at: "update_tokens"))
         }
         return instance(for: event, name)

@@ -107,6 +107,10 @@ extension OwnerCore {
     private func wait(for destination: Destination, _ doubt: TokenDoubt) {
         let (boot, age) = (now.bootMilliseconds, now.age(ofStored: doubt.sinceMilliseconds))
         let pause = TokenTrials.pauses.lowerBound
+        // A producer that registers one bad token again and again must not fill the queues. There are five of them.
+        if trials[destination.app]?.queuedCount ?? 0 > 6 * quarantined.count + 64 {
+            trials[destination.app]?.dropObsolete { quarantined[$0] != nil }
+        }
         if doubt.fault == .dead {
             let end = boot + max(0, TokenTrials.deadMilliseconds - age)
             trials[destination.app, default: TokenTrials()].retrySoon(destination, after: pause, now: boot, until: end)

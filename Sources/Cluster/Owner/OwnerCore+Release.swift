@@ -88,8 +88,8 @@ extension OwnerCore {
         var registrant: UInt32
     }
 
-    /// Hands a version to the lanes once it and its intent are durable. While there are two records, each gets an intent
-    /// even without an alert, so that a restart knows which of them may have left.
+    /// Hands a version to the lanes once it and its intent are durable. While there are two records, each gets an
+    /// intent even without an alert, so that a restart knows which of them may have left.
     private func offer(_ sending: Sending, of name: Name, to followers: [Follower]) {
         guard !followers.isEmpty else { return }
         if !tokenless.isEmpty { tokenless.remove(name) }
@@ -107,6 +107,7 @@ extension OwnerCore {
             }
             if treatment.counts { sending.inLanes += 1 }
             follower.noteOffer(of: sending, number: name.offerCount)
+            if mutant == .importantNotHeld { follower.giveWay() }
         }
         let rings = sending.isStart || sending.record.layout.hasAlert && groups.contains { !$0.treatment.isQuiet }
         var batch = sending.batch
@@ -116,6 +117,7 @@ extension OwnerCore {
         }
         batch = name.queueOffer(after: batch)
         var item = item(sending, of: name, payload: Array(sending.record.payload), layout: sending.record.layout)
+        if mutant == .expiryNotPassedOn { item.expiresAtMilliseconds = nil }
         if settings.traces { item.traceMark = traceRelease(sending, of: name) }
         for (treatment, destinations) in groups {
             (item.quiet, item.registrant) = (treatment.isQuiet, treatment.registrant)
@@ -161,7 +163,7 @@ extension OwnerCore {
     /// Rule S1.
     func nextStamp(_ name: Name, unused: Int64?) -> Int64 {
         if mutant == .stampFromClockOnly { return now.wallSeconds }
-        return Stamp.next(clockSeconds: now.wallSeconds, last: name.lastStamp, unhanded: unused)
+        return Stamp.next(clockSeconds: now.wallSeconds, last: name.lastStamp, unused: unused)
     }
 
     /// Rule S2. If the older record gets a fresh stamp, the newest gets one too, so that it stays the newer.

@@ -17,6 +17,7 @@ extension OwnerCore {
             return fallbacks.settle(report)
         }
         let follower = follower(of: report, name)
+        if mutant == .givenBackForgotten, report.isGivenBack { follower?.has = report.offer.event }
         let sending = name.take(report, from: follower, now: now)
         if let follower { noteAnswer(report, of: follower, name) }
         noteDeath(report, name)

@@ -89,6 +89,7 @@ extension OwnerCore {
     private func letGoOfTimes() {
         guard startTimes.values.contains(where: { $0.contains { !owns($0.shard) } }) else { return }
         startTimes = startTimes.compactMapValues { times in
+            uncount(times.filter { !owns($0.shard) })
             let kept = times.filter { owns($0.shard) }
             return kept.isEmpty ? nil : kept
         }
@@ -106,11 +107,11 @@ extension OwnerCore {
     /// How many names the shard has here.
     public func nameCount(of shard: UInt16) -> Int { owns(shard) ? shards[Int(shard)].names.count : 0 }
 
-    /// Whether nothing of the shard waits for copies, for an answer of APNs or for being deleted.
+    /// Whether nothing of the shard waits for copies, for an answer of APNs, or to be written or deleted.
     public func isQuiet(_ shard: UInt16) -> Bool {
         guard owns(shard) else { return true }
         guard gate.count(of: shard) == 0, !hasRemains(of: shard) else { return false }
-        return shards[Int(shard)].names.allSatisfy { !$0.awaitsReports }
+        return shards[Int(shard)].names.allSatisfy { !$0.awaitsReports && !$0.settlementIsDirty }
     }
 
     /// Raises the number of the open batch to at least `batch`.
@@ -148,7 +149,12 @@ extension OwnerCore {
             }
             token = decoded
         }
-        if let former { deviceTable.remove(former.destination) }
+        if let former {
+            deviceTable.remove(former.destination)
+            if former.destination != token?.destination {
+                startTrials[former.destination.app]?.trust(former.destination)
+            }
+        }
         guard var token else { return nil }
         if token.fault == nil {
             startTrials[token.destination.app]?.trust(token.destination)

@@ -11,13 +11,16 @@ extension OwnerCore {
         guard let audience = StartAudience(packed: record.audience) else { return }
         var firstFailure: StartState?
         let mayTry = mayTryDevices(name.account.app)
+        let most = sending.startsMax ?? settings.startsPerProducerMax
         for device in deviceTable.devices(of: audience, app: name.account.app) {
             if let known = startIndex(name, device, record.instance) {
                 firstFailure = firstFailure ?? starts[name]?.all[known].state
                 continue
             }
             // Starts that waited were accepted below the limit, and each may be for many devices.
-            guard hasRoomForStart(name, ofProducer: sending.startsMax ?? settings.startsPerProducerMax) else {
+            let isAtLimit = hasReached(most, startCount(of: record.producer, name))
+            if isAtLimit { counters.startsDropped += 1 }
+            guard !isAtLimit, hasRoomForStart(name) else {
                 firstFailure = firstFailure ?? .limited
                 continue
             }
@@ -76,11 +79,14 @@ extension OwnerCore {
         starts[name]?.place(of: device, instance)
     }
 
-    private func hasRoomForStart(_ name: Name, ofProducer most: Int = .max) -> Bool {
-        guard
-            starts[name]?.all.count ?? 0 >= settings.startsPerActivityMax
-                || hasReached(most, startsByProducer[name.creator])
-        else { return true }
+    /// What a producer's limit of starts applies to: those that are remembered with the names of the name's creator, or
+    /// those that it has sent in the last hour, whichever are more.
+    func startCount(of producer: [UInt8], _ name: Name?) -> Int {
+        max(startsByProducer[name?.creator ?? producer], startTimeCounts[StartTime.number(of: producer)] ?? 0)
+    }
+
+    private func hasRoomForStart(_ name: Name) -> Bool {
+        guard starts[name]?.all.count ?? 0 >= settings.startsPerActivityMax else { return true }
         counters.startsDropped += 1
         return false
     }
@@ -200,7 +206,10 @@ extension OwnerCore {
     /// Bounds dismissals, which are kept as long as the name. One that replaces a token counts against the token limit.
     /// Those of unknown devices have their own limit, because a producer could invent any number.
     private func mayNoteDismissal(_ name: Name, _ input: RegisterInput, hadToken: Bool) -> Bool {
+        noteCreator(name, input.producer)
         let creator = name.creator
+        // A dismissal that was turned into an end is still remembered.
+        guard !hasReached(input.tokensMax, startsByProducer[creator]) else { return false }
         let count = dismissalsByProducer[creator]
         guard hadToken else { return count < settings.unknownDeviceDismissalsMax }
         return !hasReached(input.tokensMax, tokensByProducer[creator] + count)
@@ -253,6 +262,7 @@ extension OwnerCore {
         dropOldTimes(device)
         startTimes[device, default: []].append(
             StartTime(shard: shard, milliseconds: now.wallMilliseconds, producer: producer))
+        startTimeCounts[producer, default: 0] += 1
         writeTimes(shard, device)
         startHours.append(
             StartTimeLine.Entry(device: device, instance: 0, milliseconds: now.wallMilliseconds))
@@ -264,7 +274,15 @@ extension OwnerCore {
         guard !old.isEmpty else { return }
         let kept = times.filter { now.isWithin(Self.hour, ofStored: $0.milliseconds) }
         startTimes[device] = kept.isEmpty ? nil : kept
+        uncount(old)
         for shard in Set(old.map(\.shard)).sorted() { writeTimes(shard, device) }
+    }
+
+    func uncount(_ times: [StartTime]) {
+        for time in times {
+            let left = startTimeCounts[time.producer, default: 1] - 1
+            startTimeCounts[time.producer] = left > 0 ? left : nil
+        }
     }
 
     /// A shard's row holds the times of its own starts.
@@ -323,6 +341,7 @@ extension OwnerCore {
         for row in rows.startTimes {
             for time in row.times {
                 startTimes[row.name, default: []].append(time)
+                startTimeCounts[time.producer, default: 0] += 1
                 hours.append(
                     StartTimeLine.Entry(device: row.name, instance: 0, milliseconds: time.milliseconds))
             }

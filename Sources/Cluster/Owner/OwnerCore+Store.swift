@@ -103,11 +103,15 @@ extension OwnerCore {
 
     /// Emits an effect once everything that is known of a name is committed, its outcomes too.
     func afterWrites(of name: Name, _ effect: CoreEffect) {
-        if name.settlementIsDirty {
-            shards[Int(name.shard)].written = openBatch
-            hurrySettlements()
-        }
+        awaitSettlement(of: name)
         afterWrites(name.shard, effect)
+    }
+
+    /// Counts the name's unwritten outcomes among the writes of its shard that effects wait for.
+    func awaitSettlement(of name: Name) {
+        guard name.settlementIsDirty else { return }
+        shards[Int(name.shard)].written = openBatch
+        hurrySettlements()
     }
 
     func hurrySettlements() {

@@ -38,10 +38,11 @@ extension OwnerCore {
             return refuse(input.origin, .notAllowed, detail, at: "token")
         }
         if let name = index[key] { evictOldestInstance(name, for: instance) }
-        guard hasRoom(for: destination, index[key], instance),
-            let name = index[key] ?? makeName(key, app: destination.app)
-        else {
+        guard hasRoom(for: destination, index[key], instance) else {
             return refuse(input.origin, .overloaded, "as many tokens as may be")
+        }
+        guard let name = index[key] ?? makeName(key, app: destination.app) else {
+            return refuse(input.origin, .overloaded, Self.full)
         }
         leaveQuarantine(destination)
         noteCreator(name, input.producer)

@@ -8,8 +8,8 @@ public import Wire
 /// core thread.
 ///
 /// One turn is any number of `handle`, `adopt` and `relinquish` calls and one `endTurn`, which closes the turn's batch
-/// of rows; `takeEffects` then says what is to be done. A take-over works like a restart of one shard: `adopt` loads its rows, and the same rules decide what is
-/// sent again.
+/// of rows; `takeEffects` then says what is to be done. A take-over works like a restart of one shard: `adopt` loads
+/// its rows, and the same rules decide what is sent again.
 public final class OwnerCore {
     /// The settings at startup, with the apps as last reloaded.
     public internal(set) var settings: CoreSettings
@@ -92,6 +92,8 @@ public final class OwnerCore {
     var withheld: [Name: Int64] = [:]
     /// The starts that this node sent to each device in the last hour. Each owner applies the hourly limit separately.
     var startTimes: [DeviceName: [StartTime]] = [:]
+    /// How many of those times each producer has caused, by `StartTime.producer`. They outlive names and devices.
+    var startTimeCounts: [UInt32: Int] = [:]
     /// Alerts that ordinary tokens get in the place of a start, until their lanes have settled them.
     var fallbacks = Fallbacks()
     var startWaits = StartTimeLine()

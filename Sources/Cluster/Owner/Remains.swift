@@ -14,6 +14,8 @@ struct Remains {
     let shard: UInt16
     /// Nil if a take-over found only the starts.
     var name: Name?
+    /// The producer that the starts count against until they are deleted.
+    var creator: [UInt8] = []
     var tokens = Tokens.none
     var quarantined: [Destination] = []
     var starts: [DeviceStart] = []
@@ -39,7 +41,7 @@ struct Remains {
 }
 
 extension Remains {
-    init(of name: Name) { self.init(rowKey: name.rowKey, shard: name.shard, name: name) }
+    init(of name: Name) { self.init(rowKey: name.rowKey, shard: name.shard, name: name, creator: name.creator) }
 }
 
 /// Deletes a name's tokens and starts in pieces. Every replica repeats each deletion, so deleting a hundred thousand
@@ -56,6 +58,7 @@ extension OwnerCore {
 
     /// Deletes the rows now, if they are few, or in turns to come.
     func scheduleDeletion(_ rest: Remains) {
+        startsByProducer.add(rest.creator, rest.starts.count)
         let count = rest.starts.count + rest.quarantined.count + rest.tokenCount
         guard count <= deletionsLeft else { return remains.append(rest) }
         deletionsLeft -= count
@@ -84,6 +87,7 @@ extension OwnerCore {
         let living = name(stored: rest.rowKey, in: rest.shard)
         while left > 0, let start = rest.starts.popLast() {
             left -= 1
+            startsByProducer.add(rest.creator, -1)
             // The name has begun again, and the row is that of its new start.
             if let living, starts[living]?.place(of: start.name) != nil { continue }
             write(rest.shard, .start, DeviceRows.startKey(rest.rowKey, start.name), nil)
@@ -117,6 +121,7 @@ extension OwnerCore {
                 remains.append(rest)
                 continue
             }
+            startsByProducer.add(rest.creator, -rest.starts.count)
             if let answer = rest.answer { refuseMoved(answer.origin) }
             guard let name = rest.name, case .all = rest.tokens else { continue }
             letGoOfTokens(name)

@@ -85,7 +85,8 @@ extension ProducerSettings: NamedSection {
             "update_tokens", \.limits.updateTokens, 1...10_000_000,
             """
             Most update tokens that it may have registered of those that one node keeps, refused ones among them, and \
-            more like `names`; counted anew when another node takes their names over.
+            more like `names`; counted anew after a restart or take-over. Also the most starts on devices that one \
+            node remembers for it, or sends for it in an hour.
             """),
         .integer(
             "channels", \.limits.channels, 1...1_000_000,

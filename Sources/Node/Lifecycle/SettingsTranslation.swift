@@ -16,6 +16,7 @@ extension CoreSettings {
         keysMax = settings.limits.keys
         tokensPerActivityMax = settings.limits.tokensPerActivity
         tokensMax = settings.limits.updateTokens
+        startsPerProducerMax = settings.producers.map(\.limits.updateTokens).max() ?? startsPerProducerMax
         deviceTokensMax = settings.limits.deviceTokens
         startsPerDeviceHourMax = settings.limits.startsPerDeviceHour
         startTokenWaitMilliseconds = Int64(settings.delivery.startTokenWaitMilliseconds)

@@ -133,6 +133,9 @@ public struct MutantHunt: Sendable {
         MutantHunt(.tokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
         MutantHunt(.startTokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 3),
         MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 5),
+        MutantHunt(.importantNotHeld, .followers, [.followersAreServed], hint: 1),
+        MutantHunt(.givenBackForgotten, .followers, [.lastStateArrives, .followersAreServed], hint: 1),
+        MutantHunt(.expiryNotPassedOn, .expiry, [.nothingIsLate], hint: 1),
     ]
 
     private static let gateway = [

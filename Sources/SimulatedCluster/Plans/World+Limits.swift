@@ -26,10 +26,13 @@ extension World {
         if retry == nil || hasRoom { fail(.answersAreTrue, node, "refuses wrongly: \(fault.detail)") }
     }
 
-    /// A producer gives up an event that met a limit. Apps try again after some seconds.
+    /// A producer gives up an event that met a limit. Apps try again after some seconds, but not in the last two of
+    /// the run, at whose end every request must have its answer.
     mutating func metLimit(_ wish: Attempt.Wish) {
-        guard case .publish(let mark) = wish else { return plan(.retry(wish), after: dice.between(3_000, 9_000)) }
-        producers[mark.producer].abandon(mark)
+        if case .publish(let mark) = wish { return producers[mark.producer].abandon(mark) }
+        let wait = dice.between(3_000, 9_000)
+        guard time + wait < options.chaosMilliseconds + options.restMilliseconds - 2_000 else { return }
+        plan(.retry(wish), after: wait)
     }
 }
 

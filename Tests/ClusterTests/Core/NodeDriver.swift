@@ -5,8 +5,9 @@ import Wire
 
 @testable import Cluster
 
-/// A cluster of one with a disk in memory, for what the catalogue of channels, the owner and the disk do together. Every
-/// input is one turn; `commit` makes what was written durable. Only effects that callers and APNs see are returned.
+/// A cluster of one with a disk in memory, for what the catalogue of channels, the owner and the disk do together.
+/// Every input is one turn; `commit` makes what was written durable. Only effects that callers and APNs see are
+/// returned.
 struct NodeDriver {
     private(set) var core: NodeCore
     let settings: CoreSettings

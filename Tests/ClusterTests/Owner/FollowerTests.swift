@@ -144,6 +144,14 @@ import Testing
         #expect(sent.map(\.eventName) == (hasLeft ? ["n"] : ["e", "n"]))
     }
 
+    @Test func anEventThatMayHaveArrivedIsNotSaidToHaveExpired() {
+        var driver = CoreDriver()
+        driver.register("slow")
+        let item = driver.publishDurably(CoreDriver.event("a", expiresAt: CoreDriver.start + 500)).offers[0].item
+        driver.report(item, slow, .stale, mayHaveArrived: true)
+        #expect(driver.wait(milliseconds: 1_000).outcomes == ["a unknown"])
+    }
+
     @Test func tokensThatComeAndGoWithoutATurnLeaveNothingBehind() {
         var driver = CoreDriver()
         driver.publishDurably(CoreDriver.event("a"))

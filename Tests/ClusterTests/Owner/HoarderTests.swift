@@ -8,6 +8,32 @@ import Wire
 
 /// What one producer can pile up, and that it goes without a long turn.
 @Suite struct HoarderTests {
+    @Test func dismissalsThatAreTurnedIntoEndsStayBounded() {
+        var driver = CoreDriver()
+        driver.publishDurably(CoreDriver.event("a"))
+        for number in 0..<30 {
+            var input = RegisterInput(
+                origin: 1, key: CoreDriver.activity(), destination: CoreDriver.token("t"),
+                device: Array("\(number)".utf8))
+            input.tokensMax = 20
+            for end in [ActivityEnd.dismissed, .ended] { driver.send(.unregister(input, end: end)) }
+        }
+        driver.commit()
+        #expect(Self.rows(driver, .start) == 20)
+    }
+
+    @Test func oneBadTokenThatIsRegisteredAgainAndAgainWaitsForOneTrial() {
+        var driver = CoreDriver()
+        driver.publishDurably(CoreDriver.event("a"))
+        for _ in 0..<200 {
+            for (item, destinations) in (driver.register("bad") + driver.wait(milliseconds: 1_000)).offers {
+                driver.report(
+                    item, destinations[0], .gone(status: 400, reason: "BadDeviceToken", sinceMilliseconds: nil))
+            }
+        }
+        #expect((1...80).contains(driver.core.trials[0]?.queuedCount ?? 0))
+    }
+
     /// Each start is remembered for every device of its user, also when it could not be sent.
     @Test func startsOnDevicesAreBoundedForEachProducer() {
         var driver = CoreDriver()
@@ -24,6 +50,8 @@ import Wire
         #expect(Self.rows(driver, .start) == 20 && failed == Array(repeating: .failed(reason: "limited"), count: 7))
         #expect(driver.publishDurably(start(10)).refusals == ["producer-limit"])
         driver.send(.forget(origin: 1, key: CoreDriver.activity("n0")))
+        #expect(driver.publishDurably(start(10)).refusals == ["producer-limit"], "times of starts outlive their names")
+        driver.wait(milliseconds: 3_600_000)
         #expect(driver.publishDurably(start(10)).refusals == [])
     }
 

@@ -47,6 +47,7 @@ import Wire
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
         let out = driver.report(item, destinations[0], .accepted)
         #expect(out.outcomes == ["a apns_accepted"] && driver.core.nextDeadline == driver.now.bootMilliseconds + 20)
+        #expect(!driver.core.isQuiet(driver.core.shard(of: CoreDriver.activity())), "a hand-over would lose it")
         switch reason {
         case "time": driver.wait(milliseconds: 20)
         case "event": driver.publishDurably(CoreDriver.event("b", CoreDriver.activity("other"), .end))

@@ -28,7 +28,7 @@ import Testing
         #expect(offers.map(\.item.stampSeconds) == [Self.second + 1])
     }
 
-    @Test func unhandedRecordGivesItsStampAway() {
+    @Test func unusedRecordGivesItsStampAway() {
         var driver = following()
         driver.publishDurably(CoreDriver.event("a"))
         for id in ["b", "c", "d", "e", "f"] { driver.publishDurably(CoreDriver.event(id)) }

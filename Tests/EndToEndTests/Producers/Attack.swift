@@ -11,6 +11,8 @@ enum Attack: String, CaseIterable {
     case idleConnections
     case names
     case tokens
+    /// Starts for a user with many devices, each of which is remembered with each name.
+    case starts
     case channels
     /// A message of which the last part never comes.
     case endlessMessages

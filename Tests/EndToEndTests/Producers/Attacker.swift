@@ -45,7 +45,7 @@ final class Attacker: @unchecked Sendable {  // made by one thread and then used
         count += 1
         switch attack {
         case .none: poll(nil, 0, 10)
-        case .pings, .names, .tokens, .channels: ask(producers[count % producers.count])
+        case .pings, .names, .tokens, .starts, .channels: ask(producers[count % producers.count])
         case .hellos:
             if let new = try? RawProducer(trial) { new.send(.hello(Hello(sequence: 1, client: "x"))) }
         case .idleConnections:
@@ -86,6 +86,15 @@ final class Attacker: @unchecked Sendable {  // made by one thread and then used
                 // So that APNs hears of them.
                 if count % 100 == 0 { producer.send(.publish(Event.update(target, count))) }
             }
+        case .starts where count <= 64:
+            guard let token = PushToken(String(UInt64(count) | 1 << 63, radix: 16)) else { break }
+            let device = Registration(
+                sequence: sequence, app: Trial.app, ordinaryToken: token, user: "u", device: "\(count)")
+            producer.send(.register(device))
+        case .starts:
+            var event = Event.start(Event.target(activity: "match/\(count)"), 0, id: "s", user: "u")
+            event.sequence = sequence
+            producer.send(.publish(event))
         case .channels:
             producer.send(
                 .channel(

@@ -1,9 +1,6 @@
 extension Check {
     /// State machines may be long: their table is easier to read in one file.
-    static let longFiles: Set<String> = [
-        "OwnerCore.swift", "ConnectionPool.swift", "LaneTable.swift", "SimulatedAPNs.swift", "PayloadScanner.swift",
-        "JSONScanner.swift",
-    ]
+    static let longFiles: Set<String> = ["ConnectionPool.swift", "LaneTable.swift"]
 
     static let fileLength = Check(
         "files have at most 500 lines, named state machines 900",
@@ -16,12 +13,12 @@ extension Check {
         },
         bad: [
             SourceFile("Sources/Wire/Key.swift", String(repeating: "\n", count: 501)),
-            SourceFile("Sources/Cluster/OwnerCore.swift", String(repeating: "\n", count: 901)),
+            SourceFile("Sources/Delivery/LaneTable.swift", String(repeating: "\n", count: 901)),
             SourceFile("Tests/WireTests/KeyTests.swift", String(repeating: "\n", count: 501)),
         ],
         good: [
             SourceFile("Sources/Wire/Key.swift", String(repeating: "\n", count: 500)),
-            SourceFile("Sources/Cluster/OwnerCore.swift", String(repeating: "\n", count: 900)),
+            SourceFile("Sources/Delivery/LaneTable.swift", String(repeating: "\n", count: 900)),
         ])
 
     static let lineLength = Check(
