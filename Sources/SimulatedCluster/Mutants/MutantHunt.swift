@@ -59,20 +59,20 @@ public struct MutantHunt: Sendable {
     public static let all: [MutantHunt] = consensus + membership + coordinator + shards + owner + gateway
 
     private static let consensus = [
-        MutantHunt(.voteNotPersisted, .votes, [.oneVotePerTerm], hint: 1),
+        MutantHunt(.voteNotPersisted, .votes, [.oneVotePerTerm], hint: 4),
         MutantHunt(.ignoreLogFreshness, .none, [.acceptedSurvives], hint: 1),
         MutantHunt(.majorityTooSmall, .none, [.oneLeaderPerTerm, .acceptedSurvives], hint: 1),
         MutantHunt(.staleTailAcknowledged, .tails, [.stateMachineSafety, .acceptedSurvives], hint: 1),
         MutantHunt(.truncateNotSaved, .tails, [.logMatching], hint: 3),
         MutantHunt(.commitEarlierTermWithoutNoOp, .tails, [.acceptedSurvives, .stateMachineSafety], hint: 1),
         MutantHunt(.ackBeforeSave, .none, [.acceptedSurvives], hint: 1),
-        MutantHunt(.doubleVote, .none, [.oneVotePerTerm, .oneLeaderPerTerm], hint: 12),
-        MutantHunt(.snapshotKeepsConflictingTail, .tails, [.logMatching, .stateMachineSafety], hint: 1),
-        MutantHunt(.singleStepRuleDropped, .voters, [.oneLeaderPerTerm], hint: 4),
+        MutantHunt(.doubleVote, .none, [.oneVotePerTerm, .oneLeaderPerTerm], hint: 1),
+        MutantHunt(.snapshotKeepsConflictingTail, .tails, [.logMatching, .stateMachineSafety], hint: 2),
+        MutantHunt(.singleStepRuleDropped, .voters, [.oneLeaderPerTerm], hint: 2),
     ]
 
     private static let membership = [
-        MutantHunt(.newRunIgnored, .none, [.restartIsSeen], hint: 27)
+        MutantHunt(.newRunIgnored, .none, [.restartIsSeen], hint: 40)
     ]
 
     private static let coordinator = [
@@ -81,57 +81,57 @@ public struct MutantHunt: Sendable {
         MutantHunt(.reassignWithoutLeaseEnd, .none, [.versionsAreUnique], hint: 1),
         // This mutant breaks liveness, which I6 and I10 check.
         MutantHunt(.edgeTriggered, .none, [.coordinatorReturns, .restartIsSeen], hint: 15),
-        MutantHunt(.formerNotKept, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 5),
+        MutantHunt(.formerNotKept, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 3),
         MutantHunt(.swapInUnsyncedLearner, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 2),
-        MutantHunt(.leaseBeforeState, .none, [.versionsAreUnique], hint: 1),
+        MutantHunt(.leaseBeforeState, .none, [.versionsAreUnique], hint: 43),
         MutantHunt(.clockRuleDropped, .clocks, [.leaseBeforeWrite], hint: 3),
-        MutantHunt(.clockStepIgnored, .clocks, [.stampsGrow, .leaseBeforeWrite], hint: 1),
+        MutantHunt(.clockStepIgnored, .clocks, [.stampsGrow, .leaseBeforeWrite], hint: 4),
         MutantHunt(.zonesIgnored, .none, nodes: 5, [.oneOwnerPerEpoch], hint: 5),
         MutantHunt(.givenUpAtOnce, .none, nodes: 5, [.placementIsCalm], hint: 1),
         MutantHunt(.planFromNothing, .moves, nodes: 5, [.placementIsCalm], hint: 2),
-        MutantHunt(.foreignChannelAdopted, .none, [.channelsAreOwn], hint: 1),
+        MutantHunt(.foreignChannelAdopted, .none, [.channelsAreOwn], hint: 4),
     ]
 
     private static let shards = [
         MutantHunt(.copiesOnOwnerOnly, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.noQuorumRead, .none, [.acknowledgedIsCopied], hint: 2),
-        MutantHunt(.noEpochFence, .fence, [.acknowledgedIsCopied], hint: 6),
+        MutantHunt(.noEpochFence, .fence, [.acknowledgedIsCopied], hint: 7),
         MutantHunt(.promiseNotPersisted, .fence, [.acknowledgedIsCopied], hint: 2),
         MutantHunt(.lowestWatermarkWins, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.epochNotOpened, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.copiedBeforeStored, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.gapAccepted, .gaps, [.replicasAgree], hint: 1),
-        MutantHunt(.divergentTailKept, .none, [.replicasAgree], hint: 3),
+        MutantHunt(.divergentTailKept, .none, [.replicasAgree], hint: 2),
         MutantHunt(.tombstonesDroppedEarly, .gaps, [.deletedStaysDeleted, .replicasAgree], hint: 1),
-        MutantHunt(.formerNotRead, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 5),
-        MutantHunt(.countReusedAfterRestart, .none, [.versionsAreUnique], hint: 12),
+        MutantHunt(.formerNotRead, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 9),
+        MutantHunt(.countReusedAfterRestart, .none, [.versionsAreUnique], hint: 15),
     ]
 
     private static let owner = [
         MutantHunt(.oldDirectoryTrusted, .disks, [.acknowledgedIsCopied], hint: 21),
-        MutantHunt(.retryLacksRows, .disks, [.replicasAgree, .acknowledgedIsCopied], hint: 1),
-        MutantHunt(.sickDiskHidden, .disks, [.sickNodesAreRelieved], hint: 20),
+        MutantHunt(.retryLacksRows, .disks, [.replicasAgree, .acknowledgedIsCopied], hint: 13),
+        MutantHunt(.sickDiskHidden, .disks, [.sickNodesAreRelieved], hint: 17),
         MutantHunt(.strandingHidden, .links, faults: [.offline], [.strandedNodesAreRelieved], hint: 1),
         MutantHunt(.sendWithoutLease, .none, [.leaseBeforeWrite, .versionsAreUnique], hint: 1),
         // This mutant breaks liveness, which I17 checks.
         MutantHunt(.noReassertion, .none, [.lastStateArrives], hint: 1),
         MutantHunt(.timesForgotten, .times, [.nothingIsEarly], hint: 1),
-        MutantHunt(.reassertionRings, .none, [.ringsOnce], hint: 1),
+        MutantHunt(.reassertionRings, .none, [.ringsOnce], hint: 2),
         MutantHunt(.stampFromClockOnly, .none, [.stampsGrow, .deviceNeverGoesBack], hint: 1),
         MutantHunt(.staleStampSent, .none, [.stampsGrow], hint: 1),
         MutantHunt(
-            .lostAnswersGivenUp, .none, faults: [.resets, .apple, .outages], [.lastStateArrives], hint: 154),
+            .lostAnswersGivenUp, .none, faults: [.resets, .apple, .outages], [.lastStateArrives], hint: 196),
         MutantHunt(.ackBeforeCommit, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(
-            .sendBeforeCommit, .none, [.stampsGrow, .versionsAreUnique, .deviceNeverGoesBack], hint: 4),
-        MutantHunt(.endNotFinal, .none, [.deviceNeverGoesBack], hint: 1),
-        MutantHunt(.repeatsForgotten, .none, [.ringsOnce], hint: 8),
+            .sendBeforeCommit, .none, [.stampsGrow, .versionsAreUnique, .deviceNeverGoesBack], hint: 1),
+        MutantHunt(.endNotFinal, .none, [.deviceNeverGoesBack], hint: 2),
+        MutantHunt(.repeatsForgotten, .none, [.ringsOnce], hint: 2),
         MutantHunt(.lanesKeepMovedShards, .none, [.leaseBeforeWrite], hint: 3),
         MutantHunt(.startSentAgain, .none, [.ringsOnce], hint: 1),
         MutantHunt(.registryForgotten, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 1),
         MutantHunt(.tokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
-        MutantHunt(.startTokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 3),
+        MutantHunt(.startTokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
         MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 5),
         MutantHunt(.importantNotHeld, .followers, [.followersAreServed], hint: 1),
         MutantHunt(.givenBackForgotten, .followers, [.lastStateArrives, .followersAreServed], hint: 1),

@@ -78,9 +78,12 @@ extension EndToEnd {
             ]
             for (slug, change) in mistakes {
                 let client = try trial.client(admin: false, change)
+                // A client without CURVE may leave before its own greeting is out (Docs/Security.md).
+                let mayBreakOff = slug == "encryption-differs"
                 #expect(
                     eventually(within: 5000) {
                         trial.log.lines("connection refused").contains { $0["result"]?.string == slug }
+                            || mayBreakOff && !trial.log.lines("connection broken off").isEmpty
                     }, "\(slug)")
                 await client.close(flushMilliseconds: 0)
             }

@@ -68,6 +68,8 @@ extension EndToEnd {
             let trial = try Trial()
             defer { trial.end() }
             let path = trial.cluster.configuration
+            let list = ["channel", "list", "--app", Trial.app]
+            #expect(try eventually { try trial.run(list).status == .success }, "the node has read the file as it was")
             let withdrawn = """
 
                 [node.gone]
@@ -77,7 +79,7 @@ extension EndToEnd {
 
                 """
             try TextFile.write(TextFile.read(path) + withdrawn, to: path)
-            let listed = try trial.run(["channel", "list", "--app", Trial.app])
+            let listed = try trial.run(list)
             #expect(listed.status == .success, "\(listed.errors)")
         }
 
