@@ -16,14 +16,27 @@ extension World {
         }
     }
 
+    /// The names that a node could forget at the end of this turn: those of its shards.
+    func forgettableNames(_ node: Int) -> [Int] {
+        guard scheme.plan == .memory else { return [] }
+        return producers.indices.filter { nodes[node].core.owner.owns(shardNumber(ofProducer: $0)) }
+    }
+
     /// Finds the names that a node has forgotten in this turn.
-    mutating func noteForgotten(_ node: Int, _ now: Moment) {
+    mutating func noteForgotten(of names: [Int], _ node: Int, _ now: Moment) {
         let owner = nodes[node].core.owner
         guard scheme.plan == .memory, owner.counters.forgotten != nodes[node].forgotten else { return }
         nodes[node].forgotten = owner.counters.forgotten
-        for index in producers.indices where owner.owns(shardNumber(ofProducer: index)) {
-            if owner.view(of: producers[index].key, now: now) == nil { forgotten(index, by: node) }
+        for index in names where owner.view(of: producers[index].key, now: now) == nil {
+            // A node that let the shard go in the same turn has none of its names, so only their age tells.
+            if owner.owns(shardNumber(ofProducer: index)) || mayBeForgotten(index) { forgotten(index, by: node) }
         }
+    }
+
+    private func mayBeForgotten(_ index: Int) -> Bool {
+        guard producers[index].key.kind == .activity, let usedAt = producers[index].usedAt else { return false }
+        // After a take-over the age comes from the wall clock of another node.
+        return time - usedAt + 3_000 + scheme.clocksAheadMost + scheme.clocksBehindMost >= Self.keepMilliseconds
     }
 
     /// I31: only an activity is forgotten, and only when its time is over. Its tokens and versions go with it, but its
@@ -35,9 +48,7 @@ extension World {
         guard let usedAt = producers[index].usedAt else { return }
         trace(node, "has forgotten name \(index)")
         report.namesForgotten += 1
-        // After a take-over the age comes from the wall clock of another node.
-        let idle = time - usedAt + 3_000 + scheme.clocksAheadMost + scheme.clocksBehindMost
-        guard producers[index].key.kind == .activity, idle >= Self.keepMilliseconds else {
+        guard mayBeForgotten(index) else {
             return fail(.namesAreKept, node, "forgets name \(index), which was used \(time - usedAt) ms ago")
         }
         for phone in phones.indices where phones[phone].producer == index {

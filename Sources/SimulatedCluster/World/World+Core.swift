@@ -50,9 +50,10 @@ extension World {
     }
 
     mutating func endTurn(_ node: Int, _ now: Moment) {
+        let forgettable = forgettableNames(node)
         nodes[node].core.endTurn(now: now)
         carryOutCore(node, now)
-        noteForgotten(node, now)
+        noteForgotten(of: forgettable, node, now)
         nodes[node].gateway.adjustCredit(waiting: nodes[node].core.owner.heldBackCount)
         carryOutGateway(node, now)
         inspect(node)
