@@ -226,8 +226,8 @@ extension World {
     /// shards.
     mutating func checkGrant(_ request: UInt64, to node: Int, by coordinator: Int) {
         checkClock(of: node, grantedBy: coordinator)
-        // A node ignores a lease that its previous run requested.
-        if checks.leases.hasAsked(node, request) { checkDirectory(of: node, grantedBy: coordinator) }
+        // A node that is down takes no lease, and its next run ignores one that an earlier run requested.
+        if nodes[node].isUp, checks.leases.hasAsked(node, request) { checkDirectory(of: node, grantedBy: coordinator) }
         guard checks.leases.hasAsked(node, request), let record = nodes[node].core.record,
             let known = nodes[coordinator].core.state.members[record.id]?.generation, known < record.generation
         else { return }
