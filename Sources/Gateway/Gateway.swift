@@ -23,6 +23,8 @@ public struct Gateway {
     var newChannels = NewChannels()
     /// Which living members this node does not reach.
     public var gaps = MeshGaps()
+    /// When a door that can leave messages unread should do so.
+    public var gathering: Gathering
     var backpressure: Backpressure
     /// The placement version that forwarded requests were last checked against.
     var forwardPlacement: UInt64 = 0
@@ -40,6 +42,7 @@ public struct Gateway {
         self.settings = settings
         apps = Self.indices(of: settings.apps)
         sessions = SessionTable(capacity: settings.sessionsMax)
+        gathering = Gathering(milliseconds: settings.gatherMilliseconds)
         backpressure = Backpressure(waitingMax: settings.waitingMax, fullCredit: settings.credit)
     }
 

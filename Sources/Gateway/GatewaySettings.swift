@@ -27,6 +27,8 @@ public struct GatewaySettings: Sendable {
     public var sessionsMax = 1000
     /// Answers that may wait for disks before events are refused; the credit shrinks earlier.
     public var waitingMax = 65_536
+    /// How long messages may be left to gather under a steady load, in milliseconds; 0: not at all.
+    public var gatherMilliseconds: Int64 = 0
     /// A known fault, for the simulation.
     public var mutant: Mutant?
 

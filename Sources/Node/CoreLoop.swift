@@ -116,6 +116,8 @@ actor CoreLoop {
     var channelBatch: [ChannelResult] = []
     /// Whether the loop has begun to read callers' requests; see `opens(now:)`.
     var isOpen = false
+    /// Whether the last wait has left the producers' messages to gather.
+    private(set) var isGathering = false
     var phase = Phase.running
     var lastBatch: UInt64 = 0
     var durableBatch: UInt64 = 0
@@ -232,7 +234,13 @@ actor CoreLoop {
 
     /// Sleeps until there is input or the next deadline is due.
     func wait() {
-        poll.wait(milliseconds: sleepMilliseconds(now: moment()))
+        let now = moment()
+        let gathers = gateway.gathering.until - min(now.bootMilliseconds, gateway.gathering.until)
+        isGathering = gathers > 0
+        let milliseconds = sleepMilliseconds(now: now)
+        poll.wait(
+            milliseconds: isGathering ? min(milliseconds, Int(gathers)) : milliseconds,
+            ignoring: isGathering ? produced : nil)
         if poll.isReadable(woken) { thread.wakeup.clear() }
     }
 

@@ -36,7 +36,7 @@ extension CoreLoop {
             switch effect {
             case .store(let batch, let writes, let isRetry): write(batch, writes, isRetry: isRetry)  // Replicate
             case .offer(let item, let destinations):  // Dispatch
-                sentStates.offered(item, atMilliseconds: now.wallMilliseconds)
+                if !item.isRecall { sentStates.offered(item, atMilliseconds: now.wallMilliseconds) }
                 trace.noteDispatch(mark: item.traceMark, at: now.wallMilliseconds)
                 released.add(item, destinations)
             case .manage(let intent, let app, let operation): manage(intent, app, operation)  // Dispatch

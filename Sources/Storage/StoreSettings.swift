@@ -11,8 +11,8 @@ public struct StoreSettings: Sendable, Hashable {
     public var idleMilliseconds: Int
     /// Pages in the write-ahead log from which it is written back when the writer is idle.
     public var checkpointPagesWhenIdle: Int
-    /// Pages in the write-ahead log from which it is written back after a commit, idle or not: a pause of tens of
-    /// milliseconds, after the commit was reported.
+    /// Pages in the write-ahead log from which it is written back after a commit, idle or not: a pause of some
+    /// milliseconds, after the commit was reported. A short log is soon overwritten, which is cheaper than growing.
     public var checkpointPagesMax: Int
     /// Memory for pages of the file, in KiB.
     public var cacheKibibytes: Int
@@ -32,7 +32,7 @@ public struct StoreSettings: Sendable, Hashable {
     /// Makes settings; all of them must be positive.
     public init(
         waitingBatchesMax: Int = 65_536, sweepBytesMin: Int = 8 << 20, sliceBytes: Int = 512 << 10,
-        idleMilliseconds: Int = 250, checkpointPagesWhenIdle: Int = 500, checkpointPagesMax: Int = 4_000,
+        idleMilliseconds: Int = 250, checkpointPagesWhenIdle: Int = 250, checkpointPagesMax: Int = 600,
         cacheKibibytes: Int = 2_048, databasePagesMax: Int? = nil, layout: Int = 1
     ) {
         let sizes = [

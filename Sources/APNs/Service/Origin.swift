@@ -5,14 +5,13 @@ internal import Telemetry
 
 /// One app's connections to one host on one loop: Delivery's pool together with the actual sockets.
 ///
-/// Threads: one, the loop that owns it. It is a struct to avoid the access checks of class properties on the hot path.
-struct Origin {
+/// Threads: one, the loop that owns it.
+final class Origin {
     let context: AppContext
     let endpoint: APNsEndpoint
     /// The lanes that are sent from here.
     let outlets: [Outlet]
-    var pool: ConnectionPool
-    var effects: [PoolEffect] = []
+    let pool: ConnectionPool
     /// There are only a few, so a linear search is faster than a dictionary.
     var links: [Link] = []
     /// Requests with the present token.
@@ -48,7 +47,7 @@ struct Origin {
     }
 
     /// Gets the present token; false when nothing may be sent now.
-    mutating func prepare(_ now: Moment) -> Bool {
+    func prepare(_ now: Moment) -> Bool {
         let tokens = context.tokens
         switch tokens.current(now) {
         case .hold(let until):
@@ -66,7 +65,7 @@ struct Origin {
             requests = SendRequests(app: app, token: token)
             // A pool that stopped because of the old token need not wait for its trial; and APNs binds a connection to
             // the key that it saw first there, with the topics that this key had then.
-            if isOtherSender || !wasFirst && pool.isRefused { pool.credentialsChanged(now: now, into: &effects) }
+            if isOtherSender || !wasFirst && pool.isRefused { pool.credentialsChanged(now: now) }
             return true
         }
     }
@@ -77,30 +76,28 @@ struct Origin {
         return nil
     }
 
-    // `choose` changes nothing, but is `mutating` so that calling it does not copy the origin.
-
     /// The connection for the next request; nil when none has room.
-    mutating func choose() -> Link? {
+    func choose() -> Link? {
         guard let id = pool.choose() else { return nil }
         return link(id)
     }
 
     /// Submits the request that brings `item` to `destination` on the chosen connection; false when it does not take
     /// it.
-    mutating func submit(
+    func submit(
         _ item: PushItem, to destination: Destination, identifier: (UInt64, UInt64), body: [UInt8], on link: Link,
         tag: UInt64, _ now: Moment
     ) -> Bool {
         let taken = requests.submit(
             item, to: destination, identifier: identifier, body: body, on: link.connection, tag: tag)
         guard taken else { return false }
-        pool.requestStarted(link.id, now: now, into: &effects)
+        pool.requestStarted(link.id, now: now)
         figures.requests += 1
         return true
     }
 
     /// Counts an answer and tells the pool.
-    mutating func answered(
+    func answered(
         _ verdict: Verdict, on link: Link, tokenGeneration: UInt32, nanoseconds: Int64, _ now: Moment
     ) {
         figures.latency.record(nanoseconds)
@@ -112,6 +109,6 @@ struct Origin {
             figures.countRefusal(verdict.answer)
         }
         if verdict.provesCredentials { believedGeneration = tokenGeneration }
-        pool.requestFinished(link.id, .answered(verdict), now: now, into: &effects)
+        pool.requestFinished(link.id, .answered(verdict), now: now)
     }
 }

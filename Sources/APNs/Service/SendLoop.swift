@@ -45,8 +45,7 @@ final class SendLoop: Sendable {
         onReports: @escaping @Sendable ([LaneReport]) -> Void
     ) {
         thread.start { [self] in
-            var worker = SendWorker(self, contexts: contexts, settings: settings, resolver: resolver)
-            worker.run(onReports)
+            SendWorker(self, contexts: contexts, settings: settings, resolver: resolver).run(onReports)
         }
     }
 

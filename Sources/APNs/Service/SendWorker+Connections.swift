@@ -7,7 +7,7 @@ internal import Loops
 extension SendWorker {
     /// Makes an app's origins: one for channels and proven tokens (two if broadcasts have their own host), and others
     /// that connect on demand for new tokens, doubtful tokens and stuck lanes.
-    mutating func addOrigins(_ context: AppContext) {
+    func addOrigins(_ context: AppContext) {
         let device = Outlet(app: context.index, broadcast: false)
         let broadcast = Outlet(app: context.index, broadcast: true)
         let apart = context.app.broadcastEndpoint != context.app.send
@@ -21,7 +21,7 @@ extension SendWorker {
         if apart { addOrigin(context, context.app.broadcastEndpoint, [stuck[1]]) }
     }
 
-    private mutating func addOrigin(_ context: AppContext, _ endpoint: APNsEndpoint, _ outlets: [Outlet]) {
+    private func addOrigin(_ context: AppContext, _ endpoint: APNsEndpoint, _ outlets: [Outlet]) {
         let app = context.app
         var pool = PoolSettings()
         let share = app.connections / settings.loops + (loop.number < app.connections % settings.loops ? 1 : 0)
@@ -57,11 +57,9 @@ extension SendWorker {
                 pool: ConnectionPool(settings: pool, seed: identifiers.nextHalves().0, now: now)))
     }
 
-    mutating func runPoolEffects(_ index: Int) {
+    func runPoolEffects(_ index: Int) {
         isUnpublished = true
-        let effects = origins[index].effects
-        origins[index].effects.removeAll(keepingCapacity: true)
-        for effect in effects {
+        for effect in origins[index].pool.takeEffects() {
             switch effect {
             case .connect(let id): connect(index, id)
             case .close(let id, let reason): close(index, id, reason)
@@ -76,14 +74,14 @@ extension SendWorker {
         }
     }
 
-    private mutating func close(_ index: Int, _ id: ConnectionID, _ reason: CloseReason) {
+    private func close(_ index: Int, _ id: ConnectionID, _ reason: CloseReason) {
         guard !endOpening(index, id, reason), let link = origins[index].link(id) else { return }
         link.isSilenced = reason == .silent || reason == .sick || reason == .drainTimeout
         end(link)
     }
 
     /// Reports the replacement of a sick connection, and makes the next one prefer another address.
-    private mutating func noteReplaced(_ index: Int, _ id: ConnectionID, _ sickness: Sickness, _ answer: String?) {
+    private func noteReplaced(_ index: Int, _ id: ConnectionID, _ sickness: Sickness, _ answer: String?) {
         // On a connection for stuck lanes, the request is to blame rather than the address.
         guard origins[index].trust != .stuck else { return }
         if let address = origins[index].link(id)?.address {
@@ -115,7 +113,7 @@ extension SendWorker {
 
     // MARK: Descriptors
 
-    mutating func read(_ readiness: Poller.Readiness) {
+    func read(_ readiness: Poller.Readiness) {
         guard let link = links[readiness.tag] else { return readOpening(readiness) }
         link.connection.ready(readable: readiness.readable, writable: readiness.writable, into: &link.events)
         if readiness.readable, link.isOpen { origins[link.origin].pool.heard(link.id, now: now) }
@@ -125,7 +123,7 @@ extension SendWorker {
 
     /// The last lease check before writing. Without a lease, a connection with unsent or undelivered requests is reset:
     /// they cannot be removed from the TLS stream, and the kernel must not deliver them later.
-    mutating func holdBack(_ link: Link?) {
+    func holdBack(_ link: Link?) {
         guard let link, !loop.fence.isOpen,
             link.connection.hasUnsentRequests || link.connection.hasUndeliveredRequests
         else { return }
@@ -136,13 +134,13 @@ extension SendWorker {
     }
 
     /// The lease is over: requests that have not arrived by now must not arrive after those of the next owner.
-    mutating func cutUndelivered() {
+    func cutUndelivered() {
         for link in links.values where link.isOpen { holdBack(link) }
         settle()
     }
 
     /// Closes a connection gracefully, unless that would send requests without a lease.
-    mutating func end(_ link: Link) {
+    func end(_ link: Link) {
         holdBack(link)
         guard !link.connection.isClosed else { return }
         link.isAsked = true
@@ -151,20 +149,20 @@ extension SendWorker {
     }
 
     /// Queues a link for `settle` if it has events.
-    mutating func note(_ link: Link) {
+    func note(_ link: Link) {
         guard !link.events.isEmpty, !link.isPending else { return }
         link.isPending = true
         pending.append(link)
     }
 
     /// Marks a link for the next flush.
-    mutating func markForFlush(_ link: Link) {
+    func markForFlush(_ link: Link) {
         guard !link.isDirty else { return }
         link.isDirty = true
         dirty.append(link)
     }
 
-    mutating func watch(_ link: Link) {
+    func watch(_ link: Link) {
         guard !link.connection.isClosed, link.connection.wantsWrite != link.waitsForWrite else { return }
         link.waitsForWrite = link.connection.wantsWrite
         poller.change(link.connection.descriptor, tag: link.tag, writable: link.waitsForWrite)
@@ -172,7 +170,7 @@ extension SendWorker {
 
     // MARK: Events
 
-    mutating func handle(_ link: Link) {
+    func handle(_ link: Link) {
         var events: [ClientEvent] = []
         swap(&events, &link.events)
         for event in events { handle(event, link, link.origin) }
@@ -182,7 +180,7 @@ extension SendWorker {
         }
     }
 
-    private mutating func handle(_ event: ClientEvent, _ link: Link, _ at: Int) {
+    private func handle(_ event: ClientEvent, _ link: Link, _ at: Int) {
         switch event {
         case .response(let response): answered(response, link, at)
         case .streamFailed(let tag, let failure): failed(tag, failure, link, at)
@@ -190,36 +188,37 @@ extension SendWorker {
             link.isOpen = true
             isUnpublished = true
             markForFlush(link)
-            origins[at].opened(link.id, now)
+            // Without SETTINGS there is no limit, but until the first answer there is one stream anyway.
+            origins[at].pool.opened(link.id, limit: nil, now: now)
             guard !origins[at].isDoubtful else { return }
             let context = origins[at].context
             context.reporter.clear(
                 .connection, saying: Fault(.apnsReachable, at: origins[at].endpoint.authority), app: context.index)
         case .peerLimit(let limit):
-            origins[at].peerLimit(link.id, limit, now)
+            origins[at].pool.peerLimit(link.id, limit, now: now)
         case .pong: origins[at].pool.pong(link.id, now: now)
         case .goAway(_, let code, let debugData): leave(code, debugData, link, at)
         case .closed(let fault): closed(fault, link, at)
         }
     }
 
-    private mutating func leave(_ code: ErrorCode, _ debugData: [UInt8], _ link: Link, _ at: Int) {
+    private func leave(_ code: ErrorCode, _ debugData: [UInt8], _ link: Link, _ at: Int) {
         let reason = AnswerBody.reason(in: debugData).reason.map { Reason($0) }
         if code != .noError || reason != nil, !origins[at].isDoubtful {
             let fault = Fault(.apnsGoAway, reason?.text ?? code.description, at: origins[at].endpoint.authority)
             let context = origins[at].context
             context.reporter.raise(.connection, .warning, fault, app: context.index)
         }
-        origins[at].goAway(link.id, reason, calm: code == .enhanceYourCalm, now)
+        origins[at].pool.goAway(link.id, reason: reason, calm: code == .enhanceYourCalm, now: now)
     }
 
-    private mutating func closed(_ fault: Fault?, _ link: Link, _ at: Int) {
+    private func closed(_ fault: Fault?, _ link: Link, _ at: Int) {
         poller.remove(link.connection.descriptor)
         isUnpublished = true
         links[link.tag] = nil
         origins[at].links.removeAll { $0 === link }
         let refused = fault?.code == .clientCertificateRefused
         let cause: CloseCause = link.isAsked ? .asked : refused ? .credentialsRefused : .transient
-        origins[at].closed(link.id, cause, now)
+        origins[at].pool.closed(link.id, cause, now: now)
     }
 }

@@ -12,7 +12,7 @@ struct PendingLink {
 
 /// Opens the connections that pools request, and turns each into a `Link` or reports its failure.
 extension SendWorker {
-    mutating func connect(_ index: Int, _ id: ConnectionID) {
+    func connect(_ index: Int, _ id: ConnectionID) {
         lastTag += 1
         let (tag, context, endpoint) = (lastTag, origins[index].context, origins[index].endpoint)
         let isStuck = origins[index].trust == .stuck
@@ -27,12 +27,12 @@ extension SendWorker {
         }
         let commands = loop.commands
         guard resolver.resolve(endpoint, { commands.post(.resolved(opening: tag, $0)) }) else {
-            return origins[index].closed(id, .transient, now)
+            return origins[index].pool.closed(id, .transient, now: now)
         }
         openings[tag] = PendingLink(origin: index, id: id, opening: opening)
     }
 
-    mutating func resolved(_ tag: UInt64, _ result: Result<[SocketAddress], Fault>) {
+    func resolved(_ tag: UInt64, _ result: Result<[SocketAddress], Fault>) {
         guard let pending = openings[tag] else { return }
         switch result {
         case .success(let addresses):
@@ -42,17 +42,17 @@ extension SendWorker {
         }
     }
 
-    mutating func advance(_ tag: UInt64, _ pending: PendingLink) {
+    func advance(_ tag: UInt64, _ pending: PendingLink) {
         let mayOpenBeside = origins[pending.origin].pool.mayTryBeside(now: now)
         guard let fault = pending.opening.advance(now, mayOpenBeside: mayOpenBeside) else { return }
         giveUp(tag, pending, fault)
     }
 
-    private mutating func giveUp(_ tag: UInt64, _ pending: PendingLink, _ fault: Fault) {
+    private func giveUp(_ tag: UInt64, _ pending: PendingLink, _ fault: Fault) {
         openings[tag] = nil
         say(fault, origins[pending.origin])
         let cause: CloseCause = fault.code == .clientCertificateRefused ? .credentialsRefused : .transient
-        origins[pending.origin].closed(pending.id, cause, now)
+        origins[pending.origin].pool.closed(pending.id, cause, now: now)
     }
 
     private func say(_ fault: Fault, _ origin: Origin) {
@@ -60,7 +60,7 @@ extension SendWorker {
         origin.context.reporter.raise(.connection, .warning, fault, app: origin.context.index)
     }
 
-    mutating func readOpening(_ readiness: Poller.Readiness) {
+    func readOpening(_ readiness: Poller.Readiness) {
         let tag = Opening.tag(of: readiness.tag)
         guard let pending = openings[tag] else { return }
         guard let winner = pending.opening.ready(readiness, now) else { return advance(tag, pending) }
@@ -77,7 +77,7 @@ extension SendWorker {
     }
 
     /// Cancels a connection that is being opened; returns false if `id` is not being opened.
-    mutating func endOpening(_ index: Int, _ id: ConnectionID, _ reason: CloseReason) -> Bool {
+    func endOpening(_ index: Int, _ id: ConnectionID, _ reason: CloseReason) -> Bool {
         guard let (tag, pending) = openings.first(where: { $0.value.origin == index && $0.value.id == id }) else {
             return false
         }
@@ -88,7 +88,7 @@ extension SendWorker {
         } else {
             pending.opening.end()
         }
-        origins[index].closed(id, .asked, now)
+        origins[index].pool.closed(id, .asked, now: now)
         return true
     }
 }

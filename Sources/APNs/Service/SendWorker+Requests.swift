@@ -14,55 +14,47 @@ extension SendWorker {
     }
 
     /// Sends as much as the pools have room for.
-    mutating func dispatch() {
-        for at in origins.indices {
-            guard readyCount(origins[at]) > 0, origins[at].prepare(now) else {
-                origins[at].need(0, now)
+    func dispatch() {
+        for (at, origin) in origins.enumerated() {
+            guard readyCount(origin) > 0, origin.prepare(now) else {
+                origin.pool.need(waiting: 0, now: now)
                 continue
             }
-            origins[at].wake(now)
-            origins[at].turn += 1
-            let outlets = origins[at].outlets
-            for offset in 0..<outlets.count {
-                let room = origins[at].pool.room
-                if room == 0 { break }
-                let outlet = outlets[(origins[at].turn + offset) % outlets.count]
-                departure = at
-                lanes.dispatch(outlet, atMost: room, now: now, into: &laneEffects)
+            origin.pool.wake(now: now)
+            origin.turn += 1
+            departure = at
+            for offset in origin.outlets.indices where origin.pool.room > 0 {
+                let outlet = origin.outlets[(origin.turn + offset) % origin.outlets.count]
+                lanes.dispatch(outlet, atMost: origin.pool.room, now: now)
                 runLaneEffects()
             }
-            let waiting = readyCount(origins[at])
-            origins[at].need(waiting, now)
+            origin.pool.need(waiting: readyCount(origin), now: now)
         }
         settle()
     }
 
-    mutating func runLaneEffects() {
-        var effects: [LaneEffect] = []
-        swap(&effects, &laneEffects)
-        for effect in effects {
+    /// Carries out what the lanes want so far. Sending may make them want more, which `settle` runs next.
+    func runLaneEffects() {
+        for effect in lanes.takeEffects() {
             switch effect {
             case .report(let report): reports.append(report)
             case .send(let id, let destination, let item): send(id, destination, item)
             }
         }
-        effects.removeAll(keepingCapacity: true)
-        // Reuse the buffer, unless sending produced new effects, which `settle` runs next.
-        if laneEffects.isEmpty { swap(&effects, &laneEffects) }
     }
 
-    private mutating func send(_ id: SendID, _ destination: Destination, _ item: PushItem) {
+    private func send(_ id: SendID, _ destination: Destination, _ item: PushItem) {
         let at = departure
         var body: [UInt8] = []
         guard
             item.layout.render(item.payload.span, stampSeconds: item.stampSeconds, quiet: item.quiet, into: &body)
         else {
             let answer = Answer(status: 400, reason: Reason(AnswerClassifier.layoutMismatch))
-            lanes.answered(id, AnswerClassifier.classify(.device, answer), now: now, into: &laneEffects)
+            lanes.answered(id, AnswerClassifier.classify(.device, answer), now: now)
             return
         }
         guard let link = origins[at].choose() else {
-            lanes.failed(id, .unprocessed, now: now, into: &laneEffects)
+            lanes.failed(id, .unprocessed, now: now)
             return
         }
         let tag = flights.insert(
@@ -76,14 +68,14 @@ extension SendWorker {
                 item, to: destination, identifier: identifier, body: body, on: link, tag: tag, now)
         else {
             _ = flights.remove(tag)
-            lanes.failed(id, .unprocessed, now: now, into: &laneEffects)
+            lanes.failed(id, .unprocessed, now: now)
             return
         }
         turnCount += 1
         markForFlush(link)
     }
 
-    mutating func answered(_ response: ClientResponse, _ link: Link, _ at: Int) {
+    func answered(_ response: ClientResponse, _ link: Link, _ at: Int) {
         guard let flight = flights.remove(response.tag) else { return }
         turnCount += 1
         if let limit = sizeLimits[origins[at].context.index] { noteArrived(flight.bytes, limit, at) }
@@ -95,39 +87,39 @@ extension SendWorker {
         origins[at].answered(
             verdict, on: link, tokenGeneration: flight.tokenGeneration,
             nanoseconds: nanoseconds - flight.startedNanoseconds, now)
-        lanes.answered(flight.send, verdict, now: now, into: &laneEffects)
+        lanes.answered(flight.send, verdict, now: now)
         if nanoseconds - lastDateNanoseconds >= 1_000_000_000, let date = response.headers["date"] {
             lastDateNanoseconds = nanoseconds
             origins[at].context.reporter.observe(date: date, wallMilliseconds: now.wallMilliseconds)
         }
     }
 
-    mutating func failed(_ tag: UInt64, _ failure: StreamFailure, _ link: Link, _ at: Int) {
+    func failed(_ tag: UInt64, _ failure: StreamFailure, _ link: Link, _ at: Int) {
         guard let flight = flights.remove(tag) else { return }
         turnCount += 1
         let end: RequestEnd = flight.cancelled ? .timedOut : link.connection.isClosed ? .cutOff : .reset
-        origins[at].requestFinished(link.id, end, now)
+        origins[at].pool.requestFinished(link.id, end, now: now)
         switch failure {
         case .unprocessed:
             origins[at].figures.unprocessed += 1
-            lanes.failed(flight.send, .unprocessed, now: now, into: &laneEffects)
+            lanes.failed(flight.send, .unprocessed, now: now)
         case .unknown, .responseTooLarge:
             origins[at].figures.answersLost += 1
             if link.isSilenced, origins[at].trust == .stuck { noteLost(flight.bytes, link) }
-            lanes.failed(flight.send, link.isSilenced ? .silenced : .unknown, now: now, into: &laneEffects)
+            lanes.failed(flight.send, link.isSilenced ? .silenced : .unknown, now: now)
         }
     }
 
     // MARK: Sizes
 
-    private mutating func noteArrived(_ bytes: Int, _ limit: SizeLimit, _ at: Int) {
+    private func noteArrived(_ bytes: Int, _ limit: SizeLimit, _ at: Int) {
         let context = origins[at].context
         sizeLimits[context.index] = limit.arrived(bytes)
         if sizeLimits[context.index] == nil { context.reporter.clear(.size, saying: nil, app: context.index) }
     }
 
     /// A request was alone on a connection and got no answer.
-    private mutating func noteLost(_ bytes: Int, _ link: Link) {
+    private func noteLost(_ bytes: Int, _ link: Link) {
         let context = origins[link.origin].context
         var limit = sizeLimits[context.index] ?? SizeLimit()
         limit.lost(bytes)
@@ -144,7 +136,7 @@ extension SendWorker {
     }
 
     /// Cancels requests whose time is over; their connection reports them at its next flush.
-    mutating func expire() {
+    func expire() {
         while let (tag, flight) = flights.expire(departedBefore: nanoseconds - timeoutNanoseconds) {
             origins[flight.outlet].figures.timeouts += 1
             guard let link = links[flight.connection] else { continue }

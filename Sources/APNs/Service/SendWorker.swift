@@ -7,9 +7,8 @@ internal import Loops
 /// The work of a sending loop: Delivery's lanes and pools decide, and this type carries it out over HTTP/2.
 ///
 /// A turn reads all input, runs those state machines, submits their requests, and flushes each connection once.
-/// Threads: only the loop's, where it is also created and destroyed. It is a struct to avoid the access checks of class
-/// properties on the hot path.
-struct SendWorker {
+/// Threads: only the loop's, where it is also created and destroyed.
+final class SendWorker {
     private static let wakeupTag = UInt64.max
     /// Lanes whose rest is over need not be woken to the millisecond.
     private static let laneTickMilliseconds: Int64 = 10
@@ -24,7 +23,7 @@ struct SendWorker {
     let poller = Poller()
     let timeoutNanoseconds: Int64
     var identifiers = RequestIdentifiers()
-    var lanes: LaneTable
+    let lanes: LaneTable
     var flights = FlightTable()
     var origins: [Origin] = []
     /// The index of the origin whose lanes are being dispatched.
@@ -39,7 +38,6 @@ struct SendWorker {
     var lastTag: UInt64 = 0
     var pending: [Link] = []
     var dirty: [Link] = []
-    var laneEffects: [LaneEffect] = []
     var reports: [LaneReport] = []
     var now = Moment.now()
     var nanoseconds = Clock.monotonicNanoseconds()
@@ -75,8 +73,8 @@ struct SendWorker {
     }
 
     /// Runs until the loop is stopped.
-    mutating func run(_ onReports: @Sendable ([LaneReport]) -> Void) {
-        for at in origins.indices { origins[at].start(now) }
+    func run(_ onReports: @Sendable ([LaneReport]) -> Void) {
+        for origin in origins { origin.pool.start(now: now) }
         settle()
         while !isDone {
             turn()
@@ -89,7 +87,7 @@ struct SendWorker {
 
     // MARK: Turns
 
-    private mutating func turn() {
+    private func turn() {
         ready.removeAll(keepingCapacity: true)
         poller.wait(milliseconds: waitMilliseconds()) { ready.append($0) }
         gather()
@@ -118,14 +116,14 @@ struct SendWorker {
         if isUnpublished, now.bootMilliseconds - publishedAt >= Self.publishMilliseconds { publish() }
     }
 
-    private mutating func readClocks() {
+    private func readClocks() {
         now = loop.fence.now
         nanoseconds = Clock.monotonicNanoseconds()
     }
 
     /// Under light but steady load each wake-up costs more than the request that it is for: wait a moment for others
     /// to join. The first request after a pause is never held.
-    private mutating func gather() {
+    private func gather() {
         guard !ready.isEmpty, lastTurnCount < Self.fullTurn, stopDeadline == nil else { return }
         let since = Clock.monotonicNanoseconds() - lastTurnNanoseconds
         let rest = settings.coalescingMicroseconds * 1000 - since
@@ -160,7 +158,7 @@ struct SendWorker {
         return Int32(min(max(next - Clock.bootMilliseconds(), 0), 60_000))
     }
 
-    private mutating func takeOffers() {
+    private func takeOffers() {
         loop.offers.take(into: &offers)
         // An app is added before anything is offered for it, so this order finds the app of every offer.
         takeNewApps()
@@ -172,13 +170,13 @@ struct SendWorker {
                 reports.append(LaneReport(offer.item, to: offer.destination, .failed(status: 0, reason: "unknown app")))
                 continue
             }
-            lanes.offer(offer.item, to: offer.destination, now: now, into: &laneEffects)
+            lanes.offer(offer.item, to: offer.destination, now: now)
         }
         offers.removeAll(keepingCapacity: true)
         runWithdrawals(upTo: offersTaken)
     }
 
-    private mutating func takeNewApps() {
+    private func takeNewApps() {
         let added = loop.newApps.withLock { (apps: inout [AppContext]) -> [AppContext] in
             defer { apps = [] }
             return apps
@@ -186,19 +184,19 @@ struct SendWorker {
         guard !added.isEmpty else { return }
         let first = origins.count
         for context in added { addOrigins(context) }
-        for at in first..<origins.count { origins[at].start(now) }
+        for origin in origins[first...] { origin.pool.start(now: now) }
         appCount += added.count
         isUnpublished = true
     }
 
-    private mutating func runWithdrawals(upTo position: UInt64) {
+    private func runWithdrawals(upTo position: UInt64) {
         while let first = withdrawals.first, first.position <= position {
             withdrawals.removeFirst()
             lanes.withdraw(tickets: first.tickets, now: now)
         }
     }
 
-    private mutating func takeCommands() {
+    private func takeCommands() {
         loop.commands.take(into: &commands)
         for command in commands {
             switch command {
@@ -208,14 +206,13 @@ struct SendWorker {
         }
     }
 
-    private mutating func tick() {
+    private func tick() {
         if let deadline = lanes.nextDeadline, deadline <= now.bootMilliseconds {
-            lanes.tick(now: now, into: &laneEffects)
+            lanes.tick(now: now)
             laneTickedAt = now.bootMilliseconds
         }
-        for at in origins.indices {
-            guard let deadline = origins[at].pool.nextDeadline, deadline <= now.bootMilliseconds else { continue }
-            origins[at].tick(now)
+        for origin in origins where origin.pool.nextDeadline ?? .max <= now.bootMilliseconds {
+            origin.pool.tick(now: now)
         }
         expire()
         for (tag, pending) in openings where pending.opening.nextDeadline ?? .max <= now.bootMilliseconds {
@@ -225,14 +222,14 @@ struct SendWorker {
     }
 
     /// Handles connection events and the effects of lanes and pools until none is left.
-    mutating func settle() {
+    func settle() {
         while true {
             if let link = pending.popLast() {
                 link.isPending = false
                 handle(link)
-            } else if !laneEffects.isEmpty {
+            } else if !lanes.effects.isEmpty {
                 runLaneEffects()
-            } else if let index = origins.firstIndex(where: { !$0.effects.isEmpty }) {
+            } else if let index = origins.firstIndex(where: { !$0.pool.effects.isEmpty }) {
                 runPoolEffects(index)
             } else {
                 return
@@ -240,7 +237,7 @@ struct SendWorker {
         }
     }
 
-    private mutating func flush() {
+    private func flush() {
         while let link = dirty.popLast() {
             link.isDirty = false
             holdBack(link)
@@ -252,26 +249,26 @@ struct SendWorker {
     }
 
     /// Tells token sources and the reporter of successes once per turn instead of once per answer.
-    private mutating func confirmTokens() {
-        for at in origins.indices where origins[at].believedGeneration > 0 {
-            origins[at].context.tokens.accepted(generation: origins[at].believedGeneration)
-            origins[at].believedGeneration = 0
+    private func confirmTokens() {
+        for origin in origins where origin.believedGeneration > 0 {
+            origin.context.tokens.accepted(generation: origin.believedGeneration)
+            origin.believedGeneration = 0
         }
-        for at in origins.indices where origins[at].hasAccepted {
-            origins[at].context.reporter.served(app: origins[at].context.index)
-            origins[at].hasAccepted = false
+        for origin in origins where origin.hasAccepted {
+            origin.context.reporter.served(app: origin.context.index)
+            origin.hasAccepted = false
         }
     }
 
     /// Publishes reachability. Only proven origins count: the others use the same hosts but connect only on demand.
-    private mutating func watchReach() {
+    private func watchReach() {
         let now = origins.reduce(Reach.idle) { $1.trust == .proven ? $0.merged(with: $1.pool.reach) : $0 }
         guard now != reach else { return }
         reach = now
         loop.reach.withLock { $0 = now }
     }
 
-    private mutating func handOver(_ onReports: @Sendable ([LaneReport]) -> Void) {
+    private func handOver(_ onReports: @Sendable ([LaneReport]) -> Void) {
         guard !reports.isEmpty else { return }
         let batch = reports
         reports = []
@@ -286,8 +283,8 @@ struct SendWorker {
         return flights.count == 0 || now.bootMilliseconds >= stopDeadline
     }
 
-    private mutating func closeAll() {
-        for at in origins.indices { origins[at].shutDown(now) }
+    private func closeAll() {
+        for origin in origins { origin.pool.shutDown(now: now) }
         settle()
         for link in links.values.sorted(by: { $0.tag < $1.tag }) {
             end(link)
@@ -313,7 +310,7 @@ struct SendWorker {
         return isServed || origin.isDoubtful ? nil : trouble
     }
 
-    private mutating func publish() {
+    private func publish() {
         isUnpublished = false
         publishedAt = now.bootMilliseconds
         var figures = LoopFigures()

@@ -12,7 +12,7 @@ final class ClientLoop {
     private let context: MessagingContext
     private let settings: ProducerSettings
     private let shared: ClientShared
-    private var session: ClientSession
+    private let session: ClientSession
     private var connection: Connection?
     private var node = 0
     private var openAt: Int64 = 0
@@ -20,7 +20,6 @@ final class ClientLoop {
     private var isDone = false
 
     private var commands: [ClientCommand] = []
-    private var effects: [ClientEffect] = []
     private var results: [PublishResult] = []
     private var receipts: [EventReport] = []
     private var buffer = Multipart()
@@ -87,10 +86,10 @@ final class ClientLoop {
         isBusy = receive(now) || isBusy
         if now - tickedAt >= Self.tickMilliseconds {
             tickedAt = now
-            session.tick(now: now, into: &effects)
+            session.tick(now: now)
             shared.publish(session.statistics)
         }
-        session.pump(now: now, into: &effects)
+        session.pump(now: now)
         perform(now)
         deliver()
         return isBusy
@@ -144,10 +143,10 @@ final class ClientLoop {
         while let event = connection?.monitor.next() {
             isBusy = true
             switch event {
-            case .handshakeSucceeded: session.connected(now: now, into: &effects)
+            case .handshakeSucceeded: session.connected(now: now)
             case .disconnected: session.disconnected(now: now)
-            case .handshakeFailed: session.handshakeFailed(refused: false, into: &effects)
-            case .handshakeRefused: session.handshakeFailed(refused: true, into: &effects)
+            case .handshakeFailed: session.handshakeFailed(refused: false)
+            case .handshakeRefused: session.handshakeFailed(refused: true)
             case .listening, .accepted, .connected: break
             }
         }
@@ -162,7 +161,7 @@ final class ClientLoop {
             case .tooManyFrames: session.statistics.unexpected += 1
             case .received:
                 switch NodeMessage.decode(buffer.frames) {
-                case .success(let message): session.receive(message, now: now, into: &effects)
+                case .success(let message): session.receive(message, now: now)
                 case .failure: session.statistics.unexpected += 1
                 }
             }
@@ -178,18 +177,17 @@ final class ClientLoop {
         for command in commands {
             switch command {
             case .publish(let publish, let ticket, let deadline):
-                session.submit(Submission(publish: publish, ticket: ticket, deadline: deadline), into: &effects)
+                session.submit(Submission(publish: publish, ticket: ticket, deadline: deadline))
             case .request(let waiter, let deadline, let make):
-                session.request(waiter: waiter, deadline: deadline, into: &effects, make)
+                session.request(waiter: waiter, deadline: deadline, make)
             }
         }
         return !commands.isEmpty
     }
 
     private func perform(_ now: Int64) {
-        guard !effects.isEmpty else { return }
         var wantsChange = false
-        for effect in effects {
+        for effect in session.takeEffects() {
             switch effect {
             // A failed send can be ignored, because the session resends unanswered messages.
             case .send(let message): _ = connection?.socket.send(message.frames())
@@ -202,7 +200,6 @@ final class ClientLoop {
             case .close: isDone = true
             }
         }
-        effects.removeAll(keepingCapacity: true)
         if wantsChange { changeNode(now) }
     }
 

@@ -4,28 +4,28 @@ import Wire
 /// Sends, retries and settles publishes, keeping the events of each name in order.
 extension ClientSession {
     /// A publish is handed over.
-    mutating func submit(_ submission: Submission, into effects: inout [ClientEffect]) {
+    func submit(_ submission: Submission) {
         guard !isClosing, phase != .closed else {
-            return settle(submission, .failure(Refusal(Fault(.clientClosed))), &effects)
+            return settle(submission, .failure(Refusal(Fault(.clientClosed))))
         }
         waiting.append(submission)
     }
 
     // MARK: Sending
 
-    mutating func sendNew(_ now: Int64, _ effects: inout [ClientEffect]) {
+    func sendNew(_ now: Int64) {
         guard resends.isEmpty else { return }
-        for submission in takeHeld() { sendFirst(submission, now, &effects) }
+        for submission in takeHeld() { sendFirst(submission, now) }
         while credit.available > 0, !held.isFull, let submission = waiting.popFirst() {
             if mustWait(submission.publish) {
                 held.append(submission)
             } else {
-                sendFirst(submission, now, &effects)
+                sendFirst(submission, now)
             }
         }
     }
 
-    private mutating func takeHeld() -> [Submission] {
+    private func takeHeld() -> [Submission] {
         guard held.mayGo, credit.available > 0 else { return [] }
         let targets = targets
         return held.take(credit.available) { targets[$0]?.unanswered ?? 0 }
@@ -41,20 +41,20 @@ extension ClientSession {
         return isBusy(publish.target) || publish.activity.map(isBusy) ?? false
     }
 
-    private mutating func sendFirst(_ submission: Submission, _ now: Int64, _ effects: inout [ClientEffect]) {
+    private func sendFirst(_ submission: Submission, _ now: Int64) {
         var submission = submission
         submission.publish.sequence = nextPublish
         nextPublish += 1
         track(submission.publish)
-        send(submission, now, &effects)
+        send(submission, now)
     }
 
-    private mutating func track(_ publish: Publish) {
+    private func track(_ publish: Publish) {
         track(publish.target, publish.sequence)
         if let activity = publish.activity { track(activity, publish.sequence) }
     }
 
-    private mutating func track(_ target: Target, _ sequence: Int64) {
+    private func track(_ target: Target, _ sequence: Int64) {
         if let index = targets.index(forKey: target) {
             targets.values[index].unanswered += 1
             targets.values[index].newestSent = sequence
@@ -63,7 +63,7 @@ extension ClientSession {
         }
     }
 
-    private mutating func send(_ submission: Submission, _ now: Int64, _ effects: inout [ClientEffect]) {
+    private func send(_ submission: Submission, _ now: Int64) {
         var submission = submission
         submission.sentAt = now
         submission.isOut = true
@@ -75,7 +75,7 @@ extension ClientSession {
 
     /// Resends unanswered events after a lost session. An event without a revision is not resent if a newer one for its
     /// key was acknowledged, because the node would take it for the newest.
-    mutating func resendLost(_ now: Int64, _ effects: inout [ClientEffect]) {
+    func resendLost(_ now: Int64) {
         guard !resends.isEmpty else { return }
         var done = 0
         for sequence in resends {
@@ -83,16 +83,16 @@ extension ClientSession {
             done += 1
             guard let submission = pending[sequence] else { continue }
             if submission.publish.revision == nil, isOvertaken(submission.publish) {
-                settlePending(sequence, .failure(Refusal(Fault(.noAnswer))), &effects)
+                settlePending(sequence, .failure(Refusal(Fault(.noAnswer))))
             } else {
                 statistics.repeated += 1
-                send(submission, now, &effects)
+                send(submission, now)
             }
         }
         resends.removeFirst(done)
     }
 
-    mutating func retryDue(_ now: Int64, _ effects: inout [ClientEffect]) {
+    func retryDue(_ now: Int64) {
         guard !retries.isEmpty else { return }
         let due = retries.filter { $0.at <= now }.sorted { $0.sequence < $1.sequence }
         guard !due.isEmpty else { return }
@@ -100,7 +100,7 @@ extension ClientSession {
         for retry in due {
             guard let submission = pending[retry.sequence] else { continue }
             guard mayRepeat(submission) else {
-                settlePending(retry.sequence, .failure(retry.refusal), &effects)
+                settlePending(retry.sequence, .failure(retry.refusal))
                 continue
             }
             guard credit.available > 0 else {
@@ -108,7 +108,7 @@ extension ClientSession {
                 continue
             }
             statistics.repeated += 1
-            send(submission, now, &effects)
+            send(submission, now)
         }
     }
 
@@ -131,18 +131,18 @@ extension ClientSession {
 
     // MARK: Answers
 
-    mutating func acknowledge(_ ack: Ack, _ effects: inout [ClientEffect]) {
+    func acknowledge(_ ack: Ack) {
         // An ack may arrive for an event that is waiting to be resent. Its credit was already returned.
         let isOut = pending[ack.sequence]?.isOut ?? false
         if !unserved.isEmpty, let target = pending[ack.sequence]?.publish.target { unserved[target] = nil }
-        guard settlePending(ack.sequence, .success(ack), &effects) else {
+        guard settlePending(ack.sequence, .success(ack)) else {
             statistics.unexpected += 1
             return
         }
         if isOut { credit.answer() }
     }
 
-    mutating func refusePublish(_ nack: Nack, _ sequence: Int64, _ now: Int64, _ effects: inout [ClientEffect]) {
+    func refusePublish(_ nack: Nack, _ sequence: Int64, _ now: Int64) {
         guard let submission = pending[sequence] else {
             statistics.unexpected += 1
             return
@@ -155,7 +155,7 @@ extension ClientSession {
             unserved[submission.publish.target] = unserved[submission.publish.target] ?? now
         }
         guard let wait = wait(after: nack), now + wait < submission.deadline, mayRepeat(submission) else {
-            settlePending(sequence, .failure(Refusal(nack)), &effects)
+            settlePending(sequence, .failure(Refusal(nack)))
             return
         }
         // The refusal is for an earlier attempt, and the event is already queued for resending.
@@ -169,13 +169,13 @@ extension ClientSession {
         nack.retryMilliseconds ?? (nack.known == .shardMoves ? Self.moveMilliseconds : nil)
     }
 
-    mutating func expirePublishes(_ now: Int64, _ effects: inout [ClientEffect]) {
+    func expirePublishes(_ now: Int64) {
         let refusal = Refusal(Fault(.noAnswer))
         while let first = waiting.first, first.deadline <= now {
             _ = waiting.popFirst()
-            settle(first, .failure(refusal), &effects)
+            settle(first, .failure(refusal))
         }
-        for submission in held.takeLate(now: now) { settle(submission, .failure(refusal), &effects) }
+        for submission in held.takeLate(now: now) { settle(submission, .failure(refusal)) }
         let oldest = now - patience.resendMilliseconds
         var late: [Int64] = []
         for (sequence, submission) in pending where submission.deadline <= now || submission.sentAt <= oldest {
@@ -186,7 +186,7 @@ extension ClientSession {
             guard let submission = pending[sequence] else { continue }
             if submission.deadline <= now {
                 if submission.isOut { credit.answer() }
-                settlePending(sequence, .failure(refusal), &effects)
+                settlePending(sequence, .failure(refusal))
             } else if submission.isOut, mayRepeat(submission) {
                 credit.answer()
                 pending[sequence]?.isOut = false
@@ -199,17 +199,17 @@ extension ClientSession {
 
     /// Ends a publish that was sent; false when there is none of this number.
     @discardableResult
-    mutating func settlePending(
-        _ sequence: Int64, _ result: Result<Ack, Refusal>, _ effects: inout [ClientEffect]
+    func settlePending(
+        _ sequence: Int64, _ result: Result<Ack, Refusal>
     ) -> Bool {
         guard let submission = pending.removeValue(forKey: sequence) else { return false }
         untrack(submission.publish.target, sequence, result)
         if let activity = submission.publish.activity { untrack(activity, sequence, result) }
-        settle(submission, result, &effects)
+        settle(submission, result)
         return true
     }
 
-    private mutating func untrack(_ target: Target, _ sequence: Int64, _ result: Result<Ack, Refusal>) {
+    private func untrack(_ target: Target, _ sequence: Int64, _ result: Result<Ack, Refusal>) {
         guard let index = targets.index(forKey: target) else { return }
         targets.values[index].unanswered -= 1
         if case .success = result, targets.values[index].newestAcknowledged < sequence {
@@ -219,8 +219,8 @@ extension ClientSession {
         held.answered(target)
     }
 
-    mutating func settle(
-        _ submission: Submission, _ result: Result<Ack, Refusal>, _ effects: inout [ClientEffect]
+    func settle(
+        _ submission: Submission, _ result: Result<Ack, Refusal>
     ) {
         if case .success = result { statistics.acknowledged += 1 } else { statistics.refused += 1 }
         effects.append(.settle(submission.ticket, result))

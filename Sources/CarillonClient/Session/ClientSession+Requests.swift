@@ -19,8 +19,8 @@ struct ClientRequest: Sendable {
 
 extension ClientSession {
     /// A request is handed over; `make` builds it with its number.
-    mutating func request(
-        waiter: UInt64, deadline: Int64, into effects: inout [ClientEffect], _ make: (Int64) -> ProducerMessage
+    func request(
+        waiter: UInt64, deadline: Int64, _ make: (Int64) -> ProducerMessage
     ) {
         guard !isClosing, phase != .closed else {
             effects.append(.answer(waiter, .failure(Refusal(Fault(.clientClosed)))))
@@ -30,7 +30,7 @@ extension ClientSession {
         requests[sequence] = ClientRequest(waiter: waiter, message: make(sequence), deadline: deadline)
     }
 
-    mutating func sendRequests(_ now: Int64, _ effects: inout [ClientEffect]) {
+    func sendRequests(_ now: Int64) {
         guard !requests.isEmpty else { return }
         var sent = requests.values.reduce(0) { $0 + ($1.isSent ? 1 : 0) }
         for (sequence, request) in requests.sorted(by: { $0.key < $1.key })
@@ -44,9 +44,9 @@ extension ClientSession {
 
     /// Handles a refusal. The request is retried if the node gives a retry time before the deadline, which is safe
     /// because a refused request has had no effect.
-    mutating func refuseRequest(_ nack: Nack, _ sequence: Int64, _ now: Int64, _ effects: inout [ClientEffect]) {
+    func refuseRequest(_ nack: Nack, _ sequence: Int64, _ now: Int64) {
         guard let request = requests[sequence], let wait = nack.retryMilliseconds, now + wait < request.deadline else {
-            return finishRequest(sequence, .failure(Refusal(nack)), &effects)
+            return finishRequest(sequence, .failure(Refusal(nack)))
         }
         requests[sequence]?.isSent = false
         requests[sequence]?.notBefore = now + wait
@@ -54,16 +54,16 @@ extension ClientSession {
     }
 
     /// An answer that is no `nack`.
-    mutating func answer(_ message: NodeMessage, _ effects: inout [ClientEffect]) {
+    func answer(_ message: NodeMessage) {
         guard let sequence = message.sequence, requests[sequence] != nil else {
             statistics.unexpected += 1
             return
         }
-        finishRequest(sequence, .success(message), &effects)
+        finishRequest(sequence, .success(message))
     }
 
-    mutating func finishRequest(
-        _ sequence: Int64, _ result: Result<NodeMessage, Refusal>, _ effects: inout [ClientEffect]
+    func finishRequest(
+        _ sequence: Int64, _ result: Result<NodeMessage, Refusal>
     ) {
         guard let request = requests.removeValue(forKey: sequence) else {
             statistics.unexpected += 1
@@ -72,10 +72,10 @@ extension ClientSession {
         effects.append(.answer(request.waiter, result))
     }
 
-    mutating func expireRequests(_ now: Int64, _ effects: inout [ClientEffect]) {
+    func expireRequests(_ now: Int64) {
         guard !requests.isEmpty else { return }
         for (sequence, request) in requests.sorted(by: { $0.key < $1.key }) where request.deadline <= now {
-            finishRequest(sequence, .failure(request.refusal ?? Refusal(Fault(.noAnswer))), &effects)
+            finishRequest(sequence, .failure(request.refusal ?? Refusal(Fault(.noAnswer))))
         }
     }
 }

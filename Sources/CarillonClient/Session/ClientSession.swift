@@ -5,7 +5,7 @@ import Wire
 ///
 /// Pure: what happens comes in with the time, in milliseconds that never step; what is to be done goes out as effects.
 /// The rules are those of Docs/Protocol/Producer.md 7.
-struct ClientSession {
+final class ClientSession {
     /// The session's time-outs.
     struct Patience {
         var answerMilliseconds: Int64
@@ -68,7 +68,7 @@ struct ClientSession {
     var nextPublish: Int64 = 1
 
     var requests: [Int64: ClientRequest] = [:]
-    var nextRequest = Self.firstRequest
+    var nextRequest = ClientSession.firstRequest
     var isClosing = false
     var closeDeadline: Int64 = 0
     var failuresInARow = 0
@@ -96,6 +96,8 @@ struct ClientSession {
     static let moveMilliseconds: Int64 = 100
     /// How long to wait for outstanding answers after `goaway`.
     static let leaveMilliseconds: Int64 = 2000
+    /// What the caller has not taken yet.
+    var effects: [ClientEffect] = []
 
     init(name: String, nodes: Int = 1, patience: Patience, now: Int64) {
         self.name = name
@@ -104,20 +106,26 @@ struct ClientSession {
         phase = .connecting(since: now)
     }
 
+    /// Returns what is to be done, in order, and forgets it.
+    func takeEffects() -> [ClientEffect] {
+        defer { effects = [] }
+        return effects
+    }
+
     /// Whether every publish and request has its result.
     var isIdle: Bool { waiting.isEmpty && held.isEmpty && pending.isEmpty && requests.isEmpty }
 
     // MARK: Connections
 
     /// A connection is authenticated.
-    mutating func connected(now: Int64, into effects: inout [ClientEffect]) {
+    func connected(now: Int64) {
         guard phase != .closed else { return }
         loseSession()
-        greet(now, &effects)
+        greet(now)
     }
 
     /// Handles a lost connection. Callers are not told yet, because a reconnect may follow at once.
-    mutating func disconnected(now: Int64) {
+    func disconnected(now: Int64) {
         guard phase != .closed else { return }
         if case .connecting = phase { return }
         loseSession()
@@ -125,26 +133,26 @@ struct ClientSession {
     }
 
     /// A handshake failed; `refused` when the node said that the key is not allowed.
-    mutating func handshakeFailed(refused: Bool, into effects: inout [ClientEffect]) {
+    func handshakeFailed(refused: Bool) {
         statistics.handshakesFailed += 1
         failuresInARow += 1
         let enough = refused ? nodes : max(nodes, Self.failuresMax)
         if failuresInARow >= enough {
             let why = refused ? "" : "the handshake failed: a wrong server key, or no Carillon node"
-            failAll(Fault(.refusedConnection, why), &effects)
+            failAll(Fault(.refusedConnection, why))
             failuresInARow = 0
         }
         if nodes > 1 { effects.append(.changeNode) }
     }
 
-    private mutating func greet(_ now: Int64, _ effects: inout [ClientEffect]) {
+    private func greet(_ now: Int64) {
         let sequence = takeRequestNumber()
         phase = .greeting(sequence: sequence, since: now)
         effects.append(.send(.hello(Hello(sequence: sequence, client: name))))
     }
 
     /// Everything unanswered is to be sent again, in its order, in the next session.
-    private mutating func loseSession() {
+    private func loseSession() {
         credit.end()
         leaveAt = nil
         retries.removeAll(keepingCapacity: true)
@@ -154,7 +162,7 @@ struct ClientSession {
         for key in requests.keys { requests[key]?.isSent = false }
     }
 
-    mutating func takeRequestNumber() -> Int64 {
+    func takeRequestNumber() -> Int64 {
         defer { nextRequest += 1 }
         return nextRequest
     }
@@ -162,34 +170,34 @@ struct ClientSession {
     // MARK: Messages
 
     /// A message of the node.
-    mutating func receive(_ message: NodeMessage, now: Int64, into effects: inout [ClientEffect]) {
+    func receive(_ message: NodeMessage, now: Int64) {
         let asked = pinged
         (heardAt, pinged) = (now, nil)
         switch message {
         case .ack(let ack):
             progressAt = now
-            acknowledge(ack, &effects)
-        case .nack(let nack): refuse(nack, now, &effects)
+            acknowledge(ack)
+        case .nack(let nack): refuse(nack, now)
         case .receipt(let report):
             statistics.receipts += 1
             effects.append(.receipt(report))
         case .credit(let credit): if phase == .open, leaveAt == nil { self.credit.change(to: credit) }
         case .ready(let ready):
             progressAt = now
-            open(ready, &effects)
+            open(ready)
         case .goAway:
             if phase == .open, nodes > 1, leaveAt == nil {
                 credit.change(to: 0)
                 leaveAt = now + Self.leaveMilliseconds
             }
         case .bye:
-            if case .leaving = phase { finish(&effects) }
+            if case .leaving = phase { finish() }
         case .pong(let sequence, _) where sequence == asked: break
-        case .state, .outcome, .registered, .activity, .channel, .pong, .nodeStatus: answer(message, &effects)
+        case .state, .outcome, .registered, .activity, .channel, .pong, .nodeStatus: answer(message)
         }
     }
 
-    private mutating func open(_ ready: Ready, _ effects: inout [ClientEffect]) {
+    private func open(_ ready: Ready) {
         guard case .greeting(ready.sequence, _) = phase else {
             statistics.unexpected += 1
             return
@@ -201,12 +209,12 @@ struct ClientSession {
         effects.append(.opened(ready))
     }
 
-    private mutating func refuse(_ nack: Nack, _ now: Int64, _ effects: inout [ClientEffect]) {
+    private func refuse(_ nack: Nack, _ now: Int64) {
         if nack.known == .helloRequired {
             // Everything in flight gets this answer; only the first of them finds the session open.
             guard phase == .open else { return }
             loseSession()
-            greet(now, &effects)
+            greet(now)
             return
         }
         guard let sequence = nack.sequence else {
@@ -214,26 +222,26 @@ struct ClientSession {
             return
         }
         if case .greeting(sequence, _) = phase {
-            failAll(nack.fault, &effects)
+            failAll(nack.fault)
             phase = .connecting(since: now)
             if nodes > 1 { effects.append(.changeNode) }
         } else if sequence >= Self.firstRequest {
-            refuseRequest(nack, sequence, now, &effects)
+            refuseRequest(nack, sequence, now)
         } else {
-            refusePublish(nack, sequence, now, &effects)
+            refusePublish(nack, sequence, now)
         }
     }
 
     // MARK: Time
 
     /// Call about every 100 ms: ends what has waited too long.
-    mutating func tick(now: Int64, into effects: inout [ClientEffect]) {
+    func tick(now: Int64) {
         switch phase {
         case .connecting(let since) where now - since >= patience.connectMilliseconds:
             phase = .connecting(since: now)
             effects.append(.changeNode)
         case .greeting(_, let since) where now - since >= patience.connectMilliseconds:
-            greet(now, &effects)
+            greet(now)
         case .closed: return
         default: break
         }
@@ -241,15 +249,15 @@ struct ClientSession {
             self.leaveAt = nil
             effects.append(.changeNode)
         }
-        watchSilence(now, &effects)
-        watchMoves(now, &effects)
-        expirePublishes(now, &effects)
-        expireRequests(now, &effects)
+        watchSilence(now)
+        watchMoves(now)
+        expirePublishes(now)
+        expireRequests(now)
     }
 
     /// Changes nodes if this one does not answer a ping, since a frozen node keeps its connection open. Also changes
     /// nodes if it answers but acknowledges no events, since it may be cut off from the cluster.
-    private mutating func watchSilence(_ now: Int64, _ effects: inout [ClientEffect]) {
+    private func watchSilence(_ now: Int64) {
         let isWaiting = !pending.isEmpty || requests.values.contains(where: \.isSent)
         guard phase == .open, nodes > 1, isWaiting else {
             (heardAt, progressAt, pinged) = (now, now, nil)
@@ -270,7 +278,7 @@ struct ClientSession {
 
     /// Changes nodes if this one keeps refusing a name. It may be cut off from just that name's owner, which another
     /// node may reach. Changes are spaced out, because they do not help if no node can serve the name.
-    private mutating func watchMoves(_ now: Int64, _ effects: inout [ClientEffect]) {
+    private func watchMoves(_ now: Int64) {
         guard phase == .open, nodes > 1, leaveAt == nil, now >= staysUntil,
             let oldest = unserved.values.min(), now - oldest >= patience.silenceMilliseconds
         else { return }
@@ -280,48 +288,48 @@ struct ClientSession {
     }
 
     /// Sends what may be sent: first what was lost, then what is due again, then what is new.
-    mutating func pump(now: Int64, into effects: inout [ClientEffect]) {
+    func pump(now: Int64) {
         if phase == .open {
-            sendRequests(now, &effects)
-            resendLost(now, &effects)
-            retryDue(now, &effects)
-            sendNew(now, &effects)
+            sendRequests(now)
+            resendLost(now)
+            retryDue(now)
+            sendNew(now)
         }
-        if isClosing, phase != .closed { close(now, &effects) }
+        if isClosing, phase != .closed { close(now) }
     }
 
     // MARK: Closing
 
     /// No more is handed over; ends when everything has its result, or at `deadline`.
-    mutating func close(by deadline: Int64) {
+    func close(by deadline: Int64) {
         isClosing = true
         closeDeadline = deadline
     }
 
-    private mutating func close(_ now: Int64, _ effects: inout [ClientEffect]) {
-        if now >= closeDeadline { return finish(&effects) }
+    private func close(_ now: Int64) {
+        if now >= closeDeadline { return finish() }
         guard isIdle else { return }
         switch phase {
         case .open:
             phase = .leaving(since: now)
             effects.append(.send(.bye(sequence: takeRequestNumber())))
-        case .connecting: finish(&effects)
+        case .connecting: finish()
         case .greeting, .leaving, .closed: break
         }
     }
 
-    private mutating func finish(_ effects: inout [ClientEffect]) {
-        failAll(Fault(.clientClosed), &effects)
+    private func finish() {
+        failAll(Fault(.clientClosed))
         phase = .closed
         effects.append(.close)
     }
 
-    private mutating func failAll(_ fault: Fault, _ effects: inout [ClientEffect]) {
+    private func failAll(_ fault: Fault) {
         let refusal = Refusal(fault)
-        for sequence in pending.keys.sorted() { settlePending(sequence, .failure(refusal), &effects) }
-        for submission in held.takeAll() { settle(submission, .failure(refusal), &effects) }
-        while let submission = waiting.popFirst() { settle(submission, .failure(refusal), &effects) }
-        for sequence in requests.keys.sorted() { finishRequest(sequence, .failure(refusal), &effects) }
+        for sequence in pending.keys.sorted() { settlePending(sequence, .failure(refusal)) }
+        for submission in held.takeAll() { settle(submission, .failure(refusal)) }
+        while let submission = waiting.popFirst() { settle(submission, .failure(refusal)) }
+        for sequence in requests.keys.sorted() { finishRequest(sequence, .failure(refusal)) }
         resends.removeAll()
         retries.removeAll()
     }

@@ -16,11 +16,11 @@ enum Checksum {
     }()
 
     /// The checksum of the concatenation of two byte strings.
-    static func crc32c(_ first: [UInt8], _ second: [UInt8] = []) -> UInt32 {
-        ~update(update(.max, first), second)
+    static func crc32c(_ first: [UInt8], _ second: ArraySlice<UInt8> = []) -> UInt32 {
+        ~update(update(.max, first[...]), second)
     }
 
-    private static func update(_ start: UInt32, _ bytes: [UInt8]) -> UInt32 {
+    private static func update(_ start: UInt32, _ bytes: ArraySlice<UInt8>) -> UInt32 {
         tables.withUnsafeBufferPointer { tables in
             bytes.withUnsafeBytes { bytes in
                 var value = start

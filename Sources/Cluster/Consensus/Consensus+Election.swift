@@ -25,7 +25,7 @@ extension Consensus {
     }
 
     /// Starts an election, or a trial that asks whether this node would win without raising the term.
-    mutating func campaign(isTrial: Bool, isTransfer: Bool, _ now: Int64, _ effects: inout [ConsensusEffect]) {
+    func campaign(isTrial: Bool, isTransfer: Bool, _ now: Int64) {
         electionDeadline = now + drawElection()
         // Start no new trial while this node's vote is still being saved: that election has not failed yet.
         guard isEligible, !(isTrial && isBallotUnsaved && ballot.vote != nil) else { return }
@@ -42,53 +42,53 @@ extension Consensus {
             saveBallot()
             voteMark = ballotMark
         }
-        flush(&effects)
+        flush()
         let request = ConsensusMessage.voteRequest(
             term: isTrial ? ballot.term + 1 : ballot.term, lastIndex: log.lastIndex, lastTerm: log.lastTerm,
             isTrial: isTrial, isTransfer: isTransfer)
         for voter in configuration.voters where voter != me {
             effects.append(.send(request, to: voter, isAfterSave: !isTrial))
         }
-        if isTrial { count(voteOf: me, isTrial: true, now, &effects) }
+        if isTrial { count(voteOf: me, isTrial: true, now) }
     }
 
     /// Extends the election time-out once the ballot is durable, because the vote or vote request is only sent then.
-    mutating func beginToWaitForVotes(_ now: Int64) {
+    func beginToWaitForVotes(_ now: Int64) {
         let patience = ballotPace.saved(now: now)
         guard leader == nil, ballot.vote != nil, configuration.voters != [me] else { return }
         electionDeadline = max(electionDeadline, now + settings.electionMilliseconds.lowerBound) + patience
     }
 
-    mutating func count(voteOf voter: NodeID, isTrial: Bool, _ now: Int64, _ effects: inout [ConsensusEffect]) {
+    func count(voteOf voter: NodeID, isTrial: Bool, _ now: Int64) {
         if isTrial { trialVotes.insert(voter) } else { votes.insert(voter) }
         guard (isTrial ? trialVotes : votes).count(where: configuration.voters.contains) >= majority else { return }
         if isTrial {
-            campaign(isTrial: false, isTransfer: false, now, &effects)
+            campaign(isTrial: false, isTransfer: false, now)
         } else {
-            lead(now, &effects)
+            lead(now)
         }
     }
 
-    mutating func take(_ vote: Vote, _ from: NodeID, _ now: Int64, _ effects: inout [ConsensusEffect]) {
+    func take(_ vote: Vote, _ from: NodeID, _ now: Int64) {
         guard configuration.voters.contains(from) else {
             counters.fromStrangers += 1
             return
         }
         if vote.isTrial, vote.isGranted {
             guard role == .candidate, isTrial, vote.term == ballot.term + 1 else { return outdated() }
-            return count(voteOf: from, isTrial: true, now, &effects)
+            return count(voteOf: from, isTrial: true, now)
         }
         if vote.term > ballot.term { return follow(term: vote.term, leader: nil, now) }
         guard vote.isGranted else { return }
         // `votes` is cleared when an election is won or lost, and by a restart, so a node cannot win one term twice.
         guard role == .candidate, !isTrial || votes.contains(me), vote.term == ballot.term else { return outdated() }
-        count(voteOf: from, isTrial: false, now, &effects)
+        count(voteOf: from, isTrial: false, now)
     }
 
     /// Starts an election at once, because the leader is transferring leadership to this node.
-    mutating func takeOver(term: UInt64, _ from: NodeID, _ now: Int64, _ effects: inout [ConsensusEffect]) {
+    func takeOver(term: UInt64, _ from: NodeID, _ now: Int64) {
         guard term == ballot.term, role == .follower, leader == from else { return outdated() }
-        campaign(isTrial: false, isTransfer: true, now, &effects)
+        campaign(isTrial: false, isTransfer: true, now)
     }
 
     // MARK: Voting
@@ -109,8 +109,8 @@ extension Consensus {
         return ballot.vote == candidate || (ballot.vote == nil && leader == nil)
     }
 
-    mutating func answer(
-        _ request: VoteRequest, _ from: NodeID, _ now: Int64, _ effects: inout [ConsensusEffect]
+    func answer(
+        _ request: VoteRequest, _ from: NodeID, _ now: Int64
     ) {
         guard request.lastIndex <= Self.indexMax, request.lastTerm <= request.term else {
             counters.illegal += 1
@@ -119,9 +119,9 @@ extension Consensus {
         if request.term >= ballot.term, isBound(now), !request.isTransfer {
             counters.votesIgnored += 1
             guard request.isTrial else { return }
-            return sendInTerm(.vote(term: ballot.term, isGranted: false, isTrial: true), to: from, &effects)
+            return sendInTerm(.vote(term: ballot.term, isGranted: false, isTrial: true), to: from)
         }
-        if request.isTrial { return answerTrial(request, from, &effects) }
+        if request.isTrial { return answerTrial(request, from) }
         if request.term > ballot.term { follow(term: request.term, leader: nil, now) }
         let isGranted = request.term == ballot.term && !isDamaged && isFree(for: from) && isFresh(request)
         if isGranted, ballot.vote != from {
@@ -134,24 +134,24 @@ extension Consensus {
             electionDeadline = now + drawElection()
             if role == .candidate, isTrial { role = .follower }
         }
-        flush(&effects)
-        sendSaved(.vote(term: ballot.term, isGranted: isGranted, isTrial: false), to: from, &effects)
+        flush()
+        sendSaved(.vote(term: ballot.term, isGranted: isGranted, isTrial: false), to: from)
     }
 
     /// Answers a trial vote request, without changing this node's term or vote.
-    private mutating func answerTrial(
-        _ request: VoteRequest, _ from: NodeID, _ effects: inout [ConsensusEffect]
+    private func answerTrial(
+        _ request: VoteRequest, _ from: NodeID
     ) {
         let isFree = request.term > ballot.term || (request.term == ballot.term && isFree(for: from))
         let isGranted = isFree && !isDamaged && isFresh(request)
         let term = isGranted ? request.term : ballot.term
-        sendInTerm(.vote(term: term, isGranted: isGranted, isTrial: true), to: from, &effects)
+        sendInTerm(.vote(term: term, isGranted: isGranted, isTrial: true), to: from)
     }
 
     // MARK: Following
 
     /// Becomes a follower in `term`. `leader` is nil when it is unknown.
-    mutating func follow(term: UInt64, leader: NodeID?, _ now: Int64) {
+    func follow(term: UInt64, leader: NodeID?, _ now: Int64) {
         if term > ballot.term { enter(term: term) }
         if role != .follower || leader != nil { electionDeadline = now + drawElection() }
         role = .follower
@@ -163,5 +163,5 @@ extension Consensus {
         if let incoming, incoming.term != ballot.term { self.incoming = nil }
     }
 
-    mutating func outdated() { counters.outdated += 1 }
+    func outdated() { counters.outdated += 1 }
 }

@@ -11,13 +11,13 @@ extension Consensus {
         var round: UInt64
     }
 
-    mutating func take(_ append: Append, _ from: NodeID, _ now: Int64, _ effects: inout [ConsensusEffect]) {
+    func take(_ append: Append, _ from: NodeID, _ now: Int64) {
         guard Self.isLegal(append) else {
             counters.illegal += 1
             return
         }
-        guard hear(term: append.term, from, round: append.round, now, &effects) else { return }
-        guard agrees(append) else { return reject(append, from, &effects) }
+        guard hear(term: append.term, from, round: append.round, now) else { return }
+        guard agrees(append) else { return reject(append, from) }
         let verified = append.previousIndex + UInt64(append.entries.count)
         guard verified - min(verified, append.committed) <= 2 * UInt64(settings.logEntriesMax) else {
             counters.entriesOverflown += UInt64(append.entries.count)
@@ -27,19 +27,19 @@ extension Consensus {
             counters.illegal += 1
             return
         }
-        acknowledge(append, verified, from, &effects)
+        acknowledge(append, verified, from)
     }
 
     /// Accepts `from` as the leader of `term` if possible, and returns whether it did. A stale leader is told the
     /// current term.
-    mutating func hear(
-        term: UInt64, _ from: NodeID, round: UInt64, _ now: Int64, _ effects: inout [ConsensusEffect]
+    func hear(
+        term: UInt64, _ from: NodeID, round: UInt64, _ now: Int64
     ) -> Bool {
         guard term >= ballot.term else {
             counters.outdated += 1
             let answer = ConsensusMessage.appended(
                 term: ballot.term, matched: 0, isRejected: true, hint: 0, round: round)
-            sendInTerm(answer, to: from, &effects)
+            sendInTerm(answer, to: from)
             return false
         }
         guard term > ballot.term || (role != .leader && (leader == nil || leader == from)) else {
@@ -56,18 +56,18 @@ extension Consensus {
     }
 
     /// Rejects an append with a hint where the logs may match: this log's end, or just before the conflicting term.
-    private mutating func reject(_ append: Append, _ from: NodeID, _ effects: inout [ConsensusEffect]) {
+    private func reject(_ append: Append, _ from: NodeID) {
         counters.appendsRejected += 1
         let hint =
             append.previousIndex > log.lastIndex
             ? log.lastIndex : log.firstIndex(ofTermAt: append.previousIndex, floor: committed + 1) - 1
         let answer = ConsensusMessage.appended(
             term: ballot.term, matched: 0, isRejected: true, hint: hint, round: append.round)
-        sendInTerm(answer, to: from, &effects)
+        sendInTerm(answer, to: from)
     }
 
     /// Stores the new entries. Stops and returns false at one that conflicts with a committed entry or lowers the term.
-    private mutating func store(_ entries: [LogEntry]) -> Bool {
+    private func store(_ entries: [LogEntry]) -> Bool {
         for entry in entries {
             if let term = log.term(at: entry.index) {
                 if term == entry.term { continue }
@@ -83,22 +83,22 @@ extension Consensus {
     }
 
     /// Answers a heartbeat at once with the durable index, and new entries once they are durable.
-    private mutating func acknowledge(
-        _ append: Append, _ verified: UInt64, _ from: NodeID, _ effects: inout [ConsensusEffect]
+    private func acknowledge(
+        _ append: Append, _ verified: UInt64, _ from: NodeID
     ) {
         let matched = settings.mutant == .staleTailAcknowledged ? max(verified, log.lastIndex) : verified
-        commit(to: min(append.committed, matched), &effects)
-        flush(&effects)
+        commit(to: min(append.committed, matched))
+        flush()
         let isHeartbeat = append.entries.isEmpty && settings.mutant != .ackBeforeSave
         let answer = ConsensusMessage.appended(
             term: ballot.term, matched: isHeartbeat ? min(matched, durable) : matched, isRejected: false, hint: 0,
             round: append.round)
         if isHeartbeat {
-            sendInTerm(answer, to: from, &effects)
+            sendInTerm(answer, to: from)
         } else if settings.mutant == .ackBeforeSave {
             effects.append(.send(answer, to: from, isAfterSave: false))
         } else {
-            sendSaved(answer, to: from, &effects)
+            sendSaved(answer, to: from)
         }
     }
 

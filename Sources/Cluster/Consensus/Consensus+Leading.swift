@@ -12,7 +12,7 @@ extension Consensus {
 
     // MARK: Gaining and losing leadership
 
-    mutating func lead(_ now: Int64, _ effects: inout [ConsensusEffect]) {
+    func lead(_ now: Int64) {
         counters.electionsWon += 1
         role = .leader
         leader = me
@@ -25,15 +25,15 @@ extension Consensus {
         termStart = log.lastIndex + 1
         // Entries of earlier terms are committed only through one of this term (5.4.2 of the paper), so make one.
         if settings.mutant != .commitEarlierTermWithoutNoOp { make(.nothing, []) }
-        flush(&effects)
-        heartbeat(now, &effects)
-        replicate(now, &effects)
-        advanceCommit(now, &effects)
+        flush()
+        heartbeat(now)
+        replicate(now)
+        advanceCommit(now)
     }
 
-    private mutating func resign(_ now: Int64) { follow(term: ballot.term, leader: nil, now) }
+    private func resign(_ now: Int64) { follow(term: ballot.term, leader: nil, now) }
 
-    mutating func tickLeader(_ now: Int64, _ effects: inout [ConsensusEffect]) {
+    func tickLeader(_ now: Int64) {
         let heardAt = max(leaderSince, majorityHeardAt(now) ?? leaderSince)
         if now - heardAt > settings.electionMilliseconds.upperBound {
             counters.quorumsLost += 1
@@ -45,8 +45,8 @@ extension Consensus {
             if handOver.isAsked { return resign(now) }
         }
         guard now >= heartbeatAt else { return }
-        heartbeat(now, &effects)
-        replicate(now, &effects)
+        heartbeat(now)
+        replicate(now)
     }
 
     /// When the newest heartbeat that a majority has answered was sent; nil: none in this term.
@@ -60,8 +60,8 @@ extension Consensus {
 
     /// Appends a command and returns its index. Nil when this node is not the leader or is transferring leadership,
     /// when the payload exceeds `LogEntry.bytesMax`, or when too much is uncommitted.
-    public mutating func propose(
-        _ payload: [UInt8], now: Int64, into effects: inout [ConsensusEffect]
+    public func propose(
+        _ payload: [UInt8], now: Int64
     ) -> UInt64? {
         let waiting = log.lastIndex - committed
         guard role == .leader, handOver == nil, payload.count <= LogEntry.bytesMax,
@@ -74,14 +74,14 @@ extension Consensus {
         let before = standing
         let index = make(.command, payload)
         counters.proposed += 1
-        flush(&effects)
-        replicate(now, &effects)
-        finish(before, &effects)
+        flush()
+        replicate(now)
+        finish(before)
         return index
     }
 
     @discardableResult
-    mutating func make(_ kind: LogEntry.Kind, _ payload: [UInt8]) -> UInt64 {
+    func make(_ kind: LogEntry.Kind, _ payload: [UInt8]) -> UInt64 {
         let entry = LogEntry(term: ballot.term, index: log.lastIndex + 1, kind: kind, payload: payload)
         store(entry)
         return entry.index
@@ -90,26 +90,26 @@ extension Consensus {
     // MARK: Sending
 
     /// Updates `peers` to match the current voters and learners.
-    mutating func findPeers() {
+    func findPeers() {
         others = (configuration.voters + configuration.learners).sorted().filter { $0 != me }
         let former = peers
         peers = [:]
         for member in others { peers[member] = former[member] ?? ConsensusPeer(next: log.lastIndex + 1) }
     }
 
-    mutating func heartbeat(_ now: Int64, _ effects: inout [ConsensusEffect]) {
+    func heartbeat(_ now: Int64) {
         heartbeatAt = now + settings.heartbeatMilliseconds
         for member in others {
-            beat(member, now, &effects)
-            if peers[member]?.mode == .snapshot { resendPiece(to: member, now, &effects) }
+            beat(member, now)
+            if peers[member]?.mode == .snapshot { resendPiece(to: member, now) }
         }
     }
 
     /// Sends an empty append at the member's next index, so that lost entries are detected.
-    private mutating func beat(_ member: NodeID, _ now: Int64, _ effects: inout [ConsensusEffect]) {
+    private func beat(_ member: NodeID, _ now: Int64) {
         guard var peer = peers[member] else { return }
         if peer.mode != .snapshot, log.term(at: peer.next - 1) == nil {
-            return beginSnapshot(to: member, now, &effects)
+            return beginSnapshot(to: member, now)
         }
         // A member that gets a snapshot is only told that there is a leader.
         let previous = peer.mode == .snapshot ? 0 : peer.next - 1
@@ -125,29 +125,29 @@ extension Consensus {
             committed: committed, round: UInt64(max(0, now)))
     }
 
-    mutating func replicate(_ now: Int64, _ effects: inout [ConsensusEffect]) {
-        for member in others { replicate(to: member, now, &effects) }
+    func replicate(_ now: Int64) {
+        for member in others { replicate(to: member, now) }
     }
 
     /// Sends the entries that the member lacks, up to the in-flight limit.
-    mutating func replicate(to member: NodeID, _ now: Int64, _ effects: inout [ConsensusEffect]) {
+    func replicate(to member: NodeID, _ now: Int64) {
         while let peer = peers[member], peer.mode != .snapshot, peer.next <= log.lastIndex {
             guard peer.inflight.count < settings.inflightMessagesMax, !(peer.mode == .probing && peer.isProbed) else {
                 return
             }
             let previous = peer.next - 1
             guard let previousTerm = log.term(at: previous) else {
-                return beginSnapshot(to: member, now, &effects)
+                return beginSnapshot(to: member, now)
             }
             let entries = log.slice(
                 from: peer.next, countMax: settings.entriesPerMessage, bytesMax: settings.entryBytesMax)
             noteSent(entries, to: member)
             effects.append(.send(append((previous, previousTerm), entries, now), to: member, isAfterSave: false))
         }
-        inform(member, now, &effects)
+        inform(member, now)
     }
 
-    private mutating func noteSent(_ entries: [LogEntry], to member: NodeID) {
+    private func noteSent(_ entries: [LogEntry], to member: NodeID) {
         guard var peer = peers[member] else { return }
         peer.committedSent = committed
         if peer.mode == .probing {
@@ -160,14 +160,14 @@ extension Consensus {
     }
 
     /// Sends a new commit index to an up-to-date member. Other members get it with their next entries.
-    private mutating func inform(_ member: NodeID, _ now: Int64, _ effects: inout [ConsensusEffect]) {
+    private func inform(_ member: NodeID, _ now: Int64) {
         guard let peer = peers[member], peer.mode == .streaming, peer.inflight.isEmpty else { return }
-        if peer.committedSent < committed { beat(member, now, &effects) }
+        if peer.committedSent < committed { beat(member, now) }
     }
 
     // MARK: Answers
 
-    mutating func take(_ answer: Appended, _ from: NodeID, _ now: Int64, _ effects: inout [ConsensusEffect]) {
+    func take(_ answer: Appended, _ from: NodeID, _ now: Int64) {
         guard var peer = peers[from] else {
             counters.fromStrangers += 1
             return
@@ -179,26 +179,30 @@ extension Consensus {
             return
         }
         peer.heard(Int64(answer.round))
-        if answer.isRejected { peer.rejected(hint: answer.hint) } else { peer.agreed(upTo: answer.matched) }
+        if answer.isRejected {
+            peer.rejected(hint: answer.hint, round: Int64(answer.round))
+        } else {
+            peer.agreed(upTo: answer.matched)
+        }
         peers[from] = peer
-        if !answer.isRejected { advanceCommit(now, &effects) }
+        if !answer.isRejected { advanceCommit(now) }
         guard role == .leader else { return }
-        replicate(to: from, now, &effects)
-        askTarget(&effects)
+        replicate(to: from, now)
+        askTarget()
     }
 
     /// Commits what a majority of voters has durably, if an entry of this term is among it.
-    mutating func advanceCommit(_ now: Int64, _ effects: inout [ConsensusEffect]) {
+    func advanceCommit(_ now: Int64) {
         let copies = configuration.voters.map { $0 == me ? durable : peers[$0]?.matched ?? 0 }.sorted(by: >)
         guard !copies.isEmpty else { return }
         let index = copies[majority - 1]
         guard index > committed else { return }
         guard log.term(at: index) == ballot.term || settings.mutant == .commitEarlierTermWithoutNoOp else { return }
-        commit(to: index, &effects)
-        for member in others { inform(member, now, &effects) }
+        commit(to: index)
+        for member in others { inform(member, now) }
         // A leader dropped from the voters stays until that change is committed, then announces the commit and resigns.
         if votersAreCommitted, !configuration.voters.contains(me) {
-            heartbeat(now, &effects)
+            heartbeat(now)
             resign(now)
         }
     }
@@ -208,17 +212,17 @@ extension Consensus {
     /// Transfers leadership to `target`, or when nil to the most up-to-date other voter. Proposals are refused until
     /// the target takes over or the longest election time-out passes. If the target was asked but has not taken over by
     /// then, the leader resigns.
-    public mutating func transfer(to target: NodeID?, now: Int64, into effects: inout [ConsensusEffect]) {
+    public func transfer(to target: NodeID?, now: Int64) {
         let candidates = configuration.voters.filter { $0 != me && (target == nil || $0 == target) }
         guard role == .leader, handOver == nil,
             let best = candidates.max(by: { (peers[$0]?.matched ?? 0) < (peers[$1]?.matched ?? 0) })
         else { return }
         handOver = HandOver(target: best, deadline: now + settings.electionMilliseconds.upperBound)
-        replicate(to: best, now, &effects)
-        askTarget(&effects)
+        replicate(to: best, now)
+        askTarget()
     }
 
-    private mutating func askTarget(_ effects: inout [ConsensusEffect]) {
+    private func askTarget() {
         guard let target = handOver?.target, handOver?.isAsked == false, let peer = peers[target],
             peer.matched == log.lastIndex
         else { return }

@@ -3,7 +3,7 @@ import Wire
 /// Saves the ballot and the log, and tracks how much of them is durable.
 extension Consensus {
     /// Hands out everything that waits to be saved as one transaction.
-    mutating func flush(_ effects: inout [ConsensusEffect]) {
+    func flush() {
         guard !writes.isEmpty else { return }
         lastMark += 1
         effects.append(.save(writes: writes, mark: lastMark))
@@ -11,20 +11,20 @@ extension Consensus {
     }
 
     /// Sends once everything so far is durable.
-    func sendSaved(_ message: ConsensusMessage, to target: NodeID, _ effects: inout [ConsensusEffect]) {
+    func sendSaved(_ message: ConsensusMessage, to target: NodeID) {
         precondition(writes.isEmpty, "a message would overtake the save that it stands for")
         effects.append(.send(message, to: target, isAfterSave: true))
     }
 
     /// Sends a message that depends only on the term, so it waits for the disk only if the ballot is unsaved.
-    mutating func sendInTerm(_ message: ConsensusMessage, to target: NodeID, _ effects: inout [ConsensusEffect]) {
-        flush(&effects)
+    func sendInTerm(_ message: ConsensusMessage, to target: NodeID) {
+        flush()
         effects.append(.send(message, to: target, isAfterSave: isBallotUnsaved))
     }
 
     var isBallotUnsaved: Bool { ballotMark > savedMark }
 
-    mutating func saveBallot() {
+    func saveBallot() {
         var kept = ballot
         if settings.mutant == .voteNotPersisted { kept.vote = nil }
         writes.append(ConsensusRows.write(kept))
@@ -32,7 +32,7 @@ extension Consensus {
     }
 
     /// Begins a term in which this node has not voted.
-    mutating func enter(term: UInt64) {
+    func enter(term: UInt64) {
         precondition(term > ballot.term, "term \(term) does not follow \(ballot.term)")
         ballot.term = term
         ballot.vote = nil
@@ -43,13 +43,13 @@ extension Consensus {
     private static var forgottenTerms: UInt64 { 64 }
 
     /// Skips terms after a restore from backup, since this node may have voted in them. Call it before `start`.
-    mutating func beginAgain() {
+    func beginAgain() {
         guard ballot.term + Self.forgottenTerms < Self.termMax else { return }
         enter(term: ballot.term + Self.forgottenTerms)
     }
 
     /// Appends an entry to the log and queues its write.
-    mutating func store(_ entry: LogEntry) {
+    func store(_ entry: LogEntry) {
         log.append(entry)
         writes.append(ConsensusRows.write(entry))
         note(saving: entry.index)
@@ -58,7 +58,7 @@ extension Consensus {
         }
     }
 
-    private mutating func note(saving index: UInt64) {
+    private func note(saving index: UInt64) {
         if let last = saving.last, last.mark == lastMark + 1 {
             saving[saving.count - 1].index = index
         } else {
@@ -67,7 +67,7 @@ extension Consensus {
     }
 
     /// Removes the entries from `index` on, to make way for another leader's.
-    mutating func cut(from index: UInt64) {
+    func cut(from index: UInt64) {
         precondition(index > committed, "committed entry \(index) would be cut")
         counters.truncated += log.lastIndex - index + 1
         if settings.mutant != .truncateNotSaved {
@@ -79,15 +79,15 @@ extension Consensus {
     }
 
     /// Caps the durable index, so that saves of removed entries do not count for the entries that replace them.
-    mutating func limitDurable(to index: UInt64) {
+    func limitDurable(to index: UInt64) {
         durable = min(durable, index)
         for place in saving.indices { saving[place].index = min(saving[place].index, index) }
     }
 
     /// Commits up to `index` and emits `apply` for each newly committed entry.
-    mutating func commit(to index: UInt64, _ effects: inout [ConsensusEffect]) {
+    func commit(to index: UInt64) {
         guard index > committed else { return }
-        flush(&effects)
+        flush()
         for place in (committed + 1)...index {
             guard let entry = log.entry(at: place) else {
                 preconditionFailure("entry \(place) is committed and missing")
@@ -101,14 +101,14 @@ extension Consensus {
 
     /// Marks a damaged log as repaired once an entry of a later term is committed. Every committed entry that this node
     /// had acknowledged precedes that entry.
-    mutating func mend(with term: UInt64) {
+    func mend(with term: UInt64) {
         guard ballot.damagedTerm != 0, ballot.damagedTerm != Ballot.lost, term > ballot.damagedTerm else { return }
         ballot.damagedTerm = 0
         saveBallot()
     }
 
     /// Reads the sets of voters above `index` from the log.
-    mutating func findConfigurations(above index: UInt64) {
+    func findConfigurations(above index: UInt64) {
         var place = max(index, log.baseIndex)
         while let entry = log.entry(at: place + 1) {
             place += 1

@@ -14,7 +14,7 @@ extension Consensus {
 
     /// Replaces the entries up to `index` with `state`, the result of applying them. `index` must have been applied,
     /// and `state` must not exceed `snapshotBytesMax`.
-    public mutating func compact(upTo index: UInt64, state: [UInt8], into effects: inout [ConsensusEffect]) {
+    public func compact(upTo index: UInt64, state: [UInt8]) {
         let former = snapshot?.index ?? 0
         guard index > former, let term = log.term(at: index) else { return }
         precondition(index <= committed, "\(index) is not yet applied, only \(committed)")
@@ -25,17 +25,17 @@ extension Consensus {
         for gone in (former + 1)...index { writes.append(ConsensusRows.delete(entry: gone)) }
         forgetConfigurations(below: index)
         forgetEntries(upTo: index)
-        flush(&effects)
+        flush()
     }
 
     /// The newest set at or below `index` becomes the first one.
-    private mutating func forgetConfigurations(below index: UInt64) {
+    private func forgetConfigurations(below index: UInt64) {
         let set = configuration(at: index)
         configurations = [(index, set)] + configurations.filter { $0.index > index }
     }
 
     /// Keeps some entries in memory for members that are a little behind.
-    private mutating func forgetEntries(upTo index: UInt64) {
+    private func forgetEntries(upTo index: UInt64) {
         var first = index
         var bytes = 0
         while first > log.baseIndex, index - first < UInt64(settings.keptEntriesMax), let entry = log.entry(at: first) {
@@ -48,7 +48,7 @@ extension Consensus {
 
     // MARK: Sending
 
-    mutating func beginSnapshot(to member: NodeID, _ now: Int64, _ effects: inout [ConsensusEffect]) {
+    func beginSnapshot(to member: NodeID, _ now: Int64) {
         guard let snapshot, var peer = peers[member] else {
             preconditionFailure("the log begins at \(log.baseIndex) and there is no snapshot")
         }
@@ -57,10 +57,10 @@ extension Consensus {
         peer.snapshotOffset = 0
         peer.inflight = []
         peers[member] = peer
-        sendPiece(to: member, now, &effects)
+        sendPiece(to: member, now)
     }
 
-    private mutating func sendPiece(to member: NodeID, _ now: Int64, _ effects: inout [ConsensusEffect]) {
+    private func sendPiece(to member: NodeID, _ now: Int64) {
         guard let peer = peers[member], let snapshot = peer.snapshot else { return }
         let end = min(snapshot.state.count, peer.snapshotOffset + settings.snapshotPieceBytes)
         peers[member]?.pieceSentAt = now
@@ -71,13 +71,13 @@ extension Consensus {
         effects.append(.send(piece, to: member, isAfterSave: false))
     }
 
-    mutating func resendPiece(to member: NodeID, _ now: Int64, _ effects: inout [ConsensusEffect]) {
+    func resendPiece(to member: NodeID, _ now: Int64) {
         guard let peer = peers[member], now - peer.pieceSentAt >= settings.heartbeatMilliseconds else { return }
-        sendPiece(to: member, now, &effects)
+        sendPiece(to: member, now)
     }
 
-    mutating func pieceTaken(
-        term: UInt64, index: UInt64, offset: Int, _ from: NodeID, _ now: Int64, _ effects: inout [ConsensusEffect]
+    func pieceTaken(
+        term: UInt64, index: UInt64, offset: Int, _ from: NodeID, _ now: Int64
     ) {
         guard let peer = peers[from] else {
             counters.fromStrangers += 1
@@ -94,32 +94,32 @@ extension Consensus {
         let isProgress = offset > peer.snapshotOffset
         peers[from]?.snapshotOffset = offset
         // A lower offset means a stale answer or a receiver that started over. The next heartbeat resends.
-        if isProgress, offset < snapshot.state.count { sendPiece(to: from, now, &effects) }
+        if isProgress, offset < snapshot.state.count { sendPiece(to: from, now) }
     }
 
     // MARK: Receiving
 
-    mutating func take(_ piece: Piece, _ from: NodeID, _ now: Int64, _ effects: inout [ConsensusEffect]) {
+    func take(_ piece: Piece, _ from: NodeID, _ now: Int64) {
         guard (1...Self.indexMax).contains(piece.index), piece.lastTerm >= 1, piece.lastTerm <= piece.term,
             !piece.voters.voters.isEmpty
         else {
             counters.illegal += 1
             return
         }
-        guard hear(term: piece.term, from, round: 0, now, &effects) else { return }
+        guard hear(term: piece.term, from, round: 0, now) else { return }
         guard piece.index > committed else {
             incoming = nil
-            return acknowledgeSnapshot(piece, from, &effects)
+            return acknowledgeSnapshot(piece, from)
         }
-        guard collect(piece, from, &effects), let bytes = incoming?.bytes, piece.isLast else { return }
+        guard collect(piece, from), let bytes = incoming?.bytes, piece.isLast else { return }
         incoming = nil
         install(
-            ConsensusSnapshot(index: piece.index, term: piece.lastTerm, voters: piece.voters, state: bytes), &effects)
-        acknowledgeSnapshot(piece, from, &effects)
+            ConsensusSnapshot(index: piece.index, term: piece.lastTerm, voters: piece.voters, state: bytes))
+        acknowledgeSnapshot(piece, from)
     }
 
     /// Appends a piece to the incoming snapshot; false when it is out of order or exceeds the size limit.
-    private mutating func collect(_ piece: Piece, _ from: NodeID, _ effects: inout [ConsensusEffect]) -> Bool {
+    private func collect(_ piece: Piece, _ from: NodeID) -> Bool {
         var state =
             incoming
             ?? IncomingSnapshot(
@@ -140,20 +140,20 @@ extension Consensus {
         incoming = state
         let taken = ConsensusMessage.snapshotTaken(
             term: ballot.term, index: piece.index, offset: UInt32(state.bytes.count))
-        sendInTerm(taken, to: from, &effects)
+        sendInTerm(taken, to: from)
         return follows
     }
 
-    private mutating func acknowledgeSnapshot(_ piece: Piece, _ from: NodeID, _ effects: inout [ConsensusEffect]) {
-        flush(&effects)
+    private func acknowledgeSnapshot(_ piece: Piece, _ from: NodeID) {
+        flush()
         let answer = ConsensusMessage.appended(
             term: ballot.term, matched: piece.index, isRejected: false, hint: 0, round: 0)
-        sendSaved(answer, to: from, &effects)
+        sendSaved(answer, to: from)
     }
 
     /// Replaces the log up to the snapshot's index. Later entries are kept only if the log has the snapshot's last
     /// entry, with the same term.
-    private mutating func install(_ snapshot: ConsensusSnapshot, _ effects: inout [ConsensusEffect]) {
+    private func install(_ snapshot: ConsensusSnapshot) {
         counters.snapshotsInstalled += 1
         let first = (self.snapshot?.index ?? 0) + 1
         let last = log.lastIndex
@@ -174,7 +174,7 @@ extension Consensus {
             [(snapshot.index, snapshot.voters)] + configurations.filter { keepsTail && $0.index > snapshot.index }
         limitDurable(to: keepsTail ? log.lastIndex : 0)
         saving.append((lastMark + 1, keepsTail ? max(durable, snapshot.index) : snapshot.index))
-        flush(&effects)
+        flush()
         committed = snapshot.index
         effects.append(.install(state: snapshot.state, index: snapshot.index))
         mend(with: snapshot.term)

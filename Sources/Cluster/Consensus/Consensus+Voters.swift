@@ -5,19 +5,19 @@ extension Consensus {
     /// Appends a new set of voters and learners, which takes effect at once. Returns false and does nothing when this
     /// node is not the leader or has committed no entry in its term, when the previous set is uncommitted, when more
     /// than one voter would change, or when the new voter is not a learner that has caught up.
-    public mutating func changeVoters(
-        _ set: VoterSet, now: Int64, into effects: inout [ConsensusEffect]
+    public func changeVoters(
+        _ set: VoterSet, now: Int64
     ) -> Bool {
         guard role == .leader, handOver == nil, isWellFormed(set), set != configuration else { return false }
         guard settings.mutant == .singleStepRuleDropped || isSingleStep(to: set) else { return false }
         let before = standing
         make(.voters, set.encoded())
         findPeers()
-        flush(&effects)
-        heartbeat(now, &effects)
-        replicate(now, &effects)
-        advanceCommit(now, &effects)
-        finish(before, &effects)
+        flush()
+        heartbeat(now)
+        replicate(now)
+        advanceCommit(now)
+        finish(before)
         return true
     }
 

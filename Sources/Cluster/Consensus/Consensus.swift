@@ -8,7 +8,7 @@ public import Wire
 /// A pure state machine: messages, time and completed saves go in, effects come out. A message that must wait for a
 /// save is a `send` with `isAfterSave`. A leader counts its own copy, and a candidate its own vote, only once it is
 /// durable.
-public struct Consensus: Sendable {
+public final class Consensus {
     /// The highest term accepted from any node, so that terms cannot overflow. `canBe` keeps them far below it.
     public static let termMax: UInt64 = 1 << 63
     /// Highest index.
@@ -93,6 +93,8 @@ public struct Consensus: Sendable {
         var lastTerm: UInt64
         var bytes: [UInt8]
     }
+    /// What the caller has not taken yet.
+    public internal(set) var effects: [ConsensusEffect] = []
 
     /// Resumes from `stored`. `voters` are the charter's, used when the log has no voter set; `random` seeds the
     /// election time-outs. Call `start` next.
@@ -118,41 +120,47 @@ public struct Consensus: Sendable {
         if configuration.voters != [me] { electionDeadline = now + drawElection() }
     }
 
+    /// Returns what is to be done, in order, and forgets it.
+    public func takeEffects() -> [ConsensusEffect] {
+        defer { effects = [] }
+        return effects
+    }
+
     /// Emits the stored snapshot and saves any repairs to the log. Call it once, before any other input.
-    public mutating func start(into effects: inout [ConsensusEffect]) {
+    public func start() {
         if let snapshot { effects.append(.install(state: snapshot.state, index: snapshot.index)) }
-        flush(&effects)
+        flush()
     }
 
     // MARK: Inputs
 
     /// Handles a message from an enrolled node. No message can cause a trap.
-    public mutating func handle(
-        _ message: ConsensusMessage, from: NodeID, now: Int64, into effects: inout [ConsensusEffect]
+    public func handle(
+        _ message: ConsensusMessage, from: NodeID, now: Int64
     ) {
         let before = standing
         if from == me || message.term > Self.termMax {
             counters.illegal += 1
         } else {
-            dispatch(message, from, now, &effects)
+            dispatch(message, from, now)
         }
-        finish(before, &effects)
+        finish(before)
     }
 
     /// Runs the heartbeat and election timers. Call it at `nextDeadline`.
-    public mutating func tick(now: Int64, into effects: inout [ConsensusEffect]) {
+    public func tick(now: Int64) {
         let before = standing
         if role == .leader {
-            tickLeader(now, &effects)
+            tickLeader(now)
         } else if now >= electionDeadline {
             leader = nil
-            campaign(isTrial: true, isTransfer: false, now, &effects)
+            campaign(isTrial: true, isTransfer: false, now)
         }
-        finish(before, &effects)
+        finish(before)
     }
 
     /// Everything saved up to `mark` is durable.
-    public mutating func saved(mark: UInt64, now: Int64, into effects: inout [ConsensusEffect]) {
+    public func saved(mark: UInt64, now: Int64) {
         precondition(mark <= lastMark, "save \(mark) was never asked for; the last one is \(lastMark)")
         let before = standing
         if isBallotUnsaved, ballotMark <= mark { beginToWaitForVotes(now) }
@@ -161,38 +169,38 @@ public struct Consensus: Sendable {
             durable = max(durable, first.index)
             saving.removeFirst()
         }
-        if role == .leader { advanceCommit(now, &effects) }
-        if role == .candidate, !isTrial, voteMark <= savedMark { count(voteOf: me, isTrial: false, now, &effects) }
-        finish(before, &effects)
+        if role == .leader { advanceCommit(now) }
+        if role == .candidate, !isTrial, voteMark <= savedMark { count(voteOf: me, isTrial: false, now) }
+        finish(before)
     }
 
-    private mutating func dispatch(
-        _ message: ConsensusMessage, _ from: NodeID, _ now: Int64, _ effects: inout [ConsensusEffect]
+    private func dispatch(
+        _ message: ConsensusMessage, _ from: NodeID, _ now: Int64
     ) {
         switch message {
         case .voteRequest(let term, let lastIndex, let lastTerm, let isTrial, let isTransfer):
             let request = VoteRequest(
                 term: term, lastIndex: lastIndex, lastTerm: lastTerm, isTrial: isTrial, isTransfer: isTransfer)
-            answer(request, from, now, &effects)
+            answer(request, from, now)
         case .vote(let term, let isGranted, let isTrial):
-            take(Vote(term: term, isGranted: isGranted, isTrial: isTrial), from, now, &effects)
+            take(Vote(term: term, isGranted: isGranted, isTrial: isTrial), from, now)
         case .append(let term, let previousIndex, let previousTerm, let entries, let committed, let round):
             let append = Append(
                 term: term, previousIndex: previousIndex, previousTerm: previousTerm, entries: entries,
                 committed: committed, round: round)
-            take(append, from, now, &effects)
+            take(append, from, now)
         case .appended(let term, let matched, let isRejected, let hint, let round):
             let answer = Appended(term: term, matched: matched, isRejected: isRejected, hint: hint, round: round)
-            take(answer, from, now, &effects)
+            take(answer, from, now)
         case .snapshot(let term, let index, let lastTerm, let voters, let offset, let bytes, let isLast):
             let piece = Piece(
                 term: term, index: index, lastTerm: lastTerm, voters: voters, offset: Int(offset), bytes: bytes,
                 isLast: isLast)
-            take(piece, from, now, &effects)
+            take(piece, from, now)
         case .snapshotTaken(let term, let index, let offset):
-            pieceTaken(term: term, index: index, offset: Int(offset), from, now, &effects)
+            pieceTaken(term: term, index: index, offset: Int(offset), from, now)
         case .transfer(let term):
-            takeOver(term: term, from, now, &effects)
+            takeOver(term: term, from, now)
         }
     }
 
@@ -227,7 +235,7 @@ public struct Consensus: Sendable {
 
     /// Suspends `hasQuorum` until a majority answers a new heartbeat. Call it when the boot clock may have been paused,
     /// since another leader may have been elected meanwhile.
-    public mutating func doubtQuorum(now: Int64) {
+    public func doubtQuorum(now: Int64) {
         guard role == .leader, configuration.voters != [me] else { return }
         doubtedUntil = now
         // The new heartbeat must be dated after `doubtedUntil`, even if the clock has not advanced.
@@ -255,8 +263,8 @@ public struct Consensus: Sendable {
 
     var standing: Standing { Standing(role: role, term: ballot.term, leader: leader) }
 
-    mutating func finish(_ before: Standing, _ effects: inout [ConsensusEffect]) {
-        flush(&effects)
+    func finish(_ before: Standing) {
+        flush()
         if standing != before { effects.append(.roleChanged) }
     }
 
@@ -268,7 +276,7 @@ public struct Consensus: Sendable {
         return settings.mutant == .majorityTooSmall ? max(1, count / 2) : count / 2 + 1
     }
 
-    mutating func drawElection() -> Int64 {
+    func drawElection() -> Int64 {
         let range = settings.electionMilliseconds
         return range.lowerBound + random.below(range.upperBound - range.lowerBound + 1)
     }

@@ -18,7 +18,7 @@ extension ChannelCatalogue {
 
     /// Schedules a check of a live channel that APNs reported unknown during a send. One wrong answer must not cut off
     /// the devices that follow the channel, so the management host is asked before it is replaced.
-    mutating func doubt(_ key: Key, now: Int64) {
+    func doubt(_ key: Key, now: Int64) {
         guard var entry = entries[key], entry.state == .live, lines[entry.app]?.doubted[key] == nil else { return }
         if entry.lookedAt < now - Self.trustMilliseconds { (entry.doubts, entry.vainReplacements) = (0, 0) }
         entries[key] = entry
@@ -31,7 +31,7 @@ extension ChannelCatalogue {
         line.doubted.filter { $0.value <= now }.keys.min { $0.bytes.lexicographicallyPrecedes($1.bytes) }
     }
 
-    mutating func looked(_ key: Key, _ answer: ChannelAnswer, now: Int64, into effects: inout [Effect]) {
+    func looked(_ key: Key, _ answer: ChannelAnswer, now: Int64) {
         guard var entry = entries[key] else { return }
         lines[entry.app]?.doubted[key] = nil
         guard entry.state == .live else { return }
@@ -53,7 +53,7 @@ extension ChannelCatalogue {
             entries[key] = entry
             lines[entry.app]?.doubted[key] = since + Self.missedMilliseconds
             // If the settings were wrong for a while, a former channel still exists and devices still follow it.
-            search(key, into: &effects)
+            search(key)
             return
         case .missing:
             entry.missedAt = nil
@@ -82,21 +82,21 @@ extension ChannelCatalogue {
     // MARK: Comparing
 
     /// Queues an operator's request to compare APNs' channels with the catalogue. No channel is changed.
-    mutating func compare(origin: UInt64, app: UInt16, isNext: Bool, into effects: inout [Effect]) {
+    func compare(origin: UInt64, app: UInt16, isNext: Bool) {
         if isNext, let comparison = lines[app]?.comparison {
             return effects.append(.answer(origin: origin, .compared(comparison)))
         }
         guard (lines[app]?.comparers.count ?? 0) < settings.channelWaitersMax else {
-            return refuse(origin, .overloaded, "too many compare the channels", retry: true, into: &effects)
+            return refuse(origin, .overloaded, "too many compare the channels", retry: true)
         }
         lines[app, default: Line()].comparers.append(origin)
     }
 
-    mutating func compared(app: UInt16, _ answer: ChannelAnswer, into effects: inout [Effect]) {
+    func compared(app: UInt16, _ answer: ChannelAnswer) {
         let origins = lines[app]?.comparers ?? []
         lines[app]?.comparers = []
         guard case .listed(let ids) = answer else {
-            for origin in origins { refuse(origin, .channelFailed, reason(answer), retry: true, into: &effects) }
+            for origin in origins { refuse(origin, .channelFailed, reason(answer), retry: true) }
             return
         }
         let comparison = difference(app: app, to: Set(ids))
@@ -123,16 +123,16 @@ extension ChannelCatalogue {
     // MARK: Deleting channels without a name
 
     /// Queues an operator's request to delete a channel by Apple's ID. It is refused if the channel belongs to a name.
-    mutating func discard(origin: UInt64, app: UInt16, channelID: [UInt8], into effects: inout [Effect]) {
+    func discard(origin: UInt64, app: UInt16, channelID: [UInt8]) {
         guard (lines[app]?.discards.count ?? 0) < settings.channelWaitersMax else {
-            return refuse(origin, .overloaded, "too many channels are being deleted", retry: true, into: &effects)
+            return refuse(origin, .overloaded, "too many channels are being deleted", retry: true)
         }
         lines[app, default: Line()].discards.append(Discard(origin: origin, channelID: channelID))
     }
 
     /// The next channel to delete by ID. Whether it belongs to a name is checked only now, because an earlier operation
     /// may have assigned it to one.
-    mutating func nextDiscard(app: UInt16, into effects: inout [Effect]) -> Discard? {
+    func nextDiscard(app: UInt16) -> Discard? {
         while let discard = lines[app]?.discards.first {
             guard
                 let owner = entries.first(where: { $0.value.channelID == discard.channelID })?.key
@@ -145,7 +145,7 @@ extension ChannelCatalogue {
                 origin, .badField,
                 "the channel \(isFormer ? "was" : "is") that of \(owner.name)"
                     + (isFormer ? ", and devices may follow it" : ": delete it by its name"),
-                at: "channel_id", into: &effects)
+                at: "channel_id")
         }
         return nil
     }
@@ -156,7 +156,7 @@ extension ChannelCatalogue {
         return words.contains(where: { $0 == "BadChannelId" })
     }
 
-    mutating func discarded(app: UInt16, _ answer: ChannelAnswer, into effects: inout [Effect]) {
+    func discarded(app: UInt16, _ answer: ChannelAnswer) {
         guard let discard = lines[app]?.discards.first else { return }
         lines[app]?.discards.removeFirst()
         lines[app]?.comparison = nil
@@ -165,9 +165,9 @@ extension ChannelCatalogue {
         case .deleted, .missing:
             effects.append(.answer(origin: origin, .channelDeleted(wasKnown: answer == .deleted)))
         case .refused(let reason) where Self.blamesID(reason):
-            refuse(origin, .badField, reason, at: "channel_id", into: &effects)
-        case .refused(let reason): refuse(origin, .channelFailed, reason, into: &effects)
-        default: refuse(origin, .channelFailed, reason(answer), retry: true, into: &effects)
+            refuse(origin, .badField, reason, at: "channel_id")
+        case .refused(let reason): refuse(origin, .channelFailed, reason)
+        default: refuse(origin, .channelFailed, reason(answer), retry: true)
         }
     }
 }

@@ -32,33 +32,33 @@ extension ChannelCatalogue {
 
     /// Asks APNs for the former channels of a name, one after the other. Returns whether there are any.
     @discardableResult
-    mutating func search(_ key: Key, into effects: inout [Effect]) -> Bool {
+    func search(_ key: Key) -> Bool {
         guard let entry = entries[key] else { return false }
         var ids = formers[key]?.channels.map(\.id) ?? []
         // The lost channel has not been replaced yet, so it is not among the former ones.
         if entry.state == .replacing, let lost = entry.channelID { ids.append(lost) }
         guard entry.takesEvents, let first = ids.first else { return false }
-        ask(.searching(key, candidates: ids), .read(channelID: first), entry.app, into: &effects)
+        ask(.searching(key, candidates: ids), .read(channelID: first), entry.app)
         return true
     }
 
-    mutating func searched(
-        _ key: Key, _ candidates: [[UInt8]], _ answer: ChannelAnswer, _ now: Int64, into effects: inout [Effect]
+    func searched(
+        _ key: Key, _ candidates: [[UInt8]], _ answer: ChannelAnswer, _ now: Int64
     ) {
         guard let entry = entries[key], entry.takesEvents, let id = candidates.first else { return }
         switch answer {
-        case .policy(let policy): found(key, entry, id, policy, into: &effects)
+        case .policy(let policy): found(key, entry, id, policy)
         case .missing:
-            if formers[key]?.note(id, isServed: false) == true { writeFormers(key, into: &effects) }
+            if formers[key]?.note(id, isServed: false) == true { writeFormers(key) }
         // The answer is inconclusive, so the remaining candidates are postponed too.
         default: return searchLater(key, app: entry.app, now: now)
         }
         let rest = Array(candidates.dropFirst())
         guard let next = rest.first else { return searchLater(key, app: entry.app, now: now) }
-        ask(.searching(key, candidates: rest), .read(channelID: next), entry.app, into: &effects)
+        ask(.searching(key, candidates: rest), .read(channelID: next), entry.app)
     }
 
-    private mutating func searchLater(_ key: Key, app: UInt16, now: Int64) {
+    private func searchLater(_ key: Key, app: UInt16, now: Int64) {
         // Do not back off while the name has no working channel.
         let failures = entries[key]?.state == .replacing ? 0 : lines[app]?.searches[key]?.failures ?? 0
         let range = Self.searchMilliseconds
@@ -67,28 +67,28 @@ extension ChannelCatalogue {
     }
 
     /// Searches at once for all names that wait for a replacement: when one lost channel is back, theirs may be too.
-    private mutating func searchAllWithout(_ app: UInt16) {
+    private func searchAllWithout(_ app: UInt16) {
         guard let waiting = lines[app]?.refused.keys else { return }
         for key in waiting { lines[app]?.searches[key]?.dueAt = .min }
     }
 
     /// APNs has a former channel of the name.
-    private mutating func found(
-        _ key: Key, _ entry: ChannelEntry, _ id: [UInt8], _ policy: StoragePolicy, into effects: inout [Effect]
+    private func found(
+        _ key: Key, _ entry: ChannelEntry, _ id: [UInt8], _ policy: StoragePolicy
     ) {
         guard entry.state == .replacing || entry.missedAt != nil else {
             guard formers[key]?.note(id, isServed: true) == true else { return }
-            writeFormers(key, into: &effects)
+            writeFormers(key)
             // Devices that follow the former channel lack the newest state, so owners must resend it.
             entries[key]?.revision &+= 1
-            return publish(key, .channelFound(key), into: &effects)
+            return publish(key, .channelFound(key))
         }
-        take(key, id, policy, currentIsServed: false, into: &effects)
+        take(key, id, policy, currentIsServed: false)
     }
 
     /// Makes a former channel the name's current one.
-    private mutating func take(
-        _ key: Key, _ id: [UInt8], _ policy: StoragePolicy, currentIsServed: Bool, into effects: inout [Effect]
+    private func take(
+        _ key: Key, _ id: [UInt8], _ policy: StoragePolicy, currentIsServed: Bool
     ) {
         guard var entry = entries[key] else { return }
         let current = entry.channelID
@@ -111,14 +111,14 @@ extension ChannelCatalogue {
         if let current, current != id {
             formers[key, default: FormerChannels()].add(current, isServed: currentIsServed)
         }
-        writeFormers(key, into: &effects)
-        publish(key, .channelRestored(key), into: &effects)
+        writeFormers(key)
+        publish(key, .channelRestored(key))
         for waiter in waiters {
             effects.append(.answer(origin: waiter.origin, .channel(entries[key]!.summary(of: key), isNew: false)))
         }
     }
 
-    private mutating func publish(_ key: Key, _ notice: Notice, into effects: inout [Effect]) {
+    private func publish(_ key: Key, _ notice: Notice) {
         guard let entry = entries[key] else { return }
         effects.append(.write(key, entry.row))
         effects.append(.changed(key))
@@ -128,21 +128,21 @@ extension ChannelCatalogue {
     // MARK: Remembering
 
     /// Records a replaced channel as a former channel of the name, and schedules a search for it.
-    mutating func remember(_ id: [UInt8], of key: Key, app: UInt16, now: Int64, into effects: inout [Effect]) {
+    func remember(_ id: [UInt8], of key: Key, app: UInt16, now: Int64) {
         formers[key, default: FormerChannels()].add(id, isServed: false)
         lines[app]?.searches[key] = Search(dueAt: now + Self.searchMilliseconds.lowerBound)
-        writeFormers(key, into: &effects)
+        writeFormers(key)
     }
 
     /// Writes the row of former channels. Owners read it together with the name's own row, which is written after it.
-    private mutating func writeFormers(_ key: Key, into effects: inout [Effect]) {
+    private func writeFormers(_ key: Key) {
         entries[key]?.alsoServed = formers[key]?.served ?? []
         effects.append(.writeFormers(key, formers[key]?.row))
         effects.append(.changed(key))
     }
 
     /// Deletes the former channels of a deleted name, at APNs too.
-    mutating func forgetFormers(_ key: Key, app: UInt16, into effects: inout [Effect]) {
+    func forgetFormers(_ key: Key, app: UInt16) {
         lines[app]?.searches[key] = nil
         guard let former = formers.removeValue(forKey: key) else { return }
         effects.append(.writeFormers(key, nil))
@@ -157,9 +157,9 @@ extension ChannelCatalogue {
     // MARK: Restoring
 
     /// Queues an operator's request to assign a channel, usually a former one, to a name by Apple's ID.
-    mutating func restoreChannel(_ wish: Restoration, app: UInt16, into effects: inout [Effect]) {
+    func restoreChannel(_ wish: Restoration, app: UInt16) {
         guard let entry = entries[wish.key], entry.takesEvents else {
-            return refuse(wish.origin, .unknownChannel, "", into: &effects)
+            return refuse(wish.origin, .unknownChannel, "")
         }
         guard entry.channelID != wish.channelID || entry.state != .live else {
             return effects.append(
@@ -168,29 +168,29 @@ extension ChannelCatalogue {
         let owner = entries.first { $0.value.channelID == wish.channelID }?.key ?? formerOwner(of: wish.channelID)
         if let owner, owner != wish.key {
             return refuse(
-                wish.origin, .badField, "the channel is that of \(owner.name)", at: "channel_id", into: &effects)
+                wish.origin, .badField, "the channel is that of \(owner.name)", at: "channel_id")
         }
         guard (lines[app]?.restorations.count ?? 0) < settings.channelWaitersMax else {
-            return refuse(wish.origin, .overloaded, "too many channels are being restored", retry: true, into: &effects)
+            return refuse(wish.origin, .overloaded, "too many channels are being restored", retry: true)
         }
         lines[app, default: Line()].restorations.append(wish)
     }
 
-    mutating func restored(_ wish: Restoration, _ answer: ChannelAnswer, into effects: inout [Effect]) {
+    func restored(_ wish: Restoration, _ answer: ChannelAnswer) {
         guard let entry = entries[wish.key], entry.takesEvents else {
-            return refuse(wish.origin, .unknownChannel, "", into: &effects)
+            return refuse(wish.origin, .unknownChannel, "")
         }
         switch answer {
         case .policy(let policy):
             // Devices may follow the current channel too, so it keeps getting events.
-            take(wish.key, wish.channelID, policy, currentIsServed: entry.state == .live, into: &effects)
+            take(wish.key, wish.channelID, policy, currentIsServed: entry.state == .live)
             effects.append(
                 .answer(origin: wish.origin, .channel(entries[wish.key]!.summary(of: wish.key), isNew: false)))
-        case .missing: refuse(wish.origin, .badField, "APNs has no such channel", at: "channel_id", into: &effects)
+        case .missing: refuse(wish.origin, .badField, "APNs has no such channel", at: "channel_id")
         case .refused(let reason) where Self.blamesID(reason):
-            refuse(wish.origin, .badField, reason, at: "channel_id", into: &effects)
-        case .refused(let reason): refuse(wish.origin, .channelFailed, reason, into: &effects)
-        default: refuse(wish.origin, .channelFailed, reason(answer), retry: true, into: &effects)
+            refuse(wish.origin, .badField, reason, at: "channel_id")
+        case .refused(let reason): refuse(wish.origin, .channelFailed, reason)
+        default: refuse(wish.origin, .channelFailed, reason(answer), retry: true)
         }
     }
 }

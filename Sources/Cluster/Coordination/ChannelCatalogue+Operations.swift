@@ -11,41 +11,41 @@ extension ChannelCatalogue {
     private static let refusedMilliseconds: Int64 = 60_000
 
     /// Starts what is due in every app. `now` is in milliseconds since boot.
-    mutating func advance(now: Int64, into effects: inout [Effect]) {
-        for app in lines.keys.sorted() { advance(app: app, now: now, into: &effects) }
+    func advance(now: Int64) {
+        for app in lines.keys.sorted() { advance(app: app, now: now) }
     }
 
-    private mutating func advance(app: UInt16, now: Int64, into effects: inout [Effect]) {
+    private func advance(app: UInt16, now: Int64) {
         askAgain(app, now)
         guard let line = lines[app], line.step == nil else { return }
         let doubted = nextDoubted(line, now: now).flatMap { entries[$0]?.channelID == nil ? nil : $0 }
         guard line.underWay.isEmpty else {
             // Start no more creates or deletes while an operation that must run alone is waiting.
             if line.discards.isEmpty, line.comparers.isEmpty, line.restorations.isEmpty, doubted == nil {
-                startNext(app, now, into: &effects)
+                startNext(app, now)
             }
             return
         }
-        if let discard = nextDiscard(app: app, into: &effects) {
-            return ask(.discarding, .delete(channelID: discard.channelID), app, into: &effects)
+        if let discard = nextDiscard(app: app) {
+            return ask(.discarding, .delete(channelID: discard.channelID), app)
         }
-        if !line.comparers.isEmpty { return ask(.comparing, .list, app, into: &effects) }
+        if !line.comparers.isEmpty { return ask(.comparing, .list, app) }
         if let wish = line.restorations.first {
             lines[app]?.restorations.removeFirst()
-            return ask(.restoring(wish), .read(channelID: wish.channelID), app, into: &effects)
+            return ask(.restoring(wish), .read(channelID: wish.channelID), app)
         }
         if let doubted, let id = entries[doubted]?.channelID {
-            return ask(.looking(doubted), .read(channelID: id), app, into: &effects)
+            return ask(.looking(doubted), .read(channelID: id), app)
         }
-        startNext(app, now, into: &effects)
+        startNext(app, now)
         // Searches come last because no caller waits for them.
         while let line = lines[app], line.step == nil, line.underWay.isEmpty, let key = nextSearch(line, now: now) {
-            if search(key, into: &effects) { return }
+            if search(key) { return }
             lines[app]?.searches[key] = nil
         }
     }
 
-    private mutating func askAgain(_ app: UInt16, _ now: Int64) {
+    private func askAgain(_ app: UInt16, _ now: Int64) {
         guard let line = lines[app], !line.refused.isEmpty else { return }
         let due = line.refused.filter { $0.value <= now }.keys
         for key in due.sorted(by: { $0.bytes.lexicographicallyPrecedes($1.bytes) }) {
@@ -57,7 +57,7 @@ extension ChannelCatalogue {
     /// Starts queued creates and deletes up to the concurrency limit; one producer gets at most half of the slots. The
     /// limit is 1 after a failure, since each lost answer may leak a channel, and for exclusive apps, where the channel
     /// of a lost answer has to be identified.
-    private mutating func startNext(_ app: UInt16, _ now: Int64, into effects: inout [Effect]) {
+    private func startNext(_ app: UInt16, _ now: Int64) {
         while let line = lines[app], line.step == nil, now >= line.notBefore {
             let places = line.failures > 0 || isExclusive(app) ? 1 : settings.channelsUnderWayMax
             guard line.underWay.count < places else { return }
@@ -66,13 +66,13 @@ extension ChannelCatalogue {
             guard let key = lines[app]?.queue.next(where: { name in busy.count { $0 == name } < share }) else { return }
             // Since it was queued, the name may have got a former channel back, or even been queued again.
             guard let entry = entries[key], entry.state != .live, !line.underWay.values.contains(key) else { continue }
-            start(key, entry, into: &effects)
+            start(key, entry)
         }
     }
 
-    private mutating func start(_ key: Key, _ entry: ChannelEntry, into effects: inout [Effect]) {
+    private func start(_ key: Key, _ entry: ChannelEntry) {
         if entry.state != .deleting, entry.mayExist, isExclusive(entry.app) {
-            return ask(.listing(key), .list, entry.app, into: &effects)
+            return ask(.listing(key), .list, entry.app)
         }
         let operation: ChannelOperation =
             entry.state == .deleting ? .delete(channelID: entry.channelID ?? []) : .create(entry.policy)
@@ -82,86 +82,85 @@ extension ChannelCatalogue {
     }
 
     /// APNs' answer; ignored unless it belongs to an operation under way.
-    mutating func answered(intent: UInt64, _ answer: ChannelAnswer, now: Int64, into effects: inout [Effect]) {
+    func answered(intent: UInt64, _ answer: ChannelAnswer, now: Int64) {
         if let app = lines.first(where: { $0.value.underWay[intent] != nil })?.key {
             guard let key = lines[app]?.underWay.removeValue(forKey: intent), let entry = entries[key] else { return }
             return entry.state == .deleting
-                ? deleted(key, entry, answer, now, into: &effects) : created(key, entry, answer, now, into: &effects)
+                ? deleted(key, entry, answer, now) : created(key, entry, answer, now)
         }
         guard let app = lines.first(where: { $0.value.intent == intent && $0.value.step != nil })?.key,
             let step = lines[app]?.step
         else { return }
         lines[app]?.step = nil
         switch step {
-        case .comparing: compared(app: app, answer, into: &effects)
-        case .discarding: discarded(app: app, answer, into: &effects)
-        case .looking(let key): looked(key, answer, now: now, into: &effects)
-        case .searching(let key, let candidates): searched(key, candidates, answer, now, into: &effects)
-        case .restoring(let wish): restored(wish, answer, into: &effects)
+        case .comparing: compared(app: app, answer)
+        case .discarding: discarded(app: app, answer)
+        case .looking(let key): looked(key, answer, now: now)
+        case .searching(let key, let candidates): searched(key, candidates, answer, now)
+        case .restoring(let wish): restored(wish, answer)
         case .listing(let key):
-            if let entry = entries[key] { listed(key, entry, answer, now, into: &effects) }
+            if let entry = entries[key] { listed(key, entry, answer, now) }
         case .reading(let key, let candidates):
-            if let entry = entries[key] { read(key, entry, candidates, answer, now, into: &effects) }
+            if let entry = entries[key] { read(key, entry, candidates, answer, now) }
         }
     }
 
     // MARK: Making
 
-    private mutating func created(
-        _ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64, into effects: inout [Effect]
+    private func created(
+        _ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64
     ) {
         switch answer {
         case .created(let id) where (1...ChannelEntry.channelIDBytesMax).contains(id.count):
-            goLive(key, entry, id, .channelCreated(app: entry.app), now, into: &effects)
+            goLive(key, entry, id, .channelCreated(app: entry.app), now)
         case .created(let id):
-            noteUnansweredCreates(app: entry.app, into: &effects)
-            giveUp(key, entry, "APNs gave an ID of \(id.count) bytes", now, into: &effects)
-        case .refused(let reason): giveUp(key, entry, reason, now, into: &effects)
-        case .unavailable: postpone(key, entry, answer, now, into: &effects)
-        default: unanswered(key, entry, now, into: &effects)
+            noteUnansweredCreates(app: entry.app)
+            giveUp(key, entry, "APNs gave an ID of \(id.count) bytes", now)
+        case .refused(let reason): giveUp(key, entry, reason, now)
+        case .unavailable: postpone(key, entry, answer, now)
+        default: unanswered(key, entry, now)
         }
     }
 
     /// Handles a create whose outcome is unknown. The first retry is immediate because the caller is still waiting.
     /// Later ones back off, because each lost answer may leak a channel.
-    private mutating func unanswered(_ key: Key, _ entry: ChannelEntry, _ now: Int64, into effects: inout [Effect]) {
+    private func unanswered(_ key: Key, _ entry: ChannelEntry, _ now: Int64) {
         guard !isExclusive(entry.app) else {
             entries[key]?.mayExist = true
             return goOn(with: key, entry)
         }
-        noteUnansweredCreates(app: entry.app, into: &effects)
+        noteUnansweredCreates(app: entry.app)
         guard lines[entry.app]?.failures == 0 else {
-            return postpone(key, entry, .lost, now, into: &effects)
+            return postpone(key, entry, .lost, now)
         }
         lines[entry.app]?.failures = 1
         goOn(with: key, entry)
     }
 
     /// Puts the name back at the front of the queue.
-    private mutating func goOn(with key: Key, _ entry: ChannelEntry) {
+    private func goOn(with key: Key, _ entry: ChannelEntry) {
         lines[entry.app]?.queue.add(key, of: entry.producer, isNext: true)
     }
 
     /// Reports APNs' refusal to the waiting callers. A new name is forgotten. A replacement is retried later, because
     /// no caller would ask for it again and published events are waiting for it.
-    private mutating func giveUp(
-        _ key: Key, _ entry: ChannelEntry, _ reason: String, _ now: Int64, into effects: inout [Effect]
+    private func giveUp(
+        _ key: Key, _ entry: ChannelEntry, _ reason: String, _ now: Int64
     ) {
         finish(app: entry.app)
-        refuseAll(entry, reason, retry: false, into: &effects)
-        guard entry.state == .replacing else { return forget(key, into: &effects) }
+        refuseAll(entry, reason, retry: false)
+        guard entry.state == .replacing else { return forget(key) }
         entries[key]?.waiters = []
         lines[entry.app]?.refused[key] = now + Self.refusedMilliseconds
         // The lost channel may reappear before the retry.
         lines[entry.app]?.searches[key] = Search(dueAt: now + Self.refusedMilliseconds / 2)
     }
 
-    private mutating func goLive(
-        _ key: Key, _ former: ChannelEntry, _ id: [UInt8], _ notice: Notice, _ now: Int64,
-        into effects: inout [Effect]
+    private func goLive(
+        _ key: Key, _ former: ChannelEntry, _ id: [UInt8], _ notice: Notice, _ now: Int64
     ) {
         if let lost = former.channelID, former.state == .replacing, lost != id {
-            remember(lost, of: key, app: former.app, now: now, into: &effects)
+            remember(lost, of: key, app: former.app, now: now)
         }
         var entry = former
         entry.waiters = []
@@ -187,66 +186,65 @@ extension ChannelCatalogue {
 
     // MARK: Adopting, where all channels of the app are ours
 
-    private mutating func listed(
-        _ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64, into effects: inout [Effect]
+    private func listed(
+        _ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64
     ) {
-        guard case .listed(let ids) = answer else { return postpone(key, entry, answer, now, into: &effects) }
+        guard case .listed(let ids) = answer else { return postpone(key, entry, answer, now) }
         let known = Set(
             entries.values.compactMap(\.channelID) + formers.values.flatMap { $0.channels.map(\.id) })
         let usable = ids.filter { (1...ChannelEntry.channelIDBytesMax).contains($0.count) && !known.contains($0) }
-        readNext(key, entry, usable.sorted { $0.lexicographicallyPrecedes($1) }, into: &effects)
+        readNext(key, entry, usable.sorted { $0.lexicographicallyPrecedes($1) })
     }
 
-    private mutating func read(
-        _ key: Key, _ entry: ChannelEntry, _ candidates: [[UInt8]], _ answer: ChannelAnswer, _ now: Int64,
-        into effects: inout [Effect]
+    private func read(
+        _ key: Key, _ entry: ChannelEntry, _ candidates: [[UInt8]], _ answer: ChannelAnswer, _ now: Int64
     ) {
         switch answer {
         case .policy(entry.policy):
-            goLive(key, entry, candidates[0], .channelAdopted(app: entry.app), now, into: &effects)
+            goLive(key, entry, candidates[0], .channelAdopted(app: entry.app), now)
             if candidates.count > 1 {
                 effects.append(.notice(.channelsUnknown(app: entry.app, count: candidates.count - 1)))
             }
         case .policy, .missing, .refused:
-            readNext(key, entry, Array(candidates.dropFirst()), into: &effects)
+            readNext(key, entry, Array(candidates.dropFirst()))
         default:
-            postpone(key, entry, answer, now, into: &effects)
+            postpone(key, entry, answer, now)
         }
     }
 
-    private mutating func readNext(
-        _ key: Key, _ entry: ChannelEntry, _ candidates: [[UInt8]], into effects: inout [Effect]
+    private func readNext(
+        _ key: Key, _ entry: ChannelEntry, _ candidates: [[UInt8]]
     ) {
         guard let first = candidates.first else {
             // Nothing to adopt: the POST was not carried out.
             entries[key]?.mayExist = false
             return goOn(with: key, entry)
         }
-        ask(.reading(key, candidates: candidates), .read(channelID: first), entry.app, into: &effects)
+        ask(.reading(key, candidates: candidates), .read(channelID: first), entry.app)
     }
 
     // MARK: Deleting
 
-    private mutating func deleted(
-        _ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64, into effects: inout [Effect]
+    private func deleted(
+        _ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64
     ) {
         switch answer {
         case .deleted, .missing:
             finish(app: entry.app)
-            forget(key, into: &effects)
+            forget(key)
             for waiter in entry.waiters {
                 effects.append(.answer(origin: waiter.origin, .channelDeleted(wasKnown: true)))
             }
         case .refused(let reason):
             finish(app: entry.app)
-            refuseAll(entry, reason, retry: false, into: &effects)
-            restoreLive(key, into: &effects)
+            refuseAll(entry, reason, retry: false)
+            restoreLive(key)
         default:
-            postpone(key, entry, answer, now, into: &effects)
+            postpone(key, entry, answer, now)
         }
     }
 
-    private mutating func restoreLive(_ key: Key, into effects: inout [Effect]) {
+    private func restoreLive(_ key: Key) {
         entries[key]?.state = .live
         entries[key]?.waiters = []
         if let entry = entries[key] { effects.append(.write(key, entry.row)) }
@@ -256,10 +254,10 @@ extension ChannelCatalogue {
     // MARK: Waiting
 
     /// Gives the waiting callers a retryable refusal, and queues the operation again with a back-off.
-    private mutating func postpone(
-        _ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64, into effects: inout [Effect]
+    private func postpone(
+        _ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64
     ) {
-        refuseAll(entry, reason(answer), retry: true, into: &effects)
+        refuseAll(entry, reason(answer), retry: true)
         entries[key]?.waiters = []
         guard var line = lines[entry.app] else { return }
         defer { lines[entry.app] = line }
@@ -279,11 +277,11 @@ extension ChannelCatalogue {
         return min(range.lowerBound << Int64(min(failures, 20)), range.upperBound)
     }
 
-    private mutating func finish(app: UInt16) { lines[app]?.failures = 0 }
+    private func finish(app: UInt16) { lines[app]?.failures = 0 }
 
-    private func refuseAll(_ entry: ChannelEntry, _ reason: String, retry: Bool, into effects: inout [Effect]) {
+    private func refuseAll(_ entry: ChannelEntry, _ reason: String, retry: Bool) {
         effects.append(.notice(.channelTrouble(app: entry.app, reason: reason)))
-        for waiter in entry.waiters { refuse(waiter.origin, .channelFailed, reason, retry: retry, into: &effects) }
+        for waiter in entry.waiters { refuse(waiter.origin, .channelFailed, reason, retry: retry) }
     }
 
     func reason(_ answer: ChannelAnswer) -> String {

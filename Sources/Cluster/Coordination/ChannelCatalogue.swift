@@ -9,7 +9,7 @@ import Wire
 /// could also belong to another system, so a new one is created and the operator is notified. Only an exclusive app
 /// (all of its channels are ours) adopts an unknown channel with the right policy. An app's creates and deletes run
 /// concurrently, up to a limit. Every other operation runs alone, because it compares APNs' state with the catalogue.
-struct ChannelCatalogue: Sendable {
+final class ChannelCatalogue {
     /// What the catalogue wants done. Everything but `write` waits until all writes so far are durable.
     enum Effect: Hashable, Sendable {
         case write(Key, [UInt8]?)
@@ -78,6 +78,8 @@ struct ChannelCatalogue: Sendable {
     /// How many names each producer has, over all apps.
     private var made: [[UInt8]: Int] = [:]
     private(set) var lastIntent: UInt64
+    /// What the caller has not taken yet.
+    var effects: [Effect] = []
 
     /// `lastIntent` is the last intent number that an earlier catalogue of this process used. Counting on from it keeps
     /// late answers from matching new operations.
@@ -86,8 +88,14 @@ struct ChannelCatalogue: Sendable {
         self.lastIntent = lastIntent
     }
 
+    /// Returns what is to be done, in order, and forgets it.
+    func takeEffects() -> [Effect] {
+        defer { effects = [] }
+        return effects
+    }
+
     /// Apps were added or changed. Where a wrong bundle ID was put right, APNs may know a name's former channels again.
-    mutating func use(_ new: CoreSettings) {
+    func use(_ new: CoreSettings) {
         let changed = settings.appsWithOtherChecksum(in: new)
         settings = new
         for key in formers.keys {
@@ -114,14 +122,14 @@ struct ChannelCatalogue: Sendable {
     // MARK: Leadership
 
     /// Takes a stored channel; what was under way is taken up by the next `advance`.
-    mutating func restore(_ key: Key, _ entry: ChannelEntry) {
+    func restore(_ key: Key, _ entry: ChannelEntry) {
         entries[key] = entry
         counts[entry.app, default: 0] += 1
         made[entry.producer, default: 0] += 1
     }
 
     /// Loads the stored former channels of a name. Call it after restoring the name itself.
-    mutating func restore(_ key: Key, _ former: FormerChannels) {
+    func restore(_ key: Key, _ former: FormerChannels) {
         guard let app = entries[key]?.app else { return }
         formers[key] = former
         entries[key]?.alsoServed = former.served
@@ -130,7 +138,7 @@ struct ChannelCatalogue: Sendable {
     }
 
     /// Queues the restored pending operations in key order, whatever order they were read in. Returns their number.
-    mutating func finishRestore(into effects: inout [Effect]) -> Int {
+    func finishRestore() -> Int {
         var creates: [UInt16: Int] = [:]
         let pending = entries.filter { $0.value.state != .live }
         for (key, entry) in pending.sorted(by: { $0.key.bytes.lexicographicallyPrecedes($1.key.bytes) }) {
@@ -139,14 +147,14 @@ struct ChannelCatalogue: Sendable {
         }
         // The previous coordinator may have had some of these creates in flight, up to the concurrency limit.
         for (app, count) in creates.sorted(by: { $0.key < $1.key }) where !isExclusive(app) {
-            noteUnansweredCreates(min(count, settings.channelsUnderWayMax), app: app, into: &effects)
+            noteUnansweredCreates(min(count, settings.channelsUnderWayMax), app: app)
         }
         return pending.count
     }
 
     /// Clears the catalogue when leadership ends, and tells waiting callers to retry. The next leader resumes pending
     /// operations from the stored rows.
-    mutating func reset(into effects: inout [Effect]) {
+    func reset() {
         var waiting: [UInt64] = []
         for key in entries.keys.sorted(by: { $0.bytes.lexicographicallyPrecedes($1.bytes) }) {
             waiting += entries[key]?.waiters.map(\.origin) ?? []
@@ -157,7 +165,7 @@ struct ChannelCatalogue: Sendable {
             waiting += lines[app]?.restorations.map(\.origin) ?? []
             if case .restoring(let wish)? = lines[app]?.step { waiting.append(wish.origin) }
         }
-        for origin in waiting { refuse(origin, .channelFailed, "the coordinator changes", retry: true, into: &effects) }
+        for origin in waiting { refuse(origin, .channelFailed, "the coordinator changes", retry: true) }
         entries = [:]
         formers = [:]
         lines = [:]
@@ -169,45 +177,44 @@ struct ChannelCatalogue: Sendable {
     // MARK: Requests
 
     /// Takes one input and starts what is due. `now` is in milliseconds since boot.
-    mutating func handle(_ input: ChannelInput, now: Int64, into effects: inout [Effect]) {
+    func handle(_ input: ChannelInput, now: Int64) {
         switch input {
         case .create(let origin, let app, let key, let policy, let producer):
             guard key.kind == .channel, Int(app) < settings.apps.count else {
-                return refuse(origin, .badField, "not the name of a channel", into: &effects)
+                return refuse(origin, .badField, "not the name of a channel")
             }
-            create(origin: origin, app: app, key: key.base, policy: policy, producer, into: &effects)
-        case .delete(let origin, _, let key): delete(origin: origin, key: key.base, into: &effects)
+            create(origin: origin, app: app, key: key.base, policy: policy, producer)
+        case .delete(let origin, _, let key): delete(origin: origin, key: key.base)
         case .list(let origin, let app): effects.append(.answer(origin: origin, .channels(list(app: app))))
         case .compare(let origin, let app, let isNext):
-            compare(origin: origin, app: app, isNext: isNext, into: &effects)
+            compare(origin: origin, app: app, isNext: isNext)
         case .discard(let origin, let app, let channelID):
-            discard(origin: origin, app: app, channelID: channelID, into: &effects)
+            discard(origin: origin, app: app, channelID: channelID)
         case .restore(let origin, let app, let key, let channelID):
-            restoreChannel(Restoration(origin: origin, key: key.base, channelID: channelID), app: app, into: &effects)
-        case .answered(let intent, let answer): answered(intent: intent, answer, now: now, into: &effects)
+            restoreChannel(Restoration(origin: origin, key: key.base, channelID: channelID), app: app)
+        case .answered(let intent, let answer): answered(intent: intent, answer, now: now)
         case .lost(let key): doubt(key.base, now: now)
         }
-        advance(now: now, into: &effects)
+        advance(now: now)
     }
 
-    mutating func create(
-        origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy, _ producer: ChannelProducer,
-        into effects: inout [Effect]
+    func create(
+        origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy, _ producer: ChannelProducer
     ) {
         guard var entry = entries[key], entry.state != .failed else {
-            return begin(origin: origin, app: app, key: key, policy: policy, producer, into: &effects)
+            return begin(origin: origin, app: app, key: key, policy: policy, producer)
         }
         guard entry.policy == policy else {
-            return refuse(origin, .badField, "exists with another storage policy", at: "policy", into: &effects)
+            return refuse(origin, .badField, "exists with another storage policy", at: "policy")
         }
         switch entry.state {
         case .live:
             effects.append(.answer(origin: origin, .channel(entry.summary(of: key), isNew: false)))
         case .deleting:
-            refuse(origin, .channelFailed, "the channel is being deleted", retry: true, into: &effects)
+            refuse(origin, .channelFailed, "the channel is being deleted", retry: true)
         case .intended, .failed, .replacing:
             guard entry.waiters.count < settings.channelWaitersMax else {
-                return refuse(origin, .overloaded, "too many wait for this channel", retry: true, into: &effects)
+                return refuse(origin, .overloaded, "too many wait for this channel", retry: true)
             }
             entry.waiters.append(ChannelEntry.Waiter(origin: origin))
             entries[key] = entry
@@ -215,19 +222,18 @@ struct ChannelCatalogue: Sendable {
         }
     }
 
-    private mutating func begin(
-        origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy, _ producer: ChannelProducer,
-        into effects: inout [Effect]
+    private func begin(
+        origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy, _ producer: ChannelProducer
     ) {
         let known = entries[key]
         guard known != nil || counts[app, default: 0] < settings.channelsPerAppMax else {
             return refuse(
-                origin, .channelFailed, "the app has \(settings.channelsPerAppMax) channels already", into: &effects)
+                origin, .channelFailed, "the app has \(settings.channelsPerAppMax) channels already")
         }
         let isOwn = known?.producer == producer.name
         guard isOwn || made[producer.name, default: 0] < producer.channelsMax else {
             return refuse(
-                origin, .producerLimit, "it has made \(producer.channelsMax) channels", at: "channels", into: &effects)
+                origin, .producerLimit, "it has made \(producer.channelsMax) channels", at: "channels")
         }
         var entry = ChannelEntry(app: app, policy: policy, state: .intended)
         entry.producer = producer.name
@@ -241,27 +247,27 @@ struct ChannelCatalogue: Sendable {
         effects.append(.write(key, entry.row))
     }
 
-    private mutating func uncount(_ entry: ChannelEntry) {
+    private func uncount(_ entry: ChannelEntry) {
         let left = made[entry.producer, default: 1] - 1
         made[entry.producer] = left > 0 ? left : nil
     }
 
-    mutating func delete(origin: UInt64, key: Key, into effects: inout [Effect]) {
+    func delete(origin: UInt64, key: Key) {
         guard var entry = entries[key] else {
             return effects.append(.answer(origin: origin, .channelDeleted(wasKnown: false)))
         }
         switch entry.state {
         case .replacing where lines[entry.app]?.refused[key] != nil:
-            forget(key, into: &effects)
+            forget(key)
             effects.append(.answer(origin: origin, .channelDeleted(wasKnown: true)))
         case .intended, .replacing:
-            refuse(origin, .channelFailed, "the channel is being created", retry: true, into: &effects)
+            refuse(origin, .channelFailed, "the channel is being created", retry: true)
         case .failed:
-            forget(key, into: &effects)
+            forget(key)
             effects.append(.answer(origin: origin, .channelDeleted(wasKnown: true)))
         case .live, .deleting:
             guard entry.waiters.count < settings.channelWaitersMax else {
-                return refuse(origin, .overloaded, "too many wait for this channel", retry: true, into: &effects)
+                return refuse(origin, .overloaded, "too many wait for this channel", retry: true)
             }
             entry.waiters.append(ChannelEntry.Waiter(origin: origin))
             let wasLive = entry.state == .live
@@ -281,35 +287,34 @@ struct ChannelCatalogue: Sendable {
         settings.exclusiveApps.contains(app) || settings.mutant == .foreignChannelAdopted
     }
 
-    mutating func ask(_ step: Step, _ operation: ChannelOperation, _ app: UInt16, into effects: inout [Effect]) {
+    func ask(_ step: Step, _ operation: ChannelOperation, _ app: UInt16) {
         let intent = nextIntent()
         lines[app]?.step = step
         lines[app]?.intent = intent
         effects.append(.manage(intent: intent, app: app, operation))
     }
 
-    mutating func nextIntent() -> UInt64 {
+    func nextIntent() -> UInt64 {
         lastIntent += 1
         return lastIntent
     }
 
-    mutating func forget(_ key: Key, into effects: inout [Effect]) {
+    func forget(_ key: Key) {
         guard let entry = entries.removeValue(forKey: key) else { return }
         counts[entry.app, default: 1] -= 1
         uncount(entry)
-        forgetFormers(key, app: entry.app, into: &effects)
+        forgetFormers(key, app: entry.app)
         effects.append(.write(key, nil))
         effects.append(.changed(key))
     }
 
-    mutating func noteUnansweredCreates(_ count: Int = 1, app: UInt16, into effects: inout [Effect]) {
+    func noteUnansweredCreates(_ count: Int = 1, app: UInt16) {
         unansweredCreates[app, default: 0] += count
         effects.append(.notice(.channelMayBeLeft(app: app)))
     }
 
     func refuse(
-        _ origin: UInt64, _ code: Code, _ detail: String, at place: String = "", retry: Bool = false,
-        into effects: inout [Effect]
+        _ origin: UInt64, _ code: Code, _ detail: String, at place: String = "", retry: Bool = false
     ) {
         let milliseconds = retry ? settings.channelRetryMilliseconds.lowerBound : nil
         effects.append(

@@ -90,7 +90,9 @@ struct ClockWatch: Sendable {
         }
         let spread = (sorted.last?.value.milliseconds ?? 0) - (sorted.first?.value.milliseconds ?? 0)
         let mayGuess = isPatienceOver(now) && spread <= Self.guessMillisecondsMax
-        guard best.proven > 0 || best.count * 2 > sorted.count || mayGuess else { return nil }
+        // Among others that disagree, this node's own clock may make the majority, so it is waited for.
+        let isProven = best.proven > 0 && (clocks[me] != nil || isPatienceOver(now))
+        guard isProven || best.count * 2 > sorted.count || mayGuess else { return nil }
         return sorted[best.first + best.count / 2].value.milliseconds
     }
 

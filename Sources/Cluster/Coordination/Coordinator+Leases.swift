@@ -9,32 +9,32 @@ extension Coordinator {
     private static let clockDoubtMilliseconds: Int64 = 500
 
     /// Answers a node's lease request.
-    mutating func requested(
+    func requested(
         _ request: UInt64, _ member: Member, _ state: ClusterState, lastIndex: UInt64, _ clock: ClockWatch.Verdict,
-        _ now: Int64, into effects: inout [CoordinatorEffect]
+        _ now: Int64
     ) {
         guard let known = state.members[member.id] else {
             remember(stranger: member, now)
-            return refuse(request, member.id, .notEnrolled, into: &effects)
+            return refuse(request, member.id, .notEnrolled)
         }
-        guard !known.isRemoved else { return refuse(request, member.id, .removed, into: &effects) }
+        guard !known.isRemoved else { return refuse(request, member.id, .removed) }
         guard isLatestRun(of: member, known) else { return }
         if case .off(let offset) = clock, settings.mutant != .clockRuleDropped {
             asks[member.id] = Ask(member: member, received: now, isRefused: true)
-            noticeClock(of: member, offset, now, into: &effects)
-            return refuse(request, member.id, .clockOff, into: &effects)
+            noticeClock(of: member, offset, now)
+            return refuse(request, member.id, .clockOff)
         }
         asks[member.id] = Ask(member: member, received: now)
         guard member.incarnation.generation == known.generation || settings.mutant == .leaseNotBoundToGeneration else {
             nextReconcile = now
-            return refuse(request, member.id, .notEnrolled, into: &effects)
+            return refuse(request, member.id, .notEnrolled)
         }
         guard clock != .unknown || settings.mutant == .clockRuleDropped else {
-            return refuse(request, member.id, .tooEarly, into: &effects)
+            return refuse(request, member.id, .tooEarly)
         }
         guard !withheld.contains(member.id) else {
             asks[member.id]?.isRefused = true
-            return refuse(request, member.id, .tooEarly, into: &effects)
+            return refuse(request, member.id, .tooEarly)
         }
         leases[member.id] = Lease(
             generation: member.incarnation.generation, until: now + settings.grantMilliseconds)
@@ -47,7 +47,7 @@ extension Coordinator {
     }
 
     /// Whether no later run of the node is known. A new run proves the previous one over, so the old lease is dropped.
-    private mutating func isLatestRun(of member: Member, _ known: EnrolledMember) -> Bool {
+    private func isLatestRun(of member: Member, _ known: EnrolledMember) -> Bool {
         guard settings.mutant != .leaseNotBoundToGeneration else { return true }
         let generation = member.incarnation.generation
         let latest = max(known.generation, asks[member.id]?.member.incarnation.generation ?? 0)
@@ -56,7 +56,7 @@ extension Coordinator {
         return true
     }
 
-    private mutating func remember(stranger member: Member, _ now: Int64) {
+    private func remember(stranger member: Member, _ now: Int64) {
         let isNew = asks[member.id] == nil
         guard !isNew || asks.count < ClusterState.membersMax + Self.strangersMax else { return }
         asks[member.id] = Ask(member: member, received: now)
@@ -64,13 +64,13 @@ extension Coordinator {
     }
 
     private func refuse(
-        _ request: UInt64, _ node: NodeID, _ reason: LeaseRefusal, into effects: inout [CoordinatorEffect]
+        _ request: UInt64, _ node: NodeID, _ reason: LeaseRefusal
     ) {
         effects.append(.send(.leaseRefused(request: request, term: term, reason), to: node))
     }
 
-    private mutating func noticeClock(
-        of member: Member, _ offset: Int64, _ now: Int64, into effects: inout [CoordinatorEffect]
+    private func noticeClock(
+        of member: Member, _ offset: Int64, _ now: Int64
     ) {
         // A single delayed request looks like a slow clock, so only a lasting offset is reported.
         guard clocks.clock(of: member.id, now: now)?.offForMilliseconds ?? 0 >= Self.clockDoubtMilliseconds else {

@@ -26,12 +26,15 @@ extension Coordinator {
         guard isActive, let plan else { return [] }
         let situation = situation(state, view, now.bootMilliseconds)
         var judge = ShardJudge(situation: situation, settings: settings, replicas: planReplicas, owned: [:])
+        // The status asks every second, and the last scan usually still says that no shard is closed.
+        let mayBeClosed = closedShards > 0 || scanned != scanKey(situation)
         return state.placement.entries.enumerated().compactMap { index, entry in
             let shard = UInt16(index)
             if let shards, !shards.contains(shard) { return nil }
             let facts = facts.rows[index]
             let isStuck =
-                judge.step(shard, entry, facts, goal: plan[shard]) == .closed || judge.isUnread(entry, facts)
+                mayBeClosed && judge.step(shard, entry, facts, goal: plan[shard]) == .closed
+                || judge.isUnread(entry, facts)
             return isStuck ? judge.stuck(shard, entry) : nil
         }
     }
@@ -41,7 +44,7 @@ extension Coordinator {
     ///
     /// The acceptance lasts a minute and covers only the nodes that are missing now. The operator must repeat it if the
     /// coordinator changes.
-    public mutating func acceptLoss(
+    public func acceptLoss(
         of shards: Set<UInt16>?, state: ClusterState, view: [MemberRow], now: Moment
     ) -> [StuckShard] {
         let stuck = stuckShards(among: shards, state: state, view: view, now: now)
@@ -58,7 +61,7 @@ extension Coordinator {
     }
 
     /// Replaces a step that waits for missing copies, if an operator has accepted their loss.
-    mutating func stepOfLoss(
+    func stepOfLoss(
         _ step: ShardStep, _ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row, _ judge: ShardJudge
     ) -> ShardStep {
         guard let word = accepted[shard] else { return step }

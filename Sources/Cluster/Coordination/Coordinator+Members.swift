@@ -8,7 +8,7 @@ extension Coordinator {
     private static let askMilliseconds: Int64 = 10_000
 
     /// Enrols nodes that ask for a lease, records new generations and descriptions, and removes members that have left.
-    mutating func reconcileMembers(
+    func reconcileMembers(
         _ situation: Situation, _ voters: VoterSet, into commands: inout [ClusterCommand]
     ) {
         let now = situation.now
@@ -35,7 +35,7 @@ extension Coordinator {
 
     /// Enrols a new node. If a dead member has the same name, its disk is taken to be lost and the new node replaces
     /// it.
-    private mutating func enrol(
+    private func enrol(
         _ member: Member, _ situation: Situation, into commands: inout [ClusterCommand]
     ) {
         let old = situation.state.member(named: member.name)?.member.id
@@ -47,7 +47,7 @@ extension Coordinator {
 
     /// Removes leaving members once they neither vote nor hold shards, so that a node and its disk can be disposed of
     /// as soon as it learns of its removal.
-    private mutating func removeLeavers(
+    private func removeLeavers(
         _ situation: Situation, _ voters: VoterSet, into commands: inout [ClusterCommand]
     ) {
         for member in situation.present where member.leaves && member.member.id != me {
@@ -65,8 +65,8 @@ extension Coordinator {
 
     /// Changes the voter set by one step: first drops removed voters, then adds missing ones, then drops stand-ins. All
     /// other members are learners.
-    mutating func reconcileVoters(
-        _ situation: Situation, _ voters: VoterSet, _ charter: Charter, into effects: inout [CoordinatorEffect]
+    func reconcileVoters(
+        _ situation: Situation, _ voters: VoterSet, _ charter: Charter
     ) {
         let next = nextVoters(situation, voters, charter)
         let learners = situation.present.map(\.member.id).filter { !next.contains($0) }
@@ -161,9 +161,8 @@ extension Coordinator {
     /// Returns the reason for refusing, or nil.
     ///
     /// A living member is never removed. One that stuck shards are waiting for is removed only with `acceptsLoss`.
-    public mutating func remove(
-        named name: String, acceptsLoss: Bool, state: ClusterState, view: [MemberRow], now: Moment,
-        into effects: inout [CoordinatorEffect]
+    public func remove(
+        named name: String, acceptsLoss: Bool, state: ClusterState, view: [MemberRow], now: Moment
     ) -> Fault? {
         guard let node = state.member(named: name)?.member.id else {
             return Fault(.unknownMember, "\(name) is not a member of the cluster")

@@ -13,15 +13,13 @@ extension Coordinator {
     }
 
     /// Looks at every shard and proposes its next step.
-    mutating func reconcileShards(
-        _ situation: Situation, into commands: inout [ClusterCommand], _ effects: inout [CoordinatorEffect]
+    func reconcileShards(
+        _ situation: Situation, into commands: inout [ClusterCommand]
     ) {
         replan(situation)
         guard let plan else { return }
         let placement = situation.state.placement
-        let key = ScanKey(
-            placement: placement.version, facts: facts.version, abilities: situation.abilities, candidates: candidates,
-            replicas: planReplicas)
+        let key = scanKey(situation)
         guard key != scanned else { return }
         var judge = ShardJudge(
             situation: situation, settings: settings, replicas: planReplicas, owned: owned(placement))
@@ -56,6 +54,12 @@ extension Coordinator {
         }
     }
 
+    func scanKey(_ situation: Situation) -> ScanKey {
+        ScanKey(
+            placement: situation.state.placement.version, facts: facts.version, abilities: situation.abilities,
+            candidates: candidates, replicas: planReplicas)
+    }
+
     /// Whether the last scan's result for a shard still holds: neither its entry nor the members have changed, and its
     /// owner has not released it.
     private func skips(_ index: Int, _ entry: ShardEntry, _ round: inout Round) -> Bool {
@@ -83,7 +87,7 @@ extension Coordinator {
         var deaf: Set<NodeID> = []
     }
 
-    private mutating func take(
+    private func take(
         _ step: ShardStep, _ shard: UInt16, _ entry: ShardEntry, _ situation: Situation, into round: inout Round
     ) {
         let now = situation.now
@@ -143,7 +147,7 @@ extension Coordinator {
     // MARK: The plan
 
     /// Recomputes the plan when the candidates or the number of replicas have changed.
-    private mutating func replan(_ situation: Situation) {
+    private func replan(_ situation: Situation) {
         let next = nextCandidates(situation)
         let replicas = min(settings.replicas, situation.present.count { $0.takesShards })
         guard plan == nil || next != candidates || replicas != planReplicas else { return }

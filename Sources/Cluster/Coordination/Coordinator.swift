@@ -6,7 +6,7 @@ public import Wire
 /// Exists on every voter and acts only while its node leads with a quorum. Every decision is recomputed periodically
 /// from the applied state, the granted leases and the members' reports, so a new leader needs nothing from the old
 /// one's memory.
-public struct Coordinator: Sendable {
+public final class Coordinator {
     /// Room for remembered lease requests of non-members, on top of `ClusterState.membersMax`.
     static let strangersMax = 256
 
@@ -60,6 +60,8 @@ public struct Coordinator: Sendable {
     public internal(set) var closedShards = 0
     /// Shards that are getting new copies.
     public internal(set) var movesUnderway = 0
+    /// What the caller has not taken yet.
+    public internal(set) var effects: [CoordinatorEffect] = []
 
     /// A coordinator that does nothing until `begin`. `shardSeed` is the charter's and breaks ties of the plan.
     public init(settings: CoordinatorSettings, me: NodeID, shardSeed: (UInt64, UInt64)) {
@@ -71,10 +73,16 @@ public struct Coordinator: Sendable {
         pending = PendingProposals(settings: settings)
     }
 
+    /// Returns what is to be done, in order, and forgets it.
+    public func takeEffects() -> [CoordinatorEffect] {
+        defer { effects = [] }
+        return effects
+    }
+
     // MARK: Leadership
 
     /// Starts coordinating. Call it once this node leads and has applied the first entry of its own term.
-    public mutating func begin(term: UInt64, now: Moment) {
+    public func begin(term: UInt64, now: Moment) {
         forget()
         self.term = term
         isActive = true
@@ -84,15 +92,15 @@ public struct Coordinator: Sendable {
     }
 
     /// Stops coordinating, when leadership is lost or about to be handed over. Safe to call at any time.
-    public mutating func end() {
+    public func end() {
         forget()
         isActive = false
     }
 
     /// Records the current leader, so that lease requests can be redirected to it.
-    public mutating func know(coordinator: NodeID?) { leader = coordinator }
+    public func know(coordinator: NodeID?) { leader = coordinator }
 
-    private mutating func forget() {
+    private func forget() {
         leases = [:]
         asks = [:]
         watch = MemberWatch(settings: settings)
@@ -139,9 +147,9 @@ public struct Coordinator: Sendable {
     /// `voters` is the log's latest voter set. `lastIndex` is the end of this node's log: a member must apply the log
     /// that far before its lease is valid. `hasQuorum` is the guarantee from consensus that no other leader can have
     /// been elected.
-    public mutating func handle(
+    public func handle(
         _ message: CoordinationMessage, _ header: MeshHeader, state: ClusterState, lastIndex: UInt64,
-        voters: [NodeID], hasQuorum: Bool, now: Moment, into effects: inout [CoordinatorEffect]
+        voters: [NodeID], hasQuorum: Bool, now: Moment
     ) {
         switch message {
         case .leaseRequest(let request, let member, let wallMilliseconds, let isProven):
@@ -159,7 +167,7 @@ public struct Coordinator: Sendable {
                 ? clocks.judge(
                     member.id, wallMilliseconds: wallMilliseconds, isProven: isProven, voters: voters,
                     now: now.bootMilliseconds) : .unknown
-            requested(request, member, state, lastIndex: lastIndex, verdict, now.bootMilliseconds, into: &effects)
+            requested(request, member, state, lastIndex: lastIndex, verdict, now.bootMilliseconds)
         case .progress(let progress):
             guard isActive else { return }
             facts.take(progress, from: header.sender, placement: state.placement, now: now.bootMilliseconds)
@@ -177,9 +185,8 @@ public struct Coordinator: Sendable {
     /// Reconciles members, voters and shards when that is due, and proposes the changes.
     ///
     /// `view` is this node's membership table, and `voters` the log's latest voter set.
-    public mutating func tick(
-        state: ClusterState, view: [MemberRow], voters: VoterSet, charter: Charter, hasQuorum: Bool, now: Moment,
-        into effects: inout [CoordinatorEffect]
+    public func tick(
+        state: ClusterState, view: [MemberRow], voters: VoterSet, charter: Charter, hasQuorum: Bool, now: Moment
     ) {
         let boot = now.bootMilliseconds
         guard isActive, boot >= nextReconcile else { return }
@@ -188,21 +195,21 @@ public struct Coordinator: Sendable {
         facts.follow(state.placement, now: boot)
         noteHindered(state, boot)
         let situation = situation(state, view, boot)
-        observe(situation, into: &effects)
+        observe(situation)
         var commands: [ClusterCommand] = []
         reconcileMembers(situation, voters, into: &commands)
-        reconcileVoters(situation, voters, charter, into: &effects)
-        if canPlace(situation, charter) { reconcileShards(situation, into: &commands, &effects) }
+        reconcileVoters(situation, voters, charter)
+        if canPlace(situation, charter) { reconcileShards(situation, into: &commands) }
         for batch in ClusterCommand.batches(commands) { effects.append(.propose(batch)) }
     }
 
-    private mutating func noteHindered(_ state: ClusterState, _ now: Int64) {
+    private func noteHindered(_ state: ClusterState, _ now: Int64) {
         let marked = state.present.filter(\.member.isHindered).map(\.member.id)
         guard !marked.isEmpty || !hindered.isEmpty else { return }
         hindered = Dictionary(uniqueKeysWithValues: marked.map { ($0, hindered[$0] ?? now) })
     }
 
-    private mutating func observe(_ situation: Situation, into effects: inout [CoordinatorEffect]) {
+    private func observe(_ situation: Situation) {
         let now = situation.now
         let sightings = situation.present.map(\.member.id).map { node in
             MemberWatch.Sighting(

@@ -30,7 +30,7 @@ public enum LeaseEffect: Hashable, Sendable {
 }
 
 /// The member's side of leases: renews the lease with the coordinator, and tracks how long the node may act.
-public struct LeaseClient: Sendable {
+public final class LeaseClient {
     /// Most outstanding requests whose answers are still accepted.
     private static let requestsMax = 16
 
@@ -65,11 +65,19 @@ public struct LeaseClient: Sendable {
     public private(set) var until = Int64.min
     /// The node that is believed to be the coordinator.
     public private(set) var coordinator: NodeID?
+    /// What the caller has not taken yet.
+    public private(set) var effects: [LeaseEffect] = []
 
     /// Starts without a lease. Request numbers start at a random value, so that answers to an earlier run do not match.
     public init(settings: LeaseSettings, random: UInt64) {
         self.settings = settings
         lastNumber = random >> 1
+    }
+
+    /// Returns what is to be done, in order, and forgets it.
+    public func takeEffects() -> [LeaseEffect] {
+        defer { effects = [] }
+        return effects
     }
 
     /// Whether the node may act at that moment, in milliseconds since boot.
@@ -79,17 +87,17 @@ public struct LeaseClient: Sendable {
     public var nextDeadline: Int64 { nextRequest }
 
     /// Records the leader that consensus reports, and makes a request due at once if it changed. Nil is ignored.
-    public mutating func know(coordinator: NodeID?, now: Int64) {
+    public func know(coordinator: NodeID?, now: Int64) {
         guard let coordinator, coordinator != self.coordinator else { return }
         follow(coordinator, now: now)
         nextRequest = now
     }
 
     /// Sends a request at the next tick, so that the coordinator soon learns of a changed description.
-    public mutating func hurry() { nextRequest = .min }
+    public func hurry() { nextRequest = .min }
 
     /// Drops the lease and all outstanding requests, as when the node stops. A later `tick` asks again.
-    public mutating func end() {
+    public func end() {
         until = Int64.min
         requests = []
         grants = []
@@ -97,20 +105,20 @@ public struct LeaseClient: Sendable {
 
     /// Drops the lease after a clock jump and asks again at the next tick. The lease's age is unknown, and answers to
     /// earlier requests do not vouch for the new wall time.
-    public mutating func startAnew() {
+    public func startAnew() {
         end()
         hurry()
     }
 
     /// Shortens the current lease and pending ones by the time for which the boot clock may have been paused.
-    public mutating func shorten(byMilliseconds milliseconds: Int64) {
+    public func shorten(byMilliseconds milliseconds: Int64) {
         if until > Int64.min { until -= milliseconds }
         for index in requests.indices { requests[index].sent -= milliseconds }
         for index in grants.indices { grants[index].end -= milliseconds }
     }
 
     /// Activates the leases that were waiting for the log to be applied up to `index`.
-    public mutating func applied(upTo index: UInt64, into effects: inout [LeaseEffect]) {
+    public func applied(upTo index: UInt64) {
         guard !grants.isEmpty else { return }
         let end = grants.reduce(Int64.min) { $1.index <= index ? max($0, $1.end) : $0 }
         grants.removeAll { $0.index <= index }
@@ -120,9 +128,8 @@ public struct LeaseClient: Sendable {
     }
 
     /// Sends a lease request when one is due. While the coordinator is unknown, `voters` are asked in turn.
-    public mutating func tick(
-        me: Member, voters: [NodeID], wallMilliseconds: Int64, isProven: Bool, now: Int64,
-        into effects: inout [LeaseEffect]
+    public func tick(
+        me: Member, voters: [NodeID], wallMilliseconds: Int64, isProven: Bool, now: Int64
     ) {
         guard now >= nextRequest else { return }
         nextRequest = now + settings.heartbeatMilliseconds
@@ -137,21 +144,21 @@ public struct LeaseClient: Sendable {
                 to: node))
     }
 
-    private mutating func nextVoter(of voters: [NodeID]) -> NodeID? {
+    private func nextVoter(of voters: [NodeID]) -> NodeID? {
         guard !voters.isEmpty else { return nil }
         turn = (turn + 1) % voters.count
         return voters.sorted()[turn]
     }
 
-    private mutating func follow(_ node: NodeID, now: Int64) {
+    private func follow(_ node: NodeID, now: Int64) {
         coordinator = node
         patientUntil = now + settings.heartbeatMilliseconds + settings.patienceMilliseconds
     }
 
     /// Handles an answer. A granted lease becomes valid only through `applied`. Answers that match no request of this
     /// run, or come from an earlier term, are ignored.
-    public mutating func handle(
-        _ message: CoordinationMessage, from node: NodeID, now: Int64, into effects: inout [LeaseEffect]
+    public func handle(
+        _ message: CoordinationMessage, from node: NodeID, now: Int64
     ) {
         switch message {
         case .lease(let request, let term, let milliseconds, let index):
@@ -186,12 +193,12 @@ public struct LeaseClient: Sendable {
     }
 
     /// Removes an outstanding request and returns when it was sent.
-    private mutating func take(_ number: UInt64, from node: NodeID) -> Int64? {
+    private func take(_ number: UInt64, from node: NodeID) -> Int64? {
         guard let index = requests.firstIndex(where: { $0.number == number && $0.node == node }) else { return nil }
         return requests.remove(at: index).sent
     }
 
-    private mutating func accept(_ term: UInt64) -> Bool {
+    private func accept(_ term: UInt64) -> Bool {
         guard term >= self.term else { return false }
         self.term = term
         return true

@@ -4,7 +4,7 @@ import Wire
 
 /// Runs the channel catalogue on the coordinator. The catalogue's rows are written through the log, and the replies and
 /// APNs requests that follow a row are held until that row is applied.
-struct ChannelDesk: Sendable {
+struct ChannelDesk {
     private struct Held: Sendable {
         var index: UInt64
         var effect: NodeEffect
@@ -12,7 +12,6 @@ struct ChannelDesk: Sendable {
 
     private var settings: CoreSettings
     private var catalogue: ChannelCatalogue?
-    private var wanted: [ChannelCatalogue.Effect] = []
     private var held = FIFO<Held>()
     private var lastIndex: UInt64 = 0
     /// Carried from one catalogue to the next, so that a late APNs answer is not matched to a newer request.
@@ -34,9 +33,8 @@ struct ChannelDesk: Sendable {
 
     /// Builds the catalogue from the log's rows and resumes their unfinished operations.
     mutating func lead(_ rows: [[UInt8]: [UInt8]], appIndex: [String: UInt16]) {
-        var catalogue = ChannelCatalogue(settings: settings, lastIntent: lastIntent)
+        let catalogue = ChannelCatalogue(settings: settings, lastIntent: lastIntent)
         held = FIFO()
-        wanted = []
         resumesAt = nil
         for (name, value) in rows.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
             guard let key = Key(bytes: name + Key.firstInstance), let app = appIndex[key.app],
@@ -46,22 +44,22 @@ struct ChannelDesk: Sendable {
             let former = rows[FormerChannels.key(beside: name)].flatMap { FormerChannels(row: $0) }
             if let former { catalogue.restore(key, former) }
         }
-        _ = catalogue.finishRestore(into: &wanted)
+        _ = catalogue.finishRestore()
         self.catalogue = catalogue
     }
 
     /// Discards the catalogue and tells waiting callers to retry with the next coordinator.
     mutating func stepDown(into effects: inout [NodeEffect]) {
-        var refused: [ChannelCatalogue.Effect] = []
-        catalogue?.reset(into: &refused)
+        // What the catalogue wanted before is dropped, since it may depend on rows that were never proposed.
+        _ = takeWanted()
+        catalogue?.reset()
         lastIntent = catalogue?.lastIntent ?? lastIntent
-        for case .answer(let origin, let reply) in refused { effects.append(.reply(origin: origin, reply)) }
+        for case .answer(let origin, let reply) in takeWanted() { effects.append(.reply(origin: origin, reply)) }
         for item in held.all {
             if case .reply(let origin, _) = item.effect { effects.append(Self.moved(origin)) }
         }
         catalogue = nil
         held = FIFO()
-        wanted = []
         resumesAt = nil
     }
 
@@ -87,22 +85,19 @@ struct ChannelDesk: Sendable {
     }
 
     /// Takes a request; false when this node does not coordinate.
-    mutating func handle(_ input: ChannelInput, now: Moment) -> Bool {
+    func handle(_ input: ChannelInput, now: Moment) -> Bool {
         guard catalogue != nil else { return false }
-        catalogue?.handle(input, now: now.bootMilliseconds, into: &wanted)
+        catalogue?.handle(input, now: now.bootMilliseconds)
         return true
     }
 
     /// Starts what is due.
-    mutating func advance(now: Int64, isLeading: Bool) {
+    func advance(now: Int64, isLeading: Bool) {
         guard isLeading else { return }
-        catalogue?.advance(now: now, into: &wanted)
+        catalogue?.advance(now: now)
     }
 
-    mutating func takeWanted() -> [ChannelCatalogue.Effect] {
-        defer { wanted = [] }
-        return wanted
-    }
+    func takeWanted() -> [ChannelCatalogue.Effect] { catalogue?.takeEffects() ?? [] }
 
     /// Records the log index of a proposed row; later effects are held until it is applied.
     mutating func proposed(_ index: UInt64) { lastIndex = max(lastIndex, index) }

@@ -62,6 +62,8 @@ public enum Mutant: String, CaseIterable, Sendable {
 
     /// A change counts as committed when the owner alone has it.
     case copiesOnOwnerOnly
+    /// A change counts as committed on two copies, however many there are.
+    case twoCopiesAreEnough
     /// A new owner does not read the other replicas.
     case noQuorumRead
     /// Replicas take copies of epochs below their promise.

@@ -42,7 +42,7 @@ extension NodeCore {
     private func propose(_ key: [UInt8], _ value: [UInt8]?, now: Moment) -> Bool {
         let command = ClusterCommand.channel(key: key, value: value)
         let index = consensus?.propose(
-            ClusterCommand.encode([command]), now: now.bootMilliseconds, into: &consensusEffects)
+            ClusterCommand.encode([command]), now: now.bootMilliseconds)
         if let index { channels.proposed(index) }
         return index != nil
     }

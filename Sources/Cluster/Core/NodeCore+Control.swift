@@ -13,12 +13,12 @@ extension NodeCore {
         if header.target == record.id, header.targetGeneration != 0, header.targetGeneration != record.generation {
             counters.misaddressed += 1
             noteLaterRun(header.targetGeneration, now: now)
-            membership?.wronglyAddressed(message, header, into: &membershipEffects)
+            membership?.wronglyAddressed(message, header)
             return
         }
         noteCluster(of: header)
         if case .membership(let message) = message {
-            membership?.handle(message, header, now: clock.uncorrected(now), into: &membershipEffects)
+            membership?.handle(message, header, now: clock.uncorrected(now))
             greet(header, now: now)
             return
         }
@@ -38,7 +38,7 @@ extension NodeCore {
                 return counters.leaps += 1
             }
             guard hears(message, from: header.sender, now: now.bootMilliseconds) else { return counters.unheard += 1 }
-            consensus?.handle(message, from: header.sender, now: now.bootMilliseconds, into: &consensusEffects)
+            consensus?.handle(message, from: header.sender, now: now.bootMilliseconds)
         case .coordination(let message): hear(message, header, now: now)
         }
     }
@@ -76,15 +76,13 @@ extension NodeCore {
             coordinator?.handle(
                 message, header, state: state, lastIndex: consensus?.lastIndex ?? 0,
                 voters: consensus?.voters.voters ?? [],
-                hasQuorum: consensus?.hasQuorum(now: now.bootMilliseconds) ?? false, now: now,
-                into: &coordinatorEffects)
+                hasQuorum: consensus?.hasQuorum(now: now.bootMilliseconds) ?? false, now: now)
         case .lease(_, let term, _, _) where !canBe(term: term, now): counters.leaps += 1
         case .leaseRefused(_, let term, _) where !canBe(term: term, now): counters.leaps += 1
         case .lease, .leaseRefused, .notCoordinator:
-            var answers: [LeaseEffect] = []
             let term = lease?.term
-            lease?.handle(message, from: header.sender, now: now.bootMilliseconds, into: &answers)
-            carryOut(answers)
+            lease?.handle(message, from: header.sender, now: now.bootMilliseconds)
+            carryOutLease()
             // The report sent at the election may have arrived before the new leader began to coordinate.
             if lease?.term != term { shards?.reportAll() }
         case .handOver(let term, let shards):
@@ -125,7 +123,7 @@ extension NodeCore {
         guard case .leaseRequest(_, let member, _, _) = message, member.id == header.sender,
             membership?.row(member.id) == nil
         else { return }
-        membership?.meet(member, cluster: header.cluster, now: clock.uncorrected(now), into: &membershipEffects)
+        membership?.meet(member, cluster: header.cluster, now: clock.uncorrected(now))
     }
 
     /// Whether to accept a node as the coordinator: it is the known leader or, if there is none, it could lead.

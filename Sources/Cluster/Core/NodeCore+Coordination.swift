@@ -12,12 +12,12 @@ extension NodeCore {
         let boot = now.bootMilliseconds
         watchReach(now: now)
         // Messages are dropped until the generation is durable, and membership would take a second to repeat them.
-        if disk.durableBatch > 0 { membership?.tick(now: clock.uncorrected(now), into: &membershipEffects) }
+        if disk.durableBatch > 0 { membership?.tick(now: clock.uncorrected(now)) }
         tryBootstrap(now: now)
         watchDirectory(now: now)
         watchLeader(now: boot)
         guard takesPart else { return settle(now: now) }
-        consensus?.tick(now: boot, into: &consensusEffects)
+        consensus?.tick(now: boot)
         shards?.tick(batch: disk.openBatch, now: boot)
         watchLinks(now: now)
         settle(now: now)
@@ -60,15 +60,19 @@ extension NodeCore {
         coordinatesTerm = term
         guard let term else { return }
         coordinator?.begin(term: term, now: now)
+        // Its request at the election came too early, and its own clock decides between two others that disagree.
+        lease?.know(coordinator: record?.id, now: now.bootMilliseconds)
+        lease?.hurry()
         channels.lead(state.channels, appIndex: owner.appIndex)
     }
 
     private func coordinate(now: Moment) {
         guard coordinatesTerm != nil, let consensus, let charter, let membership else { return }
         resignIfHindered(now: now)
+        guard coordinator?.nextDeadline ?? .max <= now.bootMilliseconds else { return settle(now: now) }
         coordinator?.tick(
             state: state, view: membership.rows, voters: consensus.voters, charter: charter,
-            hasQuorum: consensus.hasQuorum(now: now.bootMilliseconds), now: now, into: &coordinatorEffects)
+            hasQuorum: consensus.hasQuorum(now: now.bootMilliseconds), now: now)
         settle(now: now)
     }
 
@@ -84,19 +88,17 @@ extension NodeCore {
             return row.state == .alive && !row.member.isDraining && !row.member.isHindered
         }
         guard let heir else { return }
-        self.consensus?.transfer(to: heir, now: now.bootMilliseconds, into: &consensusEffects)
+        consensus.transfer(to: heir, now: now.bootMilliseconds)
     }
 
     func settleCoordinator(now: Moment) {
-        let wanted = coordinatorEffects
-        coordinatorEffects = []
-        for effect in wanted {
+        for effect in coordinator?.takeEffects() ?? [] {
             switch effect {
             case .propose(let commands):
                 _ = consensus?.propose(
-                    ClusterCommand.encode(commands), now: now.bootMilliseconds, into: &consensusEffects)
+                    ClusterCommand.encode(commands), now: now.bootMilliseconds)
             case .changeVoters(let voters):
-                _ = consensus?.changeVoters(voters, now: now.bootMilliseconds, into: &consensusEffects)
+                _ = consensus?.changeVoters(voters, now: now.bootMilliseconds)
             case .send(let message, let node): send(.coordination(message), to: node)
             case .notice(let notice): effects.append(.clusterNotice(notice))
             }
@@ -106,13 +108,14 @@ extension NodeCore {
     // MARK: Lease
 
     private func askForLease(now: Moment) {
-        guard let consensus, let membership, charter != nil, disk.durableBatch >= keptBatch else { return }
-        var wanted: [LeaseEffect] = []
+        guard let consensus, let membership, let lease, lease.nextDeadline <= now.bootMilliseconds, charter != nil,
+            disk.durableBatch >= keptBatch
+        else { return }
         let voters = whoMayCoordinate(consensus, membership)
-        lease?.tick(
+        lease.tick(
             me: membership.me, voters: voters, wallMilliseconds: clock.uncorrected(now).wallMilliseconds,
-            isProven: clock.isProven, now: now.bootMilliseconds, into: &wanted)
-        carryOut(wanted)
+            isProven: clock.isProven, now: now.bootMilliseconds)
+        carryOutLease()
         settle(now: now)
     }
 
@@ -126,8 +129,8 @@ extension NodeCore {
         return membership.rows.filter { $0.member.id != me && lives($0) }.map(\.member.id)
     }
 
-    func carryOut(_ wanted: [LeaseEffect]) {
-        for effect in wanted {
+    func carryOutLease() {
+        for effect in lease?.takeEffects() ?? [] {
             switch effect {
             case .send(let message, let node): send(.coordination(message), to: node)
             case .refused(.removed): noteOwnRemoval()
@@ -161,10 +164,9 @@ extension NodeCore {
 
     /// Tells the sending loops how long they may send.
     func watchLease(now: Moment) {
-        var renewals: [LeaseEffect] = []
-        let applied = stateIndex
-        lease?.applied(upTo: applied, into: &renewals)
         guard let lease else { return }
+        lease.applied(upTo: stateIndex)
+        carryOutLease()
         let isHeld = sendingLease.isHeld(at: now)
         if lease.isHeld(at: now.bootMilliseconds), let step = clock.prove() {
             effects.append(.clusterNotice(.clockAccepted(milliseconds: step.milliseconds)))
@@ -207,31 +209,24 @@ extension NodeCore {
     }
 
     private func route(shard: UInt16, now: Moment) -> Routing {
-        guard let owner = placedOwner(of: shard) else {
+        guard let owner = state.placement.owner(of: shard) else {
             return .nowhere(Fault(.shardMoves, "nobody has shard \(shard) yet"))
         }
         guard owner == id else { return route(to: owner) }
-        guard isActive(shard), owns(shard) else {
+        guard shards?.isActive(shard) == true else {
             return .nowhere(Fault(.shardMoves, "shard \(shard) is being taken over"))
         }
-        guard !isHandedOver(shard) else {
+        guard !handing.contains(shard) else {
             return .nowhere(Fault(.shardMoves, "shard \(shard) is being handed over"))
         }
         guard maySend(now: now) else { return .nowhere(Fault(.shardMoves, "the node has no lease")) }
         return .here
     }
 
-    // Each accessor reads one field, to keep the compile time down; see the note below `nextDeadline`.
-    private var isCoordinator: Bool { coordinatesTerm != nil }
-    private func placedOwner(of shard: UInt16) -> NodeID? { state.placement.owner(of: shard) }
-    private func isActive(_ shard: UInt16) -> Bool { shards?.isActive(shard) == true }
-    private func owns(_ shard: UInt16) -> Bool { owner.owns(shard) }
-    private func isHandedOver(_ shard: UInt16) -> Bool { handing.contains(shard) }
-
     /// Where to send a request for the coordinator, such as one about channels.
     public func routeCoordinator() -> Routing {
         guard !isRemoved else { return Self.afterRemoval }
-        if isCoordinator { return .here }
+        if coordinatesTerm != nil { return .here }
         guard let leader = coordinatorID, leader != id else {
             return .nowhere(Fault(.noCoordinator))
         }

@@ -133,7 +133,7 @@ extension NodeCore {
         if isOld, settings.mutant == .oldDirectoryTrusted { directory = DirectoryCheck() }
         if directory.isDone { return keepDirectory(now: now.bootMilliseconds) }
         guard isOld else { return }
-        membership?.leave(now: now, into: &membershipEffects)
+        membership?.leave(now: now)
         settle(now: now)
         isOver = true
         effects.append(.directoryIsOld)

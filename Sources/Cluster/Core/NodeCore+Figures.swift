@@ -140,9 +140,10 @@ extension NodeCore {
 }
 
 extension NodeCore {
-    /// Whether the node is ready for callers: it has its lease and has finished taking over all its shards.
+    /// Whether the node is ready for callers: it has its lease and all its shards. It may still be reading their
+    /// rows; a request then has its own shard read first.
     public func isServing(now: Moment) -> Bool {
-        guard let record, maySend(now: now), activated.isEmpty, state.placement.version > 0 else { return false }
-        return owner.shardCount >= state.placement.entries.count { $0.owner == record.id }
+        guard let record, maySend(now: now), state.placement.version > 0 else { return false }
+        return shards?.activeCount ?? 0 >= state.placement.entries.count { $0.owner == record.id }
     }
 }

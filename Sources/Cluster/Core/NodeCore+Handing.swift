@@ -77,7 +77,7 @@ extension NodeCore {
     /// during the transfer have no effect.
     private func resign(now: Moment) {
         guard coordinatesTerm != nil else { return }
-        consensus?.transfer(to: nil, now: now.bootMilliseconds, into: &consensusEffects)
+        consensus?.transfer(to: nil, now: now.bootMilliseconds)
         settle(now: now)
     }
 
@@ -137,9 +137,9 @@ extension NodeCore {
     private func endDrain(now: Moment) {
         guard !handing.isDone else { return }
         handing.finish()
-        consensus?.transfer(to: nil, now: now.bootMilliseconds, into: &consensusEffects)
+        consensus?.transfer(to: nil, now: now.bootMilliseconds)
         settle(now: now)
-        membership?.leave(now: now, into: &membershipEffects)
+        membership?.leave(now: now)
         settle(now: now)
         effects.append(.drained)
     }

@@ -37,8 +37,7 @@ extension NodeCore {
     ) {
         guard coordinatesTerm != nil, let membership else { return effects.append(ChannelDesk.moved(origin)) }
         let fault = coordinator?.remove(
-            named: name, acceptsLoss: acceptsLoss, state: state, view: membership.rows, now: now,
-            into: &coordinatorEffects)
+            named: name, acceptsLoss: acceptsLoss, state: state, view: membership.rows, now: now)
         if let fault {
             return effects.append(
                 .reply(origin: origin, .refused(fault, retryMilliseconds: fault.code.retryable ? 1000 : nil)))

@@ -28,18 +28,18 @@ extension NodeCore {
     public func finishRestore(
         randomBytes: [UInt8], now: Moment
     ) -> [Fault] {
-        guard let rows = staged else { return [] }
-        staged = nil
+        guard var rows = staged.take() else { return [] }
         if let obstacle { return refuseStart(obstacle) }
         _ = clock.read(now)
         var faults: [Fault] = []
         startRun(randomBytes, now: now)
         guard let record else { return [Fault(.noRandomness, "too few random bytes")] }
         var log = StoredLog()
-        var shards = ShardSet(settings: settings.shards, me: record.id, generation: record.generation)
-        for row in rows {
+        let shards = ShardSet(settings: settings.shards, me: record.id, generation: record.generation)
+        // Each row is freed as it is read, so that the tables can use its memory.
+        while let row = rows.popLast() {
             guard let value = row.value else { continue }
-            let isRead = restore(row.kind, row.key, value, &log, &shards)
+            let isRead = restore(row.kind, row.key, value, &log, shards)
             if let obstacle = StoredLayout.obstacle(row.kind, key: row.key, value: value, isRead: isRead) {
                 return refuseStart(obstacle)
             }
@@ -86,7 +86,7 @@ extension NodeCore {
     }
 
     private func restore(
-        _ kind: StoredKind, _ key: [UInt8], _ value: [UInt8], _ log: inout StoredLog, _ shards: inout ShardSet
+        _ kind: StoredKind, _ key: [UInt8], _ value: [UInt8], _ log: inout StoredLog, _ shards: ShardSet
     ) -> Bool {
         switch kind {
         case .charter:
@@ -156,12 +156,12 @@ extension NodeCore {
         guard let record else { return }
         membership?.setCluster(charter.cluster)
         owner.setShardSeed((charter.shardSeed[0], charter.shardSeed[1]))
-        var consensus = Consensus(
+        let consensus = Consensus(
             settings: settings.consensus, me: record.id, voters: VoterSet(voters: charter.voters.map(\.id)),
             stored: log,
             random: random.next(), now: now.bootMilliseconds)
         if settings.isRestored { consensus.beginAgain() }
-        consensus.start(into: &consensusEffects)
+        consensus.start()
         self.consensus = consensus
         let voters = settings.voters.isEmpty ? charter.voters.map(\.name) : settings.voters
         speakers = LogSpeakers(names: voters, now: now.bootMilliseconds)

@@ -7,11 +7,11 @@ extension NodeCore {
     func settle(now: Moment) {
         // The effects should always run out. The bound keeps a bug from hanging the node.
         for _ in 0..<10_000 {
-            if !membershipEffects.isEmpty {
+            if membership?.effects.isEmpty == false {
                 settleMembership(now: now)
-            } else if !consensusEffects.isEmpty {
+            } else if consensus?.effects.isEmpty == false {
                 settleConsensus(now: now)
-            } else if !coordinatorEffects.isEmpty {
+            } else if coordinator?.effects.isEmpty == false {
                 settleCoordinator(now: now)
             } else if shards?.effects.isEmpty == false {
                 settleShards(now: now)
@@ -40,9 +40,7 @@ extension NodeCore {
     // MARK: Membership
 
     private func settleMembership(now: Moment) {
-        let wanted = membershipEffects
-        membershipEffects = []
-        for effect in wanted {
+        for effect in membership?.takeEffects() ?? [] {
             switch effect {
             case .send(let message, let member):
                 guard disk.durableBatch > 0 else { continue }
@@ -75,9 +73,7 @@ extension NodeCore {
     // MARK: Consensus
 
     private func settleConsensus(now: Moment) {
-        let wanted = consensusEffects
-        consensusEffects = []
-        for effect in wanted {
+        for effect in consensus?.takeEffects() ?? [] {
             switch effect {
             case .save(let writes, let mark):
                 disk.write(writes)
@@ -137,7 +133,7 @@ extension NodeCore {
     private func noteEnrolled(_ node: NodeID, now: Moment) {
         noteMembers()
         guard membership?.knowsEnrolled == true, let charter, let member = state.members[node]?.member else { return }
-        membership?.meet(member, cluster: charter.cluster, now: clock.uncorrected(now), into: &membershipEffects)
+        membership?.meet(member, cluster: charter.cluster, now: clock.uncorrected(now))
     }
 
     private func install(
@@ -182,8 +178,7 @@ extension NodeCore {
     /// also counts entries that are still queued as effects.
     private func compactLog(upTo index: UInt64) {
         guard !isLeftBehind, let consensus, consensus.logEntries > settings.logEntriesKept else { return }
-        let bytes = state.encode()
-        self.consensus?.compact(upTo: index, state: bytes, into: &consensusEffects)
+        consensus.compact(upTo: index, state: state.encode())
     }
 
     // MARK: Shards
@@ -199,7 +194,7 @@ extension NodeCore {
                 replicate(message, to: node, isAfterStored: true)
             case .committed(let shard, let batch):
                 owner.handle(.committed(shard: shard, upTo: batch), now: now)
-            case .activated(let shard, _): activated.append(shard)
+            case .activated(let shard, _): activated.add(shard)
             case .deactivated(let shard):
                 gone.append(shard)
                 // The registry was active but `OwnerCore` had not adopted it yet, so it has not seen these rows.
@@ -230,13 +225,11 @@ extension NodeCore {
         guard !activated.isEmpty else { return }
         var adoptions: [Adoption] = []
         var formers: [NodeID: [Progress.ShardEpoch]] = [:]
-        var known: Set<UInt16> = []
+        var waiting: [CoreInput] = []
         var rowCount = 0
-        var seen = 0
-        for shard in activated {
-            guard rowCount < settings.adoptedRowsPerTurn else { break }
-            seen += 1
-            guard shards?.isActive(shard) == true, known.insert(shard).inserted else { continue }
+        while rowCount + waiting.count < settings.adoptedRowsPerTurn, let (shard, requests) = activated.next() {
+            waiting += requests
+            guard shards?.isActive(shard) == true else { continue }
             let rows = rows(of: shard)
             rowCount += rows.count
             let epoch = state.placement[shard].epoch
@@ -250,7 +243,6 @@ extension NodeCore {
                 takingOver.milliseconds = max(takingOver.milliseconds, now.bootMilliseconds - since)
             }
         }
-        activated.removeFirst(seen)
         if !adoptions.isEmpty {
             counters.takeOvers += UInt64(adoptions.count)
             takingOver.shards += adoptions.count
@@ -258,9 +250,20 @@ extension NodeCore {
             translateOwner(now: now)
             tellFormerOwners(formers)
         }
+        for request in waiting { resume(request, now: now) }
         guard activated.isEmpty, takingOver.shards > 0 else { return }
         effects.append(.clusterNotice(.tookOver(shards: takingOver.shards, milliseconds: takingOver.milliseconds)))
         takingOver = (0, 0)
+    }
+
+    /// Serves a request that has waited for its shard, unless the node has lost the right to meanwhile.
+    private func resume(_ request: CoreInput, now: Moment) {
+        guard let (origin, key) = request.subject else { return }
+        guard (key.map { route($0, now: now) } ?? routeRegistry(now: now)) == .here else {
+            owner.refuseMoved(origin)
+            return translateOwner(now: now)
+        }
+        self.request(request, now: now)
     }
 
     /// Tells former owners which shards are served now. They pace their hand-overs by these confirmations.

@@ -65,7 +65,7 @@ public final class NodeCore {
     /// Control messages of this node to itself.
     var loopback: [ControlMessage] = []
     /// Shards whose take-over is done, not yet given to the owner.
-    var activated: [UInt16] = []
+    var activated = ShardQueue()
     /// Shards given to the owner since the last notice of that, and how long the slowest took.
     var takingOver: (shards: Int, milliseconds: Int64) = (0, 0)
     /// Shards that are being taken over, and from whom.
@@ -92,11 +92,8 @@ public final class NodeCore {
 
     /// What the caller has not taken yet.
     var effects: [NodeEffect] = []
-    // Reused buffers for the effects of the parts.
+    /// A reused buffer for the owner's effects.
     var ownerEffects: [CoreEffect] = []
-    var consensusEffects: [ConsensusEffect] = []
-    var membershipEffects: [MembershipEffect] = []
-    var coordinatorEffects: [CoordinatorEffect] = []
 
     /// Makes an empty core. `restore` is allowed until `finishRestore`, which must be called before anything else.
     public init(settings: NodeCoreSettings, description: NodeDescription, random: UInt64) {
@@ -219,7 +216,12 @@ public final class NodeCore {
 
     // MARK: Inputs of this node's own callers
 
-    private func request(_ request: CoreInput, now: Moment) {
+    func request(_ request: CoreInput, now: Moment) {
+        if !activated.isEmpty, let subject = request.subject,
+            activated.hold(request, for: subject.key.map(owner.shard) ?? Shard.registry)
+        {
+            return
+        }
         if !waitsForChannel(request, now: now) { handOver(request, now: now) }
     }
 
@@ -241,7 +243,7 @@ public final class NodeCore {
         }
         shards?.stored(upTo: disk.durableBatch, now: now.bootMilliseconds)
         if let mark = disk.takeMark() {
-            consensus?.saved(mark: mark, now: now.bootMilliseconds, into: &consensusEffects)
+            consensus?.saved(mark: mark, now: now.bootMilliseconds)
         }
     }
 

@@ -9,7 +9,7 @@ extension Membership {
 
     /// The gossip to attach to a message: first any verdict against `receiver` itself (Lifeguard's buddy system), then
     /// the updates that were sent least often.
-    mutating func gossip(for receiver: NodeID, now: Moment, ownFirst: Bool = false) -> Gossip {
+    func gossip(for receiver: NodeID, now: Moment, ownFirst: Bool = false) -> Gossip {
         var updates: [MemberUpdate] = []
         if let index = table.index(of: receiver) {
             let peer = table[index]
@@ -21,7 +21,7 @@ extension Membership {
             updates: updates, stateIndex: stateIndex, wallMilliseconds: now.wallMilliseconds, health: UInt8(health))
     }
 
-    private mutating func addNews(to updates: inout [MemberUpdate], receiver: NodeID) {
+    private func addNews(to updates: inout [MemberUpdate], receiver: NodeID) {
         let most = tellMost
         for id in news(except: receiver) {
             guard updates.count < Gossip.updatesMax else { return }
@@ -74,15 +74,15 @@ extension Membership {
         }
     }
 
-    mutating func sendExchange(to index: Int, isReply: Bool, now: Moment, into effects: inout [MembershipEffect]) {
+    func sendExchange(to index: Int, isReply: Bool, now: Moment) {
         let member = table[index].member
         let gossip = gossip(for: member.id, now: now)
         effects.append(.send(.exchange(rows: exchangeRows, isReply: isReply, gossip), to: member))
     }
 
     /// Applies a message's gossip. Returns true when this node had to refute a verdict about itself.
-    mutating func absorb(
-        _ gossip: Gossip, _ header: MeshHeader, now: Moment, into effects: inout [MembershipEffect]
+    func absorb(
+        _ gossip: Gossip, _ header: MeshHeader, now: Moment
     ) -> Bool {
         var hasRefuted = false
         for update in gossip.updates.prefix(Gossip.updatesMax) {
@@ -91,31 +91,31 @@ extension Membership {
             else { continue }
             switch update {
             case .alive(let member):
-                takeAlive(member, cluster: header.cluster, from: header.sender, now: now, into: &effects)
+                takeAlive(member, cluster: header.cluster, from: header.sender, now: now)
             case .verdict(let state, let node, let incarnation, let by):
                 let verdict = Verdict(state: state, node: node, incarnation: incarnation, accuser: by)
-                if take(verdict, now: now, into: &effects) { hasRefuted = true }
+                if take(verdict, now: now) { hasRefuted = true }
             }
         }
         return hasRefuted
     }
 
     /// Applies another node's full table. Returns true when this node had to refute a verdict about itself.
-    mutating func absorb(
-        rows: [MemberRow], _ header: MeshHeader, now: Moment, into effects: inout [MembershipEffect]
+    func absorb(
+        rows: [MemberRow], _ header: MeshHeader, now: Moment
     ) -> Bool {
         var hasRefuted = false
         if rows.count > settings.membersMax { counters.overflow += UInt64(rows.count - settings.membersMax) }
         for row in rows.prefix(settings.membersMax) where mayTake(newsOf: row.member.id, from: header) {
             guard canBe(row.member.incarnation, of: row.member.id, from: header, now: now) else { continue }
-            if take(row, header, now: now, into: &effects) { hasRefuted = true }
+            if take(row, header, now: now) { hasRefuted = true }
         }
         return hasRefuted
     }
 
     /// Whether an incarnation reported for another node is plausible. One frame with a future generation or a huge
     /// counter would otherwise shut the real node out. A node's report about itself is always accepted.
-    private mutating func canBe(
+    private func canBe(
         _ incarnation: Incarnation, of node: NodeID, from header: MeshHeader, now: Moment
     ) -> Bool {
         guard node != header.sender else { return true }

@@ -10,8 +10,8 @@ enum Place: Hashable, Sendable {
 /// Decides which nodes get a row in the membership table.
 extension Membership {
     /// Finds or adds the row of a living member; nil when the member is rejected.
-    mutating func place(
-        for member: Member, cluster: NodeID, from teller: NodeID, now: Moment, into effects: inout [MembershipEffect]
+    func place(
+        for member: Member, cluster: NodeID, from teller: NodeID, now: Moment
     ) -> Place? {
         guard isWellFormed(member) else {
             counters.malformed += 1
@@ -22,7 +22,7 @@ extension Membership {
         let isSameName = known.map { table[$0].member.name == member.name } ?? false
         if !isSameName, let bearer = bearer(of: member) {
             if known.map({ table[$0].member.incarnation < member.incarnation }) ?? true {
-                refuseName(of: member, bearer: bearer, from: teller, now: now, into: &effects)
+                refuseName(of: member, bearer: bearer, from: teller, now: now)
             }
             return nil
         }
@@ -46,15 +46,14 @@ extension Membership {
     }
 
     /// Adds a member that another node reports as suspect, dead or left, or records a later run of a known one.
-    mutating func add(
-        _ member: Member, state: MemberState, _ header: MeshHeader, now: Moment,
-        into effects: inout [MembershipEffect]
+    func add(
+        _ member: Member, state: MemberState, _ header: MeshHeader, now: Moment
     ) {
         if let index = table.index(of: member.id) {
             table[index].member = member
             table[index].counter = member.incarnation.counter
             table[index].knowsUs = false
-            setState(state, at: index, by: .none, now: now, into: &effects)
+            setState(state, at: index, by: .none, now: now)
             return
         }
         guard mayCome(member.id, by: header.sender) else { return counters.hearsay += 1 }
@@ -91,24 +90,24 @@ extension Membership {
         return other.member
     }
 
-    private mutating func refuseName(
-        of member: Member, bearer: Member, from teller: NodeID, now: Moment, into effects: inout [MembershipEffect]
+    private func refuseName(
+        of member: Member, bearer: Member, from teller: NodeID, now: Moment
     ) {
         counters.nameConflicts += 1
         guard teller == member.id else { return }
         if bearer.id == me.id {
-            note(twinOfMyself: member, now: now, into: &effects)
+            note(twinOfMyself: member, now: now)
         } else if let index = table.index(of: bearer.id) {
-            note(twin: member, of: index, now: now, into: &effects)
+            note(twin: member, of: index, now: now)
         }
         // Refuse only a proven twin. Usually the name's holder has just died and lost its disk, which has not been
         // detected yet; the newcomer will ask again.
         guard twins.contains(where: { $0.isProven && $0.member.isSameRun(as: member) }) else { return }
-        refuse(.nameTaken, "\(member.name) is \(bearer.id) and lives", member, into: &effects)
+        refuse(.nameTaken, "\(member.name) is \(bearer.id) and lives", member)
     }
 
-    mutating func refuse(
-        _ reason: RefusalReason, _ detail: String, _ member: Member, into effects: inout [MembershipEffect]
+    func refuse(
+        _ reason: RefusalReason, _ detail: String, _ member: Member
     ) {
         counters.refusedJoins += 1
         let refusal = MembershipMessage.refused(code: reason, detail: detail)
@@ -117,7 +116,7 @@ extension Membership {
 
     /// Makes room in a full table by evicting a dead member whose name has a new holder. A node that announces itself
     /// may also evict an unenrolled one that is known only from gossip.
-    private mutating func makeRoom(forOwnWord isOwnWord: Bool) -> Bool {
+    private func makeRoom(forOwnWord isOwnWord: Bool) -> Bool {
         guard table.count + 1 >= settings.membersMax else { return true }
         let replaced = table.peers.firstIndex { peer in
             if isOwnWord, peer.isOnlyTalkedAbout, enrolled?.contains(peer.id) != true { return true }
@@ -130,9 +129,8 @@ extension Membership {
     }
 
     /// Logs that this node was refused, at most once a minute per sender and reason.
-    mutating func noteRefusal(
-        _ reason: RefusalReason, by sender: NodeID, _ detail: String, now: Moment,
-        into effects: inout [MembershipEffect]
+    func noteRefusal(
+        _ reason: RefusalReason, by sender: NodeID, _ detail: String, now: Moment
     ) {
         let time = now.bootMilliseconds
         toldRefusals.removeAll { time - $0.bootMilliseconds >= 60_000 }

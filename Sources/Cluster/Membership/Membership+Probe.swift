@@ -6,26 +6,26 @@ extension Membership {
     /// Lengthens a wait when this node's own health is poor (Lifeguard's LHA-Probe).
     func stretched(_ milliseconds: Int64) -> Int64 { milliseconds * Int64(health + 1) }
 
-    mutating func runProbe(now: Moment, into effects: inout [MembershipEffect]) {
+    func runProbe(now: Moment) {
         let time = now.bootMilliseconds
         if let current = probe {
             if current.isAnswered {
                 if time >= current.end { probe = nil }
             } else if let ask = current.askDeadline {
-                if time >= ask { askOthers(now: now, into: &effects) }
+                if time >= ask { askOthers(now: now) }
             } else if time >= current.end {
                 probe = nil
-                conclude(current, now: now, into: &effects)
+                conclude(current, now: now)
             }
         }
-        if probe == nil, time >= probeDue { startProbe(now: now, into: &effects) }
+        if probe == nil, time >= probeDue { startProbe(now: now) }
     }
 
-    private mutating func startProbe(now: Moment, into effects: inout [MembershipEffect]) {
+    private func startProbe(now: Moment) {
         guard let index = nextToProbe(now: now) else { return }
         let time = now.bootMilliseconds
         let peer = table[index]
-        let sequence = sendPing(to: index, now: now, into: &effects)
+        let sequence = sendPing(to: index, now: now)
         let end = time + stretched(settings.probeMilliseconds)
         probe = Probe(
             sequence: sequence, node: peer.id, incarnation: peer.incarnation,
@@ -37,7 +37,7 @@ extension Membership {
     /// Picks the next member to probe, round-robin by ID. The position comes from the wall clock, so that nodes with
     /// the same table pick different targets and every member is probed in every interval. Random orders would
     /// sometimes leave a member unprobed for 2 s. A wrong clock only shifts the position.
-    private mutating func nextToProbe(now: Moment) -> Int? {
+    private func nextToProbe(now: Moment) -> Int? {
         let present = table.indices.filter { table[$0].isPresent }
         guard !present.isEmpty else { return nil }
         let turn = min(max(0, now.wallMilliseconds), Self.wallMost) / settings.probeMilliseconds
@@ -50,7 +50,7 @@ extension Membership {
 
     /// Sends a ping and remembers when.
     @discardableResult
-    mutating func sendPing(to index: Int, now: Moment, into effects: inout [MembershipEffect]) -> UInt32 {
+    func sendPing(to index: Int, now: Moment) -> UInt32 {
         sequence &+= 1
         let member = table[index].member
         if sent.count >= Self.sentMax { sent.removeFirst(sent.count - Self.sentMax + 1) }
@@ -59,7 +59,7 @@ extension Membership {
         return sequence
     }
 
-    private mutating func askOthers(now: Moment, into effects: inout [MembershipEffect]) {
+    private func askOthers(now: Moment) {
         guard var current = probe else { return }
         current.askDeadline = nil
         let target = current.node
@@ -85,23 +85,23 @@ extension Membership {
     }
 
     /// Suspects the target after both direct and indirect probes have failed.
-    private mutating func conclude(_ probe: Probe, now: Moment, into effects: inout [MembershipEffect]) {
+    private func conclude(_ probe: Probe, now: Moment) {
         counters.failures += 1
         // Relays that did not even send a nack suggest a fault at this node rather than at the target.
         changeHealth(by: probe.relays.count - probe.nacks.count)
         let verdict = Verdict(state: .suspect, node: probe.node, incarnation: probe.incarnation, accuser: me.id)
-        _ = take(verdict, now: now, into: &effects)
+        _ = take(verdict, now: now)
     }
 
-    mutating func takeAck(
-        _ number: UInt32, _ gossip: Gossip, from sender: NodeID, now: Moment, into effects: inout [MembershipEffect]
+    func takeAck(
+        _ number: UInt32, _ gossip: Gossip, from sender: NodeID, now: Moment
     ) {
         let ping = sent.first { $0.sequence == number && $0.node == sender }
         if let ping {
             sent.removeAll { $0.sequence == number }
             let roundTrip = now.bootMilliseconds - ping.bootMilliseconds
             if let index = table.index(of: sender) { table[index].note(roundTrip: roundTrip) }
-            noteClock(of: sender, gossip, roundTrip: roundTrip, now, into: &effects)
+            noteClock(of: sender, gossip, roundTrip: roundTrip, now)
         }
         if let place = relays.firstIndex(where: { $0.sequence == number && $0.node == sender }) {
             let relay = relays.remove(at: place)
@@ -126,7 +126,7 @@ extension Membership {
         if sender != current.node, let index = table.index(of: current.node) { table[index].knowsUs = false }
     }
 
-    mutating func takeNack(_ number: UInt32, from sender: NodeID) {
+    func takeNack(_ number: UInt32, from sender: NodeID) {
         guard var current = probe, current.sequence == number, current.relays.contains(sender),
             !current.nacks.contains(sender)
         else { return }
@@ -135,15 +135,15 @@ extension Membership {
     }
 
     /// Probes `node` for another member.
-    mutating func relay(
-        _ number: UInt32, to node: NodeID, for origin: Member, now: Moment, into effects: inout [MembershipEffect]
+    func relay(
+        _ number: UInt32, to node: NodeID, for origin: Member, now: Moment
     ) {
         guard let index = table.index(of: node), relays.count < settings.relaysMax else {
             if table.index(of: node) != nil { counters.overflow += 1 }
             effects.append(.send(.nack(sequence: number), to: origin))
             return
         }
-        let sequence = sendPing(to: index, now: now, into: &effects)
+        let sequence = sendPing(to: index, now: now)
         let time = now.bootMilliseconds
         relays.append(
             Relay(
@@ -152,7 +152,7 @@ extension Membership {
                 end: time + settings.timeoutMilliseconds * Int64(settings.healthMax + 1)))
     }
 
-    mutating func runRelays(now: Moment, into effects: inout [MembershipEffect]) {
+    func runRelays(now: Moment) {
         let time = now.bootMilliseconds
         relays.removeAll { time >= $0.end }
         for place in relays.indices {
@@ -165,7 +165,7 @@ extension Membership {
 
     /// Shifts all offsets when this node's clock moves. Peers are measured one at a time, so those measured before a
     /// step would otherwise seem to disagree with those measured after it.
-    mutating func followOwnClock(_ now: Moment) {
+    func followOwnClock(_ now: Moment) {
         let clock = min(max(0, now.wallMilliseconds), Self.wallMost) &- now.bootMilliseconds
         let step = clock &- ownClock
         guard step != 0 else { return }
@@ -174,8 +174,8 @@ extension Membership {
     }
 
     /// Compares clocks; answers that took long say too little.
-    private mutating func noteClock(
-        of sender: NodeID, _ gossip: Gossip, roundTrip: Int64, _ now: Moment, into effects: inout [MembershipEffect]
+    private func noteClock(
+        of sender: NodeID, _ gossip: Gossip, roundTrip: Int64, _ now: Moment
     ) {
         guard let index = table.index(of: sender), (0...settings.timeoutMilliseconds).contains(roundTrip),
             (0...Self.wallMost).contains(gossip.wallMilliseconds), (0...Self.wallMost).contains(now.wallMilliseconds)

@@ -7,7 +7,7 @@ public import Wire
 extension Membership {
     /// Sets the members that the log has enrolled. Call it only once this run has caught up, since a stale log may lack
     /// current members. Until then gossip about any node is accepted.
-    public mutating func setEnrolled(_ nodes: Set<NodeID>) {
+    public func setEnrolled(_ nodes: Set<NodeID>) {
         guard nodes != enrolled else { return }
         let acceptedAllGossip = enrolled == nil
         enrolled = nodes
@@ -19,11 +19,11 @@ extension Membership {
     public var knowsEnrolled: Bool { enrolled != nil }
 
     /// Records a node as alive that has described itself to the coordinator, or that the log has just enrolled.
-    public mutating func meet(
-        _ member: Member, cluster: NodeID, now: Moment, into effects: inout [MembershipEffect]
+    public func meet(
+        _ member: Member, cluster: NodeID, now: Moment
     ) {
         guard member.id != me.id else { return }
-        takeAlive(member, cluster: cluster, from: member.id, now: now, into: &effects)
+        takeAlive(member, cluster: cluster, from: member.id, now: now)
         recount()
     }
 
@@ -31,9 +31,9 @@ extension Membership {
     func mayCome(_ node: NodeID, by teller: NodeID) -> Bool { teller == node || enrolled?.contains(node) ?? true }
 
     /// Drops dead strangers, which announce themselves again if they are alive. Enrolled members are probed for ever.
-    mutating func forgetDeadStrangers() { forgetStrangers(except: \.isPresent) }
+    func forgetDeadStrangers() { forgetStrangers(except: \.isPresent) }
 
-    private mutating func forgetStrangers(except isKept: (Peer) -> Bool) {
+    private func forgetStrangers(except isKept: (Peer) -> Bool) {
         guard let enrolled else { return }
         table.removeAll { !enrolled.contains($0.id) && !isKept($0) }
     }

@@ -5,28 +5,28 @@ import Wire
 /// Runs the periodic work: probes, gossip, table exchanges and joins through seeds.
 extension Membership {
     /// Does what is due. Calls that come too early do nothing.
-    public mutating func tick(now: Moment, into effects: inout [MembershipEffect]) {
+    public func tick(now: Moment) {
         let time = now.bootMilliseconds
         if hasStarted { noticeStandstill(time) } else { start(time) }
         followOwnClock(now)
-        if !isLeaving { endSuspicions(now: now, into: &effects) }
+        if !isLeaving { endSuspicions(now: now) }
         forgetDeadStrangers()
-        runRelays(now: now, into: &effects)
-        if !isLeaving { runProbe(now: now, into: &effects) }
-        runGossip(now: now, into: &effects)
-        if !isLeaving { runExchange(now: now, into: &effects) }
-        runDeadProbe(now: now, into: &effects)
-        runSeeds(now: now, into: &effects)
-        runTwins(now: now, into: &effects)
+        runRelays(now: now)
+        if !isLeaving { runProbe(now: now) }
+        runGossip(now: now)
+        if !isLeaving { runExchange(now: now) }
+        runDeadProbe(now: now)
+        runSeeds(now: now)
+        runTwins(now: now)
         recount()
         announceDeadline(time)
     }
 
     /// Records when the next call is expected, so that a stall can be detected. Runs at the end of `tick` and `handle`.
-    mutating func announceDeadline(_ time: Int64) { announcedDeadline = max(time, nextDeadline) }
+    func announceDeadline(_ time: Int64) { announcedDeadline = max(time, nextDeadline) }
 
     /// Starts the timers at random offsets, so that nodes that start together do not probe in step.
-    private mutating func start(_ time: Int64) {
+    private func start(_ time: Int64) {
         hasStarted = true
         startedAt = time
         probeDue = time + random.below(settings.probeMilliseconds)
@@ -37,7 +37,7 @@ extension Membership {
     }
 
     /// Detects that this node was stalled and extends its deadlines, since answers from peers may be waiting unread.
-    mutating func noticeStandstill(_ time: Int64) {
+    func noticeStandstill(_ time: Int64) {
         guard hasStarted else { return }
         let lateness = time - announcedDeadline
         guard lateness > settings.timeoutMilliseconds else { return }
@@ -57,15 +57,15 @@ extension Membership {
         recount()
     }
 
-    private mutating func endSuspicions(now: Moment, into effects: inout [MembershipEffect]) {
+    private func endSuspicions(now: Moment) {
         guard now.bootMilliseconds >= earliestSuspicion else { return }
         for index in table.indices {
             guard let suspicion = table[index].suspicion, now.bootMilliseconds >= suspicion.deadline else { continue }
-            setState(.dead, at: index, by: me.id, now: now, into: &effects)
+            setState(.dead, at: index, by: me.id, now: now)
         }
     }
 
-    private mutating func runGossip(now: Moment, into effects: inout [MembershipEffect]) {
+    private func runGossip(now: Moment) {
         guard now.bootMilliseconds >= gossipDue, hasNews, presentCount > 0 else { return }
         gossipDue = now.bootMilliseconds + settings.gossipMilliseconds
         for index in choose(settings.gossipPeers, where: { $0.isPresent }) {
@@ -76,19 +76,19 @@ extension Membership {
         }
     }
 
-    private mutating func runExchange(now: Moment, into effects: inout [MembershipEffect]) {
+    private func runExchange(now: Moment) {
         guard now.bootMilliseconds >= exchangeDue else { return }
         exchangedAt = now.bootMilliseconds
         exchangeDue = now.bootMilliseconds + exchangeInterval
         let back = reunited.flatMap { table.index(of: $0) }
         reunited = nil
         guard let index = back ?? choose(1, where: { $0.state == .alive }).first else { return }
-        sendExchange(to: index, isReply: false, now: now, into: &effects)
+        sendExchange(to: index, isReply: false, now: now)
     }
 
     /// Schedules an early table exchange after a partition. Each side considers the other dead, and every member must
     /// learn of that verdict to refute it.
-    mutating func reunite(with id: NodeID, now: Moment) {
+    func reunite(with id: NodeID, now: Moment) {
         reunited = id
         let soonest = max(now.bootMilliseconds, exchangedAt + settings.aloneMilliseconds)
         exchangeDue = min(exchangeDue, soonest + random.below(settings.aloneMilliseconds))
@@ -106,16 +106,16 @@ extension Membership {
     }
 
     /// Pings one dead or departed member. Both sides keep doing so, which heals a partition of any duration.
-    private mutating func runDeadProbe(now: Moment, into effects: inout [MembershipEffect]) {
+    private func runDeadProbe(now: Moment) {
         guard now.bootMilliseconds >= deadProbeDue else { return }
         deadProbeDue = now.bootMilliseconds + settings.deadProbeMilliseconds
         guard !isLeaving, let index = choose(1, where: { !$0.isPresent }).first else { return }
         counters.deadProbes += 1
-        sendPing(to: index, now: now, into: &effects)
+        sendPing(to: index, now: now)
     }
 
     /// Sends joins to seeds that are not known to be alive: often while this node is alone, otherwise with a back-off.
-    private mutating func runSeeds(now: Moment, into effects: inout [MembershipEffect]) {
+    private func runSeeds(now: Moment) {
         guard now.bootMilliseconds >= seedDue else { return }
         let isAlone = presentCount == 0
         if isAlone {

@@ -22,14 +22,14 @@ extension Membership {
     public var provenTwins: [Twin] { twins.filter(\.isProven) }
 
     /// Whether a later run that asks to join has to wait. A run learnt of through gossip was checked where it joined.
-    mutating func mustWait(
-        _ member: Member, _ index: Int, now: Moment, into effects: inout [MembershipEffect]
+    func mustWait(
+        _ member: Member, _ index: Int, now: Moment
     ) -> Bool {
         let known = table[index]
         guard member.incarnation.generation > known.member.incarnation.generation else { return false }
         guard let place = twins.firstIndex(where: { $0.member.isSameRun(as: member) }) else {
             guard known.state == .alive, !known.member.isReplacedInPlace(by: member) else { return false }
-            return note(twin: member, of: index, now: now, into: &effects)
+            return note(twin: member, of: index, now: now)
         }
         let time = now.bootMilliseconds
         twins[place].heardAt = time
@@ -38,7 +38,7 @@ extension Membership {
     }
 
     /// Whether `member` is a proven twin of a member that is present or has only recently gone.
-    mutating func isKeptOut(_ member: Member, _ index: Int, now: Moment) -> Bool {
+    func isKeptOut(_ member: Member, _ index: Int, now: Moment) -> Bool {
         guard let place = twins.firstIndex(where: { $0.isProven && $0.member.isSameRun(as: member) }) else {
             return false
         }
@@ -57,12 +57,12 @@ extension Membership {
     }
 
     /// Stops tracking a run as a twin once it is accepted as the member.
-    mutating func forgetTwin(_ member: Member) { twins.removeAll { $0.member.isSameRun(as: member) } }
+    func forgetTwin(_ member: Member) { twins.removeAll { $0.member.isSameRun(as: member) } }
 
     /// Records a possible twin and pings the member to see whether it is still alive. False when the list is full.
     @discardableResult
-    mutating func note(
-        twin member: Member, of index: Int, now: Moment, into effects: inout [MembershipEffect]
+    func note(
+        twin member: Member, of index: Int, now: Moment
     ) -> Bool {
         let time = now.bootMilliseconds
         if let place = twins.firstIndex(where: { $0.member.isSameRun(as: member) }) {
@@ -73,13 +73,13 @@ extension Membership {
         var twin = Twin(member, beside: table[index].member.control, now: time)
         twin.due = time + Self.askMilliseconds
         twins.append(twin)
-        sendPing(to: index, now: now, into: &effects)
+        sendPing(to: index, now: now)
         return true
     }
 
     /// Handles a member's ack: any process that claimed its name before the ping was sent is a proven twin.
-    mutating func proveTwins(
-        _ sequence: UInt32, _ header: MeshHeader, now: Moment, into effects: inout [MembershipEffect]
+    func proveTwins(
+        _ sequence: UInt32, _ header: MeshHeader, now: Moment
     ) {
         guard !twins.isEmpty, let index = table.index(of: header.sender),
             table[index].member.incarnation.generation == header.generation,
@@ -92,13 +92,13 @@ extension Membership {
             // Messages from an earlier run may arrive in a burst after that run has ended.
             let isEarlier = twin.member.id == known.id && twin.member.incarnation < known.incarnation
             guard !isEarlier || twin.heardAt - twin.since >= Self.earlierMilliseconds else { continue }
-            prove(place, beside: known.control, now: now, into: &effects)
+            prove(place, beside: known.control, now: now)
         }
     }
 
     /// Marks a twin as proven, logs both addresses and schedules the refusal to the twin.
-    private mutating func prove(
-        _ place: Int, beside control: String, now: Moment, into effects: inout [MembershipEffect]
+    private func prove(
+        _ place: Int, beside control: String, now: Moment
     ) {
         twins[place].isProven = true
         twins[place].control = control
@@ -109,16 +109,16 @@ extension Membership {
     }
 
     /// Records a process that claims this node's own name. No ping is needed to prove it a twin.
-    mutating func note(twinOfMyself member: Member, now: Moment, into effects: inout [MembershipEffect]) {
+    func note(twinOfMyself member: Member, now: Moment) {
         if let place = twins.firstIndex(where: { $0.member.isSameRun(as: member) }) {
             twins[place].heardAt = now.bootMilliseconds
         } else if twins.count < Self.twinsMax {
             twins.append(Twin(member, beside: me.control, now: now.bootMilliseconds))
-            prove(twins.count - 1, beside: me.control, now: now, into: &effects)
+            prove(twins.count - 1, beside: me.control, now: now)
         }
     }
 
-    mutating func runTwins(now: Moment, into effects: inout [MembershipEffect]) {
+    func runTwins(now: Moment) {
         let time = now.bootMilliseconds
         // The twin flag must expire: a process that nobody calls a twin any more may have the name.
         if let called = calledTwinAt, time - called >= Self.successionMilliseconds { calledTwinAt = nil }
@@ -129,36 +129,36 @@ extension Membership {
             guard !twin.isProven else {
                 twins[place].due = time + Self.tellMilliseconds
                 // A twin with a different node ID gets `nameTaken` from `refuseName` instead.
-                if index != nil { tell(twin, into: &effects) }
+                if index != nil { tell(twin) }
                 continue
             }
             twins[place].due = time + Self.askMilliseconds
             let bearer = index ?? table.named(twin.member.name).flatMap { table.index(of: $0.id) }
             let isLater = index.map { table[$0].member.incarnation < twin.member.incarnation } ?? false
             if time < twin.since + Self.answerMilliseconds || index != nil && !isLater {
-                if let bearer { sendPing(to: bearer, now: now, into: &effects) }
+                if let bearer { sendPing(to: bearer, now: now) }
             } else if let index {
                 twins.remove(at: place)
-                takeAlive(twin.member, cluster: .none, from: .none, now: now, into: &effects)
-                sendExchange(to: index, isReply: true, now: now, into: &effects)
+                takeAlive(twin.member, cluster: .none, from: .none, now: now)
+                sendExchange(to: index, isReply: true, now: now)
             } else {
                 twins.remove(at: place)
             }
         }
     }
 
-    private func tell(_ twin: Twin, into effects: inout [MembershipEffect]) {
+    private func tell(_ twin: Twin) {
         let detail = "\(twin.member.name) runs at \(twin.control) too, and the cluster goes on with that process"
         effects.append(.sendAside(.refused(code: .running, detail: detail), to: twin.member))
     }
 
     /// Handles a join from an earlier generation of a known member. If the later run is gone, the joiner is sent a
     /// frame addressed to that run, which makes it restart with a higher generation.
-    mutating func takeEarlierRun(
-        _ member: Member, _ index: Int, now: Moment, into effects: inout [MembershipEffect]
+    func takeEarlierRun(
+        _ member: Member, _ index: Int, now: Moment
     ) {
         guard !table[index].isPresent else {
-            note(twin: member, of: index, now: now, into: &effects)
+            note(twin: member, of: index, now: now)
             return
         }
         var later = member
@@ -177,7 +177,7 @@ extension Membership {
     }
 
     /// Gives members more time to answer after this node was stalled.
-    mutating func prolongTwins(by milliseconds: Int64) {
+    func prolongTwins(by milliseconds: Int64) {
         for place in twins.indices where !twins[place].isProven {
             let twin = twins[place]
             twins[place] = Twin(twin.member, beside: twin.control, now: twin.since + milliseconds)

@@ -13,11 +13,11 @@ struct Verdict: Hashable, Sendable {
 // wins, so all members converge whatever the order of arrival. Descriptions are ordered by their own incarnation.
 extension Membership {
     /// Applies a statement, received from `teller`, that a node is alive with this description.
-    mutating func takeAlive(
-        _ member: Member, cluster: NodeID, from teller: NodeID, now: Moment, into effects: inout [MembershipEffect]
+    func takeAlive(
+        _ member: Member, cluster: NodeID, from teller: NodeID, now: Moment
     ) {
-        guard member.id != me.id else { return hearOfMyself(member, now: now, into: &effects) }
-        guard let place = place(for: member, cluster: cluster, from: teller, now: now, into: &effects) else { return }
+        guard member.id != me.id else { return hearOfMyself(member, now: now) }
+        guard let place = place(for: member, cluster: cluster, from: teller, now: now) else { return }
         guard case .known(let index) = place else { return }
         let known = table[index].incarnation
         let described = table[index].member.incarnation
@@ -40,11 +40,11 @@ extension Membership {
         table[index].counter = member.incarnation.counter
         if before == .suspect { counters.refuted += 1 }
         if before == .dead, !isNewRun { reunite(with: member.id, now: now) }
-        setState(.alive, at: index, by: member.id, now: now, into: &effects)
+        setState(.alive, at: index, by: member.id, now: now)
     }
 
     /// Applies a verdict. Returns true when it was about this node and has to be refuted.
-    mutating func take(_ verdict: Verdict, now: Moment, into effects: inout [MembershipEffect]) -> Bool {
+    func take(_ verdict: Verdict, now: Moment) -> Bool {
         guard verdict.state != .alive, verdict.incarnation.counter != .max else {
             counters.malformed += 1
             return false
@@ -56,7 +56,7 @@ extension Membership {
         let statement = (verdict.incarnation.counter, verdict.state.rank)
         if statement > (peer.counter, peer.state.rank) {
             table[index].counter = verdict.incarnation.counter
-            setState(verdict.state, at: index, by: verdict.accuser, now: now, into: &effects)
+            setState(verdict.state, at: index, by: verdict.accuser, now: now)
         } else if statement == (peer.counter, peer.state.rank), peer.state == .suspect, isMember(verdict.accuser),
             table[index].suspicion?.confirm(by: verdict.accuser) == true
         {
@@ -68,12 +68,12 @@ extension Membership {
 
     /// Applies a row of another node's table. For a known run, dead is downgraded to suspect so that the member can
     /// refute it. That is how the halves of a partitioned cluster reunite.
-    mutating func take(
-        _ row: MemberRow, _ header: MeshHeader, now: Moment, into effects: inout [MembershipEffect]
+    func take(
+        _ row: MemberRow, _ header: MeshHeader, now: Moment
     ) -> Bool {
         let member = row.member
         if row.state == .alive {
-            takeAlive(member, cluster: header.cluster, from: header.sender, now: now, into: &effects)
+            takeAlive(member, cluster: header.cluster, from: header.sender, now: now)
             return false
         }
         var state = row.state
@@ -84,7 +84,7 @@ extension Membership {
             guard let index = table.index(of: member.id),
                 member.incarnation.generation <= table[index].incarnation.generation
             else {
-                add(member, state: row.state, header, now: now, into: &effects)
+                add(member, state: row.state, header, now: now)
                 return false
             }
             if member.incarnation > table[index].member.incarnation {
@@ -95,12 +95,12 @@ extension Membership {
         }
         // A row does not name the accuser, so it can start a suspicion but not confirm one.
         let verdict = Verdict(state: state, node: member.id, incarnation: member.incarnation, accuser: .none)
-        return take(verdict, now: now, into: &effects)
+        return take(verdict, now: now)
     }
 
     /// Changes a peer's state, emits the change and queues it for gossip.
-    mutating func setState(
-        _ state: MemberState, at index: Int, by accuser: NodeID, now: Moment, into effects: inout [MembershipEffect]
+    func setState(
+        _ state: MemberState, at index: Int, by accuser: NodeID, now: Moment
     ) {
         let before = table[index].state
         table[index].state = state
@@ -123,7 +123,7 @@ extension Membership {
     private func isMember(_ id: NodeID) -> Bool { id == me.id || table.index(of: id) != nil }
 
     /// Refutes a verdict about this run of this node. Verdicts about other runs are ignored.
-    private mutating func refute(_ verdict: Verdict) -> Bool {
+    private func refute(_ verdict: Verdict) -> Bool {
         guard verdict.incarnation.generation == me.incarnation.generation else {
             counters.wrongGenerations += 1
             return false
@@ -139,10 +139,10 @@ extension Membership {
         return true
     }
 
-    private mutating func hearOfMyself(_ member: Member, now: Moment, into effects: inout [MembershipEffect]) {
+    private func hearOfMyself(_ member: Member, now: Moment) {
         if member.incarnation.generation > me.incarnation.generation {
             counters.wrongGenerations += 1
-            noteRefusal(.nameTaken, by: me.id, "a later run of this node is alive", now: now, into: &effects)
+            noteRefusal(.nameTaken, by: me.id, "a later run of this node is alive", now: now)
         } else if member.incarnation > me.incarnation {
             raiseCounter(above: member.incarnation.counter)
         }

@@ -9,7 +9,7 @@ public import Wire
 /// Call `tick` at `nextDeadline` and `handle` for each message; both may send. A call more than `timeoutMilliseconds`
 /// after the deadline means that this node was stalled. All waits are then extended, so that peers are not blamed for
 /// the silence.
-public struct Membership: Sendable {
+public final class Membership {
     let settings: MembershipSettings
     let clusterName: String
     let seeds: [Seed]
@@ -74,6 +74,8 @@ public struct Membership: Sendable {
     var presentCount = 0
     var hasNews = true
     var earliestSuspicion = Int64.max
+    /// What the caller has not taken yet.
+    public internal(set) var effects: [MembershipEffect] = []
 
     /// Makes the membership of a node that knows nobody. `random` seeds all choices.
     public init(settings: MembershipSettings, clusterName: String, me: Member, seeds: [Seed], random: UInt64) {
@@ -84,11 +86,17 @@ public struct Membership: Sendable {
         self.random = SplitMix64(seed: random)
         seedDelay = settings.aloneMilliseconds
     }
+
+    /// Returns what is to be done, in order, and forgets it.
+    public func takeEffects() -> [MembershipEffect] {
+        defer { effects = [] }
+        return effects
+    }
 }
 
 extension Membership {
     /// Sets the cluster identity from the charter (`.none` without one), and drops the rows of other clusters.
-    public mutating func setCluster(_ identity: NodeID) {
+    public func setCluster(_ identity: NodeID) {
         guard identity != cluster else { return }
         cluster = identity
         bound = .none
@@ -98,7 +106,7 @@ extension Membership {
     }
 
     /// Sets the members that the cluster state has removed. Their rows are dropped permanently.
-    public mutating func setRemoved(_ nodes: Set<NodeID>) {
+    public func setRemoved(_ nodes: Set<NodeID>) {
         guard nodes != removed else { return }
         removed = nodes
         for peer in table.peers where nodes.contains(peer.id) { gone.append(peer.member) }
@@ -109,10 +117,10 @@ extension Membership {
     }
 
     /// The last log entry that is applied here, for others to compare.
-    public mutating func setStateIndex(_ index: UInt64) { stateIndex = index }
+    public func setStateIndex(_ index: UInt64) { stateIndex = index }
 
     /// Changes this node's description and gossips it. Changes to the ID or the incarnation are ignored.
-    public mutating func describe(_ change: (inout Member) -> Void, now: Moment) {
+    public func describe(_ change: (inout Member) -> Void, now: Moment) {
         var member = me
         change(&member)
         member.id = me.id
@@ -124,7 +132,7 @@ extension Membership {
     }
 
     /// Announces that this node is leaving, so that peers mark it `left` at once. It keeps answering until it stops.
-    public mutating func leave(now: Moment, into effects: inout [MembershipEffect]) {
+    public func leave(now: Moment) {
         guard !isLeaving else { return }
         isLeaving = true
         probe = nil
@@ -142,25 +150,25 @@ extension Membership {
     /// The cluster whose messages are accepted: the charter's, or else the first to contact this node.
     var knownCluster: NodeID { cluster != .none ? cluster : bound }
 
-    mutating func dropStrangers(to identity: NodeID) {
+    func dropStrangers(to identity: NodeID) {
         guard identity != .none else { return }
         table.removeAll { $0.cluster != .none && $0.cluster != identity }
     }
 
     /// Only the node itself raises its counter.
-    mutating func raiseCounter(above counter: UInt32) {
+    func raiseCounter(above counter: UInt32) {
         let highest = max(counter, me.incarnation.counter)
         me.incarnation.counter = highest == .max ? highest : highest + 1
         ownTold = 0
         hasNews = true
     }
 
-    mutating func changeHealth(by change: Int) {
+    func changeHealth(by change: Int) {
         health = min(max(0, health + change), settings.healthMax)
     }
 
     /// Up to `count` different peers that fulfil `condition`, at random.
-    mutating func choose(_ count: Int, where condition: (Peer) -> Bool) -> [Int] {
+    func choose(_ count: Int, where condition: (Peer) -> Bool) -> [Int] {
         var candidates = table.indices.filter { condition(table[$0]) }
         let chosen = min(count, candidates.count)
         for place in 0..<chosen {
@@ -171,7 +179,7 @@ extension Membership {
     }
 
     /// Brings what is derived from the table up to date.
-    mutating func recount() {
+    func recount() {
         presentCount = 0
         hasNews = ownTold != nil
         earliestSuspicion = .max

@@ -50,6 +50,9 @@ final class Follower {
 
     // MARK: Offers
 
+    /// The record of the latest offer, while its lane has that.
+    var underWay: Sending? { flight?.sending }
+
     func hasUnderWay(_ sending: Sending) -> Bool { flight?.sending === sending }
 
     /// Whether it has the record under way, and its lane would lose that if it were offered a newer one.

@@ -67,9 +67,11 @@ extension Name {
 
     // MARK: Tokens
 
-    /// Whether tokens may register for an instance: for the newest, and after its end for the next.
+    /// Whether tokens may register for an instance: for the newest, after its end for the next, and for the one
+    /// before while its end is still kept.
     func takesTokens(of asked: UInt32) -> Bool {
         guard let newest = newest?.record.instance else { return true }
+        if let beside, beside.isEnd, beside.record.instance == asked { return true }
         return asked == newest || hasEnded && asked > newest && asked - 1 == newest
     }
 

@@ -48,7 +48,7 @@ extension OwnerCore {
             let name = first.name
             guard name.isUsed else { continue }
             let isOver = keepMilliseconds(name).map { name.lifetime.idleMilliseconds(now: now) >= $0 } ?? false
-            if isOver, name.waiting == nil {
+            if isOver, name.waiting == nil, !mayAwaitCopies(name) {
                 guard isKnownChannel(name) else {
                     forget(name)
                     continue
@@ -57,6 +57,11 @@ extension OwnerCore {
             }
             watchAge(name)
         }
+    }
+
+    /// Whether an event of the name may still wait for its copies. It would be acknowledged when it is gone already.
+    private func mayAwaitCopies(_ name: Name) -> Bool {
+        name.lifetime.wasUsedHere && name.newest?.batch ?? 0 > shards[Int(name.shard)].committed
     }
 
     /// Handles a request to forget a name, even one that is in use.

@@ -181,23 +181,23 @@ extension OwnerCore {
         row.fault = nil
         let token = addToken(destination, held.name, row)
         token.setServed(held.doubt.wasServed)
-        tokens[destination]!.doubt = held.doubt
+        token.doubt = held.doubt
         write(held.name, .token, tokenKey(destination), row.bytes)
         welcome(token)
     }
 
-    /// Records that APNs accepted a push.
-    func noteServed(_ destination: Destination) {
+    /// Records that APNs accepted a push. `entry` is that of an update token.
+    func noteServed(_ destination: Destination, _ entry: TokenEntry?) {
         guard destination.kind != .channel else { return }
         if !trials.isEmpty {
             trials[destination.app]?.noteServed(now: now.bootMilliseconds)
             startTrials[destination.app]?.noteServed(now: now.bootMilliseconds)
         }
         guard destination.kind == .token else { return noteUse(of: destination) }
-        guard let entry = tokens[destination], !entry.wasServed || entry.doubt != nil else { return }
+        guard let entry, !entry.wasServed || entry.doubt != nil else { return }
         entry.setServed(true)
         guard entry.doubt != nil else { return }
-        tokens[destination]!.doubt = nil
+        entry.doubt = nil
         counters.tokensRevived += 1
         if trials[destination.app]?.tried(isTaken: true, now: now.bootMilliseconds) == true {
             effects.append(.notice(.tokensRevived(app: destination.app)))

@@ -11,12 +11,13 @@ extension OwnerCore {
         var report = report
         // The destination still lacks the record. Reporting it as stale resends it as a new version.
         if disputeDeath(report, name) { report.outcome = .stale }
-        if report.outcome == .accepted { noteServed(report.destination) }
+        let token = report.destination.kind == .token ? tokens[report.destination] : nil
+        if report.outcome == .accepted { noteServed(report.destination, token) }
         guard report.destination.kind != .ordinaryToken else {
             noteDeath(report, name)
             return fallbacks.settle(report)
         }
-        let follower = follower(of: report, name)
+        let follower = follower(of: report, token, name)
         if mutant == .givenBackForgotten, report.isGivenBack { follower?.has = report.offer.event }
         let sending = name.take(report, from: follower, now: now)
         if let follower { noteAnswer(report, of: follower, name) }
@@ -31,11 +32,11 @@ extension OwnerCore {
     }
 
     /// The follower that an offer was made to; nil if it has left since, even if its destination has come back.
-    private func follower(of report: LaneReport, _ name: Name) -> Follower? {
+    private func follower(of report: LaneReport, _ token: TokenEntry?, _ name: Name) -> Follower? {
         let follower: Follower? =
             switch report.destination.kind {
             case .channel: name.followers.channel(report.destination)
-            case .token: tokens[report.destination].flatMap { $0.name === name ? $0.follower : nil }
+            case .token: token.flatMap { $0.name === name ? $0.follower : nil }
             case .startToken, .ordinaryToken:
                 name.sending(born: report.offer.event)?.devices.first { $0.destination == report.destination }
             }
@@ -167,9 +168,7 @@ extension OwnerCore {
             guard let token = tokens[report.destination], token.name === name, token.registeredAtMilliseconds > since,
                 token.disputedSequence == 0 || report.sequence <= token.disputedSequence
             else { return false }
-            if token.disputedSequence == 0 {
-                tokens[report.destination]!.disputedSequence = name.lastSequence
-            }
+            if token.disputedSequence == 0 { token.disputedSequence = name.lastSequence }
             return true
         }
         guard let token = deviceTable.token(report.destination), report.destination.kind == .startToken,

@@ -11,14 +11,15 @@ extension OwnerCore {
         guard let audience = StartAudience(packed: record.audience) else { return }
         var firstFailure: StartState?
         let mayTry = mayTryDevices(name.account.app)
+        // Starts that waited were accepted below the limit, so it is checked again. That happens once for all devices:
+        // the receipt could not say that some of them were left out.
         let most = sending.startsMax ?? settings.startsPerProducerMax
+        let isAtLimit = hasReached(most, startCount(of: record.producer, name))
         for device in deviceTable.devices(of: audience, app: name.account.app) {
             if let known = startIndex(name, device, record.instance) {
                 firstFailure = firstFailure ?? starts[name]?.all[known].state
                 continue
             }
-            // Starts that waited were accepted below the limit, and each may be for many devices.
-            let isAtLimit = hasReached(most, startCount(of: record.producer, name))
             if isAtLimit { counters.startsDropped += 1 }
             guard !isAtLimit, hasRoomForStart(name) else {
                 firstFailure = firstFailure ?? .limited

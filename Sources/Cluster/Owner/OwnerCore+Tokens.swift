@@ -15,7 +15,9 @@ extension OwnerCore {
         guard !storeIsFailing else { return refuseNotStored(input.origin) }
         guard owns(shard(of: key)) else { return refuseMoved(input.origin) }
         guard let instance = instance(for: input, index[key]) else {
-            return refuse(input.origin, .ended, "the token is of another instance than the present one")
+            let detail =
+                "the token is of an instance that is over, so nothing will end its activity: let the app do that"
+            return refuse(input.origin, .ended, detail)
         }
         if let known = tokens[destination], known.name == index[key], known.instance == instance {
             renew(destination, known)
@@ -74,12 +76,10 @@ extension OwnerCore {
     }
 
     /// Renews a token's registration, which overrides APNs reports that the token was dead at an earlier time.
-    private func renew(_ destination: Destination, _ known: TokenEntry) {
-        var entry = known
-        entry.registeredAtMilliseconds = max(known.registeredAtMilliseconds, now.wallMilliseconds)
+    private func renew(_ destination: Destination, _ entry: TokenEntry) {
+        entry.registeredAtMilliseconds = max(entry.registeredAtMilliseconds, now.wallMilliseconds)
         entry.disputedSequence = 0
         noteUse(entry.name)
-        tokens[destination] = entry
         write(entry.name, .token, tokenKey(destination), row(of: entry).bytes)
     }
 
@@ -138,11 +138,7 @@ extension OwnerCore {
     @discardableResult func addToken(_ destination: Destination, _ name: Name, _ row: TokenRow) -> TokenEntry {
         let follower = name.makeFollower(destination, instance: row.instance)
         name.followers.add(follower, to: row.instance)
-        let entry = TokenEntry(
-            name: name, follower: follower, instance: row.instance,
-            registeredAtMilliseconds: row.registeredAtMilliseconds,
-            followsSinceMilliseconds: row.registeredAtMilliseconds, user: row.user, device: row.device,
-            producer: row.producer)
+        let entry = TokenEntry(row, of: name, follower: follower)
         entry.setServed(false)
         tokens[destination] = entry
         tokensByProducer.add(row.producer)
@@ -163,7 +159,9 @@ extension OwnerCore {
     /// Notes, also on disk, that a token which has just joined lacks the state. It gets that at the name's next turn.
     func welcome(_ token: TokenEntry) {
         let (name, follower) = (token.name, token.follower)
-        if let newest = name.newest, follower.follows(newest), !newest.isExpired(now: now) {
+        if let state = follower.instance == name.instance ? name.newest : name.beside, follower.follows(state),
+            !state.isExpired(now: now)
+        {
             name.followers.setBehind(follower, true)
             write(name, .behind, tokenKey(follower.destination), [1])
         }
@@ -182,13 +180,23 @@ extension OwnerCore {
         let name = index[input.key.base]
         let known = tokens[input.destination].flatMap { $0.name == name ? $0 : nil }
         let isQuarantined = quarantined[input.destination].map { $0.name == name } ?? false
-        if known != nil { removeToken(input.destination) }
+        if let known {
+            recall(from: known)
+            removeToken(input.destination)
+        }
         if isQuarantined { removeQuarantined(input.destination) }
         if let end { noteEnd(end, input, known, hadToken: known != nil || isQuarantined) }
         let reply = Reply.unregistered(
             wasKnown: known != nil || isQuarantined, instance: known?.instance ?? 0,
             tokens: known.map { $0.name.followers.tokenCount(of: $0.instance) } ?? 0)
         answerAfterWrites(shard, input.origin, reply)
+    }
+
+    /// Takes back what the token's lane may still be retrying, which could otherwise ring minutes later.
+    private func recall(from token: TokenEntry) {
+        guard let sending = token.follower.underWay else { return }
+        let item = PushItem(recalling: sending.ticket, upTo: token.name.offerCount)
+        afterWrites(token.name.shard, .offer(item, [token.follower.destination]))
     }
 
     /// Forgets a token and its rows; nothing when it is not known.

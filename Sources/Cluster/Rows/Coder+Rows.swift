@@ -30,7 +30,7 @@ extension Coder {
     /// The bytes of `fields`, followed by a checksum over the row's key and those bytes.
     static func encode(sealedWith key: [UInt8], capacity: Int, _ fields: (inout Coder) -> Void) -> [UInt8] {
         var bytes = encode(capacity: capacity + checksumBytes, fields)
-        let checksum = Checksum.crc32c(key, bytes)
+        let checksum = Checksum.crc32c(key, bytes[...])
         withUnsafeBytes(of: checksum.bigEndian) { bytes.append(contentsOf: $0) }
         return bytes
     }
@@ -38,8 +38,8 @@ extension Coder {
     /// Reads `fields` from the bytes before the checksum. Returns false if they or the checksum are wrong.
     static func decode(_ bytes: [UInt8], sealedWith key: [UInt8], _ fields: (inout Coder) -> Void) -> Bool {
         guard bytes.count > checksumBytes else { return false }
-        let body = Array(bytes.dropLast(checksumBytes))
+        let body = bytes.dropLast(checksumBytes)
         let checksum = bytes.suffix(checksumBytes).reduce(0) { $0 << 8 | UInt32($1) }
-        return checksum == Checksum.crc32c(key, body) && decode(body, fields)
+        return checksum == Checksum.crc32c(key, body) && decode(part: body, fields)
     }
 }

@@ -37,6 +37,8 @@ final class HeldShard {
     var isPartial = false
     /// Whether to keep telling the coordinator that this node will not serve the shard in this epoch.
     var isGivenUp = false
+    /// Whether the shard is in `ShardSet.led`.
+    var wasLed = false
     /// Whether the shard is queued in `ShardSet.toCheck`.
     var isToCheck = false
     var isToEvaluate = false

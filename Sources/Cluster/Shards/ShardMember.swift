@@ -66,20 +66,24 @@ final class ShardMember {
 }
 
 extension [ShardMember] {
-    /// The highest change count that is durable on `needed` replicas (1 or 2). The owner counts with `own`.
-    func durable(on needed: Int, own: UInt64) -> UInt64 {
-        guard needed > 1 else { return own }
-        var first = own
-        var second: UInt64 = 0
-        for member in self where member.isReplica {
-            if member.matched > first {
-                second = first
-                first = member.matched
-            } else if member.matched > second {
-                second = member.matched
-            }
+    /// The replica in step that is likely to acknowledge first. Ties go the same way for all shards, so that a turn's
+    /// changes make one message.
+    func promptestReplica(now: Int64) -> ShardMember? {
+        var best: (member: ShardMember, wait: Int64)?
+        for member in self where member.isReplica && member.isInStep {
+            let wait = member.peer.expectedWait(now: now)
+            if let best, (best.wait, best.member.peer.node) < (wait, member.peer.node) { continue }
+            best = (member, wait)
         }
-        return second
+        return best?.member
+    }
+
+    /// The highest change count that is durable on `needed` replicas. The owner counts with `own`.
+    func durable(on needed: Int, own: UInt64) -> UInt64 {
+        func isOnEnough(_ change: UInt64) -> Bool {
+            count { $0.isReplica && $0.matched >= change } + (own >= change ? 1 : 0) >= needed
+        }
+        return reduce(isOnEnough(own) ? own : 0) { $1.matched > $0 && isOnEnough($1.matched) ? $1.matched : $0 }
     }
 
     /// The highest change count that is durable on the owner and on every replica and learner.

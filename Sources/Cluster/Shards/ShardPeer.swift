@@ -18,6 +18,9 @@ final class ShardPeer {
         var sentAt: Int64
     }
 
+    /// So many sections are worth a message and a flush of their own.
+    private static let sectionsMax = 256
+
     let node: NodeID
     /// The peer's generation; 0 until it is known.
     var generation: UInt64 = 0
@@ -30,10 +33,13 @@ final class ShardPeer {
     var messages = FIFO<Message>()
     var bytesUnderWay = 0
     var probedAt: Int64 = 0
+    private var usualWait: Int64 = 0
     /// Whether the peer refused a section of this stream. It repeats the refusal until it catches up or a new stream
     /// begins.
     var isRefused = false
-    var sections: [CopySection] = []
+    /// The sections that have not been sent yet, and when they must be, in milliseconds since boot.
+    private(set) var sections: [CopySection] = []
+    private(set) var sectionsDue = Int64.max
 
     // Incoming copies.
 
@@ -75,6 +81,29 @@ final class ShardPeer {
         isRefused = false
     }
 
+    /// How long the peer is likely to take for an acknowledgement, in eighths of a millisecond: as long as lately, or
+    /// as long as it has owed one now.
+    func expectedWait(now: Int64) -> Int64 { max(usualWait, 8 * (now - (messages.first?.sentAt ?? now))) }
+
+    /// Takes note of how long an acknowledgement took. The latest few count.
+    func noteWait(milliseconds: Int64) { usualWait += (8 * milliseconds - usualWait) / 4 }
+
+    /// Queues a section. All that are queued leave together, so that they keep their order.
+    func add(_ section: CopySection, due: Int64) {
+        sections.append(section)
+        sectionsDue = sections.count < Self.sectionsMax ? min(sectionsDue, due) : .min
+    }
+
+    func takeSections() -> [CopySection] {
+        defer { (sections, sectionsDue) = ([], .max) }
+        return sections
+    }
+
+    /// Whether the sections must leave now: they are due, or would be passed by a question or a transfer.
+    func mustSendSections(now: Int64) -> Bool {
+        now >= sectionsDue || !toAsk.isEmpty || !wanted.isEmpty || !jobs.isEmpty || !transfers.isEmpty
+    }
+
     /// Gives up the transfer of a shard, if there is one.
     func removeTransfer(of shard: UInt16) {
         guard let found = transfers.firstIndex(where: { $0.job.shard == shard }) else { return }
@@ -97,7 +126,8 @@ final class ShardPeer {
     func restart(generation: UInt64) {
         self.generation = generation
         beginStream()
-        (copies, messages, bytesUnderWay, probedAt, sections) = (FIFO(), FIFO(), 0, 0, [])
+        (copies, messages, bytesUnderWay, probedAt) = (FIFO(), FIFO(), 0, 0)
+        _ = takeSections()
         (received, isAcknowledgementDue, lostStream, refused) = (0, false, nil, [:])
         (toAsk, mayBeUnknown, askAt, askDelay, wanted) = ([], false, 0, 0, [])
         (jobs, transfers, rowBytesUnderWay) = (FIFO(), [], 0)

@@ -66,6 +66,10 @@ extension ShardSet {
     /// Begins the take-over of a shard that was placed on this node.
     private func take(_ shard: HeldShard, batch: UInt64, now: Int64) {
         let epoch = shard.epoch
+        if !shard.wasLed {
+            shard.wasLed = true
+            led.insert(shard, at: led.lastIndex { $0.number < shard.number }.map { $0 + 1 } ?? 0)
+        }
         shard.trustOnlyCopy(me: me)
         let used = max(shard.promised, shard.table.watermark.epoch)
         if settings.mutant == .countReusedAfterRestart, shard.table.watermark.epoch == epoch {

@@ -85,11 +85,11 @@ extension ShardSet {
 
     /// Shards that are placed here and not served yet.
     public var closedCount: Int {
-        shards.count { $0.stage != nil && $0.stage != .active }
+        led.count { $0.stage != nil && $0.stage != .active }
     }
 
     /// Shards that are served here.
-    public var activeCount: Int { shards.count { $0.stage == .active } }
+    public var activeCount: Int { led.count { $0.stage == .active } }
 
     /// How many copies make a change of a shard committed.
     public func copiesNeeded(_ shard: UInt16) -> Int {

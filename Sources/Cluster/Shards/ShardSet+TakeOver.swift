@@ -192,10 +192,10 @@ extension ShardSet {
             scheduleCheck(shard)
         } else if fits, watermark.count == 1, member.watermark == shard.table.base {
             member.beginStreaming()
-            member.peer.sections.append(
+            member.peer.add(
                 CopySection(
                     shard: shard.number, version: watermark, previous: member.watermark,
-                    purge: shard.table.purge, rows: []))
+                    purge: shard.table.purge, rows: []), due: .min)
         } else {
             queueRows(shard, member)
         }
@@ -223,7 +223,9 @@ extension ShardSet {
     }
 
     private func check(_ shard: HeldShard) {
-        let needed = settings.mutant == .copiesOnOwnerOnly ? 1 : shard.entry.copiesNeeded
+        var needed = shard.entry.copiesNeeded
+        if settings.mutant == .copiesOnOwnerOnly { needed = 1 }
+        if settings.mutant == .twoCopiesAreEnough { needed = min(needed, 2) }
         shard.advanceCommitted(copiesNeeded: needed)
         guard shard.committed > 0 else { return }
         let batch = shard.takeCommitted()

@@ -6,9 +6,10 @@ extension ShardSet {
     private static let repeatMilliseconds: Int64 = 1000
     private static let sweepMilliseconds: Int64 = 10_000
 
-    /// When `tick` is next due, in milliseconds on the same clock as `now`; nil if nothing is scheduled.
+    /// When `tick` and `endTurn` are next due, in milliseconds on the same clock as `now`; nil if nothing is scheduled.
     public var nextDeadline: Int64? {
-        [retryAt, repeatAt, sweepAt, digestAt].min().flatMap { $0 == .max ? nil : $0 }
+        let next = peers.reduce(min(retryAt, repeatAt, sweepAt, digestAt)) { min($0, $1.sectionsDue) }
+        return next == .max ? nil : next
     }
 
     /// Runs the work that is due: retries, timeouts, repeated reports, digests and the sweep of tombstones.
@@ -52,7 +53,7 @@ extension ShardSet {
     private func askAgain(_ peer: ShardPeer, now: Int64) {
         guard peer.mayBeUnknown, now >= peer.askAt else { return }
         peer.toAsk = []
-        for shard in shards {
+        for shard in led {
             guard shard.isLeading, shard.stage != .promising,
                 let member = shard.member(peer)
             else { continue }
@@ -78,7 +79,7 @@ extension ShardSet {
     }
 
     private func expireFetches(now: Int64) {
-        for shard in shards where shard.stage == .fetching {
+        for shard in led where shard.stage == .fetching {
             guard now - shard.sourceSince >= fetchMilliseconds else {
                 retryAt = min(retryAt, shard.sourceSince + fetchMilliseconds)
                 continue
@@ -114,11 +115,11 @@ extension ShardSet {
     /// Repeats reports that may have been lost: active shards that the coordinator has not confirmed, learners that it
     /// may promote, and shards that are placed here but closed.
     private func repeatReports() {
-        for shard in shards where shard.stage == .closed {
+        for shard in led where shard.stage == .closed {
             // Wait one round before reporting: after a restart the coordinator assigns new epochs unasked.
             if shard.isGivenUp { giveUp(shard) } else { shard.isGivenUp = true }
         }
-        for shard in shards where shard.stage == .active {
+        for shard in led where shard.stage == .active {
             if !shard.entry.former.isEmpty {
                 openProgress.active.append(
                     shard.placed)
@@ -131,14 +132,14 @@ extension ShardSet {
 
     /// Tells the coordinator which shards cannot be opened before more of their copies have answered.
     private func reportWaiting() {
-        let waiting = shards.filter { $0.stage == .asking }.map(\.placed)
+        let waiting = led.filter { $0.stage == .asking }.map(\.placed)
         if !waiting.isEmpty { effects.append(.waiting(waiting)) }
     }
 
     /// Reports everything again, for a coordinator that is new.
     public func reportAll() {
         openProgress = Progress()
-        for shard in shards where shard.stage == .active {
+        for shard in led where shard.stage == .active {
             openProgress.active.append(
                 shard.placed)
             for member in shard.members where member.isInStep {
@@ -175,24 +176,25 @@ extension ShardSet {
             }
             let purge = shard.purgeDue(now: now, keepMilliseconds: settings.tombstoneMilliseconds)
             guard purge > shard.table.purge else { continue }
-            change(shard, purge: purge, batch: batch, writes: &writes)
+            change(shard, purge: purge, batch: batch, now: now, writes: &writes)
         }
         if sweepPlace < shards.count { sweepAt = now + Self.sweepPauseMilliseconds } else { sweepPlace = 0 }
         if !writes.isEmpty { effects.append(.store(writes)) }
     }
 
-    private func change(_ shard: HeldShard, purge: ShardVersion, batch: UInt64, writes: inout [StoreWrite]) {
+    private func change(_ shard: HeldShard, purge: ShardVersion, batch: UInt64, now: Int64, writes: inout [StoreWrite])
+    {
         var sections: [CopySection] = []
         begin(shard, batch: batch, sections: &sections)
         sections[0].purge = purge
-        finish(sections[0], rows: &writes)
+        finish(sections[0], rows: &writes, now: now)
     }
 
     // MARK: Digests
 
     private func sendDigests() {
         var digests: [NodeID: [ShardDigest]] = [:]
-        for shard in shards where shard.stage == .active {
+        for shard in led where shard.stage == .active {
             let digest = digest(shard.number)
             for member in shard.members where member.isInStep { digests[member.peer.node, default: []].append(digest) }
         }

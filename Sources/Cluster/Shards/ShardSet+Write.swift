@@ -24,9 +24,9 @@ extension ShardSet {
         guard !sections.isEmpty else { return }
         var rows: [StoreWrite] = []
         rows.reserveCapacity(writes.count)
-        for section in sections { finish(section, rows: &rows) }
+        for section in sections { finish(section, rows: &rows, now: now) }
         effects.append(.store(rows))
-        for peer in peers { flushCopies(peer, now: now) }
+        for peer in peers where now >= peer.sectionsDue { flushCopies(peer, now: now) }
     }
 
     /// Gives the next version of a shard and begins its section.
@@ -42,11 +42,16 @@ extension ShardSet {
         sections.append(CopySection(shard: shard.number, version: version, previous: previous, purge: purge, rows: []))
     }
 
-    func finish(_ section: CopySection, rows: inout [StoreWrite]) {
+    /// Applies a change and queues its copies. Where one copy commits it, only the replica that is likely to answer
+    /// first gets it at once. The others get many changes together, which saves their packets and flushes, and they
+    /// commit it if that replica does not answer. Every node needs the registry's changes at once, to find devices.
+    func finish(_ section: CopySection, rows: inout [StoreWrite], now: Int64) {
         let shard = shards[Int(section.shard)]
         apply(section, rows: &rows)
+        let first = shard.entry.copiesNeeded == 2 ? shard.members.promptestReplica(now: now) : nil
         for member in shard.members where member.state == .streaming {
-            member.peer.sections.append(section)
+            let mayWait = first != nil && member !== first && shard.number != Shard.registry
+            member.peer.add(section, due: mayWait ? now + settings.spareCopyMilliseconds : now)
         }
     }
 
@@ -90,8 +95,7 @@ extension ShardSet {
     /// Sends what was collected for a peer.
     func flushCopies(_ peer: ShardPeer, now: Int64) {
         guard !peer.sections.isEmpty else { return }
-        let sections = peer.sections
-        peer.sections = []
+        let sections = peer.takeSections()
         var message: [CopySection] = []
         var byteCount = 0
         for section in sections {
@@ -167,6 +171,7 @@ extension ShardSet {
         while let message = peer.messages.first, message.stream <= stream {
             peer.messages.removeFirst()
             peer.bytesUnderWay -= message.byteCount
+            peer.noteWait(milliseconds: now - message.sentAt)
         }
         while let copy = peer.copies.first, copy.stream <= stream {
             peer.copies.removeFirst()

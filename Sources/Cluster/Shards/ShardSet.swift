@@ -28,6 +28,8 @@ public final class ShardSet {
     /// do not match.
     private let firstStream: UInt64
     let shards = (0...Shard.registry).map(HeldShard.init)
+    /// The shards that this node has ever been given to own, by number: all that periodic work has to look at.
+    var led: [HeldShard] = []
     var peers: [ShardPeer] = []
     private var peersByNode: [NodeID: ShardPeer] = [:]
     /// What the caller has not taken yet.
@@ -141,7 +143,7 @@ public final class ShardSet {
     /// Forgets what a peer has acknowledged and drops its incoming transfers. The peer must report its watermarks
     /// again.
     func forgetProgress(of peer: ShardPeer) {
-        for shard in shards where shard.stage != nil {
+        for shard in led where shard.stage != nil {
             guard let member = shard.member(peer) else { continue }
             (member.state, member.matched, member.isReported) = (.unknown, 0, false)
         }
@@ -172,7 +174,7 @@ public final class ShardSet {
         evaluateAll(batch: batch, now: now)
         checkAll()
         for peer in peers {
-            flushCopies(peer, now: now)
+            if peer.mustSendSections(now: now) { flushCopies(peer, now: now) }
             flushAnswers(peer)
             flushQuestions(peer, now: now)
             pump(peer, now: now)

@@ -17,6 +17,8 @@ public struct ShardSettings: Sendable {
     public var digestMilliseconds: Int64 = 60_000
     /// Most unacknowledged bytes of copies per peer; above this the peer counts as behind and is caught up later.
     public var copiesBytesMax = 16_777_216
+    /// How long copies that no acknowledgement waits for may gather before they are sent, in milliseconds.
+    public var spareCopyMilliseconds: Int64 = 50
     /// The target size of one `copies` message, in bytes.
     public var messageBytes = ReplicationMessage.copiesBytesWanted
     /// Bytes of rows that are kept until their transfer is complete; above it a transfer is dropped and begins again.

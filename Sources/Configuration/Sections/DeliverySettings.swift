@@ -12,6 +12,8 @@ public struct DeliverySettings: Sendable, Hashable {
     public var connectTimeoutMilliseconds = 5_000
     /// The minimum interval between two updates of one key, in milliseconds.
     public var keyIntervalMilliseconds = 1_000
+    /// How long a steady stream of events is left to gather, in milliseconds; 0: not at all.
+    public var gatherMilliseconds = 10
     /// Milliseconds after a start within which its update token should be registered.
     public var startTokenWaitMilliseconds = 900_000
     /// Milliseconds after which the provider token is signed anew.
@@ -47,6 +49,12 @@ extension DeliverySettings: SettingsSection {
             """
             Least time between two updates of one key; what comes faster is conflated, the newest always goes out. \
             Below 1000 the device cannot order them: aps.timestamp counts whole seconds.
+            """),
+        .integer(
+            "gather_ms", \.gatherMilliseconds, 0...50,
+            """
+            From some hundred events a second on, a node takes what comes over ZeroMQ once in this time, which saves \
+            most of the CPU and of the flushes. A lone event never waits. 0 takes every event at once.
             """),
         .integer(
             "start_token_wait_ms", \.startTokenWaitMilliseconds, 1_000...86_400_000,

@@ -2,22 +2,28 @@ internal import LiveActivity
 
 /// The way to one destination: one item that is being sent, and one that comes next and is replaced by whatever is
 /// offered. The core decides what is offered and in which order; `LaneTable` decides when a request leaves.
-struct Lane: Sendable {
+final class Lane {
     /// Identifies a lane. Starts of different activities on one push-to-start token are independent: conflating them
     /// would lose one, so each has its own lane.
     struct Key: Hashable, Sendable {
-        var destination: Destination
-        var startTicket: UInt64
+        let destination: Destination
+        let startTicket: UInt64
+        /// A hash of the destination, kept because a lane is looked up several times for each request.
+        let mark: Int
 
         init(_ destination: Destination, ticket: UInt64) {
             self.destination = destination
             startTicket = destination.kind == .channel || destination.kind == .token ? 0 : ticket
+            mark = destination.hashValue
         }
+
+        func hash(into hasher: inout Hasher) { hasher.combine(mark &+ Int(truncatingIfNeeded: startTicket)) }
     }
 
     /// The item of the request under way, kept until its outcome is known for good.
     struct Current: Sendable {
-        var item: PushItem
+        let shared: SharedItem
+        var item: PushItem { shared.item }
         var unprocessed = 0
         /// Set when APNs refused the item for an unknown reason: the outcome to report if a newer item replaces it.
         var refusal: LaneReport.Outcome?
@@ -26,11 +32,13 @@ struct Lane: Sendable {
         var sends = 0
         /// This node no longer owns the key: the request is neither reported nor retried.
         var isWithdrawn = false
+        /// The core has taken the item back: it is reported, but not sent again.
+        var isRecalled = false
     }
 
     /// Where the lane is in its cycle.
     enum Phase: Sendable {
-        /// Nothing to do; in the table's idle list.
+        /// Nothing to do. The table forgets the lane, or keeps it in its idle list if it `remembersTrouble`.
         case idle
         /// In a ready queue.
         case ready
@@ -66,13 +74,13 @@ struct Lane: Sendable {
     }
 
     let key: Key
+    /// Its number in the table, by which requests and the heap of rests name it.
+    let slot: Int
     var phase = Phase.idle
     /// The index of the lane's outlet, chosen each time the lane becomes ready.
     var outlet: Int
     /// `PushItem.registrant` of the item offered last.
     var registrant: UInt32 = 0
-    /// Whether APNs has accepted a request of this lane.
-    var isProven = false
     var flight: UInt64 = 0
     /// Refusals and lost answers in a row that made the lane wait; reset by anything else.
     var failures = 0
@@ -82,28 +90,29 @@ struct Lane: Sendable {
     private var silencedAt = Int64.min
 
     var current: Current?
-    var waiting: PushItem?
+    private var waiting: SharedItem?
 
     // Links of the list that the lane is in, if any: the idle ones, or those of its outlet that share a rest.
-    var previous: Int32 = -1
-    var next: Int32 = -1
+    unowned var previous: Lane?
+    unowned var next: Lane?
     var idleSince: Int64 = 0
 
-    init(key: Key) {
+    init(key: Key, slot: Int) {
         self.key = key
+        self.slot = slot
         outlet = Outlet(key.destination).index
     }
 
     var destination: Destination { key.destination }
 
     /// Ends whatever phase the lane is in; returns whether it has work left.
-    mutating func pause() -> Bool {
+    func pause() -> Bool {
         phase = .idle
         return hasWork
     }
 
     /// Marks the request as gone out; returns how it counts: nil for a first attempt, else whether it is a replay.
-    mutating func fly(_ flight: UInt64) -> Bool? {
+    func fly(_ flight: UInt64) -> Bool? {
         phase = .flying
         self.flight = flight
         guard let attempts = current?.sends, attempts > 1 else { return nil }
@@ -112,7 +121,7 @@ struct Lane: Sendable {
 
     /// Notes that the request's connection fell silent. `servedAt` is when APNs last accepted a request of any lane:
     /// silences during a general outage are not blamed on this lane.
-    mutating func noteSilence(_ now: Moment, servedAt: Int64) {
+    func noteSilence(_ now: Moment, servedAt: Int64) {
         if silences == 0 || servedAt >= silencedAt { silences += 1 }
         silencedAt = now.bootMilliseconds
     }
@@ -120,11 +129,14 @@ struct Lane: Sendable {
     /// Whether connections fall silent even when they carry only this lane's request.
     var isSilencer: Bool { silences > 2 }
 
-    /// APNs has answered.
-    mutating func noteAnswer() { silences = 0 }
+    /// Whether its next request depends on how earlier ones fared, so that it is worth keeping without work.
+    var remembersTrouble: Bool { failures > 0 || silences > 0 }
 
-    /// Whether this is the request that is out. It is inlined, because a call would copy the lane out of its table.
-    @inline(__always) func isFlying(_ flight: UInt64) -> Bool {
+    /// APNs has answered.
+    func noteAnswer() { silences = 0 }
+
+    /// Whether this is the request that is out.
+    func isFlying(_ flight: UInt64) -> Bool {
         guard self.flight == flight, case .flying = phase else { return false }
         return true
     }
@@ -139,9 +151,9 @@ struct Lane: Sendable {
 
     /// Drops these tickets' items. A request in flight still blocks the lane until it ends. Returns the number of items
     /// withdrawn.
-    mutating func withdraw(_ tickets: Set<UInt64>) -> Int {
+    func withdraw(_ tickets: Set<UInt64>) -> Int {
         var count = 0
-        if let ticket = waiting?.ticket, tickets.contains(ticket) {
+        if let ticket = waiting?.item.ticket, tickets.contains(ticket) {
             waiting = nil
             count += 1
         }
@@ -160,40 +172,51 @@ struct Lane: Sendable {
         destination.kind == .startToken || destination.kind == .ordinaryToken || current?.item.event == .start
     }
 
-    // These read one field each, because comparing a whole item with nil copies it.
-    @inline(__always) var hasWork: Bool { current?.sends != nil || hasWaiting }
-    @inline(__always) var hasWaiting: Bool { waiting?.ticket != nil }
+    var hasWork: Bool { current != nil || hasWaiting }
+    var hasWaiting: Bool { waiting != nil }
 
     // MARK: Offering
 
     /// Takes an unexpired item in. The item that it replaces is appended to `reports`.
-    mutating func place(_ item: PushItem, into reports: inout [LaneReport]) {
+    func place(_ item: SharedItem, into reports: inout [LaneReport]) {
         if let old = waiting {
             // An important item that only waits for a connection is as good as being sent.
-            if current == nil, old.important {
-                current = Current(item: old)
+            if current == nil, old.item.important {
+                current = Current(shared: old)
             } else {
-                reports.append(LaneReport(old, to: destination, .superseded))
+                reports.append(LaneReport(old.item, to: destination, .superseded))
             }
         }
         waiting = item
     }
 
+    /// Gives back the items that a recall names. A request in flight is left to end by itself.
+    func recall(_ recall: PushItem, _ reports: inout [LaneReport]) {
+        func isMeant(_ item: PushItem?) -> Bool {
+            item.map { $0.ticket == recall.ticket && $0.offer.number <= recall.offer.number } ?? false
+        }
+        if isMeant(waiting?.item) { finishWaiting(.superseded, &reports) }
+        guard isMeant(current?.item) else { return }
+        current?.isRecalled = true
+        if case .flying = phase { return }
+        finish(current?.mayHaveArrived == true ? .unknown : .superseded, &reports)
+    }
+
     /// Ends the item that waits.
-    mutating func finishWaiting(_ outcome: LaneReport.Outcome, _ reports: inout [LaneReport]) {
+    func finishWaiting(_ outcome: LaneReport.Outcome, _ reports: inout [LaneReport]) {
         guard let old = waiting.take() else { return }
-        reports.append(LaneReport(old, to: destination, outcome))
+        reports.append(LaneReport(old.item, to: destination, outcome))
     }
 
     // MARK: Sending
 
     /// Chooses what goes out now and makes it the current item; nil when nothing is left to send.
-    mutating func choose(
+    func choose(
         now: Moment, stampAgeMaxMilliseconds: Int64, into reports: inout [LaneReport]
     ) -> PushItem? {
-        if waiting?.isExpired(now) == true { finishWaiting(.expired, &reports) }
+        if waiting?.item.isExpired(now) == true { finishWaiting(.expired, &reports) }
         while hasWork {
-            if current == nil { current = waiting.take().map { Current(item: $0) } }
+            if current == nil { current = waiting.take().map { Current(shared: $0) } }
             guard let outcome = reasonNotToSend(now: now, stampAgeMaxMilliseconds) else { return depart() }
             finish(outcome, &reports)
         }
@@ -203,23 +226,25 @@ struct Lane: Sendable {
     /// Why the current item ends without another request; nil if it is to be sent.
     private func reasonNotToSend(now: Moment, _ stampAgeMax: Int64) -> LaneReport.Outcome? {
         guard let held = current else { return nil }
+        if held.isRecalled { return held.mayHaveArrived ? .unknown : .superseded }
         // If the item may have arrived, `unknown` is more informative than `expired`.
         if held.item.isExpired(now) { return held.mayHaveArrived ? .unknown : .expired }
-        if let waiting, let outcome = held.outcome(before: waiting) { return outcome }
+        if let waiting, let outcome = held.outcome(before: waiting.item) { return outcome }
         // An ordinary notification has no stamp that its device would look at.
         return destination.kind != .ordinaryToken && held.item.isStale(now, stampAgeMax) ? .stale : nil
     }
 
-    private mutating func depart() -> PushItem? {
+    private func depart() -> PushItem? {
         current?.sends += 1
-        if current?.mayHaveArrived == true { current?.item.quiet = true }
-        return current?.item
+        var item = current?.item
+        if current?.mayHaveArrived == true { item?.quiet = true }
+        return item
     }
 
     // MARK: Outcomes
 
     /// Ends the current item.
-    mutating func finish(_ outcome: LaneReport.Outcome, _ reports: inout [LaneReport]) {
+    func finish(_ outcome: LaneReport.Outcome, _ reports: inout [LaneReport]) {
         guard let held = current.take(), !held.isWithdrawn else { return }
         reports.append(LaneReport(held.item, to: destination, outcome, mayHaveArrived: held.mayHaveArrived))
     }
@@ -233,6 +258,13 @@ struct Lane: Sendable {
         report.givesWay = held.mayHaveArrived ? held.item.event != .end || failures >= replaysMax : held.refusal != nil
         reports.append(report)
     }
+}
+
+/// An item that lies in memory once for all lanes that have it, of which there may be a million.
+final class SharedItem: Sendable {
+    let item: PushItem
+
+    init(_ item: PushItem) { self.item = item }
 }
 
 extension Lane.Current {

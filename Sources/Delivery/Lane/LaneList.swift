@@ -1,31 +1,27 @@
-/// A list of lanes, linked through the lanes themselves: a lane is in one list at most.
-struct LaneList: Sendable {
-    private(set) var head: Int32 = -1
-    private var tail: Int32 = -1
+/// A list of lanes, linked through the lanes themselves: a lane is in one list at most, and its table keeps it alive.
+struct LaneList {
+    private(set) var first: Lane?
+    private var last: Lane?
 
-    var isEmpty: Bool { head < 0 }
+    var isEmpty: Bool { first == nil }
 
-    mutating func append(_ slot: Int, in lanes: inout [Lane]) {
-        lanes[slot].previous = tail
-        lanes[slot].next = -1
-        if tail >= 0 { lanes[Int(tail)].next = Int32(slot) } else { head = Int32(slot) }
-        tail = Int32(slot)
+    mutating func append(_ lane: Lane) {
+        (lane.previous, lane.next) = (last, nil)
+        if let last { last.next = lane } else { first = lane }
+        last = lane
     }
 
     /// Does nothing for a lane that is in no list.
-    mutating func remove(_ slot: Int, in lanes: inout [Lane]) {
-        let previous = lanes[slot].previous
-        let next = lanes[slot].next
-        guard previous >= 0 || head == Int32(slot) else { return }
-        if previous >= 0 { lanes[Int(previous)].next = next } else { head = next }
-        if next >= 0 { lanes[Int(next)].previous = previous } else { tail = previous }
-        lanes[slot].previous = -1
-        lanes[slot].next = -1
+    mutating func remove(_ lane: Lane) {
+        guard lane.previous != nil || first === lane else { return }
+        if let previous = lane.previous { previous.next = lane.next } else { first = lane.next }
+        if let next = lane.next { next.previous = lane.previous } else { last = lane.previous }
+        (lane.previous, lane.next) = (nil, nil)
     }
 }
 
 /// What a lane table knows of one outlet.
-struct OutletLanes: Sendable {
+struct OutletLanes {
     /// Ready lanes with retries of unprocessed requests; they go before first attempts.
     var again = FIFO<Int32>()
     /// The other ready lanes.

@@ -4,8 +4,8 @@ public struct LaneSettings: Hashable, Sendable {
     public var lanesMax: Int
     /// Oldest stamp that may be sent, in milliseconds (stamp rule S2).
     public var stampAgeMaxMilliseconds: Int64
-    /// How long an idle lane is remembered, in milliseconds. Not shorter than the stamp age, so that the memory of
-    /// what was sent lasts as long as anything older could still be sent.
+    /// How long a lane without work remembers its failures, in milliseconds, so that its back-off goes on growing
+    /// when the core offers the same state with a fresh stamp.
     public var lingerMilliseconds: Int64
     /// How many lost answers in a row get a quick replay; further replays back off as after 5xx.
     public var replaysMax: Int

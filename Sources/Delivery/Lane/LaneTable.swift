@@ -16,25 +16,31 @@ internal import Randomness
 ///
 /// ### Use
 /// The shell offers items, calls `dispatch` for each outlet with as many requests as its pool has room for, hands
-/// over every answer and failure, and calls `tick` when `nextDeadline` passes. Items are chosen, and their stamp
+/// over every answer and failure, and calls `tick` when `nextDeadline` passes; `takeEffects` says what is to be done.
+/// Items are chosen, and their stamp
 /// and expiry checked, at dispatch and not before, so that whatever waits for a connection goes on conflating.
-public struct LaneTable: Sendable {
+public final class LaneTable {
     /// The knobs.
     public let settings: LaneSettings
     /// What happened so far.
     public private(set) var counters = LaneCounters()
 
-    /// A free slot keeps its last lane, which is idle and no longer in `index`.
-    private var slots: [Lane] = []
+    /// What the caller has not taken yet.
+    public private(set) var effects: [LaneEffect] = []
+
+    /// The lanes by `Lane.slot`.
+    private var slots: [Lane?] = []
     private var free: [Int32] = []
-    private var index: [Lane.Key: Int32] = [:]
+    private var index: [Lane.Key: Lane] = [:]
     private var outlets: [OutletLanes] = []
     /// The number of lanes in the outlets' `troubled` lists.
     private var troubledCount = 0
     private var resting = SlotHeap()
     private var positions: [Int32] = []
-    /// Lanes without work, longest first.
+    /// Lanes without work that remember trouble, longest first.
     private var idle = LaneList()
+    /// The item of the last offer. The offers of one event come together.
+    private var lastItem: SharedItem?
     private var serial: UInt64 = 0
     private var random: SplitMix64
     private var reports: [LaneReport] = []
@@ -42,6 +48,7 @@ public struct LaneTable: Sendable {
     private var trust: TokenTrust
 
     private static let slotBits: UInt64 = 24
+    private static let slotsKept = 16_384
 
     /// Makes an empty table; `seed` decides the jitter of its back-off.
     public init(settings: LaneSettings = LaneSettings(), seed: UInt64) {
@@ -52,7 +59,13 @@ public struct LaneTable: Sendable {
         trust = TokenTrust(isUsed: settings.provesTokens)
     }
 
-    /// Lanes in memory, idle ones among them.
+    /// Returns what is to be done, in order, and forgets it.
+    public func takeEffects() -> [LaneEffect] {
+        defer { effects = [] }
+        return effects
+    }
+
+    /// Lanes in memory: those with work, and those that have lately had trouble.
     public var count: Int { index.count }
 
     /// How many lanes of an outlet have something to send now: what its pool needs room for.
@@ -64,7 +77,7 @@ public struct LaneTable: Sendable {
     /// When `tick` is due, in milliseconds since boot.
     public var nextDeadline: Int64? {
         var next = resting.first?.key ?? .max
-        if !idle.isEmpty { next = min(next, slots[Int(idle.head)].idleSince + settings.lingerMilliseconds) }
+        if let lane = idle.first { next = min(next, lane.idleSince + settings.lingerMilliseconds) }
         if troubledCount > 0 { for outlet in outlets where !outlet.troubled.isEmpty { next = min(next, outlet.tryAt) } }
         return next == .max ? nil : next
     }
@@ -72,227 +85,239 @@ public struct LaneTable: Sendable {
     // MARK: Inputs
 
     /// Takes an item for a destination. It is sent by a later `dispatch`, or reported.
-    public mutating func offer(
-        _ item: PushItem, to destination: Destination, now: Moment, into effects: inout [LaneEffect]
+    public func offer(
+        _ item: PushItem, to destination: Destination, now: Moment
     ) {
+        guard !item.isRecall else { return recall(item, from: destination, now) }
         counters.offered += 1
-        guard !item.isExpired(now) else { return reject(item, destination, .expired, &effects) }
-        guard let slot = slot(for: destination, ticket: item.ticket) else {
-            return reject(item, destination, .overloaded, &effects)
+        guard !item.isExpired(now) else { return reject(item, destination, .expired) }
+        guard let lane = lane(for: destination, ticket: item.ticket) else {
+            return reject(item, destination, .overloaded)
         }
         trust.advance(now)
-        slots[slot].registrant = item.registrant
-        slots[slot].place(item, into: &reports)
-        wake(slot, now)
-        flush(&effects)
+        lane.registrant = item.registrant
+        let shared = lastItem.flatMap { $0.item == item ? $0 : nil } ?? SharedItem(item)
+        lastItem = shared
+        lane.place(shared, into: &reports)
+        wake(lane, now)
+        flush()
     }
 
     /// Hands out up to `room` requests of an outlet, in the order in which its lanes became ready.
-    public mutating func dispatch(
-        _ outlet: Outlet, atMost room: Int, now: Moment, into effects: inout [LaneEffect]
+    public func dispatch(
+        _ outlet: Outlet, atMost room: Int, now: Moment
     ) {
         guard outlet.index < outlets.count else { return }
         trust.advance(now)
         var left = room
-        while left > 0, let slot = nextReady(outlet.index) {
+        while left > 0, let lane = nextReady(outlet.index) {
             // The trust in the token or its producer may have changed since the lane became ready.
-            guard trust.outlet(of: slots[slot]) == outlet.index else {
-                enqueue(slot, again: false)
+            guard trust.outlet(of: lane) == outlet.index else {
+                enqueue(lane, again: false)
                 continue
             }
-            let item = slots[slot].choose(
+            let item = lane.choose(
                 now: now, stampAgeMaxMilliseconds: settings.stampAgeMaxMilliseconds, into: &reports)
-            flush(&effects)
+            flush()
             guard let item else {
-                slots[slot].phase = .idle
-                linkIdle(slot, now)
+                retire(lane, now)
                 continue
             }
             left -= 1
-            effects.append(.send(depart(slot), slots[slot].destination, item))
+            effects.append(.send(depart(lane), lane.destination, item))
         }
     }
 
     /// The answer to a request, classified.
-    public mutating func answered(
-        _ id: SendID, _ verdict: Verdict, now: Moment, into effects: inout [LaneEffect]
+    public func answered(
+        _ id: SendID, _ verdict: Verdict, now: Moment
     ) {
-        guard let slot = flying(id) else { return counters.ignored += 1 }
+        guard let lane = flying(id) else { return counters.ignored += 1 }
         // Remember the outlet now, because handling the answer may move the lane to another.
-        let outlet = slots[slot].outlet
-        slots[slot].noteAnswer()
-        trust.learn(verdict, from: &slots[slot], now)
+        let outlet = lane.outlet
+        lane.noteAnswer()
+        trust.learn(verdict, from: lane, now)
         switch verdict.reaction {
-        case _ where slots[slot].isWithdrawn: endWithdrawn(slot, verdict, now)
+        case _ where lane.isWithdrawn: endWithdrawn(lane, verdict, now)
         case .accepted:
-            conclude(slot, .accepted)
-            outlets[Outlet(slots[slot].destination).index].refusals.accept(now)
+            conclude(lane, .accepted)
+            outlets[Outlet(lane.destination).index].refusals.accept(now)
             if troubledCount > 0 { noteSuccess(outlet, now) }
-        case .dropToken, .channelGone: dropDeadDestination(slot, verdict.answer)
-        case .fix, .channelLimit: refuse(slot, verdict.answer, now)
-        case .unclear: doubt(slot, verdict, now)
-        case .signAgain, .reconnect, .configuration, .later: postpone(slot, verdict, now)
+        case .dropToken, .channelGone: dropDeadDestination(lane, verdict.answer)
+        case .fix, .channelLimit: refuse(lane, verdict.answer, now)
+        case .unclear: doubt(lane, verdict, now)
+        case .signAgain, .reconnect, .configuration, .later: postpone(lane, verdict, now)
         }
-        rest(slot, ifIdleAt: now)
-        flush(&effects)
+        if lane.isIdle { retire(lane, now) }
+        flush()
     }
 
     /// A request ended without an answer.
-    public mutating func failed(
-        _ id: SendID, _ failure: SendFailure, now: Moment, into effects: inout [LaneEffect]
+    public func failed(
+        _ id: SendID, _ failure: SendFailure, now: Moment
     ) {
-        guard let slot = flying(id) else { return counters.ignored += 1 }
+        guard let lane = flying(id) else { return counters.ignored += 1 }
         if failure == .silenced {
-            let servedAt = outlets[Outlet(slots[slot].destination).index].refusals.acceptedAt
-            slots[slot].noteSilence(now, servedAt: servedAt)
+            let servedAt = outlets[Outlet(lane.destination).index].refusals.acceptedAt
+            lane.noteSilence(now, servedAt: servedAt)
         }
         switch failure {
-        case _ where slots[slot].isWithdrawn: goOnWithout(slot)
-        case .unprocessed: sendAgain(slot, now)
-        case .unknown, .silenced: replay(slot, now)
+        case _ where lane.isWithdrawn: goOnWithout(lane)
+        case .unprocessed: sendAgain(lane, now)
+        case .unknown, .silenced: replay(lane, now)
         }
-        rest(slot, ifIdleAt: now)
-        flush(&effects)
+        if lane.isIdle { retire(lane, now) }
+        flush()
     }
 
     /// Drops, without reports, the items of keys that this node no longer owns. A request in flight still blocks its
     /// lane until it ends. Each call scans all lanes, so pass many tickets at once.
-    public mutating func withdraw(tickets: some Sequence<UInt64>, now: Moment) {
+    public func withdraw(tickets: some Sequence<UInt64>, now: Moment) {
         let tickets = Set(tickets)
         guard !tickets.isEmpty else { return }
-        for slot in slots.indices {
-            let count = slots[slot].withdraw(tickets)
+        for case let lane? in slots {
+            let count = lane.withdraw(tickets)
             guard count > 0 else { continue }
             counters.withdrawn += count
-            // Lanes in a ready queue are found empty by `dispatch`.
-            guard case .resting = slots[slot].phase, !slots[slot].hasWork else { continue }
-            endRest(slot)
-            slots[slot].phase = .idle
-            slots[slot].failures = 0
-            linkIdle(slot, now)
+            endRestIfEmpty(lane, now)
         }
+    }
+
+    private func recall(_ item: PushItem, from destination: Destination, _ now: Moment) {
+        guard let lane = index[Lane.Key(destination, ticket: item.ticket)] else { return }
+        lane.recall(item, &reports)
+        endRestIfEmpty(lane, now)
+        flush()
+    }
+
+    /// Ends the rest of a lane that has lost its work. One in a ready queue is found empty by `dispatch`.
+    private func endRestIfEmpty(_ lane: Lane, _ now: Moment) {
+        guard case .resting = lane.phase, !lane.hasWork else { return }
+        endRest(lane)
+        lane.failures = 0
+        retire(lane, now)
     }
 
     /// Wakes lanes whose back-off is over and forgets lanes that were idle long enough. Call when `nextDeadline`
     /// passes.
-    public mutating func tick(now: Moment, into effects: inout [LaneEffect]) {
-        while let node = resting.first, node.key <= now.bootMilliseconds {
-            goOnAfterRest(Int(node.slot), now)
+    public func tick(now: Moment) {
+        while let node = resting.first, node.key <= now.bootMilliseconds, let lane = slots[Int(node.slot)] {
+            goOnAfterRest(lane, now)
         }
         if troubledCount > 0 { tryTroubled(now) }
         let idleUntil = now.bootMilliseconds - settings.lingerMilliseconds
-        while !idle.isEmpty, slots[Int(idle.head)].idleSince <= idleUntil { forget(Int(idle.head)) }
-        flush(&effects)
+        while let lane = idle.first, lane.idleSince <= idleUntil { forget(lane) }
+        flush()
     }
 
     // MARK: Outcomes of a request
 
-    private mutating func conclude(_ slot: Int, _ outcome: LaneReport.Outcome) {
-        slots[slot].failures = 0
-        slots[slot].finish(outcome, &reports)
-        goOn(slot, again: false)
+    private func conclude(_ lane: Lane, _ outcome: LaneReport.Outcome) {
+        lane.failures = 0
+        lane.finish(outcome, &reports)
+        goOn(lane, again: false)
     }
 
     /// Handles the answer for a withdrawn key. It matters only to other items that wait for the destination.
-    private mutating func endWithdrawn(_ slot: Int, _ verdict: Verdict, _ now: Moment) {
+    private func endWithdrawn(_ lane: Lane, _ verdict: Verdict, _ now: Moment) {
         switch verdict.reaction {
-        case .dropToken, .channelGone: dropDeadDestination(slot, verdict.answer)
+        case .dropToken, .channelGone: dropDeadDestination(lane, verdict.answer)
         case .later, .configuration:
-            slots[slot].current = nil
-            guard slots[slot].hasWaiting, let pace = backOff(verdict.pace) else { return goOnWithout(slot) }
-            sleep(slot, after: verdict, pace, now)
-        case .accepted, .fix, .unclear, .channelLimit, .signAgain, .reconnect: goOnWithout(slot)
+            lane.current = nil
+            guard lane.hasWaiting, let pace = backOff(verdict.pace) else { return goOnWithout(lane) }
+            sleep(lane, after: verdict, pace, now)
+        case .accepted, .fix, .unclear, .channelLimit, .signAgain, .reconnect: goOnWithout(lane)
         }
     }
 
-    private mutating func goOnWithout(_ slot: Int) {
-        slots[slot].current = nil
-        goOn(slot, again: false)
+    private func goOnWithout(_ lane: Lane) {
+        lane.current = nil
+        goOn(lane, again: false)
     }
 
     /// The destination is dead.
-    private mutating func dropDeadDestination(_ slot: Int, _ answer: Answer) {
+    private func dropDeadDestination(_ lane: Lane, _ answer: Answer) {
         let outcome = LaneReport.Outcome.gone(
             status: answer.status, reason: answer.text, sinceMilliseconds: answer.sinceMilliseconds)
-        slots[slot].finish(outcome, &reports)
+        lane.finish(outcome, &reports)
         // A waiting item would get the same answer. The core knows whether the destination was registered again since.
-        slots[slot].finishWaiting(outcome, &reports)
-        conclude(slot, outcome)
+        lane.finishWaiting(outcome, &reports)
+        conclude(lane, outcome)
     }
 
-    private mutating func refuse(_ slot: Int, _ answer: Answer, _ now: Moment) {
-        noteRefused(slot, answer, now)
-        conclude(slot, .failed(status: answer.status, reason: answer.text))
+    private func refuse(_ lane: Lane, _ answer: Answer, _ now: Moment) {
+        noteRefused(lane, answer, now)
+        conclude(lane, .failed(status: answer.status, reason: answer.text))
     }
 
     /// Handles a refusal with an unknown reason. The item may be at fault, so a newer item replaces it. A proxy may be
     /// at fault instead, so the item is retried if it is the newest.
-    private mutating func doubt(_ slot: Int, _ verdict: Verdict, _ now: Moment) {
-        guard !slots[slot].isSentOnce, !slots[slot].hasWaiting else { return refuse(slot, verdict.answer, now) }
-        noteRefused(slot, verdict.answer, now)
-        slots[slot].current?.refusal = .failed(status: verdict.answer.status, reason: verdict.answer.text)
-        deferCurrent(slot, verdict.answer.text(now: now))
-        sleep(slot, after: verdict, settings.serverError, now)
+    private func doubt(_ lane: Lane, _ verdict: Verdict, _ now: Moment) {
+        guard !lane.isSentOnce, !lane.hasWaiting else { return refuse(lane, verdict.answer, now) }
+        noteRefused(lane, verdict.answer, now)
+        lane.current?.refusal = .failed(status: verdict.answer.status, reason: verdict.answer.text)
+        deferCurrent(lane, verdict.answer.text(now: now))
+        sleep(lane, after: verdict, settings.serverError, now)
     }
 
-    private mutating func postpone(_ slot: Int, _ verdict: Verdict, _ now: Moment) {
-        guard verdict.retryable else { return refuse(slot, verdict.answer, now) }
-        guard let pace = backOff(verdict.pace) else { return sendAgain(slot, now) }
+    private func postpone(_ lane: Lane, _ verdict: Verdict, _ now: Moment) {
+        guard verdict.retryable else { return refuse(lane, verdict.answer, now) }
+        guard let pace = backOff(verdict.pace) else { return sendAgain(lane, now) }
         // Record a 429 here so that status shows it: the pool ignores it, and expired events never count as late.
-        if verdict.answer.status == 429 { noteRefused(slot, verdict.answer, now) }
-        deferCurrent(slot, verdict.answer.text(now: now))
-        sleep(slot, after: verdict, pace, now)
+        if verdict.answer.status == 429 { noteRefused(lane, verdict.answer, now) }
+        deferCurrent(lane, verdict.answer.text(now: now))
+        sleep(lane, after: verdict, pace, now)
     }
 
-    private mutating func sleep(_ slot: Int, after verdict: Verdict, _ pace: BackOff, _ now: Moment) {
-        slots[slot].failures = min(slots[slot].failures + 1, 64)
-        let wait = pace.delay(failures: slots[slot].failures, random: &random)
+    private func sleep(_ lane: Lane, after verdict: Verdict, _ pace: BackOff, _ now: Moment) {
+        lane.failures = min(lane.failures + 1, 64)
+        let wait = pace.delay(failures: lane.failures, random: &random)
         if let asked = verdict.answer.waitMilliseconds {
             // Nothing ends this rest early, so after anything but a 429 our own back-off must not make it long.
             let own = verdict.answer.status == 429 ? wait : min(wait, settings.newsWaitMilliseconds)
-            return sleep(slot, milliseconds: max(own, asked), .asked, now)
+            return sleep(lane, milliseconds: max(own, asked), .asked, now)
         }
         switch verdict.reaction {
-        case .configuration: sleep(slot, milliseconds: wait, .refusal, now)
-        case .unclear: sleep(slot, milliseconds: wait, .unclear, now)
+        case .configuration: sleep(lane, milliseconds: wait, .refusal, now)
+        case .unclear: sleep(lane, milliseconds: wait, .unclear, now)
         case _ where verdict.pace == .serverError || verdict.answer.status >= 500:
             // The core offers nothing newer while an important update waits, so no news would shorten this rest.
-            let holdsNews = slots[slot].current.map { $0.item.important && $0.item.event == .update } ?? false
-            sleep(slot, milliseconds: holdsNews ? min(wait, settings.newsWaitMilliseconds) : wait, .serverTrouble, now)
-        default: sleep(slot, milliseconds: wait, .asked, now)
+            let holdsNews = lane.current.map { $0.item.important && $0.item.event == .update } ?? false
+            sleep(lane, milliseconds: holdsNews ? min(wait, settings.newsWaitMilliseconds) : wait, .serverTrouble, now)
+        default: sleep(lane, milliseconds: wait, .asked, now)
         }
     }
 
-    private mutating func sendAgain(_ slot: Int, _ now: Moment) {
-        let attempts = (slots[slot].current?.unprocessed ?? 0) + 1
-        slots[slot].current?.unprocessed = attempts
-        guard attempts > settings.immediateRetriesMax else { return goOn(slot, again: true) }
+    private func sendAgain(_ lane: Lane, _ now: Moment) {
+        let attempts = (lane.current?.unprocessed ?? 0) + 1
+        lane.current?.unprocessed = attempts
+        guard attempts > settings.immediateRetriesMax else { return goOn(lane, again: true) }
         let wait = settings.unprocessed.delay(
             failures: attempts - settings.immediateRetriesMax, random: &random)
-        deferCurrent(slot, "unprocessed")
-        sleep(slot, milliseconds: wait, .asked, now)
+        deferCurrent(lane, "unprocessed")
+        sleep(lane, milliseconds: wait, .asked, now)
     }
 
-    private mutating func replay(_ slot: Int, _ now: Moment) {
-        slots[slot].current?.mayHaveArrived = true
-        guard !slots[slot].isSentOnce else { return conclude(slot, .unknown) }
-        slots[slot].failures = min(slots[slot].failures + 1, 64)
-        let further = slots[slot].failures - settings.replaysMax
-        if slots[slot].hasWaiting {
-            let isEnd = slots[slot].current?.item.event == .end
+    private func replay(_ lane: Lane, _ now: Moment) {
+        lane.current?.mayHaveArrived = true
+        guard !lane.isSentOnce else { return conclude(lane, .unknown) }
+        lane.failures = min(lane.failures + 1, 64)
+        let further = lane.failures - settings.replaysMax
+        if lane.hasWaiting {
+            let isEnd = lane.current?.item.event == .end
             // A superseded item needs no replay; `choose` reports it.
-            if !isEnd, !slots[slot].isSilencer { return goOn(slot, again: false) }
+            if !isEnd, !lane.isSilencer { return goOn(lane, again: false) }
             // Another key's `end` may delay newer items only for `replaysMax` replays.
-            if isEnd, further > 0 { return conclude(slot, .unknown) }
+            if isEnd, further > 0 { return conclude(lane, .unknown) }
         }
-        deferCurrent(slot, "answer lost")
-        if slots[slot].isSilencer {
-            let wait = settings.serverError.delay(failures: slots[slot].failures, random: &random)
-            return sleep(slot, milliseconds: min(wait, settings.newsWaitMilliseconds), .silence, now)
+        deferCurrent(lane, "answer lost")
+        if lane.isSilencer {
+            let wait = settings.serverError.delay(failures: lane.failures, random: &random)
+            return sleep(lane, milliseconds: min(wait, settings.newsWaitMilliseconds), .silence, now)
         }
         let pace = further > 0 ? settings.serverError : settings.replay
-        let wait = pace.delay(failures: further > 0 ? further : slots[slot].failures, random: &random)
-        sleep(slot, milliseconds: wait, further > 0 ? .losses : .replay, now)
+        let wait = pace.delay(failures: further > 0 ? further : lane.failures, random: &random)
+        sleep(lane, milliseconds: wait, further > 0 ? .losses : .replay, now)
     }
 
     private func backOff(_ pace: Verdict.Pace) -> BackOff? {
@@ -304,23 +329,23 @@ public struct LaneTable: Sendable {
         }
     }
 
-    private mutating func deferCurrent(_ slot: Int, _ reason: String) {
-        slots[slot].deferCurrent(reason, replaysMax: settings.replaysMax, &reports)
+    private func deferCurrent(_ lane: Lane, _ reason: String) {
+        lane.deferCurrent(reason, replaysMax: settings.replaysMax, &reports)
     }
 
     // MARK: Phases
 
-    private mutating func flying(_ id: SendID) -> Int? {
+    private func flying(_ id: SendID) -> Lane? {
         let slot = Int(id.rawValue & (1 << Self.slotBits - 1))
-        guard slot < slots.count, slots[slot].isFlying(id.rawValue) else { return nil }
-        return slot
+        guard slot < slots.count, let lane = slots[slot], lane.isFlying(id.rawValue) else { return nil }
+        return lane
     }
 
-    private mutating func depart(_ slot: Int) -> SendID {
+    private func depart(_ lane: Lane) -> SendID {
         serial += 1
-        let id = serial << Self.slotBits | UInt64(slot)
+        let id = serial << Self.slotBits | UInt64(lane.slot)
         counters.sent += 1
-        switch slots[slot].fly(id) {
+        switch lane.fly(id) {
         case true?: counters.replayed += 1
         case false?: counters.retried += 1
         case nil: break
@@ -329,70 +354,70 @@ public struct LaneTable: Sendable {
     }
 
     /// After a request: on with the next item, or idle.
-    private mutating func goOn(_ slot: Int, again: Bool) {
-        if slots[slot].pause() { enqueue(slot, again: again) }
+    private func goOn(_ lane: Lane, again: Bool) {
+        if lane.pause() { enqueue(lane, again: again) }
     }
 
-    private mutating func sleep(_ slot: Int, milliseconds: Int64, _ rest: Lane.Rest, _ now: Moment) {
+    private func sleep(_ lane: Lane, milliseconds: Int64, _ rest: Lane.Rest, _ now: Moment) {
         serial += 1
-        slots[slot].phase = .resting(rest)
-        resting.insert(slot, key: now.bootMilliseconds + milliseconds, order: serial, positions: &positions)
-        if rest.isShared { shareRest(slot, rest, now) }
+        lane.phase = .resting(rest)
+        resting.insert(lane.slot, key: now.bootMilliseconds + milliseconds, order: serial, positions: &positions)
+        if rest.isShared { shareRest(lane, rest, now) }
     }
 
     /// Something new waits in the lane.
-    private mutating func wake(_ slot: Int, _ now: Moment) {
-        switch slots[slot].phase {
+    private func wake(_ lane: Lane, _ now: Moment) {
+        switch lane.phase {
         case .idle:
-            idle.remove(slot, in: &slots)
-            enqueue(slot, again: false)
+            idle.remove(lane)
+            enqueue(lane, again: false)
         case .resting(let rest) where rest.yieldsToNews:
-            endRest(slot)
-            enqueue(slot, again: false)
+            endRest(lane)
+            enqueue(lane, again: false)
         case .resting(.serverTrouble):
             let latest = now.bootMilliseconds + settings.newsWaitMilliseconds
-            guard let due = resting.key(of: slot, positions: positions), due > latest else { return }
-            resting.remove(slot, positions: &positions)
+            guard let due = resting.key(of: lane.slot, positions: positions), due > latest else { return }
+            resting.remove(lane.slot, positions: &positions)
             serial += 1
-            resting.insert(slot, key: latest, order: serial, positions: &positions)
+            resting.insert(lane.slot, key: latest, order: serial, positions: &positions)
         case .ready, .flying, .resting: break
         }
     }
 
-    private mutating func enqueue(_ slot: Int, again: Bool) {
-        slots[slot].phase = .ready
-        let outlet = trust.outlet(of: slots[slot])
-        slots[slot].outlet = outlet
+    private func enqueue(_ lane: Lane, again: Bool) {
+        lane.phase = .ready
+        let outlet = trust.outlet(of: lane)
+        lane.outlet = outlet
         while outlets.count <= outlet { outlets.append(OutletLanes()) }
         if again {
-            outlets[outlet].again.append(Int32(slot))
+            outlets[outlet].again.append(Int32(lane.slot))
         } else {
-            outlets[outlet].first.append(Int32(slot))
+            outlets[outlet].first.append(Int32(lane.slot))
         }
     }
 
-    private mutating func nextReady(_ outlet: Int) -> Int? {
-        (outlets[outlet].again.removeFirst() ?? outlets[outlet].first.removeFirst()).map(Int.init)
+    private func nextReady(_ outlet: Int) -> Lane? {
+        (outlets[outlet].again.removeFirst() ?? outlets[outlet].first.removeFirst()).flatMap { slots[Int($0)] }
     }
 
     // MARK: Rests
 
     /// Removes a resting lane from the heap and the `troubled` list. The caller sets its next phase.
-    private mutating func endRest(_ slot: Int) {
-        resting.remove(slot, positions: &positions)
-        guard slots[slot].rest?.isShared == true else { return }
-        outlets[slots[slot].outlet].troubled.remove(slot, in: &slots)
+    private func endRest(_ lane: Lane) {
+        resting.remove(lane.slot, positions: &positions)
+        guard lane.rest?.isShared == true else { return }
+        outlets[lane.outlet].troubled.remove(lane)
         troubledCount -= 1
     }
 
-    private mutating func goOnAfterRest(_ slot: Int, _ now: Moment) {
-        endRest(slot)
-        if slots[slot].pause() { enqueue(slot, again: false) } else { linkIdle(slot, now) }
+    private func goOnAfterRest(_ lane: Lane, _ now: Moment) {
+        endRest(lane)
+        if lane.pause() { enqueue(lane, again: false) } else { retire(lane, now) }
     }
 
-    private mutating func shareRest(_ slot: Int, _ rest: Lane.Rest, _ now: Moment) {
+    private func shareRest(_ lane: Lane, _ rest: Lane.Rest, _ now: Moment) {
         // A lane that rests was sent, so its outlet is known.
-        let outlet = slots[slot].outlet
+        let outlet = lane.outlet
         let trial = rest.isRefusal ? settings.refusedTrialMilliseconds : settings.trialMilliseconds
         if outlets[outlet].troubled.isEmpty {
             outlets[outlet].tryAt = now.bootMilliseconds + trial
@@ -400,29 +425,28 @@ public struct LaneTable: Sendable {
         } else if outlets[outlet].troubledSince == nil {
             outlets[outlet].troubledSince = now.bootMilliseconds
         }
-        outlets[outlet].troubled.append(slot, in: &slots)
+        outlets[outlet].troubled.append(lane)
         troubledCount += 1
     }
 
     /// Wakes one resting lane of each troubled outlet to test whether APNs has recovered.
-    private mutating func tryTroubled(_ now: Moment) {
+    private func tryTroubled(_ now: Moment) {
         for outlet in outlets.indices where outlets[outlet].tryAt <= now.bootMilliseconds {
-            guard !outlets[outlet].troubled.isEmpty else { continue }
-            let slot = Int(outlets[outlet].troubled.head)
+            guard let lane = outlets[outlet].troubled.first else { continue }
             let trial =
-                slots[slot].rest?.isRefusal == true ? settings.refusedTrialMilliseconds : settings.trialMilliseconds
+                lane.rest?.isRefusal == true ? settings.refusedTrialMilliseconds : settings.trialMilliseconds
             outlets[outlet].tryAt = now.bootMilliseconds + trial
-            goOnAfterRest(slot, now)
+            goOnAfterRest(lane, now)
         }
     }
 
     /// Wakes the outlet's resting lanes if this success ends a period of nothing but failures. A success among other
     /// successes does not wake them, because their failures are then specific to their destinations.
-    private mutating func noteSuccess(_ outlet: Int, _ now: Moment) {
+    private func noteSuccess(_ outlet: Int, _ now: Moment) {
         guard let since = outlets[outlet].troubledSince else { return }
         outlets[outlet].troubledSince = nil
         guard now.bootMilliseconds - since >= settings.troubleMillisecondsMin else { return }
-        while !outlets[outlet].troubled.isEmpty { goOnAfterRest(Int(outlets[outlet].troubled.head), now) }
+        while let lane = outlets[outlet].troubled.first { goOnAfterRest(lane, now) }
     }
 
     // MARK: What an operator looks at
@@ -432,20 +456,20 @@ public struct LaneTable: Sendable {
         outlet.index < outlets.count ? outlets[outlet.index].refusals : nil
     }
 
-    private mutating func noteRefused(_ slot: Int, _ answer: Answer, _ now: Moment) {
-        guard let item = slots[slot].current?.item else { return }
-        let destination = slots[slot].destination
+    private func noteRefused(_ lane: Lane, _ answer: Answer, _ now: Moment) {
+        guard let item = lane.current?.item else { return }
+        let destination = lane.destination
         // The outlet exists, because the lane has sent a request.
         outlets[Outlet(destination).index].refusals.refuse(item, destination, answer, now)
     }
 
-    private mutating func flush(_ effects: inout [LaneEffect]) {
+    private func flush() {
         guard !reports.isEmpty else { return }
-        for report in reports { emit(report, &effects) }
+        for report in reports { emit(report) }
         reports.removeAll(keepingCapacity: true)
     }
 
-    private mutating func emit(_ report: LaneReport, _ effects: inout [LaneEffect]) {
+    private func emit(_ report: LaneReport) {
         switch report.outcome {
         case .superseded: counters.superseded += 1
         case .expired: counters.expired += 1
@@ -456,58 +480,49 @@ public struct LaneTable: Sendable {
         effects.append(.report(report))
     }
 
-    private mutating func reject(
-        _ item: PushItem, _ destination: Destination, _ outcome: LaneReport.Outcome, _ effects: inout [LaneEffect]
+    private func reject(
+        _ item: PushItem, _ destination: Destination, _ outcome: LaneReport.Outcome
     ) {
-        emit(LaneReport(item, to: destination, outcome), &effects)
+        emit(LaneReport(item, to: destination, outcome))
     }
 
-    // MARK: Slots and the idle list
+    // MARK: Making and forgetting lanes
 
-    private mutating func slot(for destination: Destination, ticket: UInt64) -> Int? {
+    /// The destination's lane, new if need be; nil if the table is full of lanes with work.
+    private func lane(for destination: Destination, ticket: UInt64) -> Lane? {
         let key = Lane.Key(destination, ticket: ticket)
-        if let slot = index[key] { return Int(slot) }
+        if let lane = index[key] { return lane }
         if index.count >= settings.lanesMax {
-            guard !idle.isEmpty else { return nil }
+            guard let oldest = idle.first else { return nil }
             counters.evicted += 1
-            forget(Int(idle.head))
+            forget(oldest)
         }
-        let lane = Lane(key: key)
-        let slot: Int
-        if let reused = free.popLast() {
-            slot = Int(reused)
-            slots[slot] = lane
-        } else {
-            slot = slots.count
-            slots.append(lane)
+        let lane = Lane(key: key, slot: free.popLast().map(Int.init) ?? slots.count)
+        if lane.slot == slots.count {
+            slots.append(nil)
             positions.append(SlotHeap.nowhere)
         }
-        index[key] = Int32(slot)
-        // A new lane starts in the idle list like any lane without work; `wake` takes it out.
-        appendIdle(slot)
-        return slot
+        slots[lane.slot] = lane
+        index[key] = lane
+        return lane
     }
 
-    private mutating func forget(_ slot: Int) {
-        idle.remove(slot, in: &slots)
-        index[slots[slot].key] = nil
-        free.append(Int32(slot))
-    }
-
-    private mutating func rest(_ slot: Int, ifIdleAt now: Moment) {
-        guard slots[slot].isIdle else { return }
-        idle.remove(slot, in: &slots)
-        linkIdle(slot, now)
-    }
-
-    private mutating func linkIdle(_ slot: Int, _ now: Moment) {
-        // Keep the list sorted by time even if a clock reading goes backwards.
+    /// Forgets a lane that has no work, at once or when its trouble is long enough ago.
+    private func retire(_ lane: Lane, _ now: Moment) {
+        lane.phase = .idle
+        guard lane.remembersTrouble else { return forget(lane) }
+        // The list stays sorted by time even if a clock reading goes backwards.
         latest = max(latest, now.bootMilliseconds)
-        appendIdle(slot)
+        lane.idleSince = latest
+        idle.append(lane)
     }
 
-    private mutating func appendIdle(_ slot: Int) {
-        slots[slot].idleSince = latest
-        idle.append(slot, in: &slots)
+    private func forget(_ lane: Lane) {
+        idle.remove(lane)
+        index[lane.key] = nil
+        slots[lane.slot] = nil
+        free.append(Int32(lane.slot))
+        // The tables that a large audience needed are given back once it is served.
+        if index.isEmpty, slots.count > Self.slotsKept { (index, slots, free, positions) = ([:], [], [], []) }
     }
 }

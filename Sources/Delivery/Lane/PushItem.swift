@@ -31,6 +31,20 @@ public struct PushItem: Sendable, Hashable {
     /// The positions of the stamp and the alert in the payload.
     public var layout: PayloadLayout
 
+    /// Whether this is no message, but takes back the ticket's offers up to `offer.number`. A lane does not begin or
+    /// repeat their requests, and reports nothing on the recall itself.
+    public private(set) var isRecall = false
+
+    /// Makes a recall. It travels like any item, so that it cannot pass the offers that it is about.
+    public init(recalling ticket: UInt64, upTo number: UInt64) {
+        self.init(
+            ticket: ticket, sequence: 0, stampSeconds: 0, event: .update, important: false, quiet: true, priority: 5,
+            expirationSeconds: 0, expiresAtMilliseconds: nil, payload: [],
+            layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace))
+        offer.number = number
+        isRecall = true
+    }
+
     /// Makes an item from its parts.
     public init(
         ticket: UInt64, sequence: UInt64, stampSeconds: Int64, event: EventKind, important: Bool, quiet: Bool,

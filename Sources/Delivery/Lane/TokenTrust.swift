@@ -38,34 +38,32 @@ struct TokenTrust: Sendable {
             let isChannel = lane.destination.kind == .channel
             return Outlet(app: lane.destination.app, broadcast: isChannel, trust: .stuck).index
         }
-        guard isUsed, !lane.isProven, lane.registrant != 0, lane.destination.kind != .channel else {
+        guard isUsed, lane.registrant != 0, lane.destination.kind != .channel else {
             return Outlet(lane.destination).index
         }
-        let trust = level(of: lane.destination, by: lane.registrant)
+        let trust = level(of: lane.key.mark, by: lane.registrant)
         return Outlet(app: lane.destination.app, broadcast: false, trust: trust).index
     }
 
-    private func level(of destination: Destination, by registrant: UInt32) -> Outlet.Trust {
-        let mark = destination.hashValue
+    private func level(of mark: Int, by registrant: UInt32) -> Outlet.Trust {
         if proven.contains(mark) || formerlyProven.contains(mark) { return .proven }
         return registrants[registrant].map { now < $0.doubtedUntil } ?? false ? .doubtful : .new
     }
 
     /// Takes note of what APNs said to a request of a lane.
-    mutating func learn(_ verdict: Verdict, from lane: inout Lane, _ now: Moment) {
+    mutating func learn(_ verdict: Verdict, from lane: Lane, _ now: Moment) {
         guard isUsed, lane.destination.kind != .channel else { return }
         advance(now)
         if verdict.isAccepted {
-            guard !lane.isProven else { return }
-            lane.isProven = true
-            accepted(lane.destination)
+            // The core remembers the tokens for which it names no registrant.
+            if lane.registrant != 0 { accepted(lane.key.mark) }
         } else if case .dropToken = verdict.reaction, verdict.burden == .heavy {
             refused(by: lane.registrant)
         }
     }
 
-    private mutating func accepted(_ destination: Destination) {
-        guard proven.insert(destination.hashValue).inserted, proven.count >= Self.provenMax else { return }
+    private mutating func accepted(_ mark: Int) {
+        guard proven.insert(mark).inserted, proven.count >= Self.provenMax else { return }
         // Those that are still in use come back into the new generation.
         formerlyProven = proven
         proven = []

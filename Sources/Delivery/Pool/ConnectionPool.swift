@@ -14,7 +14,7 @@ internal import Randomness
 /// Call `need` with the number of waiting requests, then `choose` and `requestStarted` for each request. A request ends
 /// with one `requestFinished`, or with its connection's `closed`. Call `heard` whenever bytes arrive, and `tick` when
 /// `nextDeadline` passes. Inputs about unknown connections are counted and ignored.
-public struct ConnectionPool: Sendable {
+public final class ConnectionPool {
     /// The knobs, each within its range.
     public let settings: PoolSettings
     /// What happened so far.
@@ -48,12 +48,20 @@ public struct ConnectionPool: Sendable {
     public private(set) var trouble: PoolTrouble?
     private static let unreachable = "no connection can be made"
     private var random: SplitMix64
+    /// What the caller has not taken yet.
+    public private(set) var effects: [PoolEffect] = []
 
     /// Makes a pool without connections; `seed` decides the jitter of its waits.
     public init(settings: PoolSettings = PoolSettings(), seed: UInt64, now: Moment) {
         self.settings = settings.bounded()
         random = SplitMix64(seed: seed)
         churn = TokenBucket(settings.churn, bootMilliseconds: now.bootMilliseconds)
+    }
+
+    /// Returns what is to be done, in order, and forgets it.
+    public func takeEffects() -> [PoolEffect] {
+        defer { effects = [] }
+        return effects
     }
 
     // MARK: State
@@ -137,16 +145,16 @@ public struct ConnectionPool: Sendable {
     // MARK: Inputs from the lanes
 
     /// How many requests wait for a connection; opens connections as needed. Cheap to call often.
-    public mutating func need(waiting: Int, now: Moment, into effects: inout [PoolEffect]) {
+    public func need(waiting: Int, now: Moment) {
         self.waiting = max(0, waiting)
         if waiting > 0 { isStarted = true }
         noteMissed(now)
-        grow(now, &effects)
+        grow(now)
     }
 
     /// Call before dispatching requests. A connection that was idle for a while may have died unnoticed, so it gets no
     /// request until the peer sends something. It is pinged if no other connection has room.
-    public mutating func wake(now: Moment, into effects: inout [PoolEffect]) {
+    public func wake(now: Moment) {
         for at in connections.indices where connections[at].isOpen && connections[at].inUse == 0 {
             let silence = now.bootMilliseconds - connections[at].heardAt
             connections[at].isQuiet = silence >= settings.quietAfterMilliseconds
@@ -161,13 +169,13 @@ public struct ConnectionPool: Sendable {
     }
 
     /// Opens the minimum of connections before anything waits, so that the first request finds one.
-    public mutating func start(now: Moment, into effects: inout [PoolEffect]) {
+    public func start(now: Moment) {
         isStarted = true
-        grow(now, &effects)
+        grow(now)
     }
 
     /// A request was handed to a connection that `choose` named.
-    public mutating func requestStarted(_ id: ConnectionID, now: Moment, into effects: inout [PoolEffect]) {
+    public func requestStarted(_ id: ConnectionID, now: Moment) {
         guard let at = find(id) else { return counters.ignored += 1 }
         if connections[at].room(settings) == 0 { counters.overcommitted += 1 }
         counters.started += 1
@@ -177,35 +185,35 @@ public struct ConnectionPool: Sendable {
         connections[at].started += 1
         connections[at].health.start(now, settings)
         if connections[at].started >= settings.requestsPerConnectionMax, connections[at].isOpen {
-            drain(at, now, &effects)
-            grow(now, &effects)
+            drain(at, now)
+            grow(now)
         }
     }
 
     /// A request ended while its connection lives on.
-    public mutating func requestFinished(
-        _ id: ConnectionID, _ end: RequestEnd, now: Moment, into effects: inout [PoolEffect]
+    public func requestFinished(
+        _ id: ConnectionID, _ end: RequestEnd, now: Moment
     ) {
         guard let at = find(id), connections[at].inUse > 0 else { return counters.ignored += 1 }
         connections[at].inUse -= 1
         switch end {
         case .answered(let verdict):
             connections[at].heard(now)
-            consider(verdict, at, now, &effects)
+            consider(verdict, at, now)
         case .reset:
             connections[at].heard(now)
-            blame(at, .resets, nil, now, &effects)
-        case .timedOut: blame(at, .late, nil, now, &effects)
+            blame(at, .resets, nil, now)
+        case .timedOut: blame(at, .late, nil, now)
         case .cutOff: connections[at].health.end(now, settings)
         }
-        closeIfDrained(id, &effects)
-        grow(now, &effects)
+        closeIfDrained(id)
+        grow(now)
     }
 
     // MARK: Inputs from the connections
 
     /// A connection is ready. `limit` is MAX_CONCURRENT_STREAMS, nil when the peer's SETTINGS name none.
-    public mutating func opened(_ id: ConnectionID, limit: Int?, now: Moment, into effects: inout [PoolEffect]) {
+    public func opened(_ id: ConnectionID, limit: Int?, now: Moment) {
         guard let at = find(id), connections[at].isConnecting else { return counters.ignored += 1 }
         connections[at].heard(now)
         connections[at].phase = .open
@@ -216,31 +224,31 @@ public struct ConnectionPool: Sendable {
         forgiveConnections()
         if trouble?.reason == Self.unreachable { trouble = nil }
         setLimit(at, limit, now)
-        grow(now, &effects)
+        grow(now)
     }
 
     /// New SETTINGS changed MAX_CONCURRENT_STREAMS.
-    public mutating func peerLimit(_ id: ConnectionID, _ limit: Int, now: Moment, into effects: inout [PoolEffect]) {
+    public func peerLimit(_ id: ConnectionID, _ limit: Int, now: Moment) {
         guard let at = find(id) else { return counters.ignored += 1 }
         connections[at].heard(now)
         setLimit(at, limit, now)
-        grow(now, &effects)
+        grow(now)
     }
 
     /// Bytes came in: the connection lives.
-    public mutating func heard(_ id: ConnectionID, now: Moment) {
+    public func heard(_ id: ConnectionID, now: Moment) {
         guard let at = find(id) else { return counters.ignored += 1 }
         connections[at].heard(now)
     }
 
     /// The answer to a PING came in.
-    public mutating func pong(_ id: ConnectionID, now: Moment) {
+    public func pong(_ id: ConnectionID, now: Moment) {
         heard(id, now: now)
         forgiveConnections()
     }
 
     /// Clears trouble that affected no request. An idle pool may not see a success to clear it for hours.
-    private mutating func forgiveConnections() {
+    private func forgiveConnections() {
         if trouble?.metRequests == false { trouble = nil }
     }
 
@@ -248,8 +256,8 @@ public struct ConnectionPool: Sendable {
     /// - Parameters:
     ///   - reason: of its debug data, if that could be read.
     ///   - calm: whether the error code was ENHANCE_YOUR_CALM: the peer finds us too eager.
-    public mutating func goAway(
-        _ id: ConnectionID, reason: Reason?, calm: Bool = false, now: Moment, into effects: inout [PoolEffect]
+    public func goAway(
+        _ id: ConnectionID, reason: Reason?, calm: Bool = false, now: Moment
     ) {
         guard let at = find(id), connections[at].phase != .closing else { return counters.ignored += 1 }
         connections[at].heard(now)
@@ -257,14 +265,14 @@ public struct ConnectionPool: Sendable {
         counters.goAways += 1
         if calm || !connections[at].isProven { noteFailure(now, isReached: true) } else { refundOpening(at, now) }
         connections[at].phase = .draining(deadline: now.bootMilliseconds + settings.drainTimeoutMilliseconds)
-        if let reason { considerGoAway(reason, now, &effects) }
-        closeIfDrained(id, &effects)
-        grow(now, &effects)
+        if let reason { considerGoAway(reason, now) }
+        closeIfDrained(id)
+        grow(now)
     }
 
     /// A connection has ended, and with it every request on it; also when it could not be opened.
-    public mutating func closed(
-        _ id: ConnectionID, _ cause: CloseCause, now: Moment, into effects: inout [PoolEffect]
+    public func closed(
+        _ id: ConnectionID, _ cause: CloseCause, now: Moment
     ) {
         guard let at = find(id) else { return counters.ignored += 1 }
         if connections[at].isOpen { refundOpening(at, now) }
@@ -277,34 +285,34 @@ public struct ConnectionPool: Sendable {
             // Use `started`, not `inUse`: the requests may already have been reported as finished.
             noteTrouble(reason, now, metRequests: connection.started > 0)
         }
-        if cause == .credentialsRefused { refuse("certificate refused", now, atOnce: true, &effects) }
-        grow(now, &effects)
+        if cause == .credentialsRefused { refuse("certificate refused", now, atOnce: true) }
+        grow(now)
     }
 
     // MARK: Inputs from time and operator
 
     /// Time passed: call at `nextDeadline`.
-    public mutating func tick(now: Moment, into effects: inout [PoolEffect]) {
+    public func tick(now: Moment) {
         circuit.tick(now)
-        for at in connections.indices { check(at, now, &effects) }
-        grow(now, &effects)
+        for at in connections.indices { check(at, now) }
+        grow(now)
     }
 
     /// The credentials were replaced: every connection is bound to the old ones, so all are drained; a stopped pool
     /// tries at once.
-    public mutating func credentialsChanged(now: Moment, into effects: inout [PoolEffect]) {
+    public func credentialsChanged(now: Moment) {
         circuit.renew()
         failures = 0
         misses = 0
         connectNotBefore = .min
-        drainAll(now, &effects)
-        grow(now, &effects)
+        drainAll(now)
+        grow(now)
     }
 
     /// Ends everything: no new connections, those there finish their requests.
-    public mutating func shutDown(now: Moment, into effects: inout [PoolEffect]) {
+    public func shutDown(now: Moment) {
         isShuttingDown = true
-        drainAll(now, &effects)
+        drainAll(now)
     }
 
     // MARK: Growing
@@ -323,7 +331,7 @@ public struct ConnectionPool: Sendable {
         }
     }
 
-    private mutating func grow(_ now: Moment, _ effects: inout [PoolEffect]) {
+    private func grow(_ now: Moment) {
         while wantsConnection {
             guard now.bootMilliseconds >= connectNotBefore else { return }
             churn.refill(bootMilliseconds: now.bootMilliseconds)
@@ -334,11 +342,11 @@ public struct ConnectionPool: Sendable {
             }
             churn.take(1)
             isChurnReported = false
-            connect(now, &effects)
+            connect(now)
         }
     }
 
-    private mutating func connect(_ now: Moment, _ effects: inout [PoolEffect]) {
+    private func connect(_ now: Moment) {
         lastID += 1
         counters.connects += 1
         let id = ConnectionID(rawValue: lastID)
@@ -351,30 +359,30 @@ public struct ConnectionPool: Sendable {
 
     /// Whether the connection rate limit allows trying a second address in parallel. The connection that loses the race
     /// counts against the limit too.
-    public mutating func mayTryBeside(now: Moment) -> Bool {
+    public func mayTryBeside(now: Moment) -> Bool {
         churn.refill(bootMilliseconds: now.bootMilliseconds)
         return churn.holds(1)
     }
 
     /// A connection was made and not needed, because another address was faster.
-    public mutating func spared(now: Moment) {
+    public func spared(now: Moment) {
         counters.connects += 1
         if mayTryBeside(now: now) { churn.take(1) }
     }
 
-    private mutating func noteLoss(_ time: Int64) {
+    private func noteLoss(_ time: Int64) {
         guard lostAt == nil, !connections.contains(where: { $0.isOpen || $0.isDraining }) else { return }
         lostAt = time
     }
 
     /// Starts counting the host as missed if requests wait or it was reachable before. The second condition makes idle
     /// nodes report an outage of APNs too, so that nodes do not pass shards back and forth.
-    private mutating func noteMissed(_ now: Moment) {
+    private func noteMissed(_ now: Moment) {
         guard missedAt == nil, lostAt != nil, misses > 0, waiting > 0 || hasBeenOpen else { return }
         missedAt = now.bootMilliseconds
     }
 
-    private mutating func noteFailure(_ now: Moment, isReached: Bool) {
+    private func noteFailure(_ now: Moment, isReached: Bool) {
         counters.failedConnects += 1
         // Count the two separately, so that the first failure after a long outage does not get a long back-off.
         if isReached { failures = min(failures + 1, 64) } else { misses = min(misses + 1, 64) }
@@ -386,7 +394,7 @@ public struct ConnectionPool: Sendable {
 
     // MARK: Answers
 
-    private mutating func consider(_ verdict: Verdict, _ at: Int, _ now: Moment, _ effects: inout [PoolEffect]) {
+    private func consider(_ verdict: Verdict, _ at: Int, _ now: Moment) {
         let id = connections[at].id
         if let trusted = connections[at].weigh(verdict, penaltyMax: settings.penaltyMax) {
             effects.append(.report(trusted ? .trusted(id) : .distrusted(id)))
@@ -399,29 +407,29 @@ public struct ConnectionPool: Sendable {
         if verdict.isServed {
             noteServed(at, now)
         } else if verdict.pace == .serverError {
-            blame(at, .serverErrors, verdict.answer, now, &effects)
+            blame(at, .serverErrors, verdict.answer, now)
         } else {
             connections[at].health.end(now, settings)
         }
         if verdict.reaction == .signAgain {
             noteTrouble("APNs refuses the provider token: \(verdict.answer.text)", now)
         }
-        if verdict.closesConnection, connections[at].isOpen { drain(at, now, &effects) }
+        if verdict.closesConnection, connections[at].isOpen { drain(at, now) }
         if case .configuration(let reach) = verdict.reaction {
             noteTrouble("APNs refuses: \(verdict.answer.text)", now)
-            if reach == .credentials { refuse(verdict.answer.text, now, atOnce: false, &effects) }
+            if reach == .credentials { refuse(verdict.answer.text, now, atOnce: false) }
         }
     }
 
     /// APNs may report a bad certificate only in a GOAWAY (Docs/APNs.md 1.4), so its reason is classified too.
-    private mutating func considerGoAway(_ reason: Reason, _ now: Moment, _ effects: inout [PoolEffect]) {
+    private func considerGoAway(_ reason: Reason, _ now: Moment) {
         let verdict = AnswerClassifier.classify(.device, Answer(status: 400, reason: reason))
         guard case .configuration(.credentials) = verdict.reaction else { return }
-        refuse(reason.text, now, atOnce: true, &effects)
+        refuse(reason.text, now, atOnce: true)
     }
 
-    private mutating func refuse(
-        _ reason: String, _ now: Moment, atOnce: Bool, _ effects: inout [PoolEffect]
+    private func refuse(
+        _ reason: String, _ now: Moment, atOnce: Bool
     ) {
         guard let wait = circuit.refused(now, at: atOnce, settings: settings, random: &random) else { return }
         counters.refusals += 1
@@ -430,13 +438,13 @@ public struct ConnectionPool: Sendable {
         // Prefer a new connection for the trial, but back off so as not to reconnect every few seconds for days.
         guard now.bootMilliseconds >= replaceNotBefore else { return }
         pauseReplacement(now)
-        drainAll(now, &effects)
+        drainAll(now)
     }
 
     // MARK: Sick connections
 
     /// A request was served.
-    private mutating func noteServed(_ at: Int, _ now: Moment) {
+    private func noteServed(_ at: Int, _ now: Moment) {
         let isInTime = connections[at].health.serve(now, settings)
         guard connections[at].isOpen, isInTime else { return }
         if connections[at].sickness != nil { connections[at].sickness = nil }
@@ -449,7 +457,7 @@ public struct ConnectionPool: Sendable {
     }
 
     /// Refunds a rate limit token for a connection that served well: only unused connections look like an attack.
-    private mutating func refundOpening(_ at: Int, _ now: Moment) {
+    private func refundOpening(_ at: Int, _ now: Moment) {
         guard !connections[at].isRewarded, connections[at].health.servedCount >= settings.proofOfHealth else { return }
         connections[at].isRewarded = true
         guard now.bootMilliseconds >= earnNotBefore else { return }
@@ -459,17 +467,17 @@ public struct ConnectionPool: Sendable {
     }
 
     /// A request was not served, for which its connection may be to blame.
-    private mutating func blame(
-        _ at: Int, _ sickness: Sickness, _ answer: Answer?, _ now: Moment, _ effects: inout [PoolEffect]
+    private func blame(
+        _ at: Int, _ sickness: Sickness, _ answer: Answer?, _ now: Moment
     ) {
         // A draining or closing connection needs no diagnosis.
         guard connections[at].isOpen else { return connections[at].health.end(now, settings) }
         connections[at].health.fail(sickness, now, settings)
         noteTrouble(answer.map { "APNs answers \($0.named(now: now))" } ?? sickness.trouble, now)
-        examine(at, answer?.text, now, &effects)
+        examine(at, answer?.text, now)
     }
 
-    private mutating func noteTrouble(_ reason: String, _ now: Moment, metRequests: Bool = true) {
+    private func noteTrouble(_ reason: String, _ now: Moment, metRequests: Bool = true) {
         let former = trouble.flatMap { $0.isRecent(bootMilliseconds: now.bootMilliseconds) ? $0 : nil }
         trouble = PoolTrouble(
             sinceBootMilliseconds: former?.sinceBootMilliseconds ?? now.bootMilliseconds, reason: reason,
@@ -477,7 +485,7 @@ public struct ConnectionPool: Sendable {
     }
 
     /// Finds out whether an open connection is sick, and replaces it if another may be opened now.
-    private mutating func examine(_ at: Int, _ answer: String?, _ now: Moment, _ effects: inout [PoolEffect]) {
+    private func examine(_ at: Int, _ answer: String?, _ now: Moment) {
         guard connections[at].isOpen, !circuit.isOpen, !isShuttingDown else { return }
         if let found = connections[at].health.diagnose(now, settings) { connections[at].sickness = found }
         guard let sickness = connections[at].sickness else { return }
@@ -489,11 +497,11 @@ public struct ConnectionPool: Sendable {
         counters.replaced[Int(sickness.rawValue)] += 1
         effects.append(.report(.replaced(connections[at].id, sickness, answer: answer)))
         connections[at].givenUpAt = now.bootMilliseconds
-        drain(at, now, &effects)
-        closeIfDrained(connections[at].id, &effects)
+        drain(at, now)
+        closeIfDrained(connections[at].id)
     }
 
-    private mutating func pauseReplacement(_ now: Moment) {
+    private func pauseReplacement(_ now: Moment) {
         fruitless = min(fruitless + 1, 64)
         replaceNotBefore =
             now.bootMilliseconds + settings.replacement.delay(failures: fruitless, random: &random)
@@ -518,7 +526,7 @@ public struct ConnectionPool: Sendable {
 
     private func find(_ id: ConnectionID) -> Int? { connections.firstIndex { $0.id == id } }
 
-    private mutating func setLimit(_ at: Int, _ limit: Int?, _ now: Moment) {
+    private func setLimit(_ at: Int, _ limit: Int?, _ now: Moment) {
         if let limit, limit < connections[at].inUse {
             connections[at].health.expectResets(connections[at].inUse - limit)
         }
@@ -528,49 +536,49 @@ public struct ConnectionPool: Sendable {
         if !starved, connections[at].sickness == .noStreams { connections[at].sickness = nil }
     }
 
-    private mutating func drain(_ at: Int, _ now: Moment, _ effects: inout [PoolEffect]) {
+    private func drain(_ at: Int, _ now: Moment) {
         connections[at].phase = .draining(deadline: now.bootMilliseconds + settings.drainTimeoutMilliseconds)
         effects.append(.drain(connections[at].id))
     }
 
-    private mutating func drainAll(_ now: Moment, _ effects: inout [PoolEffect]) {
+    private func drainAll(_ now: Moment) {
         for at in connections.indices {
             switch connections[at].phase {
-            case .connecting: close(at, .unwanted, &effects)
+            case .connecting: close(at, .unwanted)
             case .open:
-                drain(at, now, &effects)
-                closeIfDrained(connections[at].id, &effects)
+                drain(at, now)
+                closeIfDrained(connections[at].id)
             case .draining, .closing: break
             }
         }
     }
 
-    private mutating func closeIfDrained(_ id: ConnectionID, _ effects: inout [PoolEffect]) {
+    private func closeIfDrained(_ id: ConnectionID) {
         guard let at = find(id), connections[at].isDraining, connections[at].inUse == 0 else { return }
-        close(at, .drained, &effects)
+        close(at, .drained)
     }
 
-    private mutating func close(_ at: Int, _ reason: CloseReason, _ effects: inout [PoolEffect]) {
+    private func close(_ at: Int, _ reason: CloseReason) {
         connections[at].phase = .closing
         effects.append(.close(connections[at].id, reason))
     }
 
-    private mutating func check(_ at: Int, _ now: Moment, _ effects: inout [PoolEffect]) {
+    private func check(_ at: Int, _ now: Moment) {
         switch connections[at].phase {
         case .connecting(let deadline) where deadline <= now.bootMilliseconds:
             noteFailure(now, isReached: false)
             noteTrouble(Self.unreachable, now, metRequests: false)
-            close(at, .connectTimeout, &effects)
-        case .draining(let deadline) where deadline <= now.bootMilliseconds: close(at, .drainTimeout, &effects)
+            close(at, .connectTimeout)
+        case .draining(let deadline) where deadline <= now.bootMilliseconds: close(at, .drainTimeout)
         case .draining where takeBackDeadline(connections[at]).map { $0 <= now.bootMilliseconds } ?? false:
-            close(at, .sick, &effects)
-        case .open, .draining: checkLife(at, now, &effects)
+            close(at, .sick)
+        case .open, .draining: checkLife(at, now)
         case .connecting, .closing: break
         }
         if let starved = starvedDeadline(connections[at]), starved <= now.bootMilliseconds {
             connections[at].sickness = .noStreams
         }
-        examine(at, nil, now, &effects)
+        examine(at, nil, now)
     }
 
     private func starvedDeadline(_ connection: PooledConnection) -> Int64? {
@@ -578,10 +586,10 @@ public struct ConnectionPool: Sendable {
         return connection.starvedSince.map { $0 + settings.starvedAfterMilliseconds }
     }
 
-    private mutating func checkLife(_ at: Int, _ now: Moment, _ effects: inout [PoolEffect]) {
+    private func checkLife(_ at: Int, _ now: Moment) {
         guard let deadline = connections[at].lifeDeadline(settings), deadline <= now.bootMilliseconds else { return }
         if let askedAt = connections[at].pingedAt {
-            close(at, .silent, &effects)
+            close(at, .silent)
             noteTrouble("connections fall silent", now, metRequests: connections[at].inUse > 0)
             return noteLoss(askedAt)
         }

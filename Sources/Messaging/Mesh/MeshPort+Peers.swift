@@ -49,7 +49,7 @@ extension MeshPort {
     public func maintain(now: Int64) {
         takeAnswers(now)
         // libzmq blocks once a thousand monitor events are unread.
-        for plane in MeshPlane.allCases { readMonitor(plane) }
+        for plane in [MeshPlane.control, .data] where !self[plane].monitor.takeCalm() { readMonitor(plane) }
         keepBounds(now: now)
         guard now >= looksAt else { return }
         looksAt = now + Self.lookMilliseconds

@@ -184,10 +184,13 @@ public final class ProducerPort {
     /// The number of open connections, and how many of them have not delivered a message yet.
     public var connectionCounts: (open: Int, unheard: Int) { (connections.open.count, connections.unheardCount) }
 
+    /// Whether the poll that has just waited saw no connection come or go.
+    public var isCalm: Bool { monitor.isCalm }
+
     /// Tells `body` which connections have delivered their first message, and which of those have closed. Call it every
     /// turn: libzmq blocks once a thousand monitor events are unread.
     public func takeChanges(_ body: (Change) -> Void) {
-        readMonitor()
+        if !monitor.takeCalm() { readMonitor() }
         for change in connections.takeChanges() { body(change) }
     }
 

@@ -65,6 +65,7 @@ extension Socket {
     /// waits; it goes whole or not at all. `.full` also when `bytesMax` would be exceeded.
     func send(_ bytes: [UInt8], partBytes: Int, in flight: SendFlight, bytesMax: Int) -> SendResult {
         guard isOpen else { return .failed("closed") }
+        isSettled = false
         let frames = max(1, (bytes.count + partBytes - 1) / partBytes)
         guard flight.begin(bytes.count, frames: frames, bytesMax: bytesMax) else { return .full }
         return bytes.withUnsafeBytes { bytes in

@@ -45,6 +45,13 @@ public final class Socket {
     private let message: UnsafeMutablePointer<zmq_msg_t>
     private var closed = false
     var isOpen: Bool { !closed }
+    /// Whether the last call found no message, so that the next one will be signalled on `descriptor`. Any other call
+    /// may have consumed the signal of a message that waits.
+    var isSettled = false {
+        didSet { wasFoundEmpty = false }
+    }
+    /// Whether a `SocketPoll` has just found no message, and nobody has used the socket or asked for this since.
+    var wasFoundEmpty = false
 
     /// Opens a socket with all of `options`; throws when one is refused.
     public init(_ kind: Kind, context: MessagingContext, options: SocketOptions = SocketOptions()) throws(Fault) {
@@ -76,7 +83,15 @@ public final class Socket {
         var events: Int32 = 0
         var size = MemoryLayout<Int32>.size
         guard isOpen, zmq_getsockopt(pointer, ZMQ_EVENTS, &events, &size) == 0 else { return 0 }
+        isSettled = events & Int32(ZMQ_POLLIN) == 0
         return events
+    }
+
+    /// Becomes readable when the socket has news; `SocketPoll` says how to use it.
+    var descriptor: Int32 {
+        var descriptor: Int32 = -1
+        var size = MemoryLayout<Int32>.size
+        return isOpen && zmq_getsockopt(pointer, ZMQ_FD, &descriptor, &size) == 0 ? descriptor : -1
     }
 
     /// Whether a message waits.
@@ -86,17 +101,20 @@ public final class Socket {
     /// `:0` or `:*`.
     @discardableResult
     public func bind(_ endpoint: String) throws(Fault) -> String {
+        isSettled = false
         guard zmq_bind(pointer, endpoint) == 0 else { throw Fault(.badEndpoint, ZMQError.last.text, at: endpoint) }
         return lastEndpoint
     }
 
     /// Connects, and connects again whenever the connection is lost.
     public func connect(_ endpoint: String) throws(Fault) {
+        isSettled = false
         guard zmq_connect(pointer, endpoint) == 0 else { throw Fault(.badEndpoint, ZMQError.last.text, at: endpoint) }
     }
 
     /// Gives up the connection to `endpoint`, also what waits to be sent there.
     public func disconnect(_ endpoint: String) {
+        isSettled = false
         zmq_disconnect(pointer, endpoint)
     }
 
@@ -112,6 +130,7 @@ public final class Socket {
     /// Sends a message, for a ROUTER to the peer `identity`. Never waits; a message goes whole or not at all.
     public func send(_ frames: [[UInt8]], to identity: [UInt8]? = nil) -> SendResult {
         guard !closed, !frames.isEmpty else { return .failed("closed or empty") }
+        isSettled = false
         if let identity {
             let result = sendFrame(identity, more: true)
             guard result == .sent else { return result }
@@ -143,7 +162,8 @@ public final class Socket {
     public func receive(into buffer: inout Multipart) -> ReceiveResult {
         guard !closed else { return .empty }
         buffer.begin()
-        guard receiveFrame() else { return .empty }
+        isSettled = !receiveFrame()
+        guard !isSettled else { return .empty }
         defer { zmq_msg_close(message) }
         var isIdentity = kind == .router
         var dropped = false

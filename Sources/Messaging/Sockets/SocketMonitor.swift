@@ -60,6 +60,15 @@ public final class SocketMonitor {
     /// Lets `poll` end its wait when something happened.
     public func add(to poll: SocketPoll) -> SocketPoll.Place { poll.add(pair) }
 
+    /// Whether the poll that has just waited saw nothing happen, so that a loop need not call `next` in this turn.
+    var isCalm: Bool { pair.wasFoundEmpty }
+
+    /// `isCalm`, but true only once after each wait: a caller that does not wait in between has to look.
+    func takeCalm() -> Bool {
+        defer { pair.wasFoundEmpty = false }
+        return isCalm
+    }
+
     /// Takes the next event; nil when there is none.
     public func next() -> Event? {
         while pair.receive(into: &buffer) == .received {

@@ -1,53 +1,84 @@
-internal import CZeroMQ
+internal import CLinux
 public import Loops
 
 /// Waits for a handful of sockets and wake-ups at once.
 ///
-/// Built on zmq_poll, which looks at the sockets' own state: the descriptors of libzmq are edge-triggered, and a loop
-/// that watches them itself stalls unless it reads every socket dry. Threads: the owner of the sockets.
+/// `zmq_poll` asks every socket for its state before and after the wait, at two system calls each. This asks only those
+/// that may have changed. A socket's descriptor signals news, unless a call on the socket has consumed the signal; so a
+/// socket that was used is asked once more before the wait (`Socket.isSettled`). Threads: the owner of the sockets.
 public final class SocketPoll {
     /// Identifies an entry of the poll.
     public struct Place: Sendable, Hashable {
         fileprivate let index: Int
     }
 
-    private var items: [zmq_pollitem_t] = []
+    private struct Entry {
+        /// Nil for a plain descriptor.
+        let socket: Socket?
+        let descriptor: Int32
+        var isReadable = false
+    }
+
+    private var entries: [Entry] = []
+    private var items: [pollfd] = []
 
     /// Creates an empty poll.
     public init() {}
 
-    /// Waits for messages of `socket` from now on. The socket must outlive the poll.
-    public func add(_ socket: Socket) -> Place {
-        add(zmq_pollitem_t(socket: socket.pointer, fd: 0, events: Int16(ZMQ_POLLIN), revents: 0))
-    }
+    /// Waits for messages of `socket` from now on.
+    public func add(_ socket: Socket) -> Place { add(Entry(socket: socket, descriptor: socket.descriptor)) }
 
     /// Waits for `wakeup` from now on; the caller clears it.
-    public func add(_ wakeup: Wakeup) -> Place {
-        add(descriptor: wakeup.descriptor)
-    }
+    public func add(_ wakeup: Wakeup) -> Place { add(descriptor: wakeup.descriptor) }
 
     /// Waits for a descriptor to become readable from now on.
-    public func add(descriptor: Int32) -> Place {
-        add(zmq_pollitem_t(socket: nil, fd: descriptor, events: Int16(ZMQ_POLLIN), revents: 0))
+    public func add(descriptor: Int32) -> Place { add(Entry(socket: nil, descriptor: descriptor)) }
+
+    private func add(_ entry: Entry) -> Place {
+        entries.append(entry)
+        items.append(pollfd(fd: entry.descriptor, events: Int16(POLLIN), revents: 0))
+        return Place(index: entries.count - 1)
     }
 
-    private func add(_ item: zmq_pollitem_t) -> Place {
-        items.append(item)
-        return Place(index: items.count - 1)
-    }
-
-    /// Waits up to `milliseconds` (-1: forever, 0: not at all) and returns whether anything is readable.
+    /// Waits up to `milliseconds` (-1: forever, 0: not at all) and returns whether anything is readable. What is at
+    /// `ignored` neither ends the wait nor counts as readable.
     @discardableResult
-    public func wait(milliseconds: Int) -> Bool {
-        let ready = zmq_poll(&items, Int32(items.count), milliseconds)
-        if ready < 0 {
-            for index in items.indices { items[index].revents = 0 }
+    public func wait(milliseconds: Int, ignoring ignored: Place? = nil) -> Bool {
+        var isAnyReadable = false
+        for index in entries.indices {
+            let entry = entries[index]
+            let isWatched = index != ignored?.index && entry.socket?.isOpen != false
+            // The kernel skips a negative descriptor.
+            items[index].fd = isWatched ? entry.descriptor : -1
+            let isReadable = isWatched && entry.socket.map { !$0.isSettled && $0.isReadable } == true
+            entries[index].isReadable = isReadable
+            isAnyReadable = isAnyReadable || isReadable
         }
-        return ready > 0
+        let end = Clock.monotonicNanoseconds() + Int64(Int32(clamping: milliseconds)) * 1_000_000
+        var left = isAnyReadable ? 0 : Int32(clamping: milliseconds)
+        // A socket also signals what is no message, such as a new connection; then the wait goes on.
+        while poll(&items, nfds_t(items.count), left) >= 0 {
+            if takeSignals() || isAnyReadable { return true }
+            guard milliseconds >= 0 else { continue }
+            left = Int32(clamping: (end - Clock.monotonicNanoseconds() + 999_999) / 1_000_000)
+            guard left > 0 else { break }
+        }
+        return isAnyReadable
+    }
+
+    /// Notes what the kernel has reported; returns whether that made anything readable.
+    private func takeSignals() -> Bool {
+        var isAnyReadable = false
+        for index in items.indices where items[index].fd >= 0 && !entries[index].isReadable {
+            let socket = entries[index].socket
+            let isReadable = items[index].revents != 0 && socket?.isReadable ?? true
+            entries[index].isReadable = isReadable
+            socket?.wasFoundEmpty = !isReadable
+            isAnyReadable = isAnyReadable || isReadable
+        }
+        return isAnyReadable
     }
 
     /// Whether the last wait found it readable.
-    public func isReadable(_ place: Place) -> Bool {
-        items[place.index].revents & Int16(ZMQ_POLLIN | ZMQ_POLLERR) != 0
-    }
+    public func isReadable(_ place: Place) -> Bool { entries[place.index].isReadable }
 }

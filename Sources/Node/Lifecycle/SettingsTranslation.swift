@@ -122,6 +122,7 @@ extension GatewaySettings {
         limits = Dictionary(uniqueKeysWithValues: settings.producers.map { ($0.name, CallerLimits($0.limits)) })
         otherLimits = CallerLimits(ProducerLimits())
         credit = settings.limits.credit
+        gatherMilliseconds = Int64(settings.delivery.gatherMilliseconds)
         sessionsMax = settings.limits.producers
         waitingMax = CoreSettings(settings).pendingRepliesMax
     }

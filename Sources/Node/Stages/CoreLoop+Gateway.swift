@@ -22,7 +22,10 @@ extension CoreLoop {
 
     /// Takes messages from the producers' socket; returns true if there were enough to check the control plane again.
     func ingest(now: Moment) -> Bool {
-        guard opens(now: now), producersWait else {
+        let isLookDue = now.bootMilliseconds >= connectionsLookedAt + connectionLook
+        // Connections are judged, and their sessions ended, only after their messages have been read.
+        if isGathering, now.bootMilliseconds < gateway.gathering.until, !isLookDue, port.isCalm { return false }
+        guard opens(now: now), producersWait || isGathering else {
             followConnections(now: now)
             return false
         }
@@ -44,7 +47,8 @@ extension CoreLoop {
             waitsMore = count == Self.ingestStep
         }
         // Read a closed connection's last messages before ending its session, unless the socket never runs empty.
-        if !waitsMore || now.bootMilliseconds >= connectionsLookedAt + connectionLook { followConnections(now: now) }
+        if !waitsMore || isLookDue { followConnections(now: now) }
+        gateway.gathering.took(taken, isAll: !waitsMore, now: now.bootMilliseconds)
         return taken >= Self.ingestMuch
     }
 

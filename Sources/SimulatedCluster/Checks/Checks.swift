@@ -22,12 +22,13 @@ struct Checks: Sendable {
     var placement: PlacementChecks
 
     /// `watched` lists the shards whose copies are checked, `placed` all shards that the coordinator assigns to nodes.
-    init(nodes: Int, watched: [UInt16], placed: [UInt16], rebalanceAfterMilliseconds: Int64) {
+    init(nodes: Int, watched: [UInt16], placed: [UInt16], replicas: Int, rebalanceAfterMilliseconds: Int64) {
         self.nodes = nodes
         log = LogChecks(nodes: nodes)
         copies = CopyChecks(nodes: nodes, watched: watched)
         leases = LeaseChecks(nodes: nodes)
-        placement = PlacementChecks(shards: placed, rebalanceAfterMilliseconds: rebalanceAfterMilliseconds)
+        placement = PlacementChecks(
+            shards: placed, replicas: replicas, rebalanceAfterMilliseconds: rebalanceAfterMilliseconds)
     }
 
     /// A node has started.
@@ -42,6 +43,7 @@ struct Checks: Sendable {
     /// A node sends a control message.
     mutating func sent(_ message: ControlMessage, _ header: MeshHeader, by node: Int, at time: Int64) -> Problem? {
         if let problem = chatter.sent(by: node, at: time) { return problem }
+        membership.speaks(header)
         switch message {
         case .membership(let message): return membership.sent(message, header)
         case .consensus(let message): return consensus.sent(message, header)

@@ -22,10 +22,13 @@ struct DeliveryChecks: Sendable {
     private var versions: [Name: [Version]] = [:]
     /// Newest stamp that APNs was given, by destination.
     private var newest: [Destination: Int64] = [:]
+    /// The last event of each name before it was forgotten. A lane may still write those, but their versions are void.
+    private var forgotten: [Int: EventMark] = [:]
     private(set) var leadMax: Int64 = 0
 
     /// Forgets a name's versions after accepted data loss, since the cluster may number them from the beginning again.
-    mutating func forget(producer: Int) {
+    mutating func forget(producer: Int, upTo last: EventMark? = nil) {
+        if let last { forgotten[producer] = last }
         versions = versions.filter { $0.key.producer != producer }
     }
 
@@ -35,6 +38,7 @@ struct DeliveryChecks: Sendable {
         guard lead <= Self.leadSecondsMax else {
             return (.stampsGrow, "the stamp of \(mark) leads the clock by \(lead) s")
         }
+        if let last = forgotten[mark.producer], mark <= last { return nil }
         let name = Name(producer: mark.producer, instance: mark.instance)
         var known = versions.removeValue(forKey: name) ?? []
         defer { versions[name] = known }

@@ -5,17 +5,16 @@ internal import Wire
 struct MembershipChecks: Sendable {
     private var own: [NodeID: Incarnation] = [:]
 
+    /// The latest generation under which each node has sent anything. A run that died before may have left no trace.
+    private var spoken: [NodeID: UInt64] = [:]
+
     mutating func started(_ member: Member, on node: Int) -> Checks.Problem? {
-        guard let before = own[member.id] else {
-            own[member.id] = member.incarnation
-            return nil
-        }
-        guard before.generation < member.incarnation.generation else {
-            return (.incarnationIsOwn, "it started with generation \(member.incarnation.generation) again")
-        }
         own[member.id] = member.incarnation
-        return nil
+        guard member.incarnation.generation <= spoken[member.id] ?? 0 else { return nil }
+        return (.incarnationIsOwn, "it started with generation \(member.incarnation.generation) again")
     }
+
+    mutating func speaks(_ header: MeshHeader) { spoken[header.sender] = header.generation }
 
     mutating func sent(_ message: MembershipMessage, _ header: MeshHeader) -> Checks.Problem? {
         switch message {

@@ -9,6 +9,7 @@ struct PlacementChecks: Sendable {
     private static let graceMilliseconds: Int64 = 5_000
 
     private let shards: [UInt16]
+    private let replicas: Int
     private let placesEveryShard: Bool
     private let rebalanceAfterMilliseconds: Int64
     private var index: UInt64 = 0
@@ -27,8 +28,9 @@ struct PlacementChecks: Sendable {
     private var granted = 0
     private(set) var moved = 0
 
-    init(shards: [UInt16], rebalanceAfterMilliseconds: Int64) {
+    init(shards: [UInt16], replicas: Int, rebalanceAfterMilliseconds: Int64) {
         self.shards = shards
+        self.replicas = replicas
         placesEveryShard = shards.count > Int(Shard.count)
         self.rebalanceAfterMilliseconds = rebalanceAfterMilliseconds
         entries = [ShardEntry](repeating: ShardEntry(), count: shards.count)
@@ -93,7 +95,7 @@ struct PlacementChecks: Sendable {
     private mutating func changed(_ state: ClusterState, at time: Int64) -> Checks.Problem? {
         guard state.placement.version != version else { return nil }
         version = state.placement.version
-        let wanted = min(3, state.present.count { $0.takesShards })
+        let wanted = min(replicas, state.present.count { $0.takesShards })
         let zones = state.zones(of: candidates)
         for (at, shard) in shards.enumerated() {
             let (before, now) = (entries[at], state.placement[shard])

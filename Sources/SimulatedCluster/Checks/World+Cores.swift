@@ -119,7 +119,7 @@ extension World {
         guard first.core.voters.count == Seat.voters(of: nodes.count),
             nodes.allSatisfy({ $0.core.stateIndex == first.core.stateIndex && $0.core.voters == first.core.voters })
         else { return false }
-        let copies = min(3, nodes.count)
+        let copies = min(replicas, nodes.count)
         let homes = Dictionary(uniqueKeysWithValues: nodes.map { ($0.core.record?.id ?? .none, $0) })
         return shards.allSatisfy { shard in
             let entry = first.core.state.placement[shard]

@@ -1,4 +1,5 @@
 internal import Cluster
+internal import Wire
 
 /// Checks at the end of a run, and the check that acknowledged events are durable.
 extension World {
@@ -9,7 +10,8 @@ extension World {
         // A shard that lost too many copies restarts with a single one. The placement in the log may already have a
         // later epoch than the one that the owner still serves.
         let entry = nodes[node].core.state.placement[shard]
-        let needed = !isLost ? min(2, nodes.count) : entry.epoch > epoch ? 1 : entry.copiesNeeded
+        let least = isLost ? 1 : min(2, nodes.count)
+        let needed = entry.epoch > epoch ? least : max(least, entry.copiesNeeded)
         let newest = nodes.map { $0.disk.newest(producers[mark.producer]) }
         // A recently lost disk still counts as a copy, because the owner cannot know of the loss yet.
         let lost = nodes.count {
@@ -22,6 +24,15 @@ extension World {
             .acknowledgedIsCopied, node,
             "\(mark) is acknowledged with \(claimed) copies, and \(copies) of the \(needed) that it takes are on disk:"
                 + " \(found)")
+    }
+
+    /// Whether a replica lacks the newest change of a watched shard.
+    var isCopyUnderWay: Bool {
+        checks.copies.watched.contains { shard in
+            let replicas = nodes[0].core.state.placement[shard].replicas
+            let cores = nodes.map(\.core).filter { replicas.contains($0.id ?? .none) }
+            return Set(cores.map { $0.watermark(of: shard) }).count > 1
+        }
     }
 
     mutating func checkRest() {

@@ -94,6 +94,7 @@ public struct MutantHunt: Sendable {
 
     private static let shards = [
         MutantHunt(.copiesOnOwnerOnly, .none, [.acknowledgedIsCopied], hint: 1),
+        MutantHunt(.twoCopiesAreEnough, .none, nodes: 5, [.acknowledgedIsCopied], hint: 7),
         MutantHunt(.noQuorumRead, .none, [.acknowledgedIsCopied], hint: 2),
         MutantHunt(.noEpochFence, .fence, [.acknowledgedIsCopied], hint: 7),
         MutantHunt(.promiseNotPersisted, .fence, [.acknowledgedIsCopied], hint: 2),

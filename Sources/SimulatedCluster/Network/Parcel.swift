@@ -35,3 +35,22 @@ struct Parcel: Sendable {
         return writer.bytes.count
     }
 }
+
+extension Parcel.Content {
+    /// What a node reads from the mesh frame that another has written for this message; nil if it reads nothing.
+    func throughFrame(_ header: MeshHeader) -> (MeshHeader, Parcel.Content)? {
+        switch self {
+        case .control(let message):
+            guard case .success(let read) = MeshFrame.decodeControl(MeshFrame.encode(message, header)) else {
+                return nil
+            }
+            return (read.0, .control(read.1))
+        case .data(let message):
+            var frame = DataFrameWriter(header)
+            guard frame.append(message) == .taken, case .success(let read) = MeshFrame.decodeData(frame.bytes) else {
+                return nil
+            }
+            return read.1.first.map { (read.0, .data($0)) }
+        }
+    }
+}

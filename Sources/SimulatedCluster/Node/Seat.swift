@@ -13,6 +13,7 @@ struct Seat: Sendable {
     /// The shards that are placed; nil: all.
     var shards: Set<UInt16>?
     var plan = NemesisPlan.none
+    var replicas = 3
 
     /// The apps by index; only the plan `budgets` has more than one.
     static let apps = ["shop", "store"]
@@ -47,7 +48,6 @@ struct Seat: Sendable {
 
     private var settings: NodeCoreSettings {
         var core = CoreSettings(apps: apps)
-        core.storeRetryMilliseconds = 200
         core.mutant = mutant
         var settings = NodeCoreSettings(
             core: core, clusterName: "world", voters: (0..<Self.voters(of: nodes)).map(Self.name),
@@ -56,10 +56,12 @@ struct Seat: Sendable {
         settings.consensus.mutant = mutant
         settings.coordinator.mutant = mutant
         settings.coordinator.placedOnly = shards
+        settings.coordinator.replicas = replicas
         settings.coordinator.rebalanceAfterMilliseconds = Self.rebalanceMilliseconds(plan)
         settings.shards.mutant = mutant
         settings.shards.digestMilliseconds = 10_000
         settings.logEntriesKept = 64
+        settings.adoptedRowsPerTurn = 8
         settings.mutant = mutant
         adjustToPlan(&settings)
         return settings

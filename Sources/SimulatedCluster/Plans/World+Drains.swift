@@ -25,9 +25,12 @@ extension World {
         nodes[node].leaves = false
     }
 
-    /// A leaving node may crash before it learns of its removal. Once it does learn of it, it is shut down.
+    /// A leaving node may crash before it learns of its removal. Once it does learn of it, it is shut down. One that
+    /// was restored from the backup of a removed member gets an empty directory, as its log tells the operator.
     mutating func hearsOfRemoval(_ node: Int) {
         if nodes[node].leaves { plan(.drained(node, run: nodes[node].run), after: 0) }
+        guard !nodes[node].leaves, let id = nodes[node].core.id, lostIdentities[id] != nil else { return }
+        plan(.beginAnew(node, run: nodes[node].run, keepsDisk: false), after: 2_000)
     }
 
     private func isCountedOn(_ node: Int) -> Bool {

@@ -42,7 +42,8 @@ extension World {
     /// I31: only an activity is forgotten, and only when its time is over. Its tokens and versions go with it, but its
     /// devices must still not go back.
     private mutating func forgotten(_ index: Int, by node: Int) {
-        checks.deliveries.forget(producer: index)
+        let last = EventMark(producer: index, instance: producers[index].instance, number: producers[index].number)
+        checks.deliveries.forget(producer: index, upTo: last)
         // Event IDs are forgotten too, so a retry would be a new event. No real producer retries for hours.
         defer { producers[index].loseAnswers() }
         guard let usedAt = producers[index].usedAt else { return }

@@ -3,7 +3,7 @@ internal import Delivery
 
 /// One apns loop of one node: lanes and a connection pool with a view of the lease of their own, which may lag behind
 /// the core's. The lease is checked when items are chosen and once more before their bytes are flushed.
-struct SendingLoop: Sendable {
+final class SendingLoop {
     private struct Flight: Sendable {
         var connection: ConnectionID
         var destination: Destination
@@ -20,8 +20,8 @@ struct SendingLoop: Sendable {
         [true, false].map { Outlet(app: UInt16(app), broadcast: $0) }
     }
 
-    private(set) var lanes: LaneTable
-    private(set) var pool: ConnectionPool
+    let lanes: LaneTable
+    let pool: ConnectionPool
     /// The last lease received from the core.
     private var lease = SendingLease(untilBootMilliseconds: .min)
     private var flights: [UInt64: Flight] = [:]
@@ -31,28 +31,33 @@ struct SendingLoop: Sendable {
     private let ignoresLease: Bool
     /// Counts lost answers by version for the mutant `lostAnswersGivenUp`; otherwise nil.
     private var losses: [Version: Int]?
-    private var laneEffects: [LaneEffect] = []
-    private var poolEffects: [PoolEffect] = []
+    /// What the caller has not taken yet.
+    var effects: [SendingEffect] = []
 
     init(seed: UInt64, now: Moment, mutant: Mutant?) {
         var settings = LaneSettings(lanesMax: 4_096)
-        settings.serverError = BackOff(baseMilliseconds: 500, maxMilliseconds: 4_000)
-        settings.throttled = BackOff(baseMilliseconds: 500, maxMilliseconds: 4_000)
         if mutant == .staleStampSent { settings.stampAgeMaxMilliseconds = .max / 2 }
         lanes = LaneTable(settings: settings, seed: seed)
         var pool = PoolSettings()
         pool.connectionsMax = 2
-        pool.connect = BackOff(baseMilliseconds: 250, maxMilliseconds: 2_000)
-        pool.churn = Budget(capacity: 100, refillPerSecond: 5)
         self.pool = ConnectionPool(settings: pool, seed: seed, now: now)
         ignoresLease = mutant == .sendWithoutLease
         losses = mutant == .lostAnswersGivenUp ? [:] : nil
+    }
+
+    /// Returns what is to be done, in order, and forgets it.
+    func takeEffects() -> [SendingEffect] {
+        defer { effects = [] }
+        return effects
     }
 
     private func mayWrite(_ now: Moment) -> Bool { ignoresLease || lease.isHeld(at: now) }
 
     /// The moment with the time that the cluster has agreed on.
     func corrected(_ now: Moment) -> Moment { lease.corrected(now) }
+
+    /// Whether a lane waits for the end of its back-off, or has only just done so.
+    var isResting: Bool { lanes.nextDeadline != nil }
 
     /// When `run` is due, in milliseconds since boot.
     var nextDeadline: Int64? {
@@ -63,44 +68,44 @@ struct SendingLoop: Sendable {
 
     // MARK: Mail and time
 
-    mutating func take(_ mail: SendingMail, now: Moment, into effects: inout [SendingEffect]) {
+    func take(_ mail: SendingMail, now: Moment) {
         switch mail {
         case .offer(let item, let places):
-            for place in places { lanes.offer(item, to: place, now: corrected(now), into: &laneEffects) }
+            for place in places { lanes.offer(item, to: place, now: corrected(now)) }
         case .withdraw(let tickets): lanes.withdraw(tickets: tickets, now: corrected(now))
         case .lease(let lease): self.lease = lease
         }
-        settle(now, &effects)
+        settle(now)
     }
 
     /// Fires the timers that are due, and chooses as many items as the pool has room for.
-    mutating func run(now: Moment, into effects: inout [SendingEffect]) {
+    func run(now: Moment) {
         if let due = lanes.nextDeadline, due <= now.bootMilliseconds {
-            lanes.tick(now: corrected(now), into: &laneEffects)
+            lanes.tick(now: corrected(now))
         }
-        if let due = pool.nextDeadline, due <= now.bootMilliseconds { pool.tick(now: now, into: &poolEffects) }
-        settle(now, &effects)
-        choose(now, &effects)
+        if let due = pool.nextDeadline, due <= now.bootMilliseconds { pool.tick(now: now) }
+        settle(now)
+        choose(now)
     }
 
-    private mutating func choose(_ now: Moment, _ effects: inout [SendingEffect]) {
+    private func choose(_ now: Moment) {
         guard mayWrite(now) else { return }
         let waiting = Self.outlets.reduce(0) { $0 + lanes.readyCount($1) }
-        pool.need(waiting: waiting, now: now, into: &poolEffects)
+        pool.need(waiting: waiting, now: now)
         let before = outbox.count
         for outlet in Self.outlets where pool.room > 0 {
-            lanes.dispatch(outlet, atMost: pool.room, now: corrected(now), into: &laneEffects)
-            settle(now, &effects)
+            lanes.dispatch(outlet, atMost: pool.room, now: corrected(now))
+            settle(now)
         }
-        settle(now, &effects)
+        settle(now)
         if outbox.count > before { effects.append(.chosen) }
     }
 
     /// Writes what was chosen. When the lease has ended in between, nothing leaves: the connections are given up and
     /// what was not written counts as not processed.
-    mutating func flush(now: Moment, into effects: inout [SendingEffect]) {
+    func flush(now: Moment) {
         guard !outbox.isEmpty else { return }
-        guard mayWrite(now) else { return giveUp(now, &effects) }
+        guard mayWrite(now) else { return giveUp(now) }
         let ready = outbox
         outbox.removeAll(keepingCapacity: true)
         for id in ready {
@@ -112,7 +117,7 @@ struct SendingLoop: Sendable {
         }
     }
 
-    private mutating func giveUp(_ now: Moment, _ effects: inout [SendingEffect]) {
+    private func giveUp(_ now: Moment) {
         var connections: [ConnectionID] = []
         for id in outbox {
             if let connection = flights[id]?.connection, !connections.contains(connection) {
@@ -121,30 +126,30 @@ struct SendingLoop: Sendable {
         }
         for connection in connections {
             effects.append(.close(connection))
-            closed(connection, .transient, now: now, into: &effects)
+            closed(connection, .transient, now: now)
         }
     }
 
     // MARK: Input from APNs
 
-    mutating func opened(_ id: ConnectionID, limit: Int, now: Moment, into effects: inout [SendingEffect]) {
-        pool.opened(id, limit: limit, now: now, into: &poolEffects)
-        settle(now, &effects)
+    func opened(_ id: ConnectionID, limit: Int, now: Moment) {
+        pool.opened(id, limit: limit, now: now)
+        settle(now)
     }
 
-    mutating func limit(_ id: ConnectionID, _ limit: Int, now: Moment, into effects: inout [SendingEffect]) {
-        pool.peerLimit(id, limit, now: now, into: &poolEffects)
-        settle(now, &effects)
+    func limit(_ id: ConnectionID, _ limit: Int, now: Moment) {
+        pool.peerLimit(id, limit, now: now)
+        settle(now)
     }
 
-    mutating func pong(_ id: ConnectionID, now: Moment) { pool.pong(id, now: now) }
+    func pong(_ id: ConnectionID, now: Moment) { pool.pong(id, now: now) }
 
-    mutating func answered(_ id: SendID, _ answer: Answer, now: Moment, into effects: inout [SendingEffect]) {
+    func answered(_ id: SendID, _ answer: Answer, now: Moment) {
         guard let flight = flights.removeValue(forKey: id.rawValue) else { return }
         let verdict = AnswerClassifier.classify(Operation(flight.destination.kind), answer)
-        lanes.answered(id, verdict, now: corrected(now), into: &laneEffects)
-        pool.requestFinished(flight.connection, .answered(verdict), now: now, into: &poolEffects)
-        settle(now, &effects)
+        lanes.answered(id, verdict, now: corrected(now))
+        pool.requestFinished(flight.connection, .answered(verdict), now: now)
+        settle(now)
     }
 
     /// How a request ended without an answer.
@@ -158,61 +163,59 @@ struct SendingLoop: Sendable {
     }
 
     /// A request got no answer.
-    mutating func failed(
-        _ id: SendID, _ failure: Failure, now: Moment, into effects: inout [SendingEffect]
+    func failed(
+        _ id: SendID, _ failure: Failure, now: Moment
     ) {
         guard let flight = flights.removeValue(forKey: id.rawValue) else { return }
         if failure == .refused {
-            lanes.failed(id, .unprocessed, now: corrected(now), into: &laneEffects)
+            lanes.failed(id, .unprocessed, now: corrected(now))
         } else if !givesUp(flight) {
-            lanes.failed(id, .unknown, now: corrected(now), into: &laneEffects)
+            lanes.failed(id, .unknown, now: corrected(now))
         } else {
             let verdict = AnswerClassifier.classify(.device, Answer(status: 413))
-            lanes.answered(id, verdict, now: corrected(now), into: &laneEffects)
+            lanes.answered(id, verdict, now: corrected(now))
         }
         pool.requestFinished(
-            flight.connection, failure == .timedOut ? .timedOut : .reset, now: now, into: &poolEffects)
-        settle(now, &effects)
+            flight.connection, failure == .timedOut ? .timedOut : .reset, now: now)
+        settle(now)
     }
 
     /// For the mutant `lostAnswersGivenUp`: counts a lost answer, and returns true if the version is to be given up.
-    private mutating func givesUp(_ flight: Flight) -> Bool {
+    private func givesUp(_ flight: Flight) -> Bool {
         guard losses != nil else { return false }
         let version = Version(destination: flight.destination, sequence: flight.item.sequence)
         losses![version, default: 0] += 1
         return losses![version]! > 3
     }
 
-    mutating func goAway(
-        _ id: ConnectionID, reason: String?, unprocessed: [SendID], now: Moment, into effects: inout [SendingEffect]
+    func goAway(
+        _ id: ConnectionID, reason: String?, unprocessed: [SendID], now: Moment
     ) {
-        pool.goAway(id, reason: reason.map { Reason($0) }, now: now, into: &poolEffects)
-        for flight in unprocessed { failed(flight, .refused, now: now, into: &effects) }
-        settle(now, &effects)
+        pool.goAway(id, reason: reason.map { Reason($0) }, now: now)
+        for flight in unprocessed { failed(flight, .refused, now: now) }
+        settle(now)
     }
 
     /// A connection has ended, and all requests on it.
-    mutating func closed(_ id: ConnectionID, _ cause: CloseCause, now: Moment, into effects: inout [SendingEffect]) {
+    func closed(_ id: ConnectionID, _ cause: CloseCause, now: Moment) {
         let ended = flights.filter { $0.value.connection == id }.keys.sorted()
         for flight in ended {
             let isWritten = flights.removeValue(forKey: flight)?.isWritten ?? false
             lanes.failed(
-                SendID(rawValue: flight), isWritten ? .unknown : .unprocessed, now: corrected(now), into: &laneEffects)
+                SendID(rawValue: flight), isWritten ? .unknown : .unprocessed, now: corrected(now))
         }
         outbox.removeAll { ended.contains($0) }
-        pool.closed(id, cause, now: now, into: &poolEffects)
-        settle(now, &effects)
+        pool.closed(id, cause, now: now)
+        settle(now)
     }
 
     // MARK: Effects
 
     /// Carries out the effects of the lanes and the pool until none are left.
-    private mutating func settle(_ now: Moment, _ effects: inout [SendingEffect]) {
+    private func settle(_ now: Moment) {
         var reports: [LaneReport] = []
-        while !laneEffects.isEmpty {
-            let batch = laneEffects
-            laneEffects.removeAll(keepingCapacity: true)
-            for effect in batch {
+        while !lanes.effects.isEmpty {
+            for effect in lanes.takeEffects() {
                 switch effect {
                 case .report(let report): reports.append(report)
                 case .send(let id, let place, let item): depart(id, place, item, now)
@@ -220,7 +223,7 @@ struct SendingLoop: Sendable {
             }
         }
         if !reports.isEmpty { effects.append(.report(reports)) }
-        for effect in poolEffects {
+        for effect in pool.takeEffects() {
             switch effect {
             case .connect(let id): effects.append(.connect(id))
             case .close(let id, _): effects.append(.close(id))
@@ -228,15 +231,14 @@ struct SendingLoop: Sendable {
             case .drain, .report: break
             }
         }
-        poolEffects.removeAll(keepingCapacity: true)
     }
 
-    private mutating func depart(_ id: SendID, _ place: Destination, _ item: PushItem, _ now: Moment) {
+    private func depart(_ id: SendID, _ place: Destination, _ item: PushItem, _ now: Moment) {
         guard let connection = pool.choose() else {
-            lanes.failed(id, .unprocessed, now: corrected(now), into: &laneEffects)
+            lanes.failed(id, .unprocessed, now: corrected(now))
             return
         }
-        pool.requestStarted(connection, now: now, into: &poolEffects)
+        pool.requestStarted(connection, now: now)
         flights[id.rawValue] = Flight(connection: connection, destination: place, item: item)
         outbox.append(id.rawValue)
     }

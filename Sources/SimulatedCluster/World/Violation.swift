@@ -85,8 +85,12 @@ public struct Violation: Hashable, Sendable {
     /// What happened.
     public var text: String
 
-    /// The command that repeats the run.
+    /// The mutant of the run, if it had one.
+    var mutant: String?
+
+    /// The command that repeats the run. `--faults` and other options that were given must be added to it.
     public var repetition: String {
         "carillon simulate --seeds \(seed)..\(seed) --nodes \(nodes) --plan \(plan.rawValue)"
+            + (mutant.map { " --mutant \($0)" } ?? "")
     }
 }

@@ -94,31 +94,29 @@ extension World {
             return agenda.plan(.apple(node, run: nodes[node].run, news), at: nodes[node].loopStillUntil)
         }
         let now = nodes[node].now(time)
-        var out = sending
-        sending = []
-        hear(node, news, now, &out)
-        nodes[node].loop.run(now: now, into: &out)
-        carryOut(&out, node)
+        hear(node, news, now)
+        nodes[node].loop.run(now: now)
+        carryOutSending(node)
     }
 
-    private mutating func hear(_ node: Int, _ news: AppleNews, _ now: Moment, _ out: inout [SendingEffect]) {
+    private mutating func hear(_ node: Int, _ news: AppleNews, _ now: Moment) {
         switch news {
         case .opened(let id):
             let number = apple.open(manage: false, now: wall)
             nodes[node].connections[id.rawValue] = number
             links[number] = AppleLink(node: node, run: nodes[node].run, connection: id)
-            nodes[node].loop.opened(id, limit: 100, now: now, into: &out)
-        case .failedToOpen(let id): nodes[node].loop.closed(id, .transient, now: now, into: &out)
-        case .answered(let id, let answer): nodes[node].loop.answered(id, answer, now: now, into: &out)
-        case .timedOut(let id): nodes[node].loop.failed(id, .timedOut, now: now, into: &out)
+            nodes[node].loop.opened(id, limit: 100, now: now)
+        case .failedToOpen(let id): nodes[node].loop.closed(id, .transient, now: now)
+        case .answered(let id, let answer): nodes[node].loop.answered(id, answer, now: now)
+        case .timedOut(let id): nodes[node].loop.failed(id, .timedOut, now: now)
         case .reset(let id, let isRefused):
-            nodes[node].loop.failed(id, isRefused ? .refused : .reset, now: now, into: &out)
-        case .streams(let id, let count): nodes[node].loop.limit(id, count, now: now, into: &out)
+            nodes[node].loop.failed(id, isRefused ? .refused : .reset, now: now)
+        case .streams(let id, let count): nodes[node].loop.limit(id, count, now: now)
         case .goAway(let id, let last, let reason):
             let above = nodes[node].connections[id.rawValue].flatMap { links[$0]?.above(last) } ?? []
-            nodes[node].loop.goAway(id, reason: reason, unprocessed: above, now: now, into: &out)
+            nodes[node].loop.goAway(id, reason: reason, unprocessed: above, now: now)
         case .closed(let id, let asked):
-            nodes[node].loop.closed(id, asked ? .asked : .transient, now: now, into: &out)
+            nodes[node].loop.closed(id, asked ? .asked : .transient, now: now)
         case .pong(let id): nodes[node].loop.pong(id, now: now)
         }
     }

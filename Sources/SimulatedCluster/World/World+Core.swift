@@ -91,7 +91,7 @@ extension World {
         case .notice, .stage: break
         case .offer(let item, let places):
             trace(node, "offers v\(item.sequence) of ticket \(item.ticket) to \(places.count)")
-            spend(node, item, places, now)
+            if !item.isRecall { spend(node, item, places, now) }
             post(.offer(item, places), toLoopOf: node)
         case .withdraw(let tickets):
             trace(node, "withdraws tickets \(tickets)")
@@ -168,6 +168,9 @@ extension World {
 
     private mutating func send(_ content: Parcel.Content, _ header: MeshHeader, to address: String, _ node: Int) {
         guard let to = places[address], to != node, nodes[to].isUp else { return }
+        guard let (header, content) = content.throughFrame(header) else {
+            return fail(.answersAreTrue, node, "sends what cannot be read: \(content)")
+        }
         var parcel = Parcel(from: node, to: to, toRun: nodes[to].run, header: header, content: content)
         arrivals.removeAll(keepingCapacity: true)
         network.send(&parcel, now: time, dice: &dice, arrivals: &arrivals)

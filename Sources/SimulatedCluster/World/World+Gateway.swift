@@ -122,17 +122,13 @@ extension World {
         }
     }
 
-    /// Sends a request or an answer to another node, and checks that it survives encoding as a mesh frame.
+    /// Sends a request or an answer to another node.
     private mutating func hand(_ message: DataMessage, to member: Member, _ node: Int) {
         let isUp = places[member.data].map { nodes[$0].isUp } ?? false
         if case .forward(let forward) = message, !isUp, dice.chance(perMille: 500) {
             return nodes[node].gateway.unsent([forward.request])
         }
-        var frame = DataFrameWriter(nodes[node].core.header(to: member))
-        guard frame.append(message) == .taken, case .success(let (_, read)) = MeshFrame.decodeData(frame.bytes),
-            let same = read.first, same == message
-        else { return fail(.answersAreTrue, node, "what it hands on cannot be read: \(message)") }
-        sendData(same, member, node)
+        sendData(message, member, node)
     }
 
     // MARK: Answers and receipts

@@ -21,14 +21,12 @@ extension World {
         nodes[node].loopAt = .max
         guard nodes[node].loopStillUntil <= time else { return wakeLoop(node, at: nodes[node].loopStillUntil) }
         let now = nodes[node].now(time)
-        var out = sending
-        sending = []
         let mail = nodes[node].mail
         nodes[node].mailReadAt = time
         nodes[node].mail.removeAll(keepingCapacity: true)
-        for letter in mail { nodes[node].loop.take(letter, now: now, into: &out) }
-        nodes[node].loop.run(now: now, into: &out)
-        carryOut(&out, node)
+        for letter in mail { nodes[node].loop.take(letter, now: now) }
+        nodes[node].loop.run(now: now)
+        carryOutSending(node)
     }
 
     /// Bytes leave some time after they were chosen; a pause in between is what the second check of the lease is for.
@@ -36,17 +34,13 @@ extension World {
         guard nodes[node].loopStillUntil <= time else {
             return agenda.plan(.flush(node, run: nodes[node].run), at: nodes[node].loopStillUntil)
         }
-        var out = sending
-        sending = []
-        nodes[node].loop.flush(now: nodes[node].now(time), into: &out)
-        carryOut(&out, node)
+        nodes[node].loop.flush(now: nodes[node].now(time))
+        carryOutSending(node)
         nodes[node].mailReadBeforeChoice = .min
     }
 
-    mutating func carryOut(_ out: inout [SendingEffect], _ node: Int) {
-        for effect in out { carryOut(effect, node) }
-        out.removeAll(keepingCapacity: true)
-        sending = out
+    mutating func carryOutSending(_ node: Int) {
+        for effect in nodes[node].loop.takeEffects() { carryOut(effect, node) }
         noteReach(node)
         guard let next = nodes[node].loop.nextDeadline else { return }
         wakeLoop(node, at: max(nodes[node].clock.time(ofBoot: next), time + 1))

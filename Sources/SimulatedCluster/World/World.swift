@@ -29,6 +29,8 @@ struct World {
     /// Shards that are placed: those of the names, the registry and a few empty ones. One seed in fifty places all.
     let shards: [UInt16]
     var placesEveryShard: Bool { shards.count > Int(Shard.count) }
+    /// How many copies the cluster is to keep: three, or in some large worlds without a plan four or five.
+    let replicas: Int
     /// The failure domain of every node.
     let zones: [String]
     /// Index of a node by the address of either port.
@@ -58,7 +60,6 @@ struct World {
     var lostIdentities: [NodeID: Int64] = [:]
     /// Reused for the effects of one call.
     var effects: [NodeEffect] = []
-    var sending: [SendingEffect] = []
     var arrivals: [Int64] = []
 
     init(seed: UInt64, options: SimulationOptions) {
@@ -83,8 +84,9 @@ struct World {
         shardSeed = dice.bytes(16)
         let named = Self.shards(ofNames: max(options.names, 1), scheme.plan, seed: shardSeed)
         shards = seed % 50 == 0 ? Array(0...Shard.registry) : named
+        replicas = nodes >= 5 && scheme.plan == .none && seed % 4 == 3 ? (seed % 8 == 3 ? 4 : 5) : 3
         checks = Checks(
-            nodes: nodes, watched: named, placed: shards,
+            nodes: nodes, watched: named, placed: shards, replicas: replicas,
             rebalanceAfterMilliseconds: Seat.rebalanceMilliseconds(scheme.plan))
         zones = Self.zones(of: nodes, seed: seed)
         self.dice = dice
@@ -121,7 +123,7 @@ struct World {
     func seat(_ index: Int, of count: Int) -> Seat {
         Seat(
             index: index, nodes: count, zone: zones[index], mutant: options.mutant,
-            shards: placesEveryShard ? nil : Set(shards), plan: scheme.plan)
+            shards: placesEveryShard ? nil : Set(shards), plan: scheme.plan, replicas: replicas)
     }
 
     /// Two seeds of five have all nodes in one zone, two have three zones, one has two.
@@ -161,11 +163,25 @@ struct World {
 
     // MARK: Running
 
+    /// Lets the healed cluster run until `end`, or longer: after many answers of 429 a lane rests for up to a minute,
+    /// and what waited behind it follows within seconds.
+    private mutating func rest(until end: Int64) {
+        let aftermath: Int64 = 4_000
+        var restsUntil = end
+        advance(to: max(time, end - aftermath))
+        while violation == nil, time < min(restsUntil, end + 75_000) {
+            if nodes.contains(where: \.loop.isResting) { restsUntil = max(end, time + aftermath) }
+            advance(to: min(time + 1_000, restsUntil))
+        }
+    }
+
     /// Runs with faults, heals, lets the cluster settle, and makes the final checks.
     mutating func live() -> SimulationReport {
         advance(to: options.chaosMilliseconds)
         if violation == nil { heal() }
-        advance(to: options.chaosMilliseconds + options.restMilliseconds)
+        rest(until: options.chaosMilliseconds + options.restMilliseconds)
+        // A change that the owner has just made, such as dropping tombstones, is given time to reach its replicas.
+        for _ in 0..<10 where violation == nil && isCopyUnderWay { advance(to: time + 100) }
         if violation == nil { checkRest() }
         report.milliseconds = time
         report.traceHash = hash.value
@@ -231,7 +247,7 @@ struct World {
         guard violation == nil else { return }
         violation = Violation(
             invariant: invariant, seed: seed, nodes: nodes.count, plan: scheme.plan, atMilliseconds: time, node: node,
-            text: text)
+            text: text, mutant: options.mutant?.rawValue)
         trace(node, "VIOLATION \(invariant.rawValue) \(text)")
     }
 

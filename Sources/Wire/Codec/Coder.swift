@@ -45,13 +45,22 @@ public struct Coder {
         problem(decoding: bytes, fields) == nil
     }
 
+    /// The same for a part of an array, which is not copied.
+    public static func decode(part bytes: ArraySlice<UInt8>, _ fields: (inout Coder) -> Void) -> Bool {
+        bytes.withUnsafeBytes { problem(reading: $0, fields) } == nil
+    }
+
     static func problem(decoding bytes: [UInt8], _ fields: (inout Coder) -> Void) -> CodingProblem? {
-        bytes.withUnsafeBytes { bytes in
-            var coder = Coder(reading: bytes)
-            fields(&coder)
-            if coder.remaining > 0 { coder.refuse(.trailing) }
-            return coder.problem
-        }
+        bytes.withUnsafeBytes { problem(reading: $0, fields) }
+    }
+
+    private static func problem(reading bytes: UnsafeRawBufferPointer, _ fields: (inout Coder) -> Void)
+        -> CodingProblem?
+    {
+        var coder = Coder(reading: bytes)
+        fields(&coder)
+        if coder.remaining > 0 { coder.refuse(.trailing) }
+        return coder.problem
     }
 
     /// The bytes of `fields`. If they need more than `capacity`, the first run of `fields` only measures them and a

@@ -27,7 +27,7 @@ import Testing
         expectSoon("all leave with the lease") { bench.acceptedCount == 50 }
         bench.service.lease(SendingLease(untilBootMilliseconds: Clock.bootMilliseconds() - 1))
         bench.offer(50..<60)
-        expectSoon("more are in their lanes") { bench.service.statistics().loops[0].lanes == 60 }
+        expectSoon("more are in their lanes") { bench.service.statistics().loops[0].lanes == 10 }
         for _ in 0..<20 { bench.server.each { _ in } }
         #expect(seen.withLock { $0 } == 50)
         // The newest version leaves when the lease is back.

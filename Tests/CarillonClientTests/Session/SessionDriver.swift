@@ -6,7 +6,15 @@ import Wire
 /// The session machine, driven by hand with a clock of our own.
 struct SessionDriver {
     var session: ClientSession
-    var effects: [ClientEffect] = []
+    private var taken: [ClientEffect] = []
+    /// Everything that was wanted and that no test has picked yet.
+    var effects: [ClientEffect] {
+        get { taken + session.effects }
+        set {
+            _ = session.takeEffects()
+            taken = newValue
+        }
+    }
     var now: Int64 = 1000
 
     init(nodes: Int = 1) {
@@ -18,7 +26,7 @@ struct SessionDriver {
     }
 
     mutating func open(credit: Int = 10) {
-        session.connected(now: now, into: &effects)
+        session.connected(now: now)
         ready(credit: credit)
     }
 
@@ -28,13 +36,13 @@ struct SessionDriver {
     }
 
     mutating func receive(_ message: NodeMessage) {
-        session.receive(message, now: now, into: &effects)
-        session.pump(now: now, into: &effects)
+        session.receive(message, now: now)
+        session.pump(now: now)
     }
 
     mutating func submit(_ event: Publish, tag: UInt64) {
-        session.submit(Submission(publish: event, ticket: .tag(tag), deadline: now + 10_000), into: &effects)
-        session.pump(now: now, into: &effects)
+        session.submit(Submission(publish: event, ticket: .tag(tag), deadline: now + 10_000))
+        session.pump(now: now)
     }
 
     mutating func ack(_ sequence: Int64) {
@@ -47,8 +55,8 @@ struct SessionDriver {
 
     mutating func pass(_ milliseconds: Int64) {
         now += milliseconds
-        session.tick(now: now, into: &effects)
-        session.pump(now: now, into: &effects)
+        session.tick(now: now)
+        session.pump(now: now)
     }
 
     /// Numbers of the publishes sent since the last call.

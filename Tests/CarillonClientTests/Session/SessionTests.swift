@@ -9,7 +9,7 @@ import Wire
         var driver = SessionDriver()
         for number in 0..<5 { driver.submit(try event(number, name: "m\(number)"), tag: UInt64(number)) }
         #expect(driver.sent() == [])
-        driver.session.connected(now: 1000, into: &driver.effects)
+        driver.session.connected(now: 1000)
         #expect(driver.commands() == ["hello"])
         #expect(driver.sent() == [])
         driver.ready(credit: 2)
@@ -26,7 +26,7 @@ import Wire
     @Test func aReadyForAnotherHelloIsIgnored() {
         var driver = SessionDriver()
         driver.receive(.ready(Ready(sequence: 1, node: "n", software: "s", credit: 1)))
-        driver.session.connected(now: 1000, into: &driver.effects)
+        driver.session.connected(now: 1000)
         driver.receive(.ready(Ready(sequence: 1, node: "n", software: "s", credit: 1)))
         #expect(driver.session.phase != .open && driver.session.statistics.unexpected == 2)
     }
@@ -94,7 +94,7 @@ import Wire
             }
         }
         var number: Int64 = 0
-        driver.session.request(waiter: 1, deadline: driver.now + 1000, into: &driver.effects) { sequence in
+        driver.session.request(waiter: 1, deadline: driver.now + 1000) { sequence in
             number = sequence
             return .ping(sequence: sequence)
         }
@@ -162,10 +162,10 @@ import Wire
     @Test func refusedHandshakesTellEverybodyOnceAllNodesRefuse() throws {
         var driver = SessionDriver(nodes: 2)
         driver.submit(try event(0), tag: 0)
-        driver.session.request(waiter: 5, deadline: 9000, into: &driver.effects) { .ping(sequence: $0) }
-        driver.session.handshakeFailed(refused: true, into: &driver.effects)
+        driver.session.request(waiter: 5, deadline: 9000) { .ping(sequence: $0) }
+        driver.session.handshakeFailed(refused: true)
         #expect(driver.results() == [] && driver.commands() == ["change"])
-        driver.session.handshakeFailed(refused: true, into: &driver.effects)
+        driver.session.handshakeFailed(refused: true)
         #expect(driver.results() == ["0 connection-refused"] && driver.session.isIdle)
     }
 

@@ -10,7 +10,15 @@ struct ConsensusDriver {
     let voters: Int
     var now: Int64 = 1_000
     /// What came out and was not yet looked at.
-    var effects: [ConsensusEffect] = []
+    private var taken: [ConsensusEffect] = []
+    /// Everything that was wanted and that no test has picked yet.
+    var effects: [ConsensusEffect] {
+        get { taken + consensus.effects }
+        set {
+            _ = consensus.takeEffects()
+            taken = newValue
+        }
+    }
     var rows: [ConsensusNode.Row: [UInt8]] = [:]
     private var unsaved: [(mark: UInt64, writes: [StoreWrite])] = []
 
@@ -22,7 +30,7 @@ struct ConsensusDriver {
         consensus = Consensus(
             settings: settings, me: Self.names[me - 1], voters: VoterSet(voters: Array(Self.names.prefix(voters))),
             stored: stored, random: 7, now: 1_000)
-        consensus.start(into: &effects)
+        consensus.start()
     }
 
     /// The same node after a restart on what was saved.
@@ -36,12 +44,12 @@ struct ConsensusDriver {
     }
 
     mutating func hear(_ message: ConsensusMessage, from: Int) {
-        consensus.handle(message, from: Self.names[from - 1], now: now, into: &effects)
+        consensus.handle(message, from: Self.names[from - 1], now: now)
     }
 
     mutating func tick(after milliseconds: Int64) {
         now += milliseconds
-        consensus.tick(now: now, into: &effects)
+        consensus.tick(now: now)
     }
 
     mutating func waitOut() { tick(after: max(0, consensus.nextDeadline - now)) }
@@ -55,7 +63,7 @@ struct ConsensusDriver {
             for write in batch.writes { rows[.init(kind: write.kind, key: write.key)] = write.value }
         }
         unsaved = []
-        consensus.saved(mark: last.mark, now: now, into: &effects)
+        consensus.saved(mark: last.mark, now: now)
         save()
     }
 

@@ -15,8 +15,8 @@ extension ConsensusWorld {
         for node in nodes.indices where nodes[node].consensus?.role == .leader && nodes[node].frozenUntil <= time {
             lastCommand += 1
             let payload = [UInt8](repeating: UInt8(node), count: Int(dice.below(24))) + lastCommand.bytes
-            turn(node) { consensus, now, effects in
-                _ = consensus.propose(payload, now: now, into: &effects)
+            turn(node) { consensus, now in
+                _ = consensus.propose(payload, now: now)
             }
             guard let consensus = nodes[node].consensus,
                 consensus.log.entry(at: consensus.lastIndex)?.payload == payload
@@ -39,7 +39,7 @@ extension ConsensusWorld {
         if faults.changes, dice.chance(percent: 60) { changeVoters() }
         if faults.transfers, dice.chance(percent: 40), let leader = leaderIndex {
             let target = dice.chance(percent: 50) ? nodes[node].name : nil
-            turn(leader) { $0.transfer(to: target, now: $1, into: &$2) }
+            turn(leader) { $0.transfer(to: target, now: $1) }
         }
     }
 
@@ -103,8 +103,8 @@ extension ConsensusWorld {
         for node in nodes.indices where nodes[node].frozenUntil <= time {
             guard let consensus = nodes[node].consensus, consensus.role == .leader else { continue }
             let set = anotherSet(than: consensus.voters)
-            turn(node) { consensus, now, effects in
-                _ = consensus.changeVoters(set, now: now, into: &effects)
+            turn(node) { consensus, now in
+                _ = consensus.changeVoters(set, now: now)
             }
             if nodes[node].consensus?.voters == set { figures.changes += 1 }
         }

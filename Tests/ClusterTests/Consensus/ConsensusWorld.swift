@@ -135,7 +135,7 @@ struct ConsensusWorld {
             }
         case .wake(let node):
             nodes[node].wakeAt = .max
-            turn(node) { $0.tick(now: $1, into: &$2) }
+            turn(node) { $0.tick(now: $1) }
         case .written(let node): written(node)
         case .propose: propose()
         case .strike: strike()
@@ -170,7 +170,7 @@ struct ConsensusWorld {
         if consensus.fault != nil, !nodes[node].isSpoilt { note("the log of node \(node) is damaged by itself") }
         nodes[node].begin(consensus)
         checkLog(node)
-        turn(node) { consensus, _, effects in consensus.start(into: &effects) }
+        turn(node) { consensus, _ in consensus.start() }
     }
 
     mutating func crash(_ node: Int) {
@@ -204,13 +204,10 @@ struct ConsensusWorld {
     }
 
     /// Gives a node an input and does what it wants done.
-    mutating func turn(_ node: Int, _ body: (inout Consensus, Int64, inout [ConsensusEffect]) -> Void) {
-        guard var consensus = nodes[node].consensus else { return }
-        nodes[node].consensus = nil
-        var effects: [ConsensusEffect] = []
-        body(&consensus, nodes[node].local(time), &effects)
-        nodes[node].consensus = consensus
-        carryOut(effects, node)
+    mutating func turn(_ node: Int, _ body: (Consensus, Int64) -> Void) {
+        guard let consensus = nodes[node].consensus else { return }
+        body(consensus, nodes[node].local(time))
+        carryOut(consensus.takeEffects(), node)
         compact(node)
         wake(node)
         checkLease(node)
@@ -261,7 +258,7 @@ struct ConsensusWorld {
         nodes[node].writeFirst()
         for (message, to) in first.sends { send(message, from: node, to: to) }
         if !nodes[node].batches.isEmpty { planWrite(node) }
-        turn(node) { $0.saved(mark: first.mark, now: $1, into: &$2) }
+        turn(node) { $0.saved(mark: first.mark, now: $1) }
     }
 
     private mutating func compact(_ node: Int) {
@@ -269,7 +266,7 @@ struct ConsensusWorld {
             consensus.applied > 0, nodes[node].appliedIndex == consensus.applied, dice.chance(percent: 30)
         else { return }
         let state = nodes[node].state
-        turn(node) { consensus, _, effects in consensus.compact(upTo: consensus.applied, state: state, into: &effects) }
+        turn(node) { consensus, _ in consensus.compact(upTo: consensus.applied, state: state) }
     }
 
     // MARK: Network
@@ -291,7 +288,7 @@ struct ConsensusWorld {
 
     private mutating func deliver(_ message: ConsensusMessage, from: Int, to: Int) {
         let sender = nodes[from].name
-        turn(to) { $0.handle(message, from: sender, now: $1, into: &$2) }
+        turn(to) { $0.handle(message, from: sender, now: $1) }
     }
 
     mutating func note(_ problem: String) { problems.append("at \(time) ms: \(problem)") }

@@ -58,9 +58,7 @@ import Wire
 
         mutating func propose(_ byte: UInt8, at node: Int) {
             let now = nodes[node - 1].now
-            var effects: [ConsensusEffect] = []
-            _ = nodes[node - 1].consensus.propose([byte], now: now, into: &effects)
-            nodes[node - 1].effects += effects
+            _ = nodes[node - 1].consensus.propose([byte], now: now)
         }
     }
 

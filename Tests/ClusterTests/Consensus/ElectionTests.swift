@@ -130,10 +130,10 @@ import Wire
         node.win()
         node.agree(3)
         _ = node.sent()
-        node.consensus.transfer(to: nil, now: node.now, into: &node.effects)
+        node.consensus.transfer(to: nil, now: node.now)
         #expect(node.sent().map(\.message) == [.transfer(term: 1)])
         #expect(!node.consensus.hasQuorum(now: node.now), "the other may win at any moment")
-        #expect(node.consensus.propose([1], now: node.now, into: &node.effects) == nil)
+        #expect(node.consensus.propose([1], now: node.now) == nil)
         node.tick(after: 1_200)
         #expect(node.consensus.role == .follower, "the request may still arrive")
 
@@ -150,12 +150,12 @@ import Wire
         var node = ConsensusDriver()
         node.win()
         node.agree(3)
-        node.consensus.transfer(to: ConsensusDriver.names[1], now: node.now, into: &node.effects)
+        node.consensus.transfer(to: ConsensusDriver.names[1], now: node.now)
         node.now += 1_000
         node.agree(3)
         node.tick(after: 200)
         #expect(node.consensus.role == .leader)
-        #expect(node.consensus.propose([1], now: node.now, into: &node.effects) != nil)
+        #expect(node.consensus.propose([1], now: node.now) != nil)
     }
 
     @Test func aLateVoteWinsItsTermOnce() {

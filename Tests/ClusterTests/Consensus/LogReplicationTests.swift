@@ -10,7 +10,7 @@ import Wire
         node.save()
         node.agree(2)
         #expect(node.applied().map(\.index) == [1])
-        #expect(node.consensus.propose([7], now: node.now, into: &node.effects) == 2)
+        #expect(node.consensus.propose([7], now: node.now) == 2)
         node.agree(2)
         #expect(node.applied() == [])
         node.save()
@@ -75,7 +75,7 @@ import Wire
         node.win()
         node.save()
         node.agree(2)
-        for byte in [UInt8](0..<3) { _ = node.consensus.propose([byte], now: node.now, into: &node.effects) }
+        for byte in [UInt8](0..<3) { _ = node.consensus.propose([byte], now: node.now) }
         _ = node.sent()
         node.hear(.appended(term: 1, matched: 0, isRejected: true, hint: 1, round: 0), from: 2)
         let again = node.sent().compactMap { sent -> [UInt64]? in
@@ -92,7 +92,7 @@ import Wire
         node.win()
         node.save()
         node.agree(2)
-        let indices = (0..<5).map { _ in node.consensus.propose([0], now: node.now, into: &node.effects) }
+        let indices = (0..<5).map { _ in node.consensus.propose([0], now: node.now) }
         #expect(indices == [2, 3, 4, nil, nil])
         #expect(node.consensus.counters.proposalsRefused == 2)
         let entries = node.sent().filter {
@@ -100,7 +100,7 @@ import Wire
         }
         #expect(entries.count <= 1 + settings.inflightMessagesMax)
         let long = [UInt8](repeating: 0, count: LogEntry.bytesMax + 1)
-        #expect(node.consensus.propose(long, now: node.now, into: &node.effects) == nil)
+        #expect(node.consensus.propose(long, now: node.now) == nil)
     }
 
     @Test func nothingIllegalIsTaken() {
@@ -161,12 +161,31 @@ import Wire
                 if dice.chance(percent: 20) { node.save() }
                 if dice.chance(percent: 20) { node.tick(after: dice.between(0, 900)) }
                 if dice.chance(percent: 5), node.consensus.applied > 0 {
-                    node.consensus.compact(upTo: node.consensus.applied, state: [1], into: &node.effects)
+                    node.consensus.compact(upTo: node.consensus.applied, state: [1])
                 }
                 if dice.chance(percent: 5) { node = node.restarted() }
             }
             #expect(node.consensus.committed <= node.consensus.lastIndex)
         }
+    }
+
+    /// After a restart a member does not know how far its log was confirmed, so its hint may lie before that.
+    @Test func aHintBelowWhatWasConfirmedCountsUnlessItIsStale() {
+        var node = ConsensusDriver()
+        node.win()
+        node.save()
+        for byte in [UInt8](0..<3) { _ = node.consensus.propose([byte], now: node.now) }
+        let round = UInt64(node.now)
+        node.hear(.appended(term: 1, matched: 2, isRejected: false, hint: 0, round: round), from: 2)
+        _ = node.sent()
+        func sentAgain(round: UInt64) -> [UInt64] {
+            node.hear(.appended(term: 1, matched: 0, isRejected: true, hint: 0, round: round), from: 2)
+            return node.sent().flatMap { sent -> [UInt64] in
+                if case .append(_, _, _, let entries, _, _) = sent.message { entries.map(\.index) } else { [] }
+            }
+        }
+        let (stale, fresh) = (sentAgain(round: round - 1), sentAgain(round: round))
+        #expect(stale == [] && fresh == [3, 4])
     }
 }
 

@@ -66,7 +66,7 @@ import Wire
         settings.snapshotPieceBytes = 2
         var node = ConsensusDriver(settings: settings)
         node.append(term: 1, entries: (1...4).map { .test(1, $0) }, committed: 4)
-        node.consensus.compact(upTo: 4, state: [1, 2, 3, 4, 5], into: &node.effects)
+        node.consensus.compact(upTo: 4, state: [1, 2, 3, 4, 5])
         node.win()
         node.save()
         node.agree(2)
@@ -94,7 +94,7 @@ import Wire
         settings.keptEntriesMax = 2
         var node = ConsensusDriver(settings: settings)
         node.append(term: 1, entries: (1...4).map { .test(1, $0) }, committed: 4)
-        node.consensus.compact(upTo: 4, state: [], into: &node.effects)
+        node.consensus.compact(upTo: 4, state: [])
         #expect(node.consensus.log.baseIndex == 2 && node.consensus.logEntries == 0)
         node.win()
         node.save()

@@ -61,7 +61,7 @@ import Wire
 
     @Test func aStartGoesOnWhereTheLogEnds() {
         var node = node()
-        node.consensus.compact(upTo: 3, state: [42], into: &node.effects)
+        node.consensus.compact(upTo: 3, state: [42])
         node.save()
         node = node.restarted()
         #expect(node.effects == [.install(state: [42], index: 3)])
@@ -107,7 +107,7 @@ import Wire
 
     @Test func aSpoiltSnapshotIsAGap() {
         var node = node()
-        node.consensus.compact(upTo: 3, state: [42], into: &node.effects)
+        node.consensus.compact(upTo: 3, state: [42])
         node.save()
         node.rows[.init(kind: .logSnapshot, key: ConsensusRows.key)] = [1, 2, 3]
         node = node.restarted()

@@ -11,7 +11,7 @@ import Wire
     }
 
     private func change(_ node: inout ConsensusDriver, _ set: VoterSet) -> Bool {
-        node.consensus.changeVoters(set, now: node.now, into: &node.effects)
+        node.consensus.changeVoters(set, now: node.now)
     }
 
     /// A leader with an entry of its term committed.

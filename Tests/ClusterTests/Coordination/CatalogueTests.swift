@@ -11,9 +11,10 @@ import Wire
     private let key = CoreDriver.channel()
     private let settings = CoreSettings(apps: ["shop"])
 
-    private func handle(_ catalogue: inout ChannelCatalogue, _ input: ChannelInput) -> [ChannelCatalogue.Effect] {
+    private func handle(_ catalogue: ChannelCatalogue, _ input: ChannelInput) -> [ChannelCatalogue.Effect] {
         var out: [ChannelCatalogue.Effect] = []
-        catalogue.handle(input, now: 1_000, into: &out)
+        catalogue.handle(input, now: 1_000)
+        out += catalogue.takeEffects()
         return out
     }
 
@@ -24,46 +25,51 @@ import Wire
     }
 
     @Test func whoWaitsIsToldWhenLeadershipEnds() {
-        var catalogue = ChannelCatalogue(settings: settings)
-        _ = handle(&catalogue, .create(origin: 1, app: 0, key: key, policy: .none))
-        _ = handle(&catalogue, .create(origin: 2, app: 0, key: key, policy: .none))
+        let catalogue = ChannelCatalogue(settings: settings)
+        _ = handle(catalogue, .create(origin: 1, app: 0, key: key, policy: .none))
+        _ = handle(catalogue, .create(origin: 2, app: 0, key: key, policy: .none))
         var out: [ChannelCatalogue.Effect] = []
-        catalogue.reset(into: &out)
+        catalogue.reset()
+        out += catalogue.takeEffects()
         #expect(refusals(out).map(\.origin) == [1, 2] && refusals(out).allSatisfy { $0.retry != nil })
         #expect(catalogue.entries.isEmpty && catalogue.nextDeadline == nil)
         // APNs' answer to the old leader's request finds nothing.
-        #expect(handle(&catalogue, .answered(intent: 1, answer: .created(channelID: [1]))).isEmpty)
+        #expect(handle(catalogue, .answered(intent: 1, answer: .created(channelID: [1]))).isEmpty)
         out = []
-        catalogue.reset(into: &out)
+        catalogue.reset()
+        out += catalogue.takeEffects()
         #expect(out.isEmpty)
     }
 
     @Test func nextLeaderTakesUpWhatWasIntended() {
-        var catalogue = ChannelCatalogue(settings: settings)
-        let first = handle(&catalogue, .create(origin: 1, app: 0, key: key, policy: .none))
+        let catalogue = ChannelCatalogue(settings: settings)
+        let first = handle(catalogue, .create(origin: 1, app: 0, key: key, policy: .none))
         let rows = first.compactMap { effect -> [UInt8]? in
             if case .write(_, let value) = effect { value } else { nil }
         }
         var out: [ChannelCatalogue.Effect] = []
-        catalogue.reset(into: &out)
+        catalogue.reset()
+        out += catalogue.takeEffects()
         for row in rows { catalogue.restore(key, ChannelEntry(row: row, app: 0)!) }
         out = []
-        #expect(catalogue.finishRestore(into: &out) == 1)
+        #expect(catalogue.finishRestore() == 1)
+        out += catalogue.takeEffects()
         #expect(out == [.notice(.channelMayBeLeft(app: 0))])
         out = []
-        catalogue.advance(now: 2_000, into: &out)
+        catalogue.advance(now: 2_000)
+        out += catalogue.takeEffects()
         // Under a number that was not used before.
         #expect(out == [.manage(intent: 2, app: 0, .create(.none))])
     }
 
     @Test func inputThatMakesNoSenseIsRefused() {
-        var catalogue = ChannelCatalogue(settings: settings)
+        let catalogue = ChannelCatalogue(settings: settings)
         let activity = CoreDriver.activity()
-        #expect(refusals(handle(&catalogue, .create(origin: 1, app: 0, key: activity, policy: .none))).count == 1)
-        #expect(refusals(handle(&catalogue, .create(origin: 1, app: 9, key: key, policy: .none))).count == 1)
-        #expect(handle(&catalogue, .lost(key)).isEmpty)
+        #expect(refusals(handle(catalogue, .create(origin: 1, app: 0, key: activity, policy: .none))).count == 1)
+        #expect(refusals(handle(catalogue, .create(origin: 1, app: 9, key: key, policy: .none))).count == 1)
+        #expect(handle(catalogue, .lost(key)).isEmpty)
         #expect(
-            handle(&catalogue, .delete(origin: 1, app: 0, key: key))
+            handle(catalogue, .delete(origin: 1, app: 0, key: key))
                 == [.answer(origin: 1, .channelDeleted(wasKnown: false))])
     }
 }

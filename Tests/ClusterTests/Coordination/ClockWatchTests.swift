@@ -74,4 +74,12 @@ import Wire
         #expect(bench.watch.clock(of: voters[0], now: bench.now)?.offForMilliseconds == nil)
         #expect(bench.watch.clock(of: voters[0], now: bench.now + 20_000) == nil)
     }
+
+    @Test func betweenTwoOthersThatDisagreeTheCoordinatorWaitsForItsOwnClock() {
+        var bench = bench()
+        #expect(bench.ask(2) == .unknown)
+        #expect(bench.ask(3, ahead: -6_000) == .unknown)
+        #expect(bench.ask(1, isProven: false) == .right)
+        #expect(bench.ask(3, ahead: -6_000) == .off(-6_000))
+    }
 }

@@ -22,7 +22,7 @@ import Wire
     }
 
     private func leading() -> Coordinator {
-        var coordinator = Coordinator(settings: CoordinatorSettings(), me: me, shardSeed: (1, 2))
+        let coordinator = Coordinator(settings: CoordinatorSettings(), me: me, shardSeed: (1, 2))
         coordinator.begin(term: 3, now: now)
         return coordinator
     }
@@ -34,7 +34,8 @@ import Wire
         var effects: [CoordinatorEffect] = []
         coordinator.handle(
             message, MeshHeader(cluster: .none, sender: sender, generation: generation), state: state(),
-            lastIndex: 40, voters: [sender], hasQuorum: hasQuorum, now: now, into: &effects)
+            lastIndex: 40, voters: [sender], hasQuorum: hasQuorum, now: now)
+        effects += coordinator.takeEffects()
         return effects
     }
 

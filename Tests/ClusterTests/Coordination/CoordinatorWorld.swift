@@ -175,8 +175,8 @@ struct CoordinatorWorld {
                 let (voters, hasQuorum, moment) = (voters.voters, hasQuorum(target), moment)
                 nodes[target]?.coordinator.handle(
                     message, header, state: state, lastIndex: 0, voters: voters, hasQuorum: hasQuorum,
-                    now: moment,
-                    into: &effects)
+                    now: moment)
+                effects += nodes[target]?.coordinator.takeEffects() ?? []
                 perform(effects, by: target)
             case .answer(let message, let sender, let target):
                 guard reaches(sender, target) else { continue }
@@ -205,8 +205,10 @@ struct CoordinatorWorld {
         }
         var effects: [LeaseEffect] = []
         let now = time
-        nodes[target]?.lease.handle(message, from: sender, now: now, into: &effects)
-        nodes[target]?.lease.applied(upTo: 0, into: &effects)
+        nodes[target]?.lease.handle(message, from: sender, now: now)
+        effects += nodes[target]?.lease.takeEffects() ?? []
+        nodes[target]?.lease.applied(upTo: 0)
+        effects += nodes[target]?.lease.takeEffects() ?? []
         for effect in effects {
             if case .refused(let reason) = effect { refusals[target] = reason }
             if case .renewed = effect { checkLease(target) }
@@ -221,7 +223,8 @@ struct CoordinatorWorld {
         let known = charter.voters.map(\.id) + voters.voters
         let (now, wall) = (time, moment.wallMilliseconds + node.clockOffset)
         nodes[id]?.lease.tick(
-            me: node.member, voters: known, wallMilliseconds: wall, isProven: true, now: now, into: &effects)
+            me: node.member, voters: known, wallMilliseconds: wall, isProven: true, now: now)
+        effects += nodes[id]?.lease.takeEffects() ?? []
         let header = MeshHeader(
             cluster: charter.cluster, sender: id, generation: node.member.incarnation.generation)
         for case .send(let message, let target) in effects { post(.request(message, header, to: target)) }
@@ -287,7 +290,8 @@ struct CoordinatorWorld {
         var effects: [CoordinatorEffect] = []
         let (state, view, moment) = (state, view(of: leader), moment)
         let fault = nodes[leader]?.coordinator.remove(
-            named: name, acceptsLoss: acceptsLoss, state: state, view: view, now: moment, into: &effects)
+            named: name, acceptsLoss: acceptsLoss, state: state, view: view, now: moment)
+        effects += nodes[leader]?.coordinator.takeEffects() ?? []
         perform(effects, by: leader)
         return fault
     }
@@ -342,8 +346,8 @@ struct CoordinatorWorld {
         var effects: [CoordinatorEffect] = []
         let (view, hasQuorum, moment) = (view(of: id), hasQuorum(id), moment)
         nodes[id]?.coordinator.tick(
-            state: state, view: view, voters: voters, charter: charter, hasQuorum: hasQuorum, now: moment,
-            into: &effects)
+            state: state, view: view, voters: voters, charter: charter, hasQuorum: hasQuorum, now: moment)
+        effects += nodes[id]?.coordinator.takeEffects() ?? []
         perform(effects, by: id)
     }
 

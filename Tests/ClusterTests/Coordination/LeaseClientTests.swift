@@ -12,7 +12,8 @@ import Wire
 
     private func ask(_ client: inout LeaseClient, at now: Int64) -> (UInt64, NodeID)? {
         var effects: [LeaseEffect] = []
-        client.tick(me: me, voters: voters, wallMilliseconds: 0, isProven: true, now: now, into: &effects)
+        client.tick(me: me, voters: voters, wallMilliseconds: 0, isProven: true, now: now)
+        effects += client.takeEffects()
         guard case .send(.leaseRequest(let request, _, _, _), let node) = effects.first else { return nil }
         return (request, node)
     }
@@ -21,8 +22,10 @@ import Wire
         _ client: inout LeaseClient, _ message: CoordinationMessage, from node: NodeID, at now: Int64
     ) -> [LeaseEffect] {
         var effects: [LeaseEffect] = []
-        client.handle(message, from: node, now: now, into: &effects)
-        client.applied(upTo: 1, into: &effects)
+        client.handle(message, from: node, now: now)
+        effects += client.takeEffects()
+        client.applied(upTo: 1)
+        effects += client.takeEffects()
         return effects
     }
 
@@ -43,17 +46,23 @@ import Wire
         let (first, node) = try #require(ask(&client, at: 1000))
         var effects: [LeaseEffect] = []
         client.handle(
-            .lease(request: first, term: 3, milliseconds: 2000, index: 7), from: node, now: 1010, into: &effects)
-        client.applied(upTo: 6, into: &effects)
+            .lease(request: first, term: 3, milliseconds: 2000, index: 7), from: node, now: 1010)
+        effects += client.takeEffects()
+        client.applied(upTo: 6)
+        effects += client.takeEffects()
         #expect(effects.isEmpty && !client.isHeld(at: 1010))
         let (second, _) = try #require(ask(&client, at: 1300))
         client.handle(
-            .lease(request: second, term: 3, milliseconds: 2000, index: 9), from: node, now: 1310, into: &effects)
-        client.applied(upTo: 8, into: &effects)
+            .lease(request: second, term: 3, milliseconds: 2000, index: 9), from: node, now: 1310)
+        effects += client.takeEffects()
+        client.applied(upTo: 8)
+        effects += client.takeEffects()
         #expect(effects == [.renewed(until: 1000 + 2000 - 100 - settings.marginMilliseconds)])
-        client.applied(upTo: 9, into: &effects)
+        client.applied(upTo: 9)
+        effects += client.takeEffects()
         #expect(client.until == 1300 + 2000 - 100 - settings.marginMilliseconds)
-        client.applied(upTo: 10, into: &effects)
+        client.applied(upTo: 10)
+        effects += client.takeEffects()
         #expect(effects.count == 2)
     }
 
@@ -63,10 +72,11 @@ import Wire
         for turn in 0..<40 as Range<Int64> {
             let (request, node) = try #require(ask(&client, at: 1000 + 300 * turn))
             client.handle(
-                .lease(request: request, term: 3, milliseconds: 2000, index: 100), from: node, now: 1000 + 300 * turn,
-                into: &effects)
+                .lease(request: request, term: 3, milliseconds: 2000, index: 100), from: node, now: 1000 + 300 * turn)
+            effects += client.takeEffects()
         }
-        client.applied(upTo: 100, into: &effects)
+        client.applied(upTo: 100)
+        effects += client.takeEffects()
         #expect(effects == [.renewed(until: 1000 + 300 * 39 + 2000 - 100 - settings.marginMilliseconds)])
     }
 

@@ -89,7 +89,7 @@ import Wire
             payload: Array("{}".utf8),
             layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .alone))
         net.give(owner, .request(.publish(event)))
-        guard case .acknowledged = net.replies[origin] else {
+        guard case .acknowledged = net.reply(to: origin) else {
             Issue.record("\(String(describing: net.replies[origin]))")
             return
         }
@@ -177,7 +177,7 @@ import Wire
             let origin = UInt64(index + 1)
             try net.publish(at: name, origin: origin)
             #expect(net.until(5_000) { $0.replies[origin] != nil }, "\(name)")
-            guard case .acknowledged = net.replies[origin] else {
+            guard case .acknowledged = net.reply(to: origin) else {
                 Issue.record("\(name): \(String(describing: net.replies[origin]))")
                 continue
             }
@@ -186,7 +186,7 @@ import Wire
 
     /// A node that was away while the others held one election after the other, and one whose clock stands at 1970.
     @Test func honestNodesAreLetInAgain() {
-        var consensus = Consensus(
+        let consensus = Consensus(
             settings: ConsensusSettings(), me: NodeID(high: 0, low: 1), voters: VoterSet(voters: []),
             stored: StoredLog(), random: 1, now: 0)
         consensus.enter(term: 7)

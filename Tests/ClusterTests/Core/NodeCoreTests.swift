@@ -67,7 +67,7 @@ import Wire
         for number in 0..<keys {
             let owner = try #require(net.owner(of: key(number)), "key \(number)")
             net.give(owner, event(base + UInt64(number), key(number), "e\(base)-\(number)"))
-            guard case .acknowledged(let ack) = try #require(net.replies[base + UInt64(number)]) else {
+            guard case .acknowledged(let ack) = net.reply(to: base + UInt64(number)) else {
                 Issue.record("\(String(describing: net.replies[base + UInt64(number)]))")
                 continue
             }

@@ -218,6 +218,12 @@ struct NodeNet {
         deliver()
     }
 
+    /// The reply to a request. It takes a moment if the replica that got the first copy is gone.
+    mutating func reply(to origin: UInt64) -> Reply? {
+        _ = until(100) { $0.replies[origin] != nil }
+        return replies[origin]
+    }
+
     private mutating func deliver() {
         var rounds = 0
         while !inbox.isEmpty, rounds < 10_000 {

@@ -75,7 +75,7 @@ import Wire
         // Every form but that of a shard's rows begins with its version: there it is whether there is a value.
         value[row.kind.rawValue < StoredKind.node.rawValue ? 16 : 0] = 99
         if hasChecksum {
-            let checksum = Checksum.crc32c(row.key, value)
+            let checksum = Checksum.crc32c(row.key, value[...])
             value += (0..<4).map { UInt8(truncatingIfNeeded: checksum >> (24 - 8 * $0)) }
         }
         return StoreWrite(kind: row.kind, key: row.key, value: value)

@@ -29,7 +29,8 @@ struct MembershipBench {
 
     mutating func tick(after milliseconds: Int64 = 0) {
         now = now.advanced(byMilliseconds: milliseconds)
-        membership.tick(now: now, into: &effects)
+        membership.tick(now: now)
+        effects += membership.takeEffects()
     }
 
     /// Ticks whenever it is due, for so long.
@@ -64,7 +65,8 @@ struct MembershipBench {
             cluster: cluster, sender: sender.id, generation: sender.incarnation.generation,
             target: target ?? membership.me.id,
             targetGeneration: targetGeneration ?? membership.me.incarnation.generation)
-        membership.handle(message, header, now: now, into: &effects)
+        membership.handle(message, header, now: now)
+        effects += membership.takeEffects()
     }
 
     mutating func join(_ member: Member, cluster: NodeID = Self.cluster, name: String = "test") {
@@ -290,7 +292,8 @@ struct MembershipBench {
         var bench = trio()
         bench.hear(.leave(second.incarnation), from: second)
         #expect(bench.state(2) == .left)
-        bench.membership.leave(now: bench.now, into: &bench.effects)
+        bench.membership.leave(now: bench.now)
+        bench.effects += bench.membership.takeEffects()
         #expect(bench.sent(to: 3).contains(.leave(bench.membership.me.incarnation)))
         bench.gossip([bench.verdict(.suspect, bench.membership.me)], from: third)
         #expect(bench.membership.me.incarnation.counter == 0 && bench.membership.counters.deaths == 0)

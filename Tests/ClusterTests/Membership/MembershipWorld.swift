@@ -63,7 +63,6 @@ struct MembershipWorld {
     private var places: [String: Int] = [:]
     private var agenda = Agenda<Event>()
     private var dice: Dice
-    private var effects: [MembershipEffect] = []
 
     init(seed: UInt64, settings: MembershipSettings = MembershipSettings()) {
         dice = Dice(seed: seed)
@@ -85,7 +84,7 @@ struct MembershipWorld {
         let member = Member(
             id: node, incarnation: Incarnation(generation: generation ?? UInt64(Self.wallStart + milliseconds)),
             name: name, control: address, data: address + "1", producers: address + "2")
-        var membership = Membership(
+        let membership = Membership(
             settings: settings, clusterName: clusterName, me: member,
             seeds: seeds.map { Seed(name: $0, control: Self.address(of: $0)) }, random: dice.next())
         membership.setCluster(cluster)
@@ -134,10 +133,9 @@ struct MembershipWorld {
     }
 
     /// Calls the membership as its node would, and carries out what it wants.
-    mutating func change(_ index: Int, _ body: (inout Membership, Moment, inout [MembershipEffect]) -> Void) {
-        effects.removeAll(keepingCapacity: true)
-        body(&nodes[index].membership, moment(of: index), &effects)
-        carryOut(effects, of: index)
+    mutating func change(_ index: Int, _ body: (Membership, Moment) -> Void) {
+        body(nodes[index].membership, moment(of: index))
+        carryOut(nodes[index].membership.takeEffects(), of: index)
         planTick(index)
     }
 
@@ -175,11 +173,11 @@ struct MembershipWorld {
                 if nodes[index].inbox.count < Self.inboxMax { nodes[index].inbox.append((message, header)) }
                 return
             }
-            change(index) { $0.handle(message, header, now: $1, into: &$2) }
+            change(index) { $0.handle(message, header, now: $1) }
         case .tick(let index):
             guard nodes[index].isUp, nodes[index].stalledUntil == 0, nodes[index].plannedTick <= time else { return }
             nodes[index].plannedTick = .max
-            change(index) { $0.tick(now: $1, into: &$2) }
+            change(index) { $0.tick(now: $1) }
         case .stallEnd(let index):
             guard nodes[index].isUp, nodes[index].stalledUntil <= time else { return }
             wake(index)
@@ -194,9 +192,9 @@ struct MembershipWorld {
         let inbox = nodes[index].inbox
         nodes[index].inbox = []
         let ticksFirst = dice.chance(percent: 50)
-        if ticksFirst { change(index) { $0.tick(now: $1, into: &$2) } }
-        for (message, header) in inbox { change(index) { $0.handle(message, header, now: $1, into: &$2) } }
-        change(index) { $0.tick(now: $1, into: &$2) }
+        if ticksFirst { change(index) { $0.tick(now: $1) } }
+        for (message, header) in inbox { change(index) { $0.handle(message, header, now: $1) } }
+        change(index) { $0.tick(now: $1) }
     }
 
     func moment(of index: Int) -> Moment {

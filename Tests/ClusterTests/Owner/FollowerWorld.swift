@@ -85,7 +85,8 @@ struct FollowerWorld {
         take(driver.wait(milliseconds: milliseconds))
         if (driver.core.index[key]?.heldCount ?? 0) > 0 { heldBack += 1 }
         var out: [LaneEffect] = []
-        lanes.tick(now: driver.now, into: &out)
+        lanes.tick(now: driver.now)
+        out += lanes.takeEffects()
         let due = flights.filter { $0.at <= time }
         flights.removeAll { [time] in $0.at <= time }
         for flight in due {
@@ -93,19 +94,25 @@ struct FollowerWorld {
             if fate < 16 { arrive(flight.item, at: flight.destination) }
             switch fate {
             case 0..<14: answer(flight.id, 200, nil, &out)
-            case 14..<17: lanes.failed(flight.id, .unknown, now: driver.now, into: &out)
+            case 14..<17:
+                lanes.failed(flight.id, .unknown, now: driver.now)
+                out += lanes.takeEffects()
             case 17: answer(flight.id, 503, "ServiceUnavailable", &out)
             case 18: answer(flight.id, 400, "SomethingNew", &out)
-            default: lanes.failed(flight.id, .unprocessed, now: driver.now, into: &out)
+            default:
+                lanes.failed(flight.id, .unprocessed, now: driver.now)
+                out += lanes.takeEffects()
             }
         }
-        lanes.dispatch(Outlet(app: 0, broadcast: key.kind == .channel), atMost: 10, now: driver.now, into: &out)
+        lanes.dispatch(Outlet(app: 0, broadcast: key.kind == .channel), atMost: 10, now: driver.now)
+        out += lanes.takeEffects()
         take(out, isKind: isKind)
     }
 
     private mutating func answer(_ id: SendID, _ status: UInt16, _ reason: String?, _ out: inout [LaneEffect]) {
         let verdict = AnswerClassifier.classify(.device, Answer(status: status, reason: reason.map { Reason($0) }))
-        lanes.answered(id, verdict, now: driver.now, into: &out)
+        lanes.answered(id, verdict, now: driver.now)
+        out += lanes.takeEffects()
     }
 
     private mutating func take(_ effects: [LaneEffect], isKind: Bool = false) {
@@ -125,7 +132,10 @@ struct FollowerWorld {
         for receipt in effects.receipts where receipt.outcome.isFinal { check(receipt) }
         var out: [LaneEffect] = []
         for (item, destinations) in effects.offers {
-            for destination in destinations { lanes.offer(item, to: destination, now: driver.now, into: &out) }
+            for destination in destinations {
+                lanes.offer(item, to: destination, now: driver.now)
+                out += lanes.takeEffects()
+            }
         }
         take(out)
     }

@@ -137,4 +137,13 @@ import Wire
         driver.wait(milliseconds: 61_000)
         #expect(driver.publishDurably(CoreDriver.event("m", instance: 3)).acknowledgements.map(\.instance) == [3])
     }
+
+    @Test func aTokenThatComesAfterTheNextInstanceGetsTheEndWhileThatIsKept() {
+        var driver = followed()
+        let later = CoreDriver.token("later")
+        let input = RegisterInput(origin: driver.origin(), key: CoreDriver.activity(), instance: 1, destination: later)
+        let first = driver.send(.register(input)) + driver.commit()
+        #expect(first.refusals == [])
+        #expect(ends(offers(&driver, first)).joined().contains(later))
+    }
 }

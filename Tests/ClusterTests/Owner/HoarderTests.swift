@@ -34,7 +34,8 @@ import Wire
         #expect((1...80).contains(driver.core.trials[0]?.queuedCount ?? 0))
     }
 
-    /// Each start is remembered for every device of its user, also when it could not be sent.
+    /// Each start is remembered for every device of its user, also when it could not be sent. It goes to all of
+    /// them or to none.
     @Test func startsOnDevicesAreBoundedForEachProducer() {
         var driver = CoreDriver()
         for device in 0..<8 { driver.registerStart("d\(device)", "s\(device)") }
@@ -47,7 +48,7 @@ import Wire
         for number in 0..<10 { #expect(driver.publishDurably(start(number)).refusals == []) }
         driver.core.maySend = true
         let failed = driver.wait(milliseconds: 1_000).receipts.map(\.outcome)
-        #expect(Self.rows(driver, .start) == 20 && failed == Array(repeating: .failed(reason: "limited"), count: 7))
+        #expect(Self.rows(driver, .start) == 24 && failed == Array(repeating: .failed(reason: "limited"), count: 7))
         #expect(driver.publishDurably(start(10)).refusals == ["producer-limit"])
         driver.send(.forget(origin: 1, key: CoreDriver.activity("n0")))
         #expect(driver.publishDurably(start(10)).refusals == ["producer-limit"], "times of starts outlive their names")

@@ -82,10 +82,10 @@ import Wire
         driver.wait(milliseconds: 2_000)
         driver.publishDurably(CoreDriver.event("n", instance: 2))
         driver.register("t2", device: "phone")
-        #expect(driver.register("t1", device: "phone").refusals == ["ended"])
+        #expect(driver.register("t1", device: "phone").refusals.isEmpty, "its end is still on its way")
         driver.wait(milliseconds: 70_000)
         let offers = driver.publishDurably(CoreDriver.event("m")).offers + driver.wait(milliseconds: 1_000).offers
-        #expect(offers.map(\.destinations) == [[CoreDriver.token("t2")]])
+        #expect(offers.filter { $0.item.eventName == "m" }.map(\.destinations) == [[CoreDriver.token("t2")]])
     }
 
     /// A device that joined at the second instance has a new token, or the one of the first instance registers late:

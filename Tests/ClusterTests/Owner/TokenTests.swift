@@ -174,4 +174,18 @@ import Wire
         #expect(offers.map(\.destinations) == [[CoreDriver.token("t2")]])
         #expect(register(&driver, "t1", 1).refusals == ["ended"])
     }
+
+    @Test func whatALaneStillHasIsRecalledFromATokenThatLeaves() throws {
+        var driver = CoreDriver()
+        driver.register("t")
+        let offer = try #require(driver.publishDurably(CoreDriver.event("goal", rings: true)).offers.first)
+        driver.report(offer.item, CoreDriver.token("t"), .deferred(reason: "503"))
+        driver.unregister("t")
+        let recall = try #require(driver.effects.offers.first)
+        driver.commit()
+        #expect(recall.item.isRecall && recall.item.offer.number >= offer.item.offer.number)
+        #expect(recall.item.ticket == offer.item.ticket && recall.destinations == offer.destinations)
+        let outcomes = driver.report(offer.item, CoreDriver.token("t"), .superseded).receipts.map(\.outcome)
+        #expect(outcomes == [.failed(reason: "followers-left")])
+    }
 }

@@ -4,11 +4,17 @@ import Wire
 
 /// Single rules of replication, with the messages carried by hand.
 @Suite struct ShardSetTests {
-    static let ids = (1...3).map { NodeID(high: 0, low: UInt64($0)) }
+    static let ids = (1...5).map { NodeID(high: 0, low: UInt64($0)) }
+    /// No time passes in most of these tests, so no copy may wait.
+    static let timeless = {
+        var settings = ShardSettings()
+        settings.spareCopyMilliseconds = 0
+        return settings
+    }()
     let shard: UInt16 = 5
 
     func set(
-        _ node: Int, rows: [StoreWrite] = [], generation: UInt64 = 1, settings: ShardSettings = ShardSettings()
+        _ node: Int, rows: [StoreWrite] = [], generation: UInt64 = 1, settings: ShardSettings = timeless
     ) -> ShardSet {
         let set = ShardSet(settings: settings, me: Self.ids[node], generation: generation)
         for row in rows {
@@ -332,5 +338,44 @@ import Wire
             }
         }
         #expect(sets.contains { $0.counters.unknownShards > 0 })
+    }
+
+    /// The nodes that an owner sends copies to in a turn with one write.
+    private func copied(_ owner: ShardSet, batch: UInt64, now: Int64, writes: Bool = true) -> [Int] {
+        if writes { owner.write([write(1, [UInt8(batch)])], batch: batch, now: now) }
+        owner.endTurn(batch: batch, now: now)
+        let effects = owner.takeEffects()
+        return [1, 2].filter { !messages(effects, to: $0).isEmpty }
+    }
+
+    @Test func oneReplicaGetsAChangeAtOnceAndTheOtherSoon() {
+        let sets = [set(0, settings: ShardSettings()), set(1), set(2)]
+        _ = placed(sets, entry(1, [0, 1, 2]))
+        #expect(copied(sets[0], batch: 10, now: 0) == [1])
+        #expect(copied(sets[0], batch: 11, now: 49, writes: false) == [])
+        #expect(copied(sets[0], batch: 11, now: 50, writes: false) == [2])
+    }
+
+    @Test func aReplicaThatOwesAnAnswerIsPassedOver() {
+        let sets = [set(0, settings: ShardSettings()), set(1), set(2)]
+        _ = placed(sets, entry(1, [0, 1, 2]))
+        #expect(copied(sets[0], batch: 10, now: 0) == [1])
+        #expect(copied(sets[0], batch: 11, now: 3) == [2])
+    }
+
+    @Test func ofFiveReplicasThreeCommit() {
+        let sets = (0..<5).map { set($0) }
+        _ = placed(sets, entry(1, [0, 1, 2, 3, 4]))
+        let written = turn(sets[0], batch: 10) { $0.write([write(1, [7])], batch: 10, now: 0) }
+        _ = turn(sets[0], batch: 11) { $0.stored(upTo: 10, now: 0) }
+        let isCommitted = [1, 2].map { node in
+            let taken = turn(sets[node], batch: 10) {
+                $0.handle(messages(written, to: node)[0], from: Self.ids[0], generation: 1, batch: 10, now: 0)
+            }
+            return turn(sets[0], batch: 11) {
+                $0.handle(messages(taken, to: 0)[0], from: Self.ids[node], generation: 1, batch: 11, now: 0)
+            }.contains(.committed(shard: shard, upTo: 10))
+        }
+        #expect(isCommitted == [false, true])
     }
 }

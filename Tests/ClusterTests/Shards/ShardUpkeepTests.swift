@@ -10,8 +10,9 @@ extension ShardSetTests {
     }
 
     private func ticked(_ sets: [ShardSet], _ now: Int64, batch: UInt64) -> [ShardEffect] {
-        let effects = turn(sets[0], batch: batch) { $0.tick(batch: batch, now: now) }
-        return settle(sets, [(0, effects)], batch: batch)
+        sets[0].tick(batch: batch, now: now)
+        sets[0].endTurn(batch: batch, now: now)
+        return settle(sets, [(0, sets[0].takeEffects())], batch: batch)
     }
 
     @Test func aLossIsAcceptedOnlyWhereAShardWaits() {
@@ -73,7 +74,7 @@ extension ShardSetTests {
     }
 
     @Test func aSilentReplicaHoldsTombstonesUpForTheirLifeOnly() {
-        var settings = ShardSettings()
+        var settings = Self.timeless
         settings.tombstoneMilliseconds = 30_000
         var sets = [set(0, settings: settings), set(1), set(2)]
         _ = placed(sets, entry(1, [0, 1, 2]))

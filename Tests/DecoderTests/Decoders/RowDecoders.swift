@@ -71,7 +71,7 @@ extension Decoder {
     /// Reads the input as each kind of row that ends with a checksum, which a fuzzer would not guess.
     private static func readSealed(_ body: [UInt8]) {
         func sealed(_ key: [UInt8]) -> [UInt8] {
-            let checksum: UInt32 = Checksum.crc32c(key, body)
+            let checksum: UInt32 = Checksum.crc32c(key, body[...])
             return body + [24, 16, 8, 0].map { (shift: UInt32) in UInt8(truncatingIfNeeded: checksum >> shift) }
         }
         let key: [UInt8] = [1]

@@ -70,7 +70,8 @@ struct LaneWorld {
         lanes[destination]!.lastOffered = sequence
         if event == .end { lanes[destination]!.end = sequence }
         lanes[destination]!.open[sequence] = new
-        table.offer(new, to: destination, now: now, into: &effects)
+        table.offer(new, to: destination, now: now)
+        effects += table.takeEffects()
         look()
     }
 
@@ -78,7 +79,8 @@ struct LaneWorld {
 
     mutating func dispatch() {
         table.dispatch(
-            Outlet(app: 0, broadcast: true), atMost: Int(random.below(6)), now: now, into: &effects)
+            Outlet(app: 0, broadcast: true), atMost: Int(random.below(6)), now: now)
+        effects += table.takeEffects()
         look()
     }
 
@@ -88,10 +90,13 @@ struct LaneWorld {
         let draw = kindly ? 99 : random.below(20)
         lanes[flight.version.destination]!.retry = flight.version.sequence
         switch draw {
-        case 0..<2: table.failed(flight.id, .unprocessed, now: now, into: &effects)
+        case 0..<2:
+            table.failed(flight.id, .unprocessed, now: now)
+            effects += table.takeEffects()
         case 2..<4:
             noteArrival(flight)
-            table.failed(flight.id, .unknown, now: now, into: &effects)
+            table.failed(flight.id, .unknown, now: now)
+            effects += table.takeEffects()
         case 4: answer(flight, 429, "TooManyRequests")
         case 5: answer(flight, 503, "ServiceUnavailable")
         case 6: answer(flight, 403, "ExpiredProviderToken")
@@ -102,15 +107,20 @@ struct LaneWorld {
             answer(flight, 200, nil)
         }
         // A second answer, or one for a request that never was, changes nothing.
-        if random.once(in: 10) { table.failed(flight.id, .unknown, now: now, into: &effects) }
         if random.once(in: 10) {
-            table.answered(SendID(rawValue: random.next()), verdict(200), now: now, into: &effects)
+            table.failed(flight.id, .unknown, now: now)
+            effects += table.takeEffects()
+        }
+        if random.once(in: 10) {
+            table.answered(SendID(rawValue: random.next()), verdict(200), now: now)
+            effects += table.takeEffects()
         }
         look()
     }
 
     private mutating func answer(_ flight: Flight, _ status: UInt16, _ reason: String?) {
-        table.answered(flight.id, verdict(status, reason), now: now, into: &effects)
+        table.answered(flight.id, verdict(status, reason), now: now)
+        effects += table.takeEffects()
     }
 
     private mutating func noteArrival(_ flight: Flight) {
@@ -119,7 +129,8 @@ struct LaneWorld {
 
     mutating func passTime(_ milliseconds: Int64) {
         now = now.advanced(byMilliseconds: milliseconds)
-        table.tick(now: now, into: &effects)
+        table.tick(now: now)
+        effects += table.takeEffects()
         look()
     }
 
@@ -227,7 +238,7 @@ struct LaneWorld {
     /// Time that steps and inputs in any order: whatever happens, nothing traps and no lane has two requests out.
     @Test(arguments: 0..<20) func nonsenseDoesNotTrap(seed: Int) {
         var random = SplitMix64(seed: UInt64(seed))
-        var table = LaneTable(settings: LaneSettings(lanesMax: 5), seed: 1)
+        let table = LaneTable(settings: LaneSettings(lanesMax: 5), seed: 1)
         var out: [Destination: SendID] = [:]
         for _ in 0..<2_000 {
             var effects: [LaneEffect] = []
@@ -241,11 +252,13 @@ struct LaneWorld {
                     random.below(20) == 0 ? .max : UInt64(random.below(50)), event, important: random.once(in: 3),
                     ticket: UInt64(random.below(3)), at: now)
                 if random.once(in: 5) { odd.expiresAtMilliseconds = random.below(60_000) - 10_000 }
-                table.offer(odd, to: destination, now: now, into: &effects)
+                table.offer(odd, to: destination, now: now)
+                effects += table.takeEffects()
             case 2:
                 table.dispatch(
                     Outlet(app: UInt16(random.below(2)), broadcast: !random.once(in: 5)),
-                    atMost: Int(random.below(8)) - 1, now: now, into: &effects)
+                    atMost: Int(random.below(8)) - 1, now: now)
+                effects += table.takeEffects()
             case 3:
                 let id = out[destination] ?? SendID(rawValue: random.next())
                 if !random.once(in: 4) { out[destination] = nil }
@@ -256,11 +269,15 @@ struct LaneWorld {
                             (503, "Shutdown"),
                         ] as [(UInt16, String?)])!
                 if random.once(in: 3) {
-                    table.failed(id, random.once(in: 2) ? .unknown : .unprocessed, now: now, into: &effects)
+                    table.failed(id, random.once(in: 2) ? .unknown : .unprocessed, now: now)
+                    effects += table.takeEffects()
                 } else {
-                    table.answered(id, verdict(status, reason), now: now, into: &effects)
+                    table.answered(id, verdict(status, reason), now: now)
+                    effects += table.takeEffects()
                 }
-            default: table.tick(now: now, into: &effects)
+            default:
+                table.tick(now: now)
+                effects += table.takeEffects()
             }
             for case .send(let id, let destination, _) in effects { out[destination] = id }
             #expect(table.count <= 5)

@@ -14,12 +14,14 @@ struct LaneBench {
     }
 
     mutating func offer(_ item: PushItem, to destination: Destination = channel()) {
-        table.offer(item, to: destination, now: now, into: &effects)
+        table.offer(item, to: destination, now: now)
+        effects += table.takeEffects()
     }
 
     /// Dispatches one request of the broadcast outlet and returns it.
     mutating func send(_ outlet: Outlet = Outlet(app: 0, broadcast: true)) -> (id: SendID, item: PushItem)? {
-        table.dispatch(outlet, atMost: 1, now: now, into: &effects)
+        table.dispatch(outlet, atMost: 1, now: now)
+        effects += table.takeEffects()
         guard case .send(let id, _, let item)? = effects.last else { return nil }
         effects.removeLast()
         return (id, item)
@@ -32,16 +34,19 @@ struct LaneBench {
     }
 
     mutating func answer(_ id: SendID, _ status: UInt16 = 200, _ reason: String? = nil) {
-        table.answered(id, verdict(status, reason), now: now, into: &effects)
+        table.answered(id, verdict(status, reason), now: now)
+        effects += table.takeEffects()
     }
 
     mutating func fail(_ id: SendID, _ failure: SendFailure) {
-        table.failed(id, failure, now: now, into: &effects)
+        table.failed(id, failure, now: now)
+        effects += table.takeEffects()
     }
 
     mutating func wait(_ milliseconds: Int64) {
         now = now.advanced(byMilliseconds: milliseconds)
-        table.tick(now: now, into: &effects)
+        table.tick(now: now)
+        effects += table.takeEffects()
     }
 
     /// What was reported since the last call, as `sequence: outcome`.
@@ -88,17 +93,14 @@ struct LaneBench {
         #expect(bench.reports() == ["1: superseded", "2: accepted"])
     }
 
-    @Test func aStaleItemGoesBackAndAFreshOneGoesOn() {
+    @Test(arguments: [false, true]) func aStaleItemGoesBackAndAFreshOneGoesOn(isStale: Bool) {
         var bench = LaneBench()
         bench.offer(item(1, important: true))
         bench.wait(5_000)
         bench.offer(item(2, at: bench.now))
-        bench.wait(5_000)
-        var copy = bench
-        #expect(copy.send()?.item.sequence == 1)
-        bench.wait(1)
-        #expect(bench.send()?.item.sequence == 2)
-        #expect(bench.reports() == ["1: stale"])
+        bench.wait(isStale ? 5_001 : 5_000)
+        #expect(bench.send()?.item.sequence == (isStale ? 2 : 1))
+        #expect(bench.reports() == (isStale ? ["1: stale"] : []))
     }
 
     /// The core holds newer events back meanwhile, so it has to hear when that is of no use any more.
@@ -217,7 +219,8 @@ struct LaneBench {
             AnswerClassifier.classify(
                 .broadcast,
                 Answer(status: 429, reason: Reason("TooManyRequests"), retryAfterMilliseconds: 3_000)),
-            now: bench.now, into: &bench.effects)
+            now: bench.now)
+        bench.effects += bench.table.takeEffects()
         bench.offer(item(2))
         #expect(bench.table.nextDeadline == 3_000)
         bench.wait(2_999)
@@ -263,7 +266,8 @@ struct LaneBench {
             var bench = LaneBench()
             bench.offer(item(1))
             bench.table.answered(
-                try bench.sent().id, verdict(403, reason, .device), now: bench.now, into: &bench.effects)
+                try bench.sent().id, verdict(403, reason, .device), now: bench.now)
+            bench.effects += bench.table.takeEffects()
             let again = try bench.sent()
             #expect(!again.item.quiet)
         }
@@ -374,18 +378,61 @@ struct LaneBench {
         #expect(next.item.ticket == 2 && next.item.sequence == 2)
     }
 
-    @Test func idleLanesAreForgotten() throws {
+    @Test func aLaneIsForgottenWithItsLastAnswer() throws {
         var bench = LaneBench()
-        for number in 1...3 {
-            bench.offer(item(1, at: bench.now), to: channel(number))
-            try bench.answer(bench.sent().id)
-            bench.wait(1_000)
-        }
-        #expect(bench.table.count == 3 && bench.table.nextDeadline == 10_000)
-        bench.wait(7_000)
-        #expect(bench.table.count == 2)
-        bench.wait(20_000)
+        bench.offer(item(1))
+        try bench.answer(bench.sent().id)
         #expect(bench.table.count == 0 && bench.table.nextDeadline == nil)
+    }
+
+    /// Leaves a lane without work that has failed once: its item has grown too old during its rest.
+    private func failAndGiveBack(_ bench: inout LaneBench) throws {
+        bench.offer(item(1, at: bench.now))
+        try bench.answer(bench.sent().id, 503, "ServiceUnavailable")
+        bench.wait(11_000)
+        #expect(bench.send() == nil && bench.reports().last == "1: stale")
+    }
+
+    @Test func aLaneThatHasFailedIsRememberedForAWhile() throws {
+        var bench = LaneBench()
+        try failAndGiveBack(&bench)
+        bench.wait(9_999)
+        #expect(bench.table.count == 1)
+        bench.wait(1)
+        #expect(bench.table.count == 0 && bench.table.nextDeadline == nil)
+    }
+
+    @Test func aRememberedLaneMakesRoom() throws {
+        var bench = LaneBench(LaneSettings(lanesMax: 1))
+        try failAndGiveBack(&bench)
+        bench.offer(item(1, at: bench.now), to: channel(2))
+        #expect(bench.table.counters.evicted == 1 && bench.send() != nil)
+    }
+
+    @Test func whatIsRecalledIsNotSentAgain() throws {
+        var bench = LaneBench()
+        let recall = PushItem(recalling: item(1).ticket, upTo: 0)
+        bench.offer(item(1, important: true))
+        try bench.answer(bench.sent().id, 503, "ServiceUnavailable")
+        bench.offer(item(2))
+        _ = bench.reports()
+        bench.offer(recall)
+        #expect(bench.reports() == ["2: superseded", "1: superseded"] && bench.table.count == 0)
+
+        bench.offer(item(3))
+        let flying = try bench.sent()
+        bench.offer(recall)
+        bench.fail(flying.id, .unprocessed)
+        #expect(bench.send() == nil && bench.reports() == ["3: superseded"])
+    }
+
+    @Test func aRecallSparesLaterOffers() {
+        var bench = LaneBench()
+        var later = item(1)
+        later.offer.number = 5
+        bench.offer(later)
+        bench.offer(PushItem(recalling: later.ticket, upTo: 4))
+        #expect(bench.send() != nil)
     }
 
     @Test func theTableIsBounded() throws {
@@ -396,7 +443,7 @@ struct LaneBench {
         #expect(bench.reports() == ["1: overloaded"])
         try bench.answer(bench.sent().id)
         bench.offer(item(1), to: channel(3))
-        #expect(bench.table.count == 2 && bench.table.counters.evicted == 1)
+        #expect(bench.table.count == 2)
         #expect(bench.reports() == ["1: accepted"])
     }
 

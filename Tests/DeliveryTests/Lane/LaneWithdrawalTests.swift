@@ -134,7 +134,8 @@ import Testing
             case 4, 5: bench.wait(random.below(3_000))
             case 6:
                 bench.table.dispatch(
-                    Outlet(app: 0, broadcast: true), atMost: 2, now: bench.now, into: &bench.effects)
+                    Outlet(app: 0, broadcast: true), atMost: 2, now: bench.now)
+                bench.effects += bench.table.takeEffects()
             default:
                 guard !flights.isEmpty else { continue }
                 let flight = flights.remove(at: Int(random.below(Int64(flights.count))))
@@ -150,7 +151,8 @@ import Testing
         for _ in 0..<50 {
             bench.wait(10_000)
             look(&bench)
-            bench.table.dispatch(Outlet(app: 0, broadcast: true), atMost: 9, now: bench.now, into: &bench.effects)
+            bench.table.dispatch(Outlet(app: 0, broadcast: true), atMost: 9, now: bench.now)
+            bench.effects += bench.table.takeEffects()
             look(&bench)
             for flight in flights { bench.answer(flight.id) }
             flights = []

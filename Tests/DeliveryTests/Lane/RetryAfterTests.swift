@@ -11,7 +11,8 @@ import Testing
         let sent = try bench.sent()
         let answer = Answer(status: status, reason: Reason(reason), retryAfterMilliseconds: 1_800_000)
         bench.table.answered(
-            sent.id, AnswerClassifier.classify(.broadcast, answer), now: bench.now, into: &bench.effects)
+            sent.id, AnswerClassifier.classify(.broadcast, answer), now: bench.now)
+        bench.effects += bench.table.takeEffects()
         bench.offer(item(2))
         #expect(bench.table.nextDeadline == bench.now.bootMilliseconds + 1_800_000)
         let told = bench.table.record(of: Outlet(app: 0, broadcast: true))?.streak?.reason ?? ""
@@ -25,7 +26,8 @@ import Testing
         let sent = try bench.sent()
         let answer = Answer(status: 503, reason: Reason("ServiceUnavailable"), retryAfterMilliseconds: 86_400_000)
         bench.table.answered(
-            sent.id, AnswerClassifier.classify(.broadcast, answer), now: bench.now, into: &bench.effects)
+            sent.id, AnswerClassifier.classify(.broadcast, answer), now: bench.now)
+        bench.effects += bench.table.takeEffects()
         #expect(bench.table.nextDeadline == bench.now.bootMilliseconds + 3_600_000)
         let reports = bench.reports()
         #expect(reports.count == 1 && reports[0].contains("Retry-After, heeded until "), "\(reports)")

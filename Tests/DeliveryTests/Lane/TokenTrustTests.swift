@@ -21,7 +21,8 @@ import Testing
     }
 
     private func refuse(_ bench: inout LaneBench, _ id: SendID) {
-        bench.table.answered(id, verdict(400, "BadDeviceToken", .device), now: bench.now, into: &bench.effects)
+        bench.table.answered(id, verdict(400, "BadDeviceToken", .device), now: bench.now)
+        bench.effects += bench.table.takeEffects()
     }
 
     @Test func aTokenIsProvenOnceAPNsTookIt() throws {

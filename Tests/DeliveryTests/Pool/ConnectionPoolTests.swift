@@ -24,40 +24,50 @@ struct PoolBench {
         return effects
     }
 
-    mutating func need(_ waiting: Int) { pool.need(waiting: waiting, now: now, into: &effects) }
+    mutating func need(_ waiting: Int) {
+        pool.need(waiting: waiting, now: now)
+        effects += pool.takeEffects()
+    }
 
     mutating func opened(_ id: UInt64, limit: Int? = 1) {
-        pool.opened(connection(id), limit: limit, now: now, into: &effects)
+        pool.opened(connection(id), limit: limit, now: now)
+        effects += pool.takeEffects()
     }
 
     mutating func limit(_ id: UInt64, _ limit: Int) {
-        pool.peerLimit(connection(id), limit, now: now, into: &effects)
+        pool.peerLimit(connection(id), limit, now: now)
+        effects += pool.takeEffects()
     }
 
     /// Starts a request on what the pool chooses.
     @discardableResult
     mutating func begin() -> UInt64? {
         guard let id = pool.choose() else { return nil }
-        pool.requestStarted(id, now: now, into: &effects)
+        pool.requestStarted(id, now: now)
+        effects += pool.takeEffects()
         return id.rawValue
     }
 
     mutating func answer(_ id: UInt64, _ status: UInt16 = 200, _ reason: String? = nil) {
         pool.requestFinished(
-            connection(id), .answered(verdict(status, reason, .device)), now: now, into: &effects)
+            connection(id), .answered(verdict(status, reason, .device)), now: now)
+        effects += pool.takeEffects()
     }
 
     mutating func goAway(_ id: UInt64, _ reason: String? = nil, calm: Bool = false) {
-        pool.goAway(connection(id), reason: reason.map { Reason($0) }, calm: calm, now: now, into: &effects)
+        pool.goAway(connection(id), reason: reason.map { Reason($0) }, calm: calm, now: now)
+        effects += pool.takeEffects()
     }
 
     mutating func closed(_ id: UInt64, _ cause: CloseCause = .transient) {
-        pool.closed(connection(id), cause, now: now, into: &effects)
+        pool.closed(connection(id), cause, now: now)
+        effects += pool.takeEffects()
     }
 
     mutating func wait(_ milliseconds: Int64) {
         now = now.advanced(byMilliseconds: milliseconds)
-        pool.tick(now: now, into: &effects)
+        pool.tick(now: now)
+        effects += pool.takeEffects()
     }
 
     /// Opens and proves connection 1 with a limit.
@@ -132,7 +142,8 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         // The new one has one stream only: what it can really carry is not known before its first answer.
         bench.need(500)
         #expect(bench.said().isEmpty)
-        bench.pool.requestStarted(connection(2), now: bench.now, into: &bench.effects)
+        bench.pool.requestStarted(connection(2), now: bench.now)
+        bench.effects += bench.pool.takeEffects()
         bench.answer(2)
         #expect(bench.said().isEmpty, "without SETTINGS it may now carry 500")
         bench.limit(2, 10)
@@ -295,7 +306,8 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         }
         #expect(second >= wait)
         bench.closed(3, .asked)
-        bench.pool.credentialsChanged(now: bench.now, into: &bench.effects)
+        bench.pool.credentialsChanged(now: bench.now)
+        bench.effects += bench.pool.takeEffects()
         #expect(bench.said() == [.connect(connection(4))])
         bench.opened(4)
         bench.begin()
@@ -388,7 +400,8 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         bench.opened(1)
         bench.begin()
         _ = bench.said()
-        bench.pool.shutDown(now: bench.now, into: &bench.effects)
+        bench.pool.shutDown(now: bench.now)
+        bench.effects += bench.pool.takeEffects()
         #expect(bench.said() == [.drain(connection(1)), .close(connection(2), .unwanted)])
         bench.answer(1)
         bench.closed(1, .asked)
@@ -406,13 +419,17 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         bench.closed(7)
         bench.answer(7)
         bench.pool.pong(connection(7), now: bench.now)
-        bench.pool.requestStarted(connection(7), now: bench.now, into: &bench.effects)
+        bench.pool.requestStarted(connection(7), now: bench.now)
+        bench.effects += bench.pool.takeEffects()
         #expect(bench.pool.counters.ignored == 7 && bench.said().isEmpty)
         bench.ready(limit: 1)
         bench.opened(1, limit: 900)
         bench.answer(1)
         #expect(bench.pool.counters.ignored == 9 && bench.pool.room == 1)
-        for _ in 0..<2 { bench.pool.requestStarted(connection(1), now: bench.now, into: &bench.effects) }
+        for _ in 0..<2 {
+            bench.pool.requestStarted(connection(1), now: bench.now)
+            bench.effects += bench.pool.takeEffects()
+        }
         #expect(bench.pool.counters.overcommitted == 1 && bench.pool.room == 0)
         bench.now = moment(-50_000)
         bench.wait(1)

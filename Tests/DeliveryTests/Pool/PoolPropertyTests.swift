@@ -51,7 +51,8 @@ struct PoolWorld {
 
     /// What a shell does each turn: say what waits, start what has room, do what the pool wants.
     mutating func pump() {
-        pool.need(waiting: queue.count, now: now, into: &effects)
+        pool.need(waiting: queue.count, now: now)
+        effects += pool.takeEffects()
         obey()
         while !queue.isEmpty, let id = pool.choose() {
             let peer = peers[id.rawValue]!
@@ -61,8 +62,10 @@ struct PoolWorld {
             if peer.requests.count >= pool.settings.streamsMax { fail("exceeded the configured streams") }
             let request = queue.removeFirst()
             peers[id.rawValue]!.requests.insert(request)
-            pool.requestStarted(id, now: now, into: &effects)
-            pool.need(waiting: queue.count, now: now, into: &effects)
+            pool.requestStarted(id, now: now)
+            effects += pool.takeEffects()
+            pool.need(waiting: queue.count, now: now)
+            effects += pool.takeEffects()
             obey()
         }
         if pool.liveCount > pool.settings.connectionsMax { fail("too many connections") }
@@ -110,13 +113,15 @@ struct PoolWorld {
         case 7:
             let limit = random.pick([0, 1, 2, 100, 1_000])!
             peers[id]!.limit = limit
-            pool.peerLimit(connection(id), limit, now: now, into: &effects)
+            pool.peerLimit(connection(id), limit, now: now)
+            effects += pool.takeEffects()
         case 8 where random.once(in: 3):
             peers[id]!.isGoingAway = true
             // Those above the last stream were not processed: they go back into the queue.
             for request in peer.requests.sorted() where random.once(in: 2) { giveBack(request, id, .reset) }
             pool.goAway(
-                connection(id), reason: nil, calm: random.once(in: 5), now: now, into: &effects)
+                connection(id), reason: nil, calm: random.once(in: 5), now: now)
+            effects += pool.takeEffects()
         case 9 where random.once(in: 4): close(id)
         case 10: if let request = random.pick(peer.requests.sorted()) { giveBack(request, id, .timedOut) }
         default: answerOne(id)
@@ -128,7 +133,8 @@ struct PoolWorld {
         let limit = random.pick([nil, 1, 1, 500])!
         peers[id]!.isOpen = true
         peers[id]!.limit = limit
-        pool.opened(connection(id), limit: limit, now: now, into: &effects)
+        pool.opened(connection(id), limit: limit, now: now)
+        effects += pool.takeEffects()
     }
 
     private mutating func answerOne(_ id: UInt64) {
@@ -142,29 +148,36 @@ struct PoolWorld {
         if said.provesCredentials { peers[id]!.proven = true }
         peers[id]!.requests.remove(request)
         ended[request, default: 0] += 1
-        pool.requestFinished(connection(id), .answered(said), now: now, into: &effects)
+        pool.requestFinished(connection(id), .answered(said), now: now)
+        effects += pool.takeEffects()
     }
 
     /// Ended without an answer: the lane offers it again, as another request for the pool.
     private mutating func giveBack(_ request: Int, _ id: UInt64, _ end: RequestEnd) {
         peers[id]!.requests.remove(request)
         queue.append(request)
-        pool.requestFinished(connection(id), end, now: now, into: &effects)
+        pool.requestFinished(connection(id), end, now: now)
+        effects += pool.takeEffects()
     }
 
     private mutating func close(_ id: UInt64) {
         queue += peers[id]!.requests.sorted()
         let asked = peers[id]!.closeAsked
         peers[id] = nil
-        pool.closed(connection(id), asked ? .asked : .transient, now: now, into: &effects)
+        pool.closed(connection(id), asked ? .asked : .transient, now: now)
+        effects += pool.takeEffects()
         obey()
         // And once more, from a late event of the dead connection.
-        if random.once(in: 5) { pool.closed(connection(id), .transient, now: now, into: &effects) }
+        if random.once(in: 5) {
+            pool.closed(connection(id), .transient, now: now)
+            effects += pool.takeEffects()
+        }
     }
 
     mutating func passTime(_ milliseconds: Int64) {
         now = now.advanced(byMilliseconds: milliseconds)
-        pool.tick(now: now, into: &effects)
+        pool.tick(now: now)
+        effects += pool.takeEffects()
         obey()
     }
 }
@@ -184,7 +197,8 @@ struct PoolWorld {
         world.calm = true
         for id in world.peers.keys.sorted() where world.peers[id]!.isOpen {
             world.peers[id]!.limit = 100
-            world.pool.peerLimit(connection(id), 100, now: world.now, into: &world.effects)
+            world.pool.peerLimit(connection(id), 100, now: world.now)
+            world.effects += world.pool.takeEffects()
         }
         world.obey()
         var turns = 0

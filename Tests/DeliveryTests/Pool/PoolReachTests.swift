@@ -49,7 +49,8 @@ import Testing
     /// Else a node would get its keys back as soon as it has given them away.
     @Test func whatRequestsHaveWaitedForIsMissedUntilItIsBack() {
         var bench = PoolBench()
-        bench.pool.start(now: bench.now, into: &bench.effects)
+        bench.pool.start(now: bench.now)
+        bench.effects += bench.pool.takeEffects()
         bench.closed(1)
         #expect(bench.pool.reach == .lost(since: 0), "nobody has sent anything there")
         bench.wait(500)
@@ -83,7 +84,8 @@ import Testing
         bench.wait(8_000)
         bench.opened(3)
         bench.begin()
-        bench.pool.requestFinished(connection(3), .cutOff, now: bench.now, into: &bench.effects)
+        bench.pool.requestFinished(connection(3), .cutOff, now: bench.now)
+        bench.effects += bench.pool.takeEffects()
         bench.closed(3)
         bench.wait(16_000)
         bench.opened(4)

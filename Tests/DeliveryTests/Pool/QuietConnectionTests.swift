@@ -9,7 +9,8 @@ import Testing
         bench.ready(limit: 10)
         bench.wait(quiet)
         bench.effects = []
-        bench.pool.wake(now: bench.now, into: &bench.effects)
+        bench.pool.wake(now: bench.now)
+        bench.effects += bench.pool.takeEffects()
         return bench
     }
 
@@ -18,10 +19,12 @@ import Testing
         #expect(bench.said() == [.ping(connection(1))])
         #expect(bench.pool.room == 0 && bench.begin() == nil)
         bench.need(1)
-        bench.pool.wake(now: bench.now, into: &bench.effects)
+        bench.pool.wake(now: bench.now)
+        bench.effects += bench.pool.takeEffects()
         #expect(bench.said() == [], "neither a second question nor a second connection")
         bench.pool.pong(connection(1), now: bench.now)
-        bench.pool.wake(now: bench.now, into: &bench.effects)
+        bench.pool.wake(now: bench.now)
+        bench.effects += bench.pool.takeEffects()
         #expect(bench.begin() == 1 && bench.said() == [])
     }
 
@@ -42,7 +45,8 @@ import Testing
         var bench = bench(quiet: 2_999)
         #expect(bench.said() == [] && bench.begin() == 1)
         bench.wait(2_000)
-        bench.pool.wake(now: bench.now, into: &bench.effects)
+        bench.pool.wake(now: bench.now)
+        bench.effects += bench.pool.takeEffects()
         #expect(bench.begin() == 1, "with requests under way silence has its own rules")
     }
 

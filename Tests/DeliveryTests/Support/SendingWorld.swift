@@ -64,7 +64,8 @@ struct SendingWorld {
             let place = token(number)
             offered[place, default: 0] += 1
             lanes.offer(
-                item(offered[place] ?? 0, ticket: UInt64(number), at: now), to: place, now: now, into: &laneEffects)
+                item(offered[place] ?? 0, ticket: UInt64(number), at: now), to: place, now: now)
+            laneEffects += lanes.takeEffects()
         }
     }
 
@@ -79,12 +80,22 @@ struct SendingWorld {
     private mutating func step() {
         now = now.advanced(byMilliseconds: 10)
         for event in agenda.removeValue(forKey: now.bootMilliseconds) ?? [] { happen(event) }
-        if let due = lanes.nextDeadline, due <= now.bootMilliseconds { lanes.tick(now: now, into: &laneEffects) }
-        if let due = pool.nextDeadline, due <= now.bootMilliseconds { pool.tick(now: now, into: &poolEffects) }
+        if let due = lanes.nextDeadline, due <= now.bootMilliseconds {
+            lanes.tick(now: now)
+            laneEffects += lanes.takeEffects()
+        }
+        if let due = pool.nextDeadline, due <= now.bootMilliseconds {
+            pool.tick(now: now)
+            poolEffects += pool.takeEffects()
+        }
         settle()
         let outlet = Outlet(app: 0, broadcast: false)
-        pool.need(waiting: lanes.readyCount(outlet), now: now, into: &poolEffects)
-        if pool.room > 0 { lanes.dispatch(outlet, atMost: pool.room, now: now, into: &laneEffects) }
+        pool.need(waiting: lanes.readyCount(outlet), now: now)
+        poolEffects += pool.takeEffects()
+        if pool.room > 0 {
+            lanes.dispatch(outlet, atMost: pool.room, now: now)
+            laneEffects += lanes.takeEffects()
+        }
         settle()
     }
 
@@ -94,7 +105,9 @@ struct SendingWorld {
 
     private mutating func happen(_ event: Event) {
         switch event {
-        case .opened(let id): pool.opened(id, limit: 100, now: now, into: &poolEffects)
+        case .opened(let id):
+            pool.opened(id, limit: 100, now: now)
+            poolEffects += pool.takeEffects()
         case .pong(let id): pool.pong(id, now: now)
         case .reply(let send, let id, let reply): end(send, id, reply)
         case .timeOut(let send, let id):
@@ -103,10 +116,13 @@ struct SendingWorld {
         case .closed(let id):
             for (send, flight) in flights where flight.0 == id {
                 flights[send] = nil
-                pool.requestFinished(id, .cutOff, now: now, into: &poolEffects)
-                lanes.failed(send, .unknown, now: now, into: &laneEffects)
+                pool.requestFinished(id, .cutOff, now: now)
+                poolEffects += pool.takeEffects()
+                lanes.failed(send, .unknown, now: now)
+                laneEffects += lanes.takeEffects()
             }
-            pool.closed(id, .asked, now: now, into: &poolEffects)
+            pool.closed(id, .asked, now: now)
+            poolEffects += pool.takeEffects()
         }
         settle()
     }
@@ -119,14 +135,20 @@ struct SendingWorld {
                 status: status, reason: reason.map { Reason($0) }, retryAfterMilliseconds: retryAfter)
             let verdict = AnswerClassifier.classify(.device, answer)
             if verdict.isAccepted { arrived[flight.2] = max(arrived[flight.2] ?? 0, flight.1.sequence) }
-            lanes.answered(send, verdict, now: now, into: &laneEffects)
-            pool.requestFinished(id, .answered(verdict), now: now, into: &poolEffects)
+            lanes.answered(send, verdict, now: now)
+            laneEffects += lanes.takeEffects()
+            pool.requestFinished(id, .answered(verdict), now: now)
+            poolEffects += pool.takeEffects()
         case .reset:
-            lanes.failed(send, .unprocessed, now: now, into: &laneEffects)
-            pool.requestFinished(id, .reset, now: now, into: &poolEffects)
+            lanes.failed(send, .unprocessed, now: now)
+            laneEffects += lanes.takeEffects()
+            pool.requestFinished(id, .reset, now: now)
+            poolEffects += pool.takeEffects()
         case .nothing:
-            lanes.failed(send, .unknown, now: now, into: &laneEffects)
-            pool.requestFinished(id, .timedOut, now: now, into: &poolEffects)
+            lanes.failed(send, .unknown, now: now)
+            laneEffects += lanes.takeEffects()
+            pool.requestFinished(id, .timedOut, now: now)
+            poolEffects += pool.takeEffects()
         }
     }
 
@@ -150,15 +172,18 @@ struct SendingWorld {
         guard report.outcome == .stale, report.sequence == offered[report.destination] else { return }
         offered[report.destination, default: 0] += 1
         lanes.offer(
-            item(report.sequence + 1, ticket: report.ticket, at: now), to: report.destination, now: now,
-            into: &laneEffects)
+            item(report.sequence + 1, ticket: report.ticket, at: now), to: report.destination, now: now)
+        laneEffects += lanes.takeEffects()
     }
 
     private mutating func send(_ send: SendID, _ place: Destination, _ item: PushItem) {
         guard let id = pool.choose() else {
-            return lanes.failed(send, .unprocessed, now: now, into: &laneEffects)
+            lanes.failed(send, .unprocessed, now: now)
+            laneEffects += lanes.takeEffects()
+            return
         }
-        pool.requestStarted(id, now: now, into: &poolEffects)
+        pool.requestStarted(id, now: now)
+        poolEffects += pool.takeEffects()
         requests += 1
         counts[id, default: 0] += 1
         flights[send] = (id, item, place)

@@ -36,6 +36,7 @@ extension EndToEnd {
             let client = try CarillonProducer(cluster.clientSettings(nodes: ["n1"]))
             for number in 0..<Self.keys { _ = try await client.publish(event(number, 1)) }
             // Two copies make an ack, whichever they are: n1 gets its own a moment later.
+            #expect(try haveAllTheSameRows(cluster))
             #expect(try isHealthy(cluster))
             try loseTwoDisks(cluster)
             try expectAdvice(cluster)
@@ -65,6 +66,15 @@ extension EndToEnd {
             try eventually(within: 60_000, pause: 200) {
                 let rows = try run(cluster, ["shards", "--all", "-o", "json"]).json?.array ?? []
                 return rows.count { $0["replicas"]?.array?.count == 3 } == Self.shards
+            }
+        }
+
+        private func haveAllTheSameRows(_ cluster: LocalCluster) throws -> Bool {
+            try eventually(within: 60_000, pause: 200) {
+                let rows = try ["n1", "n2", "n3"].compactMap {
+                    try run(cluster, ["status", "--node", $0, "-o", "json"]).json?["shards"]?["rows"]?.integer
+                }
+                return rows.count == 3 && Set(rows).count == 1
             }
         }
 

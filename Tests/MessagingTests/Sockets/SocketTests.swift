@@ -98,4 +98,31 @@ import Testing
         let other = try Socket(.router, context: context)
         #expect(throws: Fault.self) { try other.bind(endpoint) }
     }
+
+    /// Sending consumes the signal of a message that has arrived, and receiving one message that of those behind it.
+    @Test func aPollFindsMessagesWhoseSignalIsGone() throws {
+        let (router, dealer) = try pair(MessagingContext())
+        let poll = SocketPoll()
+        let place = poll.add(router)
+        var buffer = Multipart()
+        for round in 0..<500 {
+            for _ in 0..<(round == 0 ? 1 : 2) { #expect(dealer.send([bytes("more")]) == .sent) }
+            for _ in 0..<2 {
+                if !buffer.identity.isEmpty { _ = router.send([bytes("back")], to: buffer.identity) }
+                try #require(poll.wait(milliseconds: 60_000) && poll.isReadable(place))
+                #expect(router.receive(into: &buffer) == .received)
+            }
+        }
+        #expect(!poll.wait(milliseconds: 0))
+    }
+
+    @Test func whatAPollIgnoresIsFoundAfterwards() throws {
+        let (router, dealer) = try pair(MessagingContext())
+        let poll = SocketPoll()
+        let place = poll.add(router)
+        #expect(poll.wait(milliseconds: 60_000))
+        #expect(!poll.wait(milliseconds: 0, ignoring: place) && !poll.isReadable(place))
+        #expect(poll.wait(milliseconds: 0))
+        dealer.close()
+    }
 }

@@ -1,0 +1,43 @@
+import Testing
+
+@testable import Gateway
+
+/// A door in virtual time, and producers of both kinds.
+@Suite struct GatheringTests {
+    /// Runs for 20 s. A stream sends `perMillisecond` whatever happens; each of the `waiting` callers sends again
+    /// 1 ms after its message was taken. Returns the messages and the turns that took any.
+    private func run(milliseconds: Int64 = 5, perMillisecond: Double = 0, waiting: Int = 0) -> (
+        messages: Int, turns: Int
+    ) {
+        var gathering = Gathering(milliseconds: milliseconds)
+        var (messages, turns, streamed) = (0, 0, 0)
+        for now in 1...Int64(20_000) where now >= gathering.until {
+            let due = Int(Double(now) * perMillisecond)
+            let count = due - streamed + waiting
+            streamed = due
+            gathering.took(count, isAll: true, now: now)
+            messages += count
+            turns += min(count, 1)
+        }
+        return (messages, turns)
+    }
+
+    @Test func aStreamIsTakenInFewTurns() {
+        let result = run(perMillisecond: 1)
+        #expect(result.messages >= 19_995 && result.turns < 4_500)
+    }
+
+    @Test func aThinStreamNeverWaits() {
+        let result = run(perMillisecond: 0.1)
+        #expect(result.turns == result.messages)
+    }
+
+    @Test(arguments: [1, 2, 8, 30]) func callersThatWaitForTheirAnswersAreHardlySlowed(_ count: Int) {
+        #expect(run(waiting: count).messages > count * 20_000 * 96 / 100)
+    }
+
+    @Test func nothingGathersWhenItIsSwitchedOffOrMuchComes() {
+        #expect(run(milliseconds: 0, perMillisecond: 1).turns == 20_000)
+        #expect(run(perMillisecond: 100).turns == 20_000)
+    }
+}
