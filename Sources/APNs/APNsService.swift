@@ -1,5 +1,6 @@
 public import Codes
 public import Delivery
+public import LiveActivity
 internal import Loops
 internal import Telemetry
 

@@ -11,7 +11,9 @@ extension ChannelJob {
         }
         switch operation {
         case .create:
-            guard let channelID = response.headers.text("apns-channel-id"), ChannelID.isValid(channelID) else {
+            guard let channelID = response.headers.text("apns-channel-id").map({ Array($0.utf8) }),
+                ChannelID.isValid(channelID)
+            else {
                 return unreadable("HTTP \(response.status) without a usable apns-channel-id")
             }
             return .success(.created(channelID: channelID))
@@ -20,12 +22,12 @@ extension ChannelJob {
                 let policy = UInt8(exactly: number).flatMap(StoragePolicy.init)
             else { return unreadable("no message-storage-policy of 0 or 1") }
             return .success(.policy(policy))
-        case .delete: return .success(.deleted(existed: response.status < 300))
+        case .delete: return .success(response.status < 300 ? .deleted : .missing)
         case .list:
             guard let channels = AnswerBody.channels(in: response.body) else {
                 return unreadable("the list of channels is not whole")
             }
-            return .success(.channels(channels))
+            return .success(.listed(channels.map { Array($0.utf8) }))
         }
     }
 
@@ -49,9 +51,9 @@ extension ChannelJob {
 enum ChannelID {
     static let lengthMax = 256
 
-    static func isValid(_ text: String) -> Bool {
-        (1...lengthMax).contains(text.utf8.count)
-            && text.utf8.allSatisfy {
+    static func isValid(_ text: [UInt8]) -> Bool {
+        (1...lengthMax).contains(text.count)
+            && text.allSatisfy {
                 (0x30...0x39).contains($0) || (0x41...0x5A).contains($0) || (0x61...0x7A).contains($0)
                     || $0 == UInt8(ascii: "+") || $0 == UInt8(ascii: "/") || $0 == UInt8(ascii: "=")
             }

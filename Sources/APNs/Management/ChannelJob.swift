@@ -1,5 +1,6 @@
 internal import Codes
 internal import Delivery
+internal import LiveActivity
 
 /// One channel operation from the call to its answer.
 struct ChannelJob: Sendable {

@@ -1,6 +1,7 @@
 internal import Codes
 internal import Delivery
 internal import HTTP2
+internal import LiveActivity
 internal import Loops
 
 /// The thread for channel operations. It is separate from sending because it uses other hosts and ports, and parses

@@ -1,6 +1,7 @@
 internal import Codes
 internal import Delivery
 internal import HTTP2
+internal import LiveActivity
 internal import Loops
 
 /// The single connection to a management host for the apps of one team and key. It is opened on demand and closed after

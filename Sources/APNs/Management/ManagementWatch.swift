@@ -1,4 +1,5 @@
 internal import Codes
+internal import LiveActivity
 internal import Loops
 
 /// Tracks whether an app's recent channel operations failed, for the statistics.

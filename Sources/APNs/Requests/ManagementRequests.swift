@@ -27,10 +27,12 @@ struct ManagementRequests {
     }
 
     private func request(
-        _ method: String, _ resource: String, _ channelID: String?, _ identifier: [UInt8], body: [UInt8] = []
+        _ method: String, _ resource: String, _ channelID: [UInt8]?, _ identifier: [UInt8], body: [UInt8] = []
     ) -> ClientRequest {
         var fields: [RequestTemplate.Field] = [.fixed("authorization", bearer, indexing: .never)]
-        if let channelID { fields.append(.fixed("apns-channel-id", channelID, indexing: .nameOnly)) }
+        if let channelID {
+            fields.append(.fixed("apns-channel-id", String(decoding: channelID, as: UTF8.self), indexing: .nameOnly))
+        }
         fields.append(.variable("apns-request-id"))
         let template = RequestTemplate(method: method, authority: app.manage.authority, fields: fields)
         var request = ClientRequest(

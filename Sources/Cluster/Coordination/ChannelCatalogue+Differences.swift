@@ -1,4 +1,5 @@
 import Codes
+import LiveActivity
 import Wire
 
 /// Handles differences between APNs and the catalogue: channels that APNs has lost, and channels that belong to no

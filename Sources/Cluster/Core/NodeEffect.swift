@@ -1,4 +1,5 @@
 public import Delivery
+public import LiveActivity
 public import Wire
 
 /// Where a control message goes.

@@ -3,6 +3,7 @@ internal import Cluster
 internal import Codes
 internal import Configuration
 internal import Delivery
+internal import LiveActivity
 internal import Loops
 internal import Telemetry
 
@@ -46,14 +47,14 @@ extension CoreLoop {
     }
 
     /// Asks APNs about a channel, off this thread; the answer comes back through a mailbox.
-    func manage(_ intent: UInt64, _ app: UInt16, _ operation: Cluster.ChannelOperation) {
+    func manage(_ intent: UInt64, _ app: UInt16, _ operation: ChannelOperation) {
         let (apns, answers) = (apns, channelAnswers)
         Task.detached {
-            let answer: Cluster.ChannelAnswer
+            let answer: ChannelAnswer
             do throws(Fault) {
-                answer = Cluster.ChannelAnswer(try await apns.manage(.init(operation), app: app))
+                answer = try await apns.manage(operation, app: app)
             } catch {
-                answer = Cluster.ChannelAnswer(error)
+                answer = ChannelAnswer(error)
             }
             answers.post(ChannelResult(intent: intent, answer: answer))
         }
@@ -72,37 +73,5 @@ extension CoreLoop {
 /// What APNs said to a `manage` effect.
 struct ChannelResult: Sendable {
     let intent: UInt64
-    let answer: Cluster.ChannelAnswer
-}
-
-extension APNs.ChannelOperation {
-    init(_ operation: Cluster.ChannelOperation) {
-        switch operation {
-        case .create(let policy): self = .create(policy)
-        case .read(let channelID): self = .read(channelID: String(decoding: channelID, as: UTF8.self))
-        case .delete(let channelID): self = .delete(channelID: String(decoding: channelID, as: UTF8.self))
-        case .list: self = .list
-        }
-    }
-}
-
-extension Cluster.ChannelAnswer {
-    init(_ answer: APNs.ChannelAnswer) {
-        switch answer {
-        case .created(let channelID): self = .created(channelID: Array(channelID.utf8))
-        case .policy(let policy): self = .policy(policy)
-        case .missing: self = .missing
-        case .deleted(let existed): self = existed ? .deleted : .missing
-        case .channels(let channelIDs): self = .listed(channelIDs.map { Array($0.utf8) })
-        }
-    }
-
-    /// What a fault of the management session means for an operation that is not idempotent.
-    init(_ fault: Fault) {
-        switch fault.code {
-        case .apnsAnswerLost: self = .lost
-        case .apnsRefused, .apnsAnswerUnreadable: self = .refused(reason: fault.detail)
-        default: self = .unavailable(reason: fault.detail.isEmpty ? fault.code.slug : fault.detail)
-        }
-    }
+    let answer: ChannelAnswer
 }

@@ -7,6 +7,7 @@ import Testing
 @testable import APNs
 
 private let channel = "dHN0LXNyY2gtY2hubA=="
+private let channelID = Array(channel.utf8)
 
 /// A management loop in front of a scripted server.
 private struct Bench {
@@ -67,10 +68,10 @@ private struct Bench {
                 }
             }
         }
-        #expect(try await bench.loop.perform(.create(.mostRecent), app: 0) == .created(channelID: channel))
-        #expect(try await bench.loop.perform(.read(channelID: channel), app: 0) == .policy(.mostRecent))
-        #expect(try await bench.loop.perform(.delete(channelID: channel), app: 0) == .deleted(existed: true))
-        #expect(try await bench.loop.perform(.list, app: 0) == .channels([channel]))
+        #expect(try await bench.loop.perform(.create(.mostRecent), app: 0) == .created(channelID: channelID))
+        #expect(try await bench.loop.perform(.read(channelID: channelID), app: 0) == .policy(.mostRecent))
+        #expect(try await bench.loop.perform(.delete(channelID: channelID), app: 0) == .deleted)
+        #expect(try await bench.loop.perform(.list, app: 0) == .listed([channelID]))
         #expect(
             seen.withLock { $0 } == [
                 #"POST /1/apps/com.example.MyApp/channels {"message-storage-policy":1,"push-type":"LiveActivity"}"#,
@@ -90,7 +91,7 @@ private struct Bench {
         let bench = try Bench { turn in
             for request in turn.requests { turn.respond(request, body: body) }
         }
-        #expect(try await bench.loop.perform(.list, app: 0) == .channels(channels))
+        #expect(try await bench.loop.perform(.list, app: 0) == .listed(channels.map { Array($0.utf8) }))
         bench.stop()
     }
 
@@ -104,12 +105,12 @@ private struct Bench {
                 }
             }
         }
-        #expect(try await bench.loop.perform(.delete(channelID: channel), app: 0) == .deleted(existed: false))
+        #expect(try await bench.loop.perform(.delete(channelID: channelID), app: 0) == .missing)
         let limit = await bench.fault(.create(.none))
         #expect(limit?.code == .apnsRefused)
         #expect(limit?.detail.contains("CannotCreateChannelConfig for com.example.MyApp in simulator") == true)
         #expect(await bench.fault(.list)?.code == .apnsBusy)
-        #expect(await bench.fault(.read(channelID: "no\r\nchannel"))?.code == .badChannelID)
+        #expect(await bench.fault(.read(channelID: Array("no\r\nchannel".utf8)))?.code == .badChannelID)
         bench.stop()
     }
 
@@ -128,7 +129,7 @@ private struct Bench {
                 }
             }
         }
-        #expect(try await bench.loop.perform(.list, app: 0) == .channels([]))
+        #expect(try await bench.loop.perform(.list, app: 0) == .listed([]))
         #expect(count.withLock { $0 } == 2)
         #expect(await bench.fault(.create(.none))?.code == .apnsAnswerLost)
         #expect(count.withLock { $0 } == 3)
@@ -150,7 +151,7 @@ private struct Bench {
         }
         // Nobody knows what became of a create without an answer: whoever asked asks again.
         if fault == "is silent" { #expect(await bench.fault(.create(.none))?.code == .apnsAnswerLost) }
-        #expect(try await bench.loop.perform(.create(.none), app: 0) == .created(channelID: channel))
+        #expect(try await bench.loop.perform(.create(.none), app: 0) == .created(channelID: channelID))
         #expect(bench.server.acceptedCount == 2)
         #expect(bench.notices.withLock { $0.map(\.fault.code) }.contains(.apnsConnectionReplaced))
         let replaced = bench.watch.replacements.last
@@ -183,7 +184,7 @@ private struct Bench {
         let bench = try Bench { turn in
             for request in turn.requests { turn.respond(request, 400, body: #"{"reason":"ChannelNotRegistered"}"#) }
         }
-        #expect(try await bench.loop.perform(.read(channelID: channel), app: 0) == .missing)
+        #expect(try await bench.loop.perform(.read(channelID: channelID), app: 0) == .missing)
         bench.stop()
     }
 
@@ -220,7 +221,7 @@ private struct Bench {
         let bench = try Bench(resolver: .fixed(["127.0.0.2", "127.0.0.3", "127.0.0.1"])) { turn in
             for request in turn.requests { turn.respond(request, body: #"{"channels":[]}"#) }
         }
-        #expect(try await bench.loop.perform(.list, app: 0) == .channels([]), "within one attempt")
+        #expect(try await bench.loop.perform(.list, app: 0) == .listed([]), "within one attempt")
         bench.stop()
     }
 
@@ -232,7 +233,7 @@ private struct Bench {
             for request in turn.requests { turn.respond(request, 201, fields: [("apns-channel-id", channel)]) }
         }
         let dead = try ["127.0.0.2", "127.0.0.3"].map { try DeadAddress($0, port: bench.server.port) }
-        #expect(try await bench.loop.perform(.create(.none), app: 0) == .created(channelID: channel))
+        #expect(try await bench.loop.perform(.create(.none), app: 0) == .created(channelID: channelID))
         bench.stop()
         withExtendedLifetime(dead) {}
     }
@@ -274,7 +275,7 @@ private struct Bench {
         let answers = await withTaskGroup(of: Bool.self) { group in
             for number in 0..<200 {
                 group.addTask {
-                    let answer = try? await loop.perform(.read(channelID: "A\(number)"), app: 0)
+                    let answer = try? await loop.perform(.read(channelID: Array("A\(number)".utf8)), app: 0)
                     return answer == .policy(StoragePolicy.none)
                 }
             }

@@ -19,7 +19,7 @@ import Testing
 
     @Test func aChannelThatAPNsRefusesSaysNothingOfTheOthers() {
         let watch = ManagementWatch()
-        watch.failed(.delete(channelID: "AA=="), Fault(.apnsRefused, "BadChannelId"), bootMilliseconds: 0)
+        watch.failed(.delete(channelID: Array("AA==".utf8)), Fault(.apnsRefused, "BadChannelId"), bootMilliseconds: 0)
         #expect(watch.trouble(bootMilliseconds: 0) == nil)
         watch.failed(.create(.none), Fault(.apnsRefused, "CannotCreateChannelConfig"), bootMilliseconds: 0)
         #expect(watch.trouble(bootMilliseconds: 0) != nil)

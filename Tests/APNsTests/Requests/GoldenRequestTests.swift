@@ -94,8 +94,8 @@ import Testing
             wire(requests.request(operation, identifier: RequestIdentifiers.text(halves)))
         }
         #expect(try sent(.create(.mostRecent)) == golden("create"))
-        #expect(try sent(.read(channelID: channel)) == golden("read"))
-        #expect(try sent(.delete(channelID: channel)) == golden("delete"))
+        #expect(try sent(.read(channelID: Array(channel.utf8))) == golden("read"))
+        #expect(try sent(.delete(channelID: Array(channel.utf8))) == golden("delete"))
         let sandbox = ManagementRequests(app: app(.sandbox), token: token)
         #expect(try wire(sandbox.request(.list, identifier: RequestIdentifiers.text(halves))) == golden("list"))
     }
@@ -112,7 +112,7 @@ import Testing
         }
         let service = try APNsService(settings: app.settings(port: server.port))
         service.start { _ in }
-        #expect(try await service.manage(.list, app: 0) == .channels([]))
+        #expect(try await service.manage(.list, app: 0) == .listed([]))
         var iterator = stream.makeAsyncIterator()
         let request = await iterator.next()
         #expect(request?.headers.fields.map(\.name) == ["authorization", "apns-request-id"])

@@ -1,37 +1,5 @@
 public import LiveActivity
 
-/// A request to APNs' management host.
-public enum ChannelOperation: Hashable, Sendable {
-    /// Make a channel. Not idempotent: a lost answer leaves one that only `list` reveals.
-    case create(StoragePolicy)
-    /// Which policy a channel has.
-    case read(channelID: [UInt8])
-    /// Remove a channel.
-    case delete(channelID: [UInt8])
-    /// All channels of the app.
-    case list
-}
-
-/// What came of a `ChannelOperation`.
-public enum ChannelAnswer: Hashable, Sendable {
-    /// 201 with the new channel's ID.
-    case created(channelID: [UInt8])
-    /// 200 with the policy.
-    case policy(StoragePolicy)
-    /// APNs has no channel of the ID that was to be read.
-    case missing
-    /// 204, or `ChannelNotRegistered`, which means the same to a delete.
-    case deleted
-    /// 200 with all IDs.
-    case listed([[UInt8]])
-    /// APNs refused permanently. The reason is Apple's, or `HTTP <status>`.
-    case refused(reason: String)
-    /// Certainly not carried out, may work later: no connection, 429, 503.
-    case unavailable(reason: String)
-    /// Sent, answer lost: it may have been carried out.
-    case lost
-}
-
 /// A channel as callers see it.
 public struct ChannelSummary: Hashable, Sendable {
     /// The name.

@@ -1,0 +1,42 @@
+public import Codes
+
+/// One request to APNs' channel management host (Docs/APNs.md 3.3). Channel IDs are base64, exactly as APNs gave them.
+public enum ChannelOperation: Hashable, Sendable {
+    /// Makes a channel. Not idempotent at Apple: when the answer is lost, only `list` shows whether it exists.
+    case create(StoragePolicy)
+    /// Asks for the policy of a channel, which also tells whether it exists.
+    case read(channelID: [UInt8])
+    /// Deletes a channel for ever.
+    case delete(channelID: [UInt8])
+    /// Asks for all channels of the app, up to 10,000.
+    case list
+}
+
+/// What came of a `ChannelOperation`.
+public enum ChannelAnswer: Hashable, Sendable {
+    /// APNs has made a channel with this ID.
+    case created(channelID: [UInt8])
+    /// The channel exists and has this policy.
+    case policy(StoragePolicy)
+    /// APNs has no channel of the ID that was to be read or deleted.
+    case missing
+    /// APNs has deleted the channel.
+    case deleted
+    /// The IDs of all channels, in the order of APNs.
+    case listed([[UInt8]])
+    /// APNs refused permanently. The reason is Apple's, or `HTTP <status>`.
+    case refused(reason: String)
+    /// The operation was certainly not carried out and may work later: no connection, 429, 503.
+    case unavailable(reason: String)
+    /// The request was sent and its answer lost, so it may have been carried out.
+    case lost
+
+    /// What a fault of the management session means for an operation that is not idempotent.
+    public init(_ fault: Fault) {
+        switch fault.code {
+        case .apnsAnswerLost: self = .lost
+        case .apnsRefused, .apnsAnswerUnreadable: self = .refused(reason: fault.detail)
+        default: self = .unavailable(reason: fault.detail.isEmpty ? fault.code.slug : fault.detail)
+        }
+    }
+}
