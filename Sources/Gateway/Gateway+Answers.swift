@@ -49,12 +49,21 @@ extension Gateway {
                 session.credit.answerRequest()
             }
             effects.append(.answer(response, to: session.connection))
+            closeIfDone(session)
         case .peer(let call): tell(call, response)
         case .joint(let joint, let half):
             guard let (whole, answer) = joints.answer(joint, half, response.message) else { return }
             finish(whole, answer)
         case .newChannel(let key): newChannels.answered(key, response.message)
         }
+    }
+
+    /// Answers a `bye` and closes its session, once every other request has its answer.
+    mutating func closeIfDone(_ session: Session) {
+        guard let sequence = session.bye, session.credit.unanswered + session.credit.unansweredRequests == 0
+        else { return }
+        answer(.bye(sequence: sequence), to: session.connection)
+        sessions.close(session)
     }
 
     /// Sends one message to a connection.

@@ -158,9 +158,11 @@ extension Gateway {
         case .batch(let batch): takeItems(of: batch, from: session, core, now: now)
         case .ping(let sequence):
             answer(.pong(sequence: sequence, nowMilliseconds: now.wallMilliseconds), to: session.connection)
+        case .bye(let sequence) where session.bye != nil:
+            answer(.nack(Nack(.overloaded, sequence: sequence, detail: "an earlier bye waits")), to: session.connection)
         case .bye(let sequence):
-            answer(.bye(sequence: sequence), to: session.connection)
-            sessions.close(session)
+            session.bye = sequence
+            closeIfDone(session)
         case .nodeStatus(let query) where !query.mayNeedAnother:
             effects.append(.document(query, for: session.connection))
         case .hello, .get, .status, .register, .unregister, .activity, .forget, .channel, .recover, .remove, .reload,

@@ -30,7 +30,7 @@ extension Gateway {
     }
 
     private func way(of query: DocumentQuery, _ core: NodeCore, now: Moment) -> Routing {
-        if let name = query.name { return core.route(name, now: now) }
+        if let name = query.name { return core.routeLook(name, now: now) }
         guard let node = query.node, node != settings.node else { return .here }
         guard let member = core.member(named: node), core.member(member.id)?.state == .alive else {
             return .nowhere(Fault(.noAnswer, "\(node) does not answer"))

@@ -236,7 +236,7 @@ actor CoreLoop {
     func wait() {
         let now = moment()
         let gathers = gateway.gathering.until - min(now.bootMilliseconds, gateway.gathering.until)
-        isGathering = gathers > 0
+        isGathering = gathers > 0 && phase == .running
         let milliseconds = sleepMilliseconds(now: now)
         poll.wait(
             milliseconds: isGathering ? min(milliseconds, Int(gathers)) : milliseconds,

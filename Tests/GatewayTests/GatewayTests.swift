@@ -243,6 +243,14 @@ import Wire
         #expect(node.gateway.counters.forwardsMisanswered == 4)
     }
 
+    @Test func byeIsAnsweredAfterEverythingBeforeIt() throws {
+        let node = LoneNode()
+        _ = node.take(hello(), scores)
+        let answers = node.take(together: [try event(2), .bye(sequence: 3), .bye(sequence: 4)])
+        #expect(answers.count == 3 && answers.first == "1/4 overloaded" && answers.last == "1/3 bye", "\(answers)")
+        #expect(node.gateway.sessionCount == 0)
+    }
+
     @Test func aNodeThatStopsTakesNoNewEvents() throws {
         let node = LoneNode()
         _ = node.take(hello(), scores)

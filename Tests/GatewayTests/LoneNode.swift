@@ -55,6 +55,14 @@ final class LoneNode {
         return answers()
     }
 
+    /// Hands in several messages in one turn.
+    func take(together messages: [ProducerMessage]) -> [String] {
+        for message in messages {
+            gateway.take(.success(message), from: Connection(number: 1), core, now: now) { nil }
+        }
+        return answers()
+    }
+
     /// Hands in a batch as it was read, with items that no encoder writes.
     func take(decoded batch: Batch) -> [String] {
         let message: Result<ProducerMessage, WireFault> = .success(.batch(batch))

@@ -202,6 +202,13 @@ extension NodeCore {
         return route(shard: shard, now: now)
     }
 
+    /// Where to ask for a name's document. Unlike a request it cannot wait until the name's shard has been read.
+    public func routeLook(_ key: Key, now: Moment) -> Routing {
+        let way = route(key, now: now)
+        guard way == .here, let shard = shard(of: key), !owner.owns(shard) else { return way }
+        return .nowhere(Fault(.shardMoves, "shard \(shard) is being read"))
+    }
+
     /// Where to send a request about the tokens of devices: to the registry's owner.
     public func routeRegistry(now: Moment) -> Routing {
         guard !isRemoved else { return Self.afterRemoval }

@@ -227,20 +227,21 @@ extension NodeCore {
         var formers: [NodeID: [Progress.ShardEpoch]] = [:]
         var waiting: [CoreInput] = []
         var rowCount = 0
-        while rowCount + waiting.count < settings.adoptedRowsPerTurn, let (shard, requests) = activated.next() {
-            waiting += requests
-            guard shards?.isActive(shard) == true else { continue }
-            let rows = rows(of: shard)
-            rowCount += rows.count
-            let epoch = state.placement[shard].epoch
-            let former = taken.removeValue(forKey: shard)
-            if let former { formers[former, default: []].append(Progress.ShardEpoch(shard: shard, epoch: epoch)) }
-            adoptions.append(
-                Adoption(
-                    shard: shard, epoch: epoch, copies: state.placement[shard].copiesNeeded, rows: rows,
-                    isReassertion: former != nil, isPartial: shards?.isPartial(shard) ?? false))
-            if let since = placedAt.removeValue(forKey: shard) {
-                takingOver.milliseconds = max(takingOver.milliseconds, now.bootMilliseconds - since)
+        while rowCount + waiting.count < settings.adoptedRowsPerTurn, let step = activated.next() {
+            if let request = step.request { waiting.append(request) }
+            for shard in step.shards where shards?.isActive(shard) == true {
+                let rows = rows(of: shard)
+                rowCount += rows.count
+                let epoch = state.placement[shard].epoch
+                let former = taken.removeValue(forKey: shard)
+                if let former { formers[former, default: []].append(Progress.ShardEpoch(shard: shard, epoch: epoch)) }
+                adoptions.append(
+                    Adoption(
+                        shard: shard, epoch: epoch, copies: state.placement[shard].copiesNeeded, rows: rows,
+                        isReassertion: former != nil, isPartial: shards?.isPartial(shard) ?? false))
+                if let since = placedAt.removeValue(forKey: shard) {
+                    takingOver.milliseconds = max(takingOver.milliseconds, now.bootMilliseconds - since)
+                }
             }
         }
         if !adoptions.isEmpty {
@@ -258,12 +259,9 @@ extension NodeCore {
 
     /// Serves a request that has waited for its shard, unless the node has lost the right to meanwhile.
     private func resume(_ request: CoreInput, now: Moment) {
-        guard let (origin, key) = request.subject else { return }
-        guard (key.map { route($0, now: now) } ?? routeRegistry(now: now)) == .here else {
-            owner.refuseMoved(origin)
-            return translateOwner(now: now)
-        }
-        self.request(request, now: now)
+        guard let (origin, keys) = request.subject else { return }
+        let isHere = keys.allSatisfy { ($0.map { route($0, now: now) } ?? routeRegistry(now: now)) == .here }
+        if isHere { serve(request, now: now) } else { refuseMoved(origin, now: now) }
     }
 
     /// Tells former owners which shards are served now. They pace their hand-overs by these confirmations.

@@ -143,8 +143,8 @@ public final class NodeCore {
         settle(now: now)
     }
 
-    /// Ends a turn: advances everything that waits for time, releases what is due, sends the copies of the turn and
-    /// closes its batch. Call it after the inputs of every turn, and when `nextDeadline` passes.
+    /// Ends a turn: advances everything that waits for time, releases what is due, sends the copies that are due
+    /// and closes its batch. Call it after the inputs of every turn, and when `nextDeadline` passes.
     public func endTurn(now: Moment) {
         guard record != nil, !isOver else { return }
         let now = look(at: now)
@@ -217,11 +217,19 @@ public final class NodeCore {
     // MARK: Inputs of this node's own callers
 
     func request(_ request: CoreInput, now: Moment) {
-        if !activated.isEmpty, let subject = request.subject,
-            activated.hold(request, for: subject.key.map(owner.shard) ?? Shard.registry)
-        {
-            return
-        }
+        guard !activated.isEmpty, let (origin, keys) = request.subject else { return serve(request, now: now) }
+        let shards = keys.map { $0.map(owner.shard) ?? Shard.registry }
+        guard shards.contains(where: activated.holdsUp) else { return serve(request, now: now) }
+        guard !activated.isFull else { return refuseMoved(origin, now: now) }
+        activated.hold(request, for: shards)
+    }
+
+    func refuseMoved(_ origin: UInt64, now: Moment) {
+        owner.refuseMoved(origin)
+        translateOwner(now: now)
+    }
+
+    func serve(_ request: CoreInput, now: Moment) {
         if !waitsForChannel(request, now: now) { handOver(request, now: now) }
     }
 

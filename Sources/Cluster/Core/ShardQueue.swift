@@ -5,58 +5,65 @@ import Wire
 ///
 /// Reading a million names takes seconds, so it is spread over many turns. Shards that callers ask for go first.
 struct ShardQueue {
-    /// Most requests that wait. The owner refuses further ones, as it does for any shard that it does not serve.
+    /// One piece of work: shards to read, and the request that can be served then.
+    struct Step {
+        var shards: [UInt16]
+        var request: CoreInput?
+    }
+
+    /// Most requests that wait.
     private static let requestsMax = 65_536
 
-    /// In the order of their take-over, and in the order in which they were asked for. A shard may be in both.
+    private var unread: Set<UInt16> = []
+    /// The same in the order of their take-over. Some may have been read since, because a request needed them.
     private var rest = FIFO<UInt16>()
-    private var asked = FIFO<UInt16>()
-    /// Has an entry for every shard in the queue.
-    private var requests: [UInt16: [CoreInput]] = [:]
-    private var requestCount = 0
+    private var requests = FIFO<Step>()
+    /// How many of the requests are about each shard. Later ones must not pass them, even once the shard is read.
+    private var requestCounts: [UInt16: Int] = [:]
 
-    var isEmpty: Bool { requests.isEmpty }
+    var isEmpty: Bool { unread.isEmpty && requests.isEmpty }
+    var isFull: Bool { requests.count >= Self.requestsMax }
 
     mutating func add(_ shard: UInt16) {
-        guard requests[shard] == nil else { return }
-        requests[shard] = []
-        rest.append(shard)
+        if unread.insert(shard).inserted { rest.append(shard) }
     }
 
-    /// Keeps a request until its shard is taken out. Returns false if the shard is not here, or too many wait.
-    mutating func hold(_ request: CoreInput, for shard: UInt16) -> Bool {
-        guard let count = requests[shard]?.count, requestCount < Self.requestsMax else { return false }
-        if count == 0 { asked.append(shard) }
-        requests[shard]?.append(request)
-        requestCount += 1
-        return true
+    /// Whether a request about this shard has to wait.
+    func holdsUp(_ shard: UInt16) -> Bool { unread.contains(shard) || requestCounts[shard] != nil }
+
+    mutating func hold(_ request: CoreInput, for shards: [UInt16]) {
+        requests.append(Step(shards: shards, request: request))
+        for shard in shards { requestCounts[shard, default: 0] += 1 }
     }
 
-    /// Takes out the next shard, with its requests in the order of their arrival.
-    mutating func next() -> (shard: UInt16, requests: [CoreInput])? {
-        while let shard = asked.removeFirst() ?? rest.removeFirst() {
-            guard let waiting = requests.removeValue(forKey: shard) else { continue }
-            requestCount -= waiting.count
-            if requests.isEmpty { self = ShardQueue() }
-            return (shard, waiting)
+    /// Takes out the oldest request with those of its shards that are unread, or else the next unread shard.
+    mutating func next() -> Step? {
+        defer { if isEmpty { self = ShardQueue() } }
+        if var step = requests.removeFirst() {
+            for shard in step.shards { requestCounts[shard] = requestCounts[shard].flatMap { $0 > 1 ? $0 - 1 : nil } }
+            step.shards = step.shards.filter { unread.remove($0) != nil }
+            return step
+        }
+        while let shard = rest.removeFirst() {
+            if unread.remove(shard) != nil { return Step(shards: [shard]) }
         }
         return nil
     }
 }
 
 extension CoreInput {
-    /// The caller of a request about one name or about a device, and the name. An event for two names has none: it
-    /// cannot wait for one shard without being passed by later events of the other.
-    var subject: (origin: UInt64, key: Key?)? {
+    /// The caller of a request, and the names that it is about. A request about a device has nil for its name.
+    var subject: (origin: UInt64, keys: [Key?])? {
         switch self {
-        case .publish(let event): (event.origin, event.key)
-        case .register(let input), .unregister(let input, _): (input.origin, input.key)
-        case .registerDevice(let input), .unregisterDevice(let input): (input.origin, nil)
+        case .publish(let event): (event.origin, [event.key])
+        case .publishToBoth(let channel, let activity): (channel.origin, [channel.key, activity.key])
+        case .register(let input), .unregister(let input, _): (input.origin, [input.key])
+        case .registerDevice(let input), .unregisterDevice(let input): (input.origin, [nil])
         case .get(let origin, let key, _), .showActivity(let origin, let key), .forget(let origin, let key):
-            (origin, key)
-        case .status(let origin, _, let key): key.map { (origin, $0) }
-        case .publishToBoth, .deviceTokenRefused, .deviceTokenUsed, .channelChanged, .committed, .storeFailed,
-            .storeRecovered, .report, .tick:
+            (origin, [key])
+        case .status(let origin, _, let key): key.map { (origin, [$0]) }
+        case .deviceTokenRefused, .deviceTokenUsed, .channelChanged, .committed, .storeFailed, .storeRecovered,
+            .report, .tick:
             nil
         }
     }

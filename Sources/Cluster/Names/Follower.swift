@@ -39,6 +39,9 @@ final class Follower {
         self.since = since
     }
 
+    /// Whether it was taken out of use by `Name.dismiss`.
+    var hasLeft: Bool { has == .max }
+
     /// Whether the record is meant for this follower at all.
     func follows(_ sending: Sending) -> Bool {
         guard !sending.isStart else { return sending.devices.contains { $0 === self } }

@@ -193,7 +193,7 @@ extension Name {
         // A follower whose offer was given back still lacks the record, and nothing is counted yet.
         if report.isGivenBack, let awaiting, let sending, isWanted(sending, by: awaiting, now: now) { return sending }
         if let follower { follower.has = max(follower.has, report.offer.event) }
-        if report.isGivenBack, follower == nil {
+        if report.isGivenBack, follower?.hasLeft ?? true {
             counted?.tally.gone += 1
             return sending
         }

@@ -83,11 +83,14 @@ extension OwnerCore {
     /// token could take the phone over.
     func belongsToOtherProducer(_ destination: Destination, for producer: [UInt8]) -> Bool {
         let held = quarantined[destination]
-        guard rights != nil, let name = tokens[destination]?.name ?? held?.name, name.isUsed,
-            !mayUse(name, producer)
-        else { return false }
-        let holders = [name.creator, tokens[destination]?.producer ?? held?.row.producer ?? []]
-        return holders.contains { !$0.isEmpty && $0 != producer && mayUse(name, $0) }
+        guard let name = tokens[destination]?.name ?? held?.name else { return false }
+        return isOfOtherProducer(name, registrant: tokens[destination]?.producer ?? held?.row.producer, for: producer)
+    }
+
+    /// Whether the name's creator or `registrant` may use the name, and `producer` may not.
+    func isOfOtherProducer(_ name: Name, registrant: [UInt8]?, for producer: [UInt8]) -> Bool {
+        guard rights != nil, name.isUsed, !mayUse(name, producer) else { return false }
+        return [name.creator, registrant ?? []].contains { !$0.isEmpty && $0 != producer && mayUse(name, $0) }
     }
 
     /// Whether the token belongs to a user whose devices the caller may not manage. A phone can change users, but only

@@ -66,7 +66,10 @@ extension OwnerCore {
         let name = deviceTable.owner(of: input.destination).flatMap {
             input.name.user.isEmpty || $0.user == input.name.user ? $0 : nil
         }
-        if name != nil { removeDeviceToken(input.destination) }
+        if name != nil {
+            removeDeviceToken(input.destination)
+            recallStarts(from: input.destination)
+        }
         let count = name.map { deviceTable.tokens(of: $0).count } ?? 0
         answerAfterWrites(
             Shard.registry, input.origin, .unregistered(wasKnown: name != nil, instance: 0, tokens: count))

@@ -84,6 +84,10 @@ extension OwnerCore {
         keepStamp(name)
         let tickets = name.ticketsInLanes
         if !tickets.isEmpty { effects.append(.withdraw(tickets: tickets)) }
+        // An offer that still waits for its batch would reach the lanes after that, with nobody left to withdraw it.
+        if !tickets.isEmpty, name.offeredBatch > shards[Int(name.shard)].committed, !isCommitted(name.shard) {
+            afterWrites(name.shard, .withdraw(tickets: tickets))
+        }
         fallbacks.keep { $0 !== name }
         for kind in [StoredKind.record, .beside, .intent, .settlement] { writeNamed(name, kind, nil) }
         shards[Int(name.shard)].remove(name)

@@ -162,7 +162,10 @@ extension OwnerCore {
         let known = tokens[destination]?.registeredAtMilliseconds
         let faulty = quarantined[destination]?.row.registeredAtMilliseconds
         guard let other = known ?? faulty else { return true }
-        guard other < row.registeredAtMilliseconds else {
+        // The newer registration would have been refused if this shard had been read by then.
+        let taker = tokens[destination]?.producer ?? []
+        let isStolen = !taker.isEmpty && isOfOtherProducer(name, registrant: nil, for: taker)
+        guard other < row.registeredAtMilliseconds || isStolen else {
             write(name, .token, tokenKey(destination), nil)
             write(name, .behind, tokenKey(destination), nil)
             return false

@@ -126,6 +126,14 @@ extension OwnerCore {
     ) {
         guard !owns(Shard.registry), mutant != .registryNotHeard else { return }
         if isWhole { (deviceTable, unreadDevices) = (DeviceTable(), [:]) }
+        let deleted = startingNames.isEmpty ? [] : rows.filter { $0.value == nil }.map(\.key)
+        let formers = deleted.map(deviceToken(ofRow:))
+        // A token that was only replaced by the device's next one keeps its starts.
+        defer {
+            for case (let key, let former?) in zip(deleted, formers) where deviceToken(ofRow: key) == nil {
+                recallStarts(from: former)
+            }
+        }
         for row in rows {
             let isToken = row.kind == StoredKind.deviceToken.rawValue
             guard let fault = isToken ? observe(row.key, row.value) : Fault(.rowUnknown, "kind \(row.kind)") else {
@@ -133,6 +141,11 @@ extension OwnerCore {
             }
             effects.append(.notice(.rowLeftOut(shard: Shard.registry, fault)))
         }
+    }
+
+    private func deviceToken(ofRow key: [UInt8]) -> Destination? {
+        guard let (name, kind, type) = DeviceRows.decodeTokenKey(key, apps: appIndex) else { return nil }
+        return deviceTable.token(of: name, kind, type)?.destination
     }
 
     /// Applies one registry row. Its key names the device, kind and attributes type; its value is the token.

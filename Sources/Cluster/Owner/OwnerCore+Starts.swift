@@ -93,9 +93,40 @@ extension OwnerCore {
     }
 
     private func putStart(_ name: Name, _ start: DeviceStart) {
+        if let place = starts[name]?.place(of: start.name), let former = starts[name]?.all[place] {
+            endSending(former, name)
+        }
+        if start.state == .sending, let token = start.destination { startingNames[token, default: []].append(name) }
         changeStarts(name) { $0.put(start) }
         writeStart(name, start)
     }
+
+    /// Takes a start out of `startingNames`, because it is about to change or to go.
+    private func endSending(_ start: DeviceStart, _ name: Name) {
+        guard start.state == .sending, let token = start.destination, var names = startingNames[token],
+            let place = names.firstIndex(of: name)
+        else { return }
+        names.remove(at: place)
+        startingNames[token] = names.isEmpty ? nil : names
+    }
+
+    /// Stops the starts that are still being tried for a token that was unregistered. Its user may have signed out.
+    func recallStarts(from token: Destination) {
+        for name in startingNames[token] ?? [] {
+            for device in name.unsettled.flatMap(\.devices) where device.destination == token && !device.hasLeft {
+                // Otherwise the report of its lane says whether it has arrived.
+                if device.underWay == nil, let (place, _) = startUnderWay(on: device, name) {
+                    setStart(name, place, .refused, reason: Self.unregistered)
+                }
+                recall(from: device, of: name)
+                name.dismiss(device, now: now)
+            }
+            review(name)
+        }
+    }
+
+    /// The reason of a start whose token was unregistered before APNs had taken it.
+    private static var unregistered: String { "unregistered" }
 
     /// Changes a name's starts, and updates the counts of pending starts and of what its producer holds.
     private func changeStarts(_ name: Name, _ change: (inout StartList) -> Void) {
@@ -117,6 +148,7 @@ extension OwnerCore {
         _ name: Name, _ place: Int, _ state: StartState, reason: String = ""
     ) {
         guard var start = starts[name]?.all[place] else { return }
+        endSending(start, name)
         start.state = state
         start.reason = reason
         start.sinceMilliseconds = now.wallMilliseconds
@@ -137,6 +169,7 @@ extension OwnerCore {
         dismissalsByProducer.add(name.creator, -list.dismissals)
         startsByProducer.add(name.creator, -list.all.count)
         startsPendingCount -= list.awaited
+        for start in list.all { endSending(start, name) }
         return list.all
     }
 
@@ -155,7 +188,8 @@ extension OwnerCore {
             // The start already counted towards the hourly limit, so its fallback does not.
             _ = sendFallback(name, start.name, sending, audience)
         case .expired, .superseded, .stale, .overloaded:
-            if !device.lacks(sending) { setStart(name, place, .refused, reason: "expired") }
+            guard !device.lacks(sending) else { return }
+            setStart(name, place, .refused, reason: device.hasLeft ? Self.unregistered : "expired")
         case .deferred: break
         }
     }

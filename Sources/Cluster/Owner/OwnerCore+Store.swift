@@ -176,11 +176,11 @@ extension OwnerCore {
         }
     }
 
-    /// Drops an effect that waited for a relinquished shard. A waiting caller is told to retry; other effects are left
-    /// to the next owner.
+    /// Drops an effect that waited for a relinquished shard. A waiting caller is told to retry, and this node's lanes
+    /// still hear what is withdrawn; other effects are left to the next owner.
     func drop(_ effect: CoreEffect) {
-        guard case .reply(let origin, _) = effect else { return }
-        refuseMoved(origin)
+        if case .reply(let origin, _) = effect { refuseMoved(origin) }
+        if case .withdraw = effect { effects.append(effect) }
     }
 
     /// Refuses events until the disk recovers, including those that wait for this batch or a later one. Other effects

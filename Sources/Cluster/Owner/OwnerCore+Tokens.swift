@@ -48,6 +48,7 @@ extension OwnerCore {
         }
         leaveQuarantine(destination)
         noteCreator(name, input.producer)
+        if let moved = tokens[destination] { recall(from: moved.follower, of: moved.name) }
         removeToken(destination)
         let owner = TokenOwner(name: name, instance: instance, user: input.user, device: input.device)
         if !mayBeLate { replaceToken(of: owner) }
@@ -181,7 +182,7 @@ extension OwnerCore {
         let known = tokens[input.destination].flatMap { $0.name == name ? $0 : nil }
         let isQuarantined = quarantined[input.destination].map { $0.name == name } ?? false
         if let known {
-            recall(from: known)
+            recall(from: known.follower, of: known.name)
             removeToken(input.destination)
         }
         if isQuarantined { removeQuarantined(input.destination) }
@@ -192,11 +193,11 @@ extension OwnerCore {
         answerAfterWrites(shard, input.origin, reply)
     }
 
-    /// Takes back what the token's lane may still be retrying, which could otherwise ring minutes later.
-    private func recall(from token: TokenEntry) {
-        guard let sending = token.follower.underWay else { return }
-        let item = PushItem(recalling: sending.ticket, upTo: token.name.offerCount)
-        afterWrites(token.name.shard, .offer(item, [token.follower.destination]))
+    /// Takes back what a follower's lane may still be retrying, which could otherwise ring minutes later.
+    func recall(from follower: Follower, of name: Name) {
+        guard let sending = follower.underWay else { return }
+        let item = PushItem(recalling: sending.ticket, upTo: name.offerCount)
+        afterWrites(name.shard, .offer(item, [follower.destination]))
     }
 
     /// Forgets a token and its rows; nothing when it is not known.

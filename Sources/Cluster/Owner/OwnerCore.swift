@@ -76,6 +76,8 @@ public final class OwnerCore {
     var deviceSearch: (left: Int, nextAt: Int64) = (0, 0)
     /// On which devices a name was started.
     var starts: [Name: StartList] = [:]
+    /// The names whose start is being sent to each push-to-start token.
+    var startingNames: [Destination: [Name]] = [:]
     /// How many starts and dismissals are recorded on the names that each producer has created, and the latter alone.
     var startsByProducer = Holdings()
     var dismissalsByProducer = Holdings()

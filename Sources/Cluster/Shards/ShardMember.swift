@@ -9,7 +9,7 @@ final class ShardMember {
         case answered
         /// The rows that the member lacks are queued or in transit.
         case syncing
-        /// It gets each change as it is made.
+        /// It gets every change, in order.
         case streaming
     }
 
@@ -58,7 +58,7 @@ final class ShardMember {
         peer.mayBeUnknown = true
     }
 
-    /// From here on every change goes to the member as it is made.
+    /// From here on every change is queued for the member.
     func beginStreaming() {
         state = .streaming
         since = peer.stream + 1

@@ -94,6 +94,10 @@ final class ShardPeer {
         sectionsDue = sections.count < Self.sectionsMax ? min(sectionsDue, due) : .min
     }
 
+    func hurrySections() {
+        if !sections.isEmpty { sectionsDue = .min }
+    }
+
     func takeSections() -> [CopySection] {
         defer { (sections, sectionsDue) = ([], .max) }
         return sections

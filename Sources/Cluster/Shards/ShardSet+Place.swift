@@ -120,6 +120,8 @@ extension ShardSet {
         for number in numbers where number <= Shard.registry && shards[Int(number)].isLeading {
             leave(shards[Int(number)], stage: .closed)
         }
+        // The successor may be the replica whose copies are still gathering.
+        for peer in peers { peer.hurrySections() }
     }
 
     /// Closes a shard that this node leads, because a higher epoch was promised.

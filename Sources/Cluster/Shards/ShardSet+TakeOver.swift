@@ -169,7 +169,7 @@ extension ShardSet {
         let epoch = shard.epoch
         shard.openEpoch(batch: batch, uncommittedMax: settings.uncommittedMax)
         ownChanges.append(
-            OwnChange(batch: batch, shard: shard.number, epoch: epoch, count: 1))
+            OwnChange(batch: batch, shard: shard.number, epoch: epoch, count: 1, madeAt: now))
         writes.append(stateRow(shard))
         for member in shard.members where member.state == .answered {
             bringInStep(shard, member)

@@ -8,7 +8,8 @@ extension ShardSet {
 
     /// When `tick` and `endTurn` are next due, in milliseconds on the same clock as `now`; nil if nothing is scheduled.
     public var nextDeadline: Int64? {
-        let next = peers.reduce(min(retryAt, repeatAt, sweepAt, digestAt)) { min($0, $1.sectionsDue) }
+        var next = min(retryAt, repeatAt, sweepAt, digestAt)
+        for peer in peers where !peer.sections.isEmpty { next = min(next, peer.sectionsDue, ownDiskIsLateAt) }
         return next == .max ? nil : next
     }
 
@@ -185,7 +186,7 @@ extension ShardSet {
     private func change(_ shard: HeldShard, purge: ShardVersion, batch: UInt64, now: Int64, writes: inout [StoreWrite])
     {
         var sections: [CopySection] = []
-        begin(shard, batch: batch, sections: &sections)
+        begin(shard, batch: batch, sections: &sections, now: now)
         sections[0].purge = purge
         finish(sections[0], rows: &writes, now: now)
     }

@@ -16,7 +16,7 @@ extension ShardSet {
                 continue
             }
             let shard = shards[Int(write.shard)]
-            if shard.sectionTurn != serial { begin(shard, batch: batch, sections: &sections) }
+            if shard.sectionTurn != serial { begin(shard, batch: batch, sections: &sections, now: now) }
             let version = shard.table.watermark
             sections[shard.section].rows.append(
                 ShardRow(kind: write.kind, key: write.key, version: version, value: write.value))
@@ -30,17 +30,21 @@ extension ShardSet {
     }
 
     /// Gives the next version of a shard and begins its section.
-    func begin(_ shard: HeldShard, batch: UInt64, sections: inout [CopySection]) {
+    func begin(_ shard: HeldShard, batch: UInt64, sections: inout [CopySection], now: Int64) {
         let previous = shard.table.watermark
         let version = ShardVersion(epoch: previous.epoch, count: previous.count + 1)
         shard.sectionTurn = serial
         shard.section = sections.count
         shard.table.watermark = version
         shard.note(count: version.count, batch: batch, limit: settings.uncommittedMax)
-        ownChanges.append(OwnChange(batch: batch, shard: shard.number, epoch: version.epoch, count: version.count))
+        ownChanges.append(
+            OwnChange(batch: batch, shard: shard.number, epoch: version.epoch, count: version.count, madeAt: now))
         let purge = shard.purgeWithWrite(mutant: settings.mutant)
         sections.append(CopySection(shard: shard.number, version: version, previous: previous, purge: purge, rows: []))
     }
+
+    /// From when the spare copies are needed because this node's own disk takes too long.
+    var ownDiskIsLateAt: Int64 { ownChanges.first.map { $0.madeAt + settings.ownDiskMilliseconds } ?? .max }
 
     /// Applies a change and queues its copies. Where one copy commits it, only the replica that is likely to answer
     /// first gets it at once. The others get many changes together, which saves their packets and flushes, and they

@@ -20,6 +20,7 @@ public final class ShardSet {
         var shard: UInt16
         var epoch: UInt64
         var count: UInt64
+        var madeAt: Int64
     }
 
     let settings: ShardSettings
@@ -168,13 +169,13 @@ public final class ShardSet {
 
     // MARK: End of a turn
 
-    /// Opens epochs and sends the messages queued for each peer. Must be called at the end of each turn, with the batch
-    /// that the turn's rows belong to.
+    /// Opens epochs and sends each peer the messages that are due. Must be called at the end of each turn, with the
+    /// batch that the turn's rows belong to.
     public func endTurn(batch: UInt64, now: Int64) {
         evaluateAll(batch: batch, now: now)
         checkAll()
         for peer in peers {
-            if peer.mustSendSections(now: now) { flushCopies(peer, now: now) }
+            if peer.mustSendSections(now: now) || now >= ownDiskIsLateAt { flushCopies(peer, now: now) }
             flushAnswers(peer)
             flushQuestions(peer, now: now)
             pump(peer, now: now)

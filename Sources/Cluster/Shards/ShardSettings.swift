@@ -19,6 +19,8 @@ public struct ShardSettings: Sendable {
     public var copiesBytesMax = 16_777_216
     /// How long copies that no acknowledgement waits for may gather before they are sent, in milliseconds.
     public var spareCopyMilliseconds: Int64 = 50
+    /// How long the owner's own write may take before those copies are sent at once, in milliseconds.
+    public var ownDiskMilliseconds: Int64 = 10
     /// The target size of one `copies` message, in bytes.
     public var messageBytes = ReplicationMessage.copiesBytesWanted
     /// Bytes of rows that are kept until their transfer is complete; above it a transfer is dropped and begins again.

@@ -54,7 +54,7 @@ extension DeliverySettings: SettingsSection {
             "gather_ms", \.gatherMilliseconds, 0...50,
             """
             From some hundred events a second on, a node takes what comes over ZeroMQ once in this time, which saves \
-            most of the CPU and of the flushes. A lone event never waits. 0 takes every event at once.
+            most of the CPU and of the flushes. Below that rate nothing waits. 0 takes every event at once.
             """),
         .integer(
             "start_token_wait_ms", \.startTokenWaitMilliseconds, 1_000...86_400_000,

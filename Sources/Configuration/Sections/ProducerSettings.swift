@@ -86,7 +86,7 @@ extension ProducerSettings: NamedSection {
             """
             Most update tokens that it may have registered of those that one node keeps, refused ones among them, and \
             more like `names`; counted anew after a restart or take-over. Also the most starts on devices that one \
-            node remembers for it, or sends for it in an hour.
+            node remembers for it, or sends for it in an hour; the start that passes it still goes to all its devices.
             """),
         .integer(
             "channels", \.limits.channels, 1...1_000_000,

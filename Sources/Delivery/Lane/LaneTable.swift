@@ -17,8 +17,8 @@ internal import Randomness
 /// ### Use
 /// The shell offers items, calls `dispatch` for each outlet with as many requests as its pool has room for, hands
 /// over every answer and failure, and calls `tick` when `nextDeadline` passes; `takeEffects` says what is to be done.
-/// Items are chosen, and their stamp
-/// and expiry checked, at dispatch and not before, so that whatever waits for a connection goes on conflating.
+/// Items are chosen, and their stamp and expiry checked, at dispatch and not before, so that whatever waits for a
+/// connection goes on conflating.
 public final class LaneTable {
     /// The knobs.
     public let settings: LaneSettings
@@ -186,7 +186,11 @@ public final class LaneTable {
     private func recall(_ item: PushItem, from destination: Destination, _ now: Moment) {
         guard let lane = index[Lane.Key(destination, ticket: item.ticket)] else { return }
         lane.recall(item, &reports)
-        endRestIfEmpty(lane, now)
+        // The token may register again, which must not get it past a wait that APNs has asked for.
+        switch lane.phase {
+        case .resting(.asked), .resting(.silence): break
+        default: endRestIfEmpty(lane, now)
+        }
         flush()
     }
 

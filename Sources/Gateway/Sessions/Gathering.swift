@@ -10,8 +10,8 @@ public struct Gathering: Sendable {
         case measuring
         /// They gather, and their rate is compared with this one, in messages a second.
         case trying(rate: Int64)
-        /// They gather until the rate is measured again.
-        case keeping
+        /// They gather until the rate is measured again: at `until`, or when it has fallen to half of this one.
+        case keeping(rate: Int64, until: Int64)
     }
 
     /// How long a rate is measured, and how long a result is trusted, in milliseconds.
@@ -60,11 +60,11 @@ public struct Gathering: Sendable {
             if turns >= 2 && rate * 2 < before || isMeasured && rate * 10 < before * 8 {
                 giveUp(now)
             } else if isMeasured {
-                begin(.keeping, now)
+                begin(.keeping(rate: before, until: now + Self.keepMilliseconds), now)
             }
-        case .keeping:
+        case .keeping(let before, let end):
             pause = Self.pauses.lowerBound
-            if elapsed >= Self.keepMilliseconds { begin(.measuring, now) }
+            if isMeasured { begin(now >= end || rate * 2 < before ? .measuring : phase, now) }
         }
         if case .measuring = phase { return }
         if isAll, Int64(count) < Self.manyMessages { until = now + milliseconds }

@@ -23,6 +23,8 @@ final class Session {
     var credit: NodeCredit
     /// When the last request arrived, in milliseconds since boot.
     var heardAtMilliseconds: Int64
+    /// The `seq` of a `bye` that waits for the answers to earlier requests.
+    var bye: Int64?
 
     init(
         _ visitor: Visitor, connection: Connection, allowance: Allowance, credit: NodeCredit, heardAtMilliseconds: Int64

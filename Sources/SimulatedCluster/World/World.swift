@@ -29,7 +29,7 @@ struct World {
     /// Shards that are placed: those of the names, the registry and a few empty ones. One seed in fifty places all.
     let shards: [UInt16]
     var placesEveryShard: Bool { shards.count > Int(Shard.count) }
-    /// How many copies the cluster is to keep: three, or in some large worlds without a plan four or five.
+    /// How many copies the cluster is to keep.
     let replicas: Int
     /// The failure domain of every node.
     let zones: [String]
@@ -84,7 +84,7 @@ struct World {
         shardSeed = dice.bytes(16)
         let named = Self.shards(ofNames: max(options.names, 1), scheme.plan, seed: shardSeed)
         shards = seed % 50 == 0 ? Array(0...Shard.registry) : named
-        replicas = nodes >= 5 && scheme.plan == .none && seed % 4 == 3 ? (seed % 8 == 3 ? 4 : 5) : 3
+        replicas = Self.replicas(of: nodes, scheme.plan, seed: seed)
         checks = Checks(
             nodes: nodes, watched: named, placed: shards, replicas: replicas,
             rebalanceAfterMilliseconds: Seat.rebalanceMilliseconds(scheme.plan))
@@ -124,6 +124,13 @@ struct World {
         Seat(
             index: index, nodes: count, zone: zones[index], mutant: options.mutant,
             shards: placesEveryShard ? nil : Set(shards), plan: scheme.plan, replicas: replicas)
+    }
+
+    /// Plans are written for three copies. Some worlds without a plan have two, and large ones four or five.
+    private static func replicas(of nodes: Int, _ plan: NemesisPlan, seed: UInt64) -> Int {
+        guard plan == .none else { return 3 }
+        if nodes >= 5, seed % 4 == 3 { return seed % 8 == 3 ? 4 : 5 }
+        return seed % 8 == 5 ? 2 : 3
     }
 
     /// Two seeds of five have all nodes in one zone, two have three zones, one has two.

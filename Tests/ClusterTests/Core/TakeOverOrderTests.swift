@@ -1,3 +1,4 @@
+import Codes
 import Delivery
 import Testing
 import Wire
@@ -8,25 +9,41 @@ import Wire
 @Suite struct TakeOverOrderTests {
     private static let names = (0..<3_000).map { CoreDriver.activity("n\($0)") }
 
-    @Test func requestsWaitForTheirShardAndKeepTheirOrder() throws {
+    /// A node that has just restarted, and a name that it has not read yet.
+    private func restarted() throws -> (NodeDriver, Key) {
         var node = NodeDriver()
         for key in Self.names { node.core.handle(.request(.publish(CoreDriver.event("a", key))), now: node.now) }
         node.wait(milliseconds: 100)
         node.restart()
-        let unread = try #require(Self.names.last { !node.core.owner.owns(node.core.owner.shard(of: $0)) })
+        return (node, try #require(Self.names.last { !node.core.owner.owns(node.core.owner.shard(of: $0)) }))
+    }
+
+    @Test func requestsWaitForTheirShardAndKeepTheirOrder() throws {
+        var (node, unread) = try restarted()
         #expect(node.core.route(unread, now: node.now) == .here)
         node.core.handle(.request(.publish(CoreDriver.event("b", unread))), now: node.now)
         let answers = node.publishDurably(CoreDriver.event("c", unread)).acknowledgements
         #expect(answers.map(\.version.sequence) == [2, 3] && answers.map(\.eventID) == [[98], [99]])
     }
 
+    @Test func noDocumentSaysThatAnUnreadNameIsUnknown() throws {
+        let (node, unread) = try restarted()
+        guard case .nowhere(let fault) = node.core.routeLook(unread, now: node.now) else {
+            Issue.record("the document would be made here")
+            return
+        }
+        #expect(fault.code == .shardMoves)
+    }
+
     @Test func shardsThatWereAskedForComeFirstAndOnce() {
         var queue = ShardQueue()
         for shard: UInt16 in [1, 2, 3, 2] { queue.add(shard) }
-        let held = [queue.hold(.tick, for: 3), queue.hold(.tick, for: 3), queue.hold(.tick, for: 4)]
-        #expect(held == [true, true, false])
+        #expect([3, 4].map(queue.holdsUp) == [true, false])
+        queue.hold(.tick, for: [3, 4])
+        #expect(queue.holdsUp(4), "an event for two names is not passed by the next one of either")
+        queue.hold(.tick, for: [3])
         var order: [String] = []
-        while let (shard, requests) = queue.next() { order.append("\(shard): \(requests.count)") }
-        #expect(order == ["3: 2", "1: 0", "2: 0"] && queue.isEmpty)
+        while let step = queue.next() { order.append("\(step.shards)\(step.request == nil ? "" : " request")") }
+        #expect(order == ["[3] request", "[] request", "[1]", "[2]"] && queue.isEmpty && !queue.holdsUp(4))
     }
 }

@@ -104,9 +104,9 @@ import Testing
         driver.unregister("slow")
         driver.register("fast")
         var outcomes = beforeTheOldLaneReports ? [] : driver.report(item, slow, .stale).outcomes
-        driver.report(driver.wait(milliseconds: 1_000).offers[0].item, fast, .accepted)
-        if beforeTheOldLaneReports { outcomes = driver.report(item, slow, .stale).outcomes }
-        #expect(outcomes == [beforeTheOldLaneReports ? "a apns_accepted" : "a failed"])
+        outcomes += driver.report(driver.wait(milliseconds: 1_000).offers[0].item, fast, .accepted).outcomes
+        if beforeTheOldLaneReports { outcomes += driver.report(item, slow, .stale).outcomes }
+        #expect(outcomes == ["a apns_accepted"])
         #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 0 && driver.core.missedCount == 0)
     }
 

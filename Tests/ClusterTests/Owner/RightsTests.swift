@@ -49,6 +49,28 @@ import Wire
         #expect(offers(&driver, minutes: 1).offers.isEmpty)
     }
 
+    @Test func aTokenIsNotTakenWhileTheShardOfItsNameIsUnread() {
+        var driver = CoreDriver()
+        driver.core.use(Rights(users: ["p1", "p2"]), now: driver.now)
+        func register(by producer: String) {
+            var input = RegisterInput(
+                origin: driver.origin(), key: CoreDriver.activity(producer), destination: CoreDriver.token("t"))
+            input.producer = Array(producer.utf8)
+            driver.send(.register(input))
+            driver.wait(milliseconds: 1_000)
+        }
+        var event = CoreDriver.event("a", CoreDriver.activity("p1"))
+        event.producer = Array("p1".utf8)
+        driver.publishDurably(event)
+        register(by: "p1")
+        let shard = driver.core.shard(of: event.key)
+        driver.core.relinquish([shard])
+        register(by: "p2")
+        let rows = driver.disk.filter { $0.key.shard == shard }.map { ($0.key.kind, $0.key.key, $0.value) }
+        _ = driver.core.adopt([Adoption(shard: shard, epoch: 2, rows: rows)], now: driver.now)
+        #expect(driver.core.tokens[CoreDriver.token("t")]?.name.key == event.key)
+    }
+
     @Test func aTokenOfADeviceMovesOnlyAmongOnesOwnUsers() {
         var driver = CoreDriver()
         driver.core.use(Rights(users: ["p1", "p2"]), now: driver.now)

@@ -352,8 +352,16 @@ import Wire
         let sets = [set(0, settings: ShardSettings()), set(1), set(2)]
         _ = placed(sets, entry(1, [0, 1, 2]))
         #expect(copied(sets[0], batch: 10, now: 0) == [1])
+        sets[0].stored(upTo: 10, now: 1)
         #expect(copied(sets[0], batch: 11, now: 49, writes: false) == [])
         #expect(copied(sets[0], batch: 11, now: 50, writes: false) == [2])
+    }
+
+    @Test func theOtherReplicaStandsInForAnOwnDiskThatStalls() {
+        let sets = [set(0, settings: ShardSettings()), set(1), set(2)]
+        _ = placed(sets, entry(1, [0, 1, 2]))
+        #expect(copied(sets[0], batch: 10, now: 0) == [1] && sets[0].nextDeadline ?? .max <= 10)
+        #expect(copied(sets[0], batch: 11, now: 10, writes: false) == [2])
     }
 
     @Test func aReplicaThatOwesAnAnswerIsPassedOver() {

@@ -38,7 +38,7 @@ import Testing
     /// Each fault with a seed that finds it; `CARILLON_MUTANT_SEEDS=n` looks through the first n instead. Rarer faults
     /// are sought by `carillon simulate --mutants`.
     @Test(arguments: [
-        (Mutant.copiesOnOwnerOnly, 2 as UInt64), (.noQuorumRead, 5), (.lowestWatermarkWins, 2), (.epochNotOpened, 6),
+        (Mutant.copiesOnOwnerOnly, 2 as UInt64), (.noQuorumRead, 2), (.lowestWatermarkWins, 2), (.epochNotOpened, 6),
         (.copiedBeforeStored, 2), (.tombstonesDroppedEarly, 2), (.countReusedAfterRestart, 6),
     ])
     func faultsAreFound(_ mutant: Mutant, seed known: UInt64) {

@@ -426,6 +426,17 @@ struct LaneBench {
         #expect(bench.send() == nil && bench.reports() == ["3: superseded"])
     }
 
+    @Test func aRecallDoesNotEndTheWaitThatAPNsAskedFor() throws {
+        var bench = LaneBench()
+        bench.offer(item(1))
+        try bench.answer(bench.sent().id, 429, "TooManyRequests")
+        bench.offer(PushItem(recalling: item(1).ticket, upTo: 0))
+        bench.offer(item(2))
+        #expect(bench.send() == nil)
+        bench.wait(5_000)
+        #expect(bench.send()?.item.sequence == 2)
+    }
+
     @Test func aRecallSparesLaterOffers() {
         var bench = LaneBench()
         var later = item(1)

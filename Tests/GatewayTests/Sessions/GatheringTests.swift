@@ -6,13 +6,15 @@ import Testing
 @Suite struct GatheringTests {
     /// Runs for 20 s. A stream sends `perMillisecond` whatever happens; each of the `waiting` callers sends again
     /// 1 ms after its message was taken. Returns the messages and the turns that took any.
-    private func run(milliseconds: Int64 = 5, perMillisecond: Double = 0, waiting: Int = 0) -> (
-        messages: Int, turns: Int
-    ) {
+    private func run(milliseconds: Int64 = 5, perMillisecond: Double = 0, streamEnds: Int64 = .max, waiting: Int = 0)
+        -> (
+            messages: Int, turns: Int
+        )
+    {
         var gathering = Gathering(milliseconds: milliseconds)
         var (messages, turns, streamed) = (0, 0, 0)
         for now in 1...Int64(20_000) where now >= gathering.until {
-            let due = Int(Double(now) * perMillisecond)
+            let due = Int(Double(min(now, streamEnds)) * perMillisecond)
             let count = due - streamed + waiting
             streamed = due
             gathering.took(count, isAll: true, now: now)
@@ -34,6 +36,10 @@ import Testing
 
     @Test(arguments: [1, 2, 8, 30]) func callersThatWaitForTheirAnswersAreHardlySlowed(_ count: Int) {
         #expect(run(waiting: count).messages > count * 20_000 * 96 / 100)
+    }
+
+    @Test func callersThatWaitAreFreedSoonAfterTheStreamHasEnded() {
+        #expect(run(perMillisecond: 15, streamEnds: 1_000, waiting: 2).turns > 18_000)
     }
 
     @Test func nothingGathersWhenItIsSwitchedOffOrMuchComes() {
