@@ -24,6 +24,8 @@ extension Gateway {
             // An undecodable publish needs an answer too, because its producer counts it against its credit.
             if isWithinRate { answer(.nack(Nack(fault)), to: connection) }
         case .success(let request) where !isWithinRate: refuseForRate(request.sequence, session.user, connection)
+        case .success(let request) where session.bye != nil:
+            answer(.nack(Nack(.overloaded, sequence: request.sequence, detail: "bye was said")), to: connection)
         case .success(.hello): meet(message, connection, isCounted: true, now: now, who: who)
         case .success(let request):
             guard isStillKnown(session, now: now) else {
@@ -158,8 +160,6 @@ extension Gateway {
         case .batch(let batch): takeItems(of: batch, from: session, core, now: now)
         case .ping(let sequence):
             answer(.pong(sequence: sequence, nowMilliseconds: now.wallMilliseconds), to: session.connection)
-        case .bye(let sequence) where session.bye != nil:
-            answer(.nack(Nack(.overloaded, sequence: sequence, detail: "an earlier bye waits")), to: session.connection)
         case .bye(let sequence):
             session.bye = sequence
             closeIfDone(session)

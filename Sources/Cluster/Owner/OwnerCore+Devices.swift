@@ -35,7 +35,9 @@ extension OwnerCore {
                 if current.destination != input.destination { counters.tokensReplaced += 1 }
                 removeDeviceToken(current.destination)
             }
+            let formerUser = deviceTable.owner(of: input.destination)?.user
             removeDeviceToken(input.destination)
+            if let formerUser, formerUser != input.name.user { recallStarts(from: input.destination) }
             let token = DeviceToken(
                 destination: input.destination, attributesType: input.attributesType,
                 registeredAtMilliseconds: now.wallMilliseconds, producer: input.producer,

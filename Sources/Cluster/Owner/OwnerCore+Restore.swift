@@ -162,10 +162,7 @@ extension OwnerCore {
         let known = tokens[destination]?.registeredAtMilliseconds
         let faulty = quarantined[destination]?.row.registeredAtMilliseconds
         guard let other = known ?? faulty else { return true }
-        // The newer registration would have been refused if this shard had been read by then.
-        let taker = tokens[destination]?.producer ?? []
-        let isStolen = !taker.isEmpty && isOfOtherProducer(name, registrant: nil, for: taker)
-        guard other < row.registeredAtMilliseconds || isStolen else {
+        guard prevails(name, over: tokens[destination], isNewer: other < row.registeredAtMilliseconds) else {
             write(name, .token, tokenKey(destination), nil)
             write(name, .behind, tokenKey(destination), nil)
             return false
@@ -173,6 +170,16 @@ extension OwnerCore {
         removeToken(destination)
         removeQuarantined(destination)
         return true
+    }
+
+    /// Whether a loaded registration for `name` prevails over the known one. The newer one does, unless it would have
+    /// been refused if one owner had known both: a producer may not take another's token.
+    private func prevails(_ name: Name, over known: TokenEntry?, isNewer: Bool) -> Bool {
+        guard let known else { return isNewer }
+        let (older, taker) =
+            isNewer ? (known.name, name.creator) : (name, known.producer.isEmpty ? known.name.creator : known.producer)
+        let isStolen = !taker.isEmpty && isOfOtherProducer(older, registrant: nil, for: taker)
+        return isNewer != isStolen
     }
 
     /// Decides what a loaded name's followers lack. The usual rules do the rest.

@@ -117,7 +117,7 @@ extension OwnerCore {
     func giveUp(_ sending: Sending, of name: Name, as outcome: EventOutcome) {
         guard !sending.isSettled else { return }
         // Unless it has expired, the reason is in the rows of this turn, and the producer hears of it only after them.
-        guard !sending.isUnoffered else {
+        guard !sending.isUnoffered, !sending.isDeserted else {
             return conclude(sending, of: name, outcome, afterWrites: outcome != .expired)
         }
         if sending.isStart, sending.waitingCount > 0 { giveUpStarts(of: sending, name) }

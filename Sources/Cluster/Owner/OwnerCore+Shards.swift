@@ -126,14 +126,8 @@ extension OwnerCore {
     ) {
         guard !owns(Shard.registry), mutant != .registryNotHeard else { return }
         if isWhole { (deviceTable, unreadDevices) = (DeviceTable(), [:]) }
-        let deleted = startingNames.isEmpty ? [] : rows.filter { $0.value == nil }.map(\.key)
-        let formers = deleted.map(deviceToken(ofRow:))
-        // A token that was only replaced by the device's next one keeps its starts.
-        defer {
-            for case (let key, let former?) in zip(deleted, formers) where deviceToken(ofRow: key) == nil {
-                recallStarts(from: former)
-            }
-        }
+        let deleted = startingNames.isEmpty ? [] : rows.filter { $0.value == nil }.compactMap { holding(ofRow: $0.key) }
+        defer { for holding in deleted where hasLost(holding) { recallStarts(from: holding.token) } }
         for row in rows {
             let isToken = row.kind == StoredKind.deviceToken.rawValue
             guard let fault = isToken ? observe(row.key, row.value) : Fault(.rowUnknown, "kind \(row.kind)") else {
@@ -143,9 +137,18 @@ extension OwnerCore {
         }
     }
 
-    private func deviceToken(ofRow key: [UInt8]) -> Destination? {
+    /// A device's token, and what it starts.
+    private typealias Holding = (device: DeviceName, type: [UInt8], token: Destination)
+
+    private func holding(ofRow key: [UInt8]) -> Holding? {
         guard let (name, kind, type) = DeviceRows.decodeTokenKey(key, apps: appIndex) else { return nil }
-        return deviceTable.token(of: name, kind, type)?.destination
+        return deviceTable.token(of: name, kind, type).map { (name, type, $0.destination) }
+    }
+
+    /// Whether a token is no longer its user's. One that was only replaced by the device's next one keeps its starts.
+    private func hasLost(_ holding: Holding) -> Bool {
+        if let owner = deviceTable.owner(of: holding.token) { return owner.user != holding.device.user }
+        return deviceTable.token(of: holding.device, holding.token.kind, holding.type) == nil
     }
 
     /// Applies one registry row. Its key names the device, kind and attributes type; its value is the token.

@@ -62,6 +62,7 @@ extension OwnerCore {
         joinStart(name, instance, input.deviceName)
         write(name, .token, tokenKey(destination), row.bytes)
         welcome(token)
+        settleWhatIsOver(name)
         answerAfterWrites(name.shard, input.origin, registered(true, name, instance))
     }
 
@@ -152,7 +153,8 @@ extension OwnerCore {
         guard !owner.device.isEmpty else { return }
         if let old = owners[owner] {
             counters.tokensReplaced += 1
-            removeToken(old)
+            // The name is reviewed once the new token has joined, which may yet take what the old one was owed.
+            removeToken(old, reviews: false)
         }
         for old in quarantinedOwners[owner] ?? [] { removeQuarantined(old) }
     }
@@ -201,13 +203,13 @@ extension OwnerCore {
     }
 
     /// Forgets a token and its rows; nothing when it is not known.
-    func removeToken(_ destination: Destination) {
+    func removeToken(_ destination: Destination, reviews: Bool = true) {
         guard let entry = letGo(of: destination) else { return }
         if mutant != .tokenStaysStored { write(entry.name, .token, tokenKey(destination), nil) }
         if entry.follower.isBehind { write(entry.name, .behind, tokenKey(destination), nil) }
         entry.name.dismiss(entry.follower, now: now)
         entry.name.followers.remove(entry.follower)
-        review(entry.name)
+        if reviews { review(entry.name) }
     }
 
     func tokenKey(_ destination: Destination) -> [UInt8] {

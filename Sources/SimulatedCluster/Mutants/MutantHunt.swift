@@ -59,33 +59,33 @@ public struct MutantHunt: Sendable {
     public static let all: [MutantHunt] = consensus + membership + coordinator + shards + owner + gateway
 
     private static let consensus = [
-        MutantHunt(.voteNotPersisted, .votes, [.oneVotePerTerm], hint: 4),
-        MutantHunt(.ignoreLogFreshness, .none, [.acceptedSurvives], hint: 1),
+        MutantHunt(.voteNotPersisted, .votes, [.oneVotePerTerm], hint: 1),
+        MutantHunt(.ignoreLogFreshness, .none, [.acceptedSurvives], hint: 3),
         MutantHunt(.majorityTooSmall, .none, [.oneLeaderPerTerm, .acceptedSurvives], hint: 1),
         MutantHunt(.staleTailAcknowledged, .tails, [.stateMachineSafety, .acceptedSurvives], hint: 1),
         MutantHunt(.truncateNotSaved, .tails, [.logMatching], hint: 3),
-        MutantHunt(.commitEarlierTermWithoutNoOp, .tails, [.acceptedSurvives, .stateMachineSafety], hint: 1),
+        MutantHunt(.commitEarlierTermWithoutNoOp, .tails, [.acceptedSurvives, .stateMachineSafety], hint: 2),
         MutantHunt(.ackBeforeSave, .none, [.acceptedSurvives], hint: 1),
-        MutantHunt(.doubleVote, .none, [.oneVotePerTerm, .oneLeaderPerTerm], hint: 1),
+        MutantHunt(.doubleVote, .none, [.oneVotePerTerm, .oneLeaderPerTerm], hint: 3),
         MutantHunt(.snapshotKeepsConflictingTail, .tails, [.logMatching, .stateMachineSafety], hint: 2),
         MutantHunt(.singleStepRuleDropped, .voters, [.oneLeaderPerTerm], hint: 2),
     ]
 
     private static let membership = [
-        MutantHunt(.newRunIgnored, .none, [.restartIsSeen], hint: 40)
+        MutantHunt(.newRunIgnored, .none, [.restartIsSeen], hint: 54)
     ]
 
     private static let coordinator = [
         MutantHunt(.noLeaseWaitAfterElection, .none, [.versionsAreUnique], hint: 1),
         MutantHunt(.leaseNotBoundToGeneration, .none, [.restartIsSeen], hint: 1),
-        MutantHunt(.reassignWithoutLeaseEnd, .none, [.versionsAreUnique], hint: 1),
+        MutantHunt(.reassignWithoutLeaseEnd, .none, [.versionsAreUnique], hint: 3),
         // This mutant breaks liveness, which I6 and I10 check.
         MutantHunt(.edgeTriggered, .none, [.coordinatorReturns, .restartIsSeen], hint: 15),
-        MutantHunt(.formerNotKept, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 3),
-        MutantHunt(.swapInUnsyncedLearner, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 2),
-        MutantHunt(.leaseBeforeState, .none, [.versionsAreUnique], hint: 43),
+        MutantHunt(.formerNotKept, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 6),
+        MutantHunt(.swapInUnsyncedLearner, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 1),
+        MutantHunt(.leaseBeforeState, .none, [.versionsAreUnique], hint: 26),
         MutantHunt(.clockRuleDropped, .clocks, [.leaseBeforeWrite], hint: 3),
-        MutantHunt(.clockStepIgnored, .clocks, [.stampsGrow, .leaseBeforeWrite], hint: 4),
+        MutantHunt(.clockStepIgnored, .clocks, [.stampsGrow, .leaseBeforeWrite], hint: 9),
         MutantHunt(.zonesIgnored, .none, nodes: 5, [.oneOwnerPerEpoch], hint: 5),
         MutantHunt(.givenUpAtOnce, .none, nodes: 5, [.placementIsCalm], hint: 1),
         MutantHunt(.planFromNothing, .moves, nodes: 5, [.placementIsCalm], hint: 2),
@@ -96,20 +96,20 @@ public struct MutantHunt: Sendable {
         MutantHunt(.copiesOnOwnerOnly, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.twoCopiesAreEnough, .none, nodes: 5, [.acknowledgedIsCopied], hint: 7),
         MutantHunt(.noQuorumRead, .none, [.acknowledgedIsCopied], hint: 2),
-        MutantHunt(.noEpochFence, .fence, [.acknowledgedIsCopied], hint: 7),
-        MutantHunt(.promiseNotPersisted, .fence, [.acknowledgedIsCopied], hint: 2),
+        MutantHunt(.noEpochFence, .fence, [.acknowledgedIsCopied], hint: 9),
+        MutantHunt(.promiseNotPersisted, .fence, [.acknowledgedIsCopied], hint: 3),
         MutantHunt(.lowestWatermarkWins, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.epochNotOpened, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.copiedBeforeStored, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.gapAccepted, .gaps, [.replicasAgree], hint: 1),
         MutantHunt(.divergentTailKept, .none, [.replicasAgree], hint: 2),
         MutantHunt(.tombstonesDroppedEarly, .gaps, [.deletedStaysDeleted, .replicasAgree], hint: 1),
-        MutantHunt(.formerNotRead, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 9),
-        MutantHunt(.countReusedAfterRestart, .none, [.versionsAreUnique], hint: 15),
+        MutantHunt(.formerNotRead, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 7),
+        MutantHunt(.countReusedAfterRestart, .none, [.versionsAreUnique], hint: 56),
     ]
 
     private static let owner = [
-        MutantHunt(.oldDirectoryTrusted, .disks, [.acknowledgedIsCopied], hint: 21),
+        MutantHunt(.oldDirectoryTrusted, .disks, [.acknowledgedIsCopied], hint: 2),
         MutantHunt(.retryLacksRows, .disks, [.replicasAgree, .acknowledgedIsCopied], hint: 13),
         MutantHunt(.sickDiskHidden, .disks, [.sickNodesAreRelieved], hint: 17),
         MutantHunt(.strandingHidden, .links, faults: [.offline], [.strandedNodesAreRelieved], hint: 1),
@@ -121,19 +121,19 @@ public struct MutantHunt: Sendable {
         MutantHunt(.stampFromClockOnly, .none, [.stampsGrow, .deviceNeverGoesBack], hint: 1),
         MutantHunt(.staleStampSent, .none, [.stampsGrow], hint: 1),
         MutantHunt(
-            .lostAnswersGivenUp, .none, faults: [.resets, .apple, .outages], [.lastStateArrives], hint: 196),
+            .lostAnswersGivenUp, .none, faults: [.resets, .apple, .outages], [.lastStateArrives], hint: 48),
         MutantHunt(.ackBeforeCommit, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(
-            .sendBeforeCommit, .none, [.stampsGrow, .versionsAreUnique, .deviceNeverGoesBack], hint: 1),
+            .sendBeforeCommit, .none, [.stampsGrow, .versionsAreUnique, .deviceNeverGoesBack], hint: 8),
         MutantHunt(.endNotFinal, .none, [.deviceNeverGoesBack], hint: 2),
-        MutantHunt(.repeatsForgotten, .none, [.ringsOnce], hint: 2),
-        MutantHunt(.lanesKeepMovedShards, .none, [.leaseBeforeWrite], hint: 3),
-        MutantHunt(.startSentAgain, .none, [.ringsOnce], hint: 1),
+        MutantHunt(.repeatsForgotten, .none, [.ringsOnce], hint: 4),
+        MutantHunt(.lanesKeepMovedShards, .none, [.leaseBeforeWrite], hint: 4),
+        MutantHunt(.startSentAgain, .none, [.ringsOnce], hint: 4),
         MutantHunt(.registryForgotten, .none, [.acknowledgedIsCopied], hint: 1),
-        MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 1),
+        MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 2),
         MutantHunt(.tokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
-        MutantHunt(.startTokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
-        MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 5),
+        MutantHunt(.startTokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 3),
+        MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 6),
         MutantHunt(.importantNotHeld, .followers, [.followersAreServed], hint: 1),
         MutantHunt(.givenBackForgotten, .followers, [.lastStateArrives, .followersAreServed], hint: 1),
         MutantHunt(.expiryNotPassedOn, .expiry, [.nothingIsLate], hint: 1),

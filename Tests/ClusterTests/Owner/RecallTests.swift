@@ -33,6 +33,17 @@ import Testing
         #expect(out.offers.allSatisfy { out.withdrawn.contains($0.item.ticket) })
     }
 
+    @Test func aStartIsRecalledFromAPhoneThatHasChangedItsUser() throws {
+        var driver = CoreDriver()
+        let phone = driver.registerStart("phone", "s1")
+        let offer = try #require((driver.publishDurably(CoreDriver.start("s")) + driver.commit()).offers.first)
+        driver.report(offer.item, phone, .deferred(reason: "503"))
+        let input = DeviceTokenInput(
+            origin: driver.origin(), name: DeviceName(app: 0, user: [1], device: [1]), destination: phone,
+            attributesType: CoreDriver.type)
+        #expect(driver.registerDevice(input).offers.map(\.item.isRecall) == [true])
+    }
+
     @Test func aTokenThatMovesGetsNoRetryOfItsFormerName() throws {
         var driver = CoreDriver()
         driver.register("t")
