@@ -13,8 +13,8 @@ extension Code {
         "Add an [app.NAME] section to cluster.toml or correct the name.")
     /// The producer may not do this.
     public static let notAllowed = Code(
-        "CRL-P103", "not-allowed", "This certificate may not do that, or not with this app or name.",
-        "Use a certificate whose role and section in cluster.toml allow it: Docs/Security.md.",
+        "CRL-P103", "not-allowed", "This caller may not do that, or not with this app or name.",
+        "Check the role of its certificate or token, and `apps` and `prefixes` in its section: Docs/Security.md.",
         exit: .permission)
     /// No channel of this name was created.
     public static let unknownChannel = Code(

@@ -13,7 +13,9 @@ extension NodeCore {
             return
         }
         guard known == .node else {
-            staged?.append(StoreWrite(kind: known, key: key, value: value))
+            // Building one shard's table after the other keeps each in the processor's cache.
+            let group = StoredShard.shard(of: known, key: key).map(Int.init) ?? Int(Shard.registry) + 1
+            staged?[group].append(StoreWrite(kind: known, key: key, value: value))
             return
         }
         record = NodeRecord(row: value)
@@ -28,7 +30,7 @@ extension NodeCore {
     public func finishRestore(
         randomBytes: [UInt8], now: Moment
     ) -> [Fault] {
-        guard var rows = staged.take() else { return [] }
+        guard var groups = staged.take() else { return [] }
         if let obstacle { return refuseStart(obstacle) }
         _ = clock.read(now)
         var faults: [Fault] = []
@@ -37,13 +39,16 @@ extension NodeCore {
         var log = StoredLog()
         let shards = ShardSet(settings: settings.shards, me: record.id, generation: record.generation)
         // Each row is freed as it is read, so that the tables can use its memory.
-        while let row = rows.popLast() {
-            guard let value = row.value else { continue }
-            let isRead = restore(row.kind, row.key, value, &log, shards)
-            if let obstacle = StoredLayout.obstacle(row.kind, key: row.key, value: value, isRead: isRead) {
-                return refuseStart(obstacle)
+        while var rows = groups.popLast() {
+            if groups.count <= Shard.registry { shards.shards[groups.count].table.reserve(rows: rows.count) }
+            while let row = rows.popLast() {
+                guard let value = row.value else { continue }
+                let isRead = restore(row.kind, row.key, value, &log, shards)
+                if let obstacle = StoredLayout.obstacle(row.kind, key: row.key, value: value, isRead: isRead) {
+                    return refuseStart(obstacle)
+                }
+                if !isRead { faults.append(Fault(.rowUnreadable, "kind \(row.kind.rawValue)")) }
             }
-            if !isRead { faults.append(Fault(.rowUnreadable, "kind \(row.kind.rawValue)")) }
         }
         counters.spoiltRows = UInt64(faults.count)
         disk.write(shards.finishRestore())

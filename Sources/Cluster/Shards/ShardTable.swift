@@ -81,6 +81,13 @@ struct ShardTable: Sendable {
         return version.epoch == base.epoch && version.count <= base.count
     }
 
+    /// Makes room for so many rows, unless they are few.
+    mutating func reserve(rows count: Int) {
+        guard count > 8 else { return }
+        places.reserveCapacity(count)
+        rows.reserveCapacity(count)
+    }
+
     mutating func put(_ name: Name, version: ShardVersion, value: [UInt8]?) {
         if let place = places[name] {
             let index = Int(place)

@@ -34,6 +34,7 @@ enum ReloadCommand {
         let faults = ReloadText.faults(answers)
         for fault in faults { _ = program.console.fail(fault) }
         if !faults.isEmpty { return .config }
+        for advice in ReloadText.advice(answers) { program.console.say(advice) }
         return answers.allSatisfy { $0.document != nil } ? .success : .unavailable
     }
 }
@@ -67,6 +68,18 @@ enum ReloadText {
                 case .failure(let fault): ["node": .string(answer.name), "code": .string(fault.code.id)]
                 }
             })
+    }
+
+    /// What is left to do after a reload that no node has refused.
+    static func advice(_ answers: [NodeAnswer]) -> [String] {
+        var advice: [String] = []
+        if answers.contains(where: { !list($0.document?["needs_restart"]).isEmpty }) {
+            advice.append("Some keys count from the next start: restart the nodes, one at a time.")
+        }
+        for answer in answers where answer.document == nil {
+            advice.append("\(answer.name) did not answer. It reads its file when it starts; if it runs, reload again.")
+        }
+        return advice
     }
 
     /// The errors without duplicates, since most nodes read the same file.

@@ -1,0 +1,40 @@
+import Wire
+
+/// When a change counts as committed: once enough of its shard's replicas have it on disk.
+extension ShardSet {
+    /// Puts a shard on the list of those whose changes may have become committed.
+    func scheduleCheck(_ shard: HeldShard) {
+        guard !shard.isToCheck else { return }
+        shard.isToCheck = true
+        toCheck.append(shard)
+    }
+
+    func checkAll() {
+        guard !toCheck.isEmpty else { return }
+        let queued = toCheck
+        toCheck = []
+        for shard in queued {
+            shard.isToCheck = false
+            guard shard.isOpen else { continue }
+            check(shard)
+            reportMembers(shard)
+        }
+    }
+
+    private func check(_ shard: HeldShard) {
+        var needed = shard.entry.copiesNeeded
+        if settings.mutant == .copiesOnOwnerOnly { needed = 1 }
+        if settings.mutant == .twoCopiesAreEnough { needed = min(needed, 2) }
+        shard.advanceCommitted(copiesNeeded: needed)
+        guard shard.committed > 0 else { return }
+        let batch = shard.takeCommitted()
+        if shard.stage == .opening {
+            shard.stage = .active
+            counters.activations += 1
+            openProgress.active.append(shard.placed)
+            effects.append(.activated(shard: shard.number, epoch: shard.epoch))
+        } else if let batch {
+            effects.append(.committed(shard: shard.number, upTo: batch))
+        }
+    }
+}
