@@ -22,6 +22,13 @@ extension Name {
         beside?.isStored = true
     }
 
+    /// Loads an outcome. It may be all that is left of the highest version, that of an end beside the newest record;
+    /// a later version with the same sequence would pass for settled after the next restart.
+    func restore(_ outcome: EventOutcome, ofSequence sequence: UInt64) {
+        recent.settle(sequence, outcome)
+        if sequence < Version.sequenceMax { lastSequence = max(lastSequence, sequence) }
+    }
+
     /// Whether the newest record has never left, because it is not yet due.
     func isStillToCome(now: Moment) -> Bool {
         guard let newest, (newest.record.notBeforeMilliseconds ?? .min) > now.wallMilliseconds else { return false }

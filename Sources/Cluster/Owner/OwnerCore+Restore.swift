@@ -123,7 +123,7 @@ extension OwnerCore {
     private func apply(_ rows: StagedRows) {
         for (shard, rowKey, outcomes) in rows.settlements {
             guard let name = name(stored: rowKey, in: shard) else { continue }
-            for (sequence, outcome) in outcomes { name.recent.settle(sequence, outcome) }
+            for (sequence, outcome) in outcomes { name.restore(outcome, ofSequence: sequence) }
         }
         for (shard, rowKey, born) in rows.intents {
             guard let name = name(stored: rowKey, in: shard) else { continue }

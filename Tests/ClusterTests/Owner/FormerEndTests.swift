@@ -52,6 +52,16 @@ import Wire
         #expect(ends(offers(&driver, out)) == [[CoreDriver.token("late")]])
     }
 
+    @Test func theOutcomeOfAnEndWithAFreshStampIsNotTakenForThatOfALaterEvent() {
+        var driver = followed()
+        driver.restart(afterMilliseconds: 30_000)
+        #expect(driver.deliver(driver.effects + driver.commit(), seconds: 3).contains { $0.event == .end })
+        driver.restart()
+        driver.publishDurably(CoreDriver.event("m"))
+        driver.restart()
+        #expect(driver.summary.unsettled == 1)
+    }
+
     @Test(arguments: 1...3) func lateTokenGetsTheEndAfterRestarts(count: Int) {
         var driver = followed()
         for _ in 0..<count { driver.restart() }

@@ -1,6 +1,7 @@
-import Cluster
 import Testing
 import Wire
+
+@testable import Cluster
 
 /// Single rules of replication, with the messages carried by hand.
 @Suite struct ShardSetTests {
@@ -369,6 +370,11 @@ import Wire
         _ = placed(sets, entry(1, [0, 1, 2]))
         #expect(copied(sets[0], batch: 10, now: 0) == [1])
         #expect(copied(sets[0], batch: 11, now: 3) == [2])
+    }
+
+    @Test func aReportThatNamesEveryShardTwiceFitsAFrame() {
+        let all = [1, 2].flatMap { epoch in (0...Shard.registry).map { Progress.ShardEpoch(shard: $0, epoch: epoch) } }
+        #expect(Progress(released: all).fitted.released == all.filter { $0.epoch == 2 })
     }
 
     @Test func ofFiveReplicasThreeCommit() {

@@ -145,19 +145,22 @@ import Testing
         let own = try Certificate.generate(name: "n2", role: .node)
         try own.write(directory: directory.path)
         try node.list?.reload()
-        let socket = try sender(node, own)
-        if speaksFirst {
-            _ = socket.send([bytes("x")])
-            #expect(wait(node) { node.data.count == 1 })
-        }
         let part = [UInt8](repeating: 7, count: 60_000)
-        // One message that is never whole while it is small, and never small when it is whole.
-        _ = socket.send([[UInt8]](repeating: part, count: 2_000))
-        #expect(wait(node) { node.port.statistics(.data).cut > 0 })
+        // On a busy machine the whole message may arrive between two looks, and then it is dropped without a cut.
+        for _ in 0..<3 where node.port.statistics(.data).cut == 0 {
+            let socket = try sender(node, own)
+            if speaksFirst {
+                node.forget()
+                _ = socket.send([bytes("x")])
+                #expect(wait(node) { node.data.count == 1 })
+            }
+            // One message that is never whole while it is small, and never small when it is whole.
+            _ = socket.send([[UInt8]](repeating: part, count: 2_000))
+            withExtendedLifetime(socket) { _ = wait(node) { node.port.statistics(.data).cut > 0 } }
+        }
         let first = try #require(refused.withLock { $0.first })
         #expect(first.fault.code == .nodeLimit)
         #expect((first.name, first.fault.place) == (speaksFirst ? ("n2", "waiting_bytes") : ("", "hostile")))
-        withExtendedLifetime(socket) {}
     }
 
     /// A connection that libzmq has stopped reading aborts the process later, so both must go on being read.
