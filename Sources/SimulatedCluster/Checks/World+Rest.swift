@@ -13,9 +13,11 @@ extension World {
         let least = isLost ? 1 : min(2, nodes.count)
         let needed = entry.epoch > epoch ? least : max(least, entry.copiesNeeded)
         let newest = nodes.map { $0.disk.newest(producers[mark.producer]) }
-        // A recently lost disk still counts as a copy, because the owner cannot know of the loss yet.
+        // A recently lost disk still counts as a copy, because the owner cannot know of the loss yet. Of two
+        // copies one may be gone for longer when an event is repeated, and its ack is the one that it had.
         let lost = nodes.count {
-            mayCountOn(diskLostAt: $0.lostAt, node) && $0.lostEvents[mark.producer].map { $0 >= mark } ?? false
+            (replicas == 2 || mayCountOn(diskLostAt: $0.lostAt, node))
+                && $0.lostEvents[mark.producer].map { $0 >= mark } ?? false
         }
         let copies = lost + newest.count { $0.map { $0 >= mark } ?? false }
         guard copies < needed || claimed < needed else { return }
