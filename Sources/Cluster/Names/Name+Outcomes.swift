@@ -4,9 +4,9 @@ import Wire
 /// What has become of a name's events, and since when its devices have lacked the newest state.
 extension Name {
     /// Whether an event can be settled. If all its followers have left, a token that came later may yet take it.
-    func isAnswered(_ sending: Sending) -> Bool {
+    func maySettle(_ sending: Sending) -> Bool {
         guard sending.isAnswered else { return false }
-        guard sending.tally.gone == sending.tally.offered, sending === newest || sending === beside, !sending.isStart
+        guard sending.areAllGone, sending === newest || sending === beside, !sending.isStart
         else { return true }
         return !followers.hasTokensBehind(sending.record.instance)
     }

@@ -105,8 +105,11 @@ final class Sending {
     /// Whether every follower that counts has an outcome, so that the event can be settled.
     var isAnswered: Bool { !isSettled && tally.offered > 0 && tally.outstanding == 0 }
 
-    /// Whether all the followers that count were removed before they had it.
-    var isDeserted: Bool { isAnswered && tally.gone == tally.offered && refusal.isEmpty }
+    /// Whether all the followers that count have left, or were called dead by APNs, before they had it.
+    var areAllGone: Bool { isAnswered && tally.gone == tally.offered }
+
+    /// Whether they have all left, and APNs has called none of them dead.
+    var isDeserted: Bool { areAllGone && refusal.isEmpty }
 
     /// One outcome for many followers: accepted if APNs took the event for any; else unknown if it may have; else
     /// superseded or expired if that kept it from being sent; else failed, with the recorded refusal.

@@ -55,7 +55,7 @@ extension OwnerCore {
             sending.tally.accepted += 1
         default: break
         }
-        if name.isAnswered(sending) { conclude(sending, of: name, sending.outcome, afterWrites: false) }
+        if name.maySettle(sending) { conclude(sending, of: name, sending.outcome, afterWrites: false) }
     }
 
     private func noteDeferred(_ sending: Sending, _ reason: String, _ name: Name) {
@@ -109,7 +109,7 @@ extension OwnerCore {
     }
 
     private func settleIfOver(_ sending: Sending, of name: Name) {
-        if name.isAnswered(sending) { conclude(sending, of: name, sending.outcome, afterWrites: false) }
+        if name.maySettle(sending) { conclude(sending, of: name, sending.outcome, afterWrites: false) }
         if sending.isExpired(now: now) { giveUp(sending, of: name, as: .expired) }
     }
 

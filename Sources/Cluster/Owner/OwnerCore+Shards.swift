@@ -126,8 +126,9 @@ extension OwnerCore {
     ) {
         guard !owns(Shard.registry), mutant != .registryNotHeard else { return }
         if isWhole { (deviceTable, unreadDevices) = (DeviceTable(), [:]) }
-        let deleted = startingNames.isEmpty ? [] : rows.filter { $0.value == nil }.compactMap { holding(ofRow: $0.key) }
-        defer { for holding in deleted where hasLost(holding) { recallStarts(from: holding.token) } }
+        let deleted =
+            startingNames.isEmpty ? [] : rows.filter { $0.value == nil }.compactMap { registration(ofRow: $0.key) }
+        defer { for former in deleted where hasLost(former) { recallStarts(from: former.token) } }
         for row in rows {
             let isToken = row.kind == StoredKind.deviceToken.rawValue
             guard let fault = isToken ? observe(row.key, row.value) : Fault(.rowUnknown, "kind \(row.kind)") else {
@@ -138,17 +139,17 @@ extension OwnerCore {
     }
 
     /// A device's token, and what it starts.
-    private typealias Holding = (device: DeviceName, type: [UInt8], token: Destination)
+    private typealias Registration = (device: DeviceName, type: [UInt8], token: Destination)
 
-    private func holding(ofRow key: [UInt8]) -> Holding? {
+    private func registration(ofRow key: [UInt8]) -> Registration? {
         guard let (name, kind, type) = DeviceRows.decodeTokenKey(key, apps: appIndex) else { return nil }
         return deviceTable.token(of: name, kind, type).map { (name, type, $0.destination) }
     }
 
     /// Whether a token is no longer its user's. One that was only replaced by the device's next one keeps its starts.
-    private func hasLost(_ holding: Holding) -> Bool {
-        if let owner = deviceTable.owner(of: holding.token) { return owner.user != holding.device.user }
-        return deviceTable.token(of: holding.device, holding.token.kind, holding.type) == nil
+    private func hasLost(_ former: Registration) -> Bool {
+        if let owner = deviceTable.owner(of: former.token) { return owner.user != former.device.user }
+        return deviceTable.token(of: former.device, former.token.kind, former.type) == nil
     }
 
     /// Applies one registry row. Its key names the device, kind and attributes type; its value is the token.

@@ -37,4 +37,7 @@ public enum StoredKind: UInt8, Sendable, CaseIterable {
     case logSnapshot = 36
     /// Promise, watermark and base of a shard's table. Row key: its number, big-endian.
     case shardState = 37
+
+    /// Whether rows of this kind lie in a shard's table, and so are copied to its replicas.
+    var isInShardTable: Bool { rawValue < Self.node.rawValue }
 }

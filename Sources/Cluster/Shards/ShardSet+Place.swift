@@ -120,7 +120,7 @@ extension ShardSet {
         for number in numbers where number <= Shard.registry && shards[Int(number)].isLeading {
             leave(shards[Int(number)], stage: .closed)
         }
-        // The successor may be the replica whose copies are still gathering.
+        // The successor may be the replica whose copies are still held back.
         for peer in peers { peer.hurrySections() }
     }
 

@@ -235,19 +235,3 @@ extension ShardSet {
         if !differing.isEmpty { effects.append(.send(.digests(differing), to: peer.node)) }
     }
 }
-
-extension Progress {
-    /// The report within the limits of a frame. A shard may be noted twice in a turn, and its last entry counts.
-    var fitted: Progress {
-        Progress(
-            active: Self.last(Self.shardsMax, of: active, by: \.shard),
-            synced: Self.last(Self.syncedMax, of: synced) { $0 },
-            released: Self.last(Self.shardsMax, of: released, by: \.shard))
-    }
-
-    private static func last<Entry>(_ most: Int, of entries: [Entry], by key: (Entry) -> some Hashable) -> [Entry] {
-        guard entries.count > most else { return entries }
-        var seen: Set<AnyHashable> = []
-        return entries.reversed().filter { seen.insert(key($0)).inserted }.prefix(most).reversed()
-    }
-}

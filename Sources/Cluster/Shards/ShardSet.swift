@@ -80,7 +80,7 @@ public final class ShardSet {
             shard.promised = promised
             return true
         }
-        guard kind.rawValue < StoredKind.node.rawValue else { return false }
+        guard kind.isInShardTable else { return false }
         guard let (version, value) = StoredShard.split(value: value, key: key) else {
             spoilt.append((shard, kind, key))
             return false

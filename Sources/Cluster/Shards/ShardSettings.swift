@@ -17,7 +17,7 @@ public struct ShardSettings: Sendable {
     public var digestMilliseconds: Int64 = 60_000
     /// Most unacknowledged bytes of copies per peer; above this the peer counts as behind and is caught up later.
     public var copiesBytesMax = 16_777_216
-    /// How long copies that no acknowledgement waits for may gather before they are sent, in milliseconds.
+    /// How long copies that no acknowledgement waits for may be held back, in milliseconds.
     public var spareCopyMilliseconds: Int64 = 50
     /// How long the owner's own write may take before those copies are sent at once, in milliseconds.
     public var ownDiskMilliseconds: Int64 = 10

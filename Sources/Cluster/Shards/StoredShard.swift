@@ -27,7 +27,7 @@ enum StoredShard {
 
     /// The shard that a stored row belongs to; nil if it is of none, or its key is malformed.
     static func shard(of kind: StoredKind, key: [UInt8]) -> UInt16? {
-        guard kind == .shardState || kind.rawValue < StoredKind.node.rawValue else { return nil }
+        guard kind == .shardState || kind.isInShardTable else { return nil }
         var shard: UInt16 = 0
         let isRead = Coder.decode(key) {
             $0.shard(&shard)

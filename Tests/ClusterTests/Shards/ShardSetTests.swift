@@ -1,7 +1,6 @@
+import Cluster
 import Testing
 import Wire
-
-@testable import Cluster
 
 /// Single rules of replication, with the messages carried by hand.
 @Suite struct ShardSetTests {
