@@ -48,6 +48,9 @@ extension Name {
     /// Whether a lane has yet to report on any event.
     var awaitsReports: Bool { unsettled.contains { $0.inLanes > 0 } }
 
+    /// The start that a lane has given back, and that is yet to be offered to its device again.
+    var owedStart: Sending? { owed.isEmpty ? nil : unsettled.first { $0.isStart && $0.waitingCount > 0 } }
+
     // MARK: The unsent mark
 
     /// Records that the devices lack the newest state. Returns false if they have lacked it at least as long already.

@@ -37,6 +37,9 @@ struct Fallbacks {
         }
     }
 
+    /// Whether an alert of the shard is in a lane, or waits for room there.
+    func hasAny(of shard: UInt16) -> Bool { all.values.contains { $0.name.shard == shard } }
+
     /// What is to be offered again now.
     mutating func takeDue(now: Int64) -> [Fallback] {
         guard !waiting.isEmpty, now >= dueAt else { return [] }

@@ -31,7 +31,7 @@ extension OwnerCore {
     func takeTurn(_ name: Name) {
         // The budgets were charged for what was asked, so a record that has become due since waits for its own turn.
         let releases = name.asked.take()?.releases == true
-        guard !shards[Int(name.shard)].isPaused else { return }
+        guard !shards[Int(name.shard)].isPaused else { return finishStart(name) }
         counters.released += 1
         defer { review(name) }
         settleWhatIsOver(name)
@@ -46,6 +46,13 @@ extension OwnerCore {
         if let beside = name.beside { serveOwed(beside, of: name) }
         guard let newest = name.newest else { return }
         if releasesNewest, name.waiting === newest { release(newest, of: name) } else { serveOwed(newest, of: name) }
+    }
+
+    /// Offers a start again to the devices whose lanes gave it back, although its shard is being handed over. The next
+    /// owner could not know that it has not arrived, and would never send it.
+    private func finishStart(_ name: Name) {
+        guard let start = name.owedStart, !withhold(name) else { return }
+        serveOwed(start, of: name)
     }
 
     /// Whether the next record is a start that must wait for the device registry, or for scouts to show whether APNs

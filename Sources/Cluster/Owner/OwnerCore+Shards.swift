@@ -97,7 +97,8 @@ extension OwnerCore {
 
     // MARK: Handing over
 
-    /// Stops releasing the shard's records until `relinquish`. Records that are already in lanes are still sent.
+    /// Stops releasing the shard's records until `relinquish`. Records that are already in lanes are still sent, and
+    /// so are the starts and fallback alerts that lanes give back.
     public func pause(_ shard: UInt16) {
         guard owns(shard) else { return }
         shards[Int(shard)].isPaused = true
@@ -107,11 +108,12 @@ extension OwnerCore {
     /// How many names the shard has here.
     public func nameCount(of shard: UInt16) -> Int { owns(shard) ? shards[Int(shard)].names.count : 0 }
 
-    /// Whether nothing of the shard waits for copies, for an answer of APNs, or to be written or deleted.
+    /// Whether nothing of the shard waits for copies, for an answer of APNs, or to be written or deleted, and no
+    /// start or fallback alert is unfinished.
     public func isQuiet(_ shard: UInt16) -> Bool {
         guard owns(shard) else { return true }
-        guard gate.count(of: shard) == 0, !hasRemains(of: shard) else { return false }
-        return shards[Int(shard)].names.allSatisfy { !$0.awaitsReports && !$0.settlementIsDirty }
+        guard gate.count(of: shard) == 0, !hasRemains(of: shard), !fallbacks.hasAny(of: shard) else { return false }
+        return shards[Int(shard)].names.allSatisfy { !$0.awaitsReports && !$0.settlementIsDirty && $0.owedStart == nil }
     }
 
     /// Raises the number of the open batch to at least `batch`.

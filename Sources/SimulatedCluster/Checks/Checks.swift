@@ -46,7 +46,7 @@ struct Checks: Sendable {
         membership.speaks(header)
         switch message {
         case .membership(let message): return membership.sent(message, header)
-        case .consensus(let message): return consensus.sent(message, header)
+        case .consensus(let message): return consensus.sent(message, header, at: time)
         case .coordination(.leaseRequest(let request, let member, _, _)):
             leases.asks(node, request, at: time)
             // The request describes its sender, and may be the first message with a new incarnation.

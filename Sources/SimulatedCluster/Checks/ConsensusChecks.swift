@@ -17,8 +17,10 @@ struct ConsensusChecks: Sendable {
     private var votes: [Vote: NodeID] = [:]
     private var terms: [NodeID: UInt64] = [:]
     private var entries: [Place: UInt64] = [:]
+    /// When a leader last asked another node to succeed it.
+    private(set) var transferredAt = Int64.min / 2
 
-    mutating func sent(_ message: ConsensusMessage, _ header: MeshHeader) -> Checks.Problem? {
+    mutating func sent(_ message: ConsensusMessage, _ header: MeshHeader, at time: Int64) -> Checks.Problem? {
         let sender = header.sender
         switch message {
         case .voteRequest(let term, _, _, let isTrial, _):
@@ -31,7 +33,9 @@ struct ConsensusChecks: Sendable {
             return grew(term, sender) ?? led(sender, term) ?? listed(entries)
         case .appended(let term, _, _, _, _), .snapshotTaken(let term, _, _): return grew(term, sender)
         case .snapshot(let term, _, _, _, _, _, _): return grew(term, sender) ?? led(sender, term)
-        case .transfer(let term): return grew(term, sender)
+        case .transfer(let term):
+            transferredAt = time
+            return grew(term, sender)
         }
     }
 

@@ -32,13 +32,16 @@ struct DeliveryChecks: Sendable {
         versions = versions.filter { $0.key.producer != producer }
     }
 
+    /// Whether the event's name has been forgotten since the event was published.
+    func isForgotten(_ mark: EventMark) -> Bool { forgotten[mark.producer].map { mark <= $0 } ?? false }
+
     mutating func written(_ mark: EventMark, _ item: PushItem, wallMilliseconds: Int64) -> Checks.Problem? {
         let lead = item.stampSeconds - wallMilliseconds / 1000
         leadMax = max(leadMax, lead)
         guard lead <= Self.leadSecondsMax else {
             return (.stampsGrow, "the stamp of \(mark) leads the clock by \(lead) s")
         }
-        if let last = forgotten[mark.producer], mark <= last { return nil }
+        guard !isForgotten(mark) else { return nil }
         let name = Name(producer: mark.producer, instance: mark.instance)
         var known = versions.removeValue(forKey: name) ?? []
         defer { versions[name] = known }

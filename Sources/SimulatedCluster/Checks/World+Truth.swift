@@ -158,7 +158,9 @@ extension World {
     private mutating func checkPurge(_ node: Int, _ shard: UInt16) {
         let purge = nodes[node].core.purged(of: shard)
         for replica in nodes[node].core.state.placement[shard].replicas {
+            // A replica that came back from a backup had applied the deletion before, and gets the whole shard.
             guard let home = nodeIndex(of: replica), !mayCountOn(diskLostAt: nodes[home].lostAt, node),
+                nodes[home].outdated != replica,
                 nodes[home].core.watermark(of: shard) < purge, nodes[home].core.watermark(of: shard) != .zero
             else { continue }
             return fail(
@@ -174,6 +176,8 @@ extension World {
     mutating func checkLeader() {
         guard nodes.count > 1, leader == nil else { return }
         guard time >= lastRestartAt + 5_000 else { return plan(.calm, after: lastRestartAt + 5_000 - time) }
+        // A coordinator that hands its role to another node leaves a gap of one round of votes.
+        guard time >= checks.consensus.transferredAt + 500 else { return plan(.calm, after: 500) }
         fail(.coordinatorReturns, nil, "nobody coordinates 5 s after everything works again")
     }
 
