@@ -18,6 +18,7 @@ final class BatchLog {
     /// Adjacent batches, and the entries to keep from them.
     private struct Slice {
         var numbers: ClosedRange<Int64>?
+        var count: Int64 = 0
         var bytes = 0
         var kept: [UInt8] = []
     }
@@ -28,6 +29,8 @@ final class BatchLog {
     private let backwards: Statement
     /// Number of the newest batch; it never falls.
     private(set) var newest: Int64
+    /// How many batches there are.
+    private var count: Int64
     private var sweep: Sweep?
     /// Where the last completed sweep began. Up to this batch, no name has two entries.
     private var sweptUpTo: Int64
@@ -56,13 +59,27 @@ final class BatchLog {
         }
         sweptBytes = min(max(0, Int(try database.integer("SELECT bytes FROM swept"))), size)
         (sweptUpTo, newest, bytes) = (swept, last, size)
+        count = try database.integer("SELECT count(*) FROM batches")
+        try checkCount()
+    }
+
+    /// Throws if the disk has lost batches, which SQLite does not notice if their page still looks sound. Only sweeps
+    /// leave gaps in the numbers, so only they record how many there are, and a commit writes no second page.
+    private func checkCount() throws(Fault) {
+        try database.execute("CREATE TABLE IF NOT EXISTS gaps (count INTEGER NOT NULL)")
+        guard try database.integer("SELECT count(*) FROM gaps") > 0 else {
+            return try database.execute("INSERT INTO gaps VALUES (\(newest - count))")
+        }
+        guard try database.integer("SELECT count FROM gaps") == newest - count else {
+            throw Fault(.storageCorrupt, "the disk has lost some of its \(newest) batches", at: database.path)
+        }
     }
 
     // MARK: Writing
 
     /// Appends in one durable transaction; nothing is kept when it throws.
     func commit(_ batches: [StoreBatch]) throws(Fault) {
-        let before = (newest, bytes)
+        let before = (newest, count, bytes)
         do throws(Fault) {
             try database.transaction { () throws(Fault) in
                 for batch in batches {
@@ -71,7 +88,7 @@ final class BatchLog {
                 try closeBatch()
             }
         } catch {
-            (newest, bytes) = before
+            (newest, count, bytes) = before
             throw error
         }
     }
@@ -87,6 +104,7 @@ final class BatchLog {
         defer { open.removeAll(keepingCapacity: true) }
         try put(open, as: newest + 1)
         newest += 1
+        count += 1
         bytes += open.count
     }
 
@@ -136,12 +154,15 @@ final class BatchLog {
             return
         }
         if slice.kept.count < slice.bytes {
+            let removed = slice.count - (slice.kept.isEmpty ? 0 : 1)
             // Delete first, because on a full disk the insert can only use the space that this frees.
             try database.transaction { () throws(Fault) in
                 try database.execute(
                     "DELETE FROM batches WHERE number BETWEEN \(numbers.lowerBound) AND \(numbers.upperBound)")
                 if !slice.kept.isEmpty { try put(slice.kept, as: numbers.upperBound) }
+                try database.execute("UPDATE gaps SET count = count + \(removed)")
             }
+            count -= removed
             bytes -= slice.bytes - slice.kept.count
         }
         walk.next = numbers.lowerBound - 1
@@ -160,6 +181,7 @@ final class BatchLog {
             }
             guard slice.numbers == nil || slice.bytes + size <= sliceBytes else { break }
             slice.numbers = number...(slice.numbers?.upperBound ?? number)
+            slice.count += 1
             slice.bytes += size
             for entry in try entries().reversed() where walk.seen.insert(entry.name) {
                 // Keep a removal for one complete sweep. Until then an older value may exist, and would reappear.

@@ -46,6 +46,15 @@ import Testing
         #expect(log.bytes == 0)
     }
 
+    @Test(arguments: [false, true]) func aBatchThatIsMissingFromTheMiddleIsNoticed(afterSweep: Bool) throws {
+        let database = try database()
+        let log = try BatchLog(database, sliceBytes: 1)
+        for key in ["a", "a", "b", "c"] { try log.commit([StoreBatch(number: 1, writes: [StoreWrite(key, "1")])]) }
+        if afterSweep { repeat { try log.sweepSlice() } while log.isSweeping }
+        try database.execute("DELETE FROM batches WHERE number = 3")
+        #expect(throws: Fault.self) { try BatchLog(database, sliceBytes: 1) }
+    }
+
     @Test func everyBitOfAnEntryIsCovered() {
         var batch: [UInt8] = []
         Entry.append(StoreWrite("match/7", "home 1, away 0"), to: &batch)
