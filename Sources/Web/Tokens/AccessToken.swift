@@ -42,7 +42,7 @@ public struct AccessToken: Sendable {
 
     /// The tokens whose files lie in the directory of a role; those that cannot be read are left out.
     public static func list(directory: String) -> [Known] {
-        TokenDirectory.list(directory, role: "").compactMap { file in
+        ((try? TokenDirectory.list(directory, role: "")) ?? []).compactMap { file in
             guard let bytes = try? SmallFile.read(file.path, bytesMax: TokenFile.bytesMax, .tokenMalformed),
                 let content = TokenFile(bytes)
             else { return nil }

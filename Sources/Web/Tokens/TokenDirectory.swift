@@ -25,6 +25,10 @@ struct TokenDirectory {
 
     private let places: [(role: String, path: String)]
     private var files: [File] = []
+    /// Whether the next reload reads the files even if none has changed.
+    private var isIncomplete = false
+    /// The directories that could not be listed the last time.
+    private var unreadable: Set<String> = []
     private(set) var table = TokenTable()
     /// What was in each file.
     private var contents: [String: TokenFile] = [:]
@@ -33,12 +37,12 @@ struct TokenDirectory {
 
     /// Reloads all tokens if a file has changed. Returns the faults of unusable files.
     mutating func reload() -> [Fault] {
-        let found = places.flatMap { Self.list($0.path, role: $0.role) }
-        guard found != files else { return [] }
-        files = found
+        var faults: [Fault] = []
+        let found = places.flatMap { list($0, &faults) }
+        guard found != files || isIncomplete else { return faults }
+        (files, isIncomplete) = (found, false)
         var table = TokenTable()
         var contents: [String: TokenFile] = [:]
-        var faults: [Fault] = []
         for file in found.prefix(Self.tokensMax) {
             do throws(Fault) {
                 let content = try read(file)
@@ -52,6 +56,19 @@ struct TokenDirectory {
         return faults
     }
 
+    /// The files of a directory. If it cannot be listed, for example for lack of descriptors, its tokens stay as they
+    /// were, and one fault says so.
+    private mutating func list(_ place: (role: String, path: String), _ faults: inout [Fault]) -> [File] {
+        do throws(Fault) {
+            let found = try Self.list(place.path, role: place.role)
+            unreadable.remove(place.path)
+            return found
+        } catch {
+            if unreadable.insert(place.path).inserted { faults.append(error) }
+            return files.filter { $0.role == place.role }
+        }
+    }
+
     /// Reads a token file. If it cannot be opened for the moment, for example for lack of descriptors, the token is not
     /// treated as withdrawn: its previous content is used, and the next reload tries again.
     private mutating func read(_ file: File) throws(Fault) -> TokenFile {
@@ -60,7 +77,7 @@ struct TokenDirectory {
             bytes = try SmallFile.read(file.path, bytesMax: TokenFile.bytesMax, .tokenMalformed)
         } catch {
             guard SmallFile.isOutOfReach(file.path) else { throw error }
-            files = []
+            isIncomplete = true
             guard let known = contents[file.path] else { throw error }
             return known
         }
@@ -73,9 +90,12 @@ struct TokenDirectory {
         table.owner(hash: AccessToken.hash(token), nowMilliseconds: Clock.wallMilliseconds())
     }
 
-    static func list(_ directory: String, role: String) -> [File] {
-        // A missing directory has no tokens. The certificate allow-list reports it if it is required.
-        guard let stream = opendir(directory) else { return [] }
+    static func list(_ directory: String, role: String) throws(Fault) -> [File] {
+        guard let stream = opendir(directory) else {
+            // A missing directory has no tokens. The certificate allow-list reports it if it is required.
+            guard crl_errno() != ENOENT else { return [] }
+            throw Fault(.allowListUnreadable, String(cString: strerror(crl_errno())), at: directory)
+        }
         defer { closedir(stream) }
         var files: [File] = []
         while let entry = readdir(stream) {
@@ -84,7 +104,11 @@ struct TokenDirectory {
             let ending = file.hasSuffix(AccessToken.nextEnding) ? AccessToken.nextEnding : AccessToken.ending
             var status = stat()
             let path = "\(directory)/\(file)"
-            guard stat(path, &status) == 0 else { continue }
+            guard stat(path, &status) == 0 else {
+                // A file that was just removed, or a link that leads nowhere, must not keep other tokens in force.
+                guard crl_errno() == EIO || crl_errno() == ENOMEM else { continue }
+                throw Fault(.allowListUnreadable, String(cString: strerror(crl_errno())), at: path)
+            }
             files.append(
                 File(
                     path: path, name: String(file.dropLast(ending.count)), isNext: ending == AccessToken.nextEnding,

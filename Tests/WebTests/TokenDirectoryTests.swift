@@ -1,0 +1,30 @@
+import API
+import CLinux
+import Codes
+import Testing
+
+@testable import Web
+
+@Suite struct TokenDirectoryTests {
+    @Test func aDirectoryThatCannotBeListedWithdrawsNoToken() throws {
+        var template = Array("/var/tmp/carillon-tokens-XXXXXX".utf8CString)
+        try #require(mkdtemp(&template) != nil)
+        let directory = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
+        defer {
+            unlink(directory + "/scores.token")
+            rmdir(directory)
+        }
+        let path = directory + "/link"
+        try #require(symlink(directory, path) == 0)
+        let token = try AccessToken.make(name: "scores", directory: path, expiresAtMilliseconds: .max).text
+        var tokens = TokenDirectory([("producer", path)])
+        _ = tokens.reload()
+        // A link to itself cannot be opened even by root.
+        try #require(unlink(path) == 0 && symlink(path, path) == 0)
+        let faults = tokens.reload() + tokens.reload()
+        #expect(faults.map(\.code) == [.allowListUnreadable] && (try? tokens.owner(of: token).get()) != nil)
+        try #require(unlink(path) == 0)
+        _ = tokens.reload()
+        #expect((try? tokens.owner(of: token).get()) == nil, "a directory that is gone has no tokens")
+    }
+}
