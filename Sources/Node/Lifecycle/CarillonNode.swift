@@ -136,15 +136,15 @@ public final class CarillonNode: Sendable {
         return core
     }
 
-    /// Ends at once and hands nothing over: nothing of an old data directory may be used.
-    public func abandon() {
-        waitFor { [loop] in await loop.finish(withinMilliseconds: 0) }
+    /// Ends at once and hands nothing over: nothing of an old data directory may be used. False when one of its
+    /// threads is stuck, so that no other node may start in this process.
+    public func abandon() -> Bool {
+        let hasEnded = endLoop(within: 0, patience: Self.answerMilliseconds)
         apns.stop(deadlineMilliseconds: 0)
-        loop.thread.join()
-        web?.stop()
-        store.stop()
-        authenticator?.stop()
+        guard hasEnded else { return giveUp("core") }
+        guard endOtherThreads(patience: Self.answerMilliseconds) else { return false }
         log.notice("node begins anew")
+        return true
     }
 
     /// Puts the database of a node that does not run aside, so that it starts with none. One copy is kept.
@@ -201,19 +201,23 @@ public final class CarillonNode: Sendable {
         var isWell = handOver(isFinal: isFinal, patience: patience)
         if isWell { isWell = waitFor(within: patience) { [loop] in await loop.drain() } }
         apns.stop(deadlineMilliseconds: milliseconds)
-        if isWell { isWell = endLoop(patience: patience) }
+        if isWell { isWell = endLoop(within: 5000, patience: patience) }
         guard isWell else { return giveUp("core") }
-        web?.stop()
-        // A disk that hangs holds its thread.
-        guard waitFor(within: patience, { [store] in store.stop() }) else { return giveUp("store") }
-        authenticator?.stop()
+        guard endOtherThreads(patience: patience) else { return false }
         log.notice("node stopped")
         return true
     }
 
-    private func endLoop(patience: Int64) -> Bool {
-        guard waitFor(within: patience, { [loop] in await loop.finish(withinMilliseconds: 5000) }),
-            loop.ended.isSignalled(within: 5000 + patience)
+    /// A disk that hangs holds the store's thread, and those that look for new tokens and certificates.
+    private func endOtherThreads(patience: Int64) -> Bool {
+        guard waitFor(within: patience, { [web] in web?.stop() }) else { return giveUp("web") }
+        guard waitFor(within: patience, { [store] in store.stop() }) else { return giveUp("store") }
+        return waitFor(within: patience) { [authenticator] in authenticator?.stop() } || giveUp("authenticator")
+    }
+
+    private func endLoop(within milliseconds: Int64, patience: Int64) -> Bool {
+        guard waitFor(within: patience, { [loop] in await loop.finish(withinMilliseconds: milliseconds) }),
+            loop.ended.isSignalled(within: milliseconds + patience)
         else { return false }
         loop.thread.join()
         return true

@@ -38,17 +38,14 @@ extension CoreLoop {
     private func takeWaiting(_ web: WebEnd, now: Moment) {
         let end = Clock.monotonicNanoseconds() + Self.ingestNanoseconds
         var taken = 0
-        while web.next < web.waiting.count {
+        while let (message, caller) = web.waiting.first {
             guard taken < Self.ingestBudget, taken % Self.ingestStep > 0 || Clock.monotonicNanoseconds() < end else {
                 return thread.wakeup.signal()
             }
-            let (message, caller) = web.waiting[web.next]
-            web.next += 1
+            web.waiting.removeFirst()
             taken += 1
             take(message, caller, web, now: now)
         }
-        web.waiting.removeAll(keepingCapacity: web.waiting.count < 4096)
-        web.next = 0
     }
 
     private func take(_ message: ProducerMessage, _ caller: DoorCaller, _ web: WebEnd, now: Moment) {

@@ -1,4 +1,5 @@
 internal import API
+internal import Delivery
 internal import Gateway
 internal import Loops
 internal import Messaging
@@ -15,8 +16,7 @@ final class WebEnd {
     private let mark: [UInt8]
     private var batch: [DoorRequest] = []
     /// Requests that wait for their turn. Bounded by what callers may have under way.
-    var waiting: [(message: ProducerMessage, caller: DoorCaller)] = []
-    var next = 0
+    var waiting = FIFO<(message: ProducerMessage, caller: DoorCaller)>()
     /// Access tokens that expire soon, as last reported by the web loop.
     var endingTokens: [TokenTable.End] = []
     /// Why the TLS files cannot be used, if they cannot.

@@ -134,7 +134,7 @@ enum NodeCommand {
                 let hasEnded = node.stop(withinMilliseconds: 10_000, isFinal: signal == SIGUSR1)
                 return hasEnded ? .success : .internalError
             }
-            node.abandon()
+            guard node.abandon() else { return .internalError }
             isRestored = false
             if keepsDirectory.withLock({ $0 }) == false {
                 try CarillonNode.putAside(settings, name: name)
