@@ -19,10 +19,7 @@ extension Gateway {
         }
         let isWithinRate = session.allowance.take(now: now.bootMilliseconds)
         switch message {
-        case .failure(let fault):
-            counters.undecodable += 1
-            // An undecodable publish needs an answer too, because its producer counts it against its credit.
-            if isWithinRate { answer(.nack(Nack(fault)), to: connection) }
+        case .failure(let fault): refuse(undecodable: fault, isWithinRate, session.user, connection)
         case .success(let request) where !isWithinRate: refuseForRate(request.sequence, session.user, connection)
         case .success(let request) where session.bye != nil:
             answer(.nack(Nack(.overloaded, sequence: request.sequence, detail: "bye was said")), to: connection)
@@ -43,9 +40,7 @@ extension Gateway {
         guard let visitor = who() else { return }
         let isWithinRate = isCounted || allowance(of: visitor.user).take(now: now.bootMilliseconds)
         switch message {
-        case .failure(let fault):
-            counters.undecodable += 1
-            if isWithinRate { answer(.nack(Nack(fault)), to: connection) }
+        case .failure(let fault): refuse(undecodable: fault, isWithinRate, visitor.user, connection)
         case .success(let request) where !isWithinRate: refuseForRate(request.sequence, visitor.user, connection)
         case .success(.hello(let hello)): open(hello, connection, visitor, now: now)
         case .success(let request): answer(.nack(Nack(.helloRequired, sequence: request.sequence)), to: connection)
@@ -74,6 +69,15 @@ extension Gateway {
         Nack(
             .overloaded, sequence: sequence, detail: "\(sessions.capacity) producers are connected",
             retryMilliseconds: 5000)
+    }
+
+    /// A message with a `seq` is answered even above the rate, because its producer counts it against its credit.
+    private mutating func refuse(
+        undecodable fault: WireFault, _ isWithinRate: Bool, _ user: String, _ connection: Connection
+    ) {
+        counters.undecodable += 1
+        guard !isWithinRate else { return answer(.nack(Nack(fault)), to: connection) }
+        if let sequence = fault.sequence { refuseForRate(sequence, user, connection) }
     }
 
     private mutating func refuseForRate(_ sequence: Int64, _ user: String, _ connection: Connection) {
@@ -185,12 +189,8 @@ extension Gateway {
                 }
                 take(request, from: session, core, now: now)
             case .failure(let fault):
-                counters.undecodable += 1
-                if session.allowance.take(now: now.bootMilliseconds) {
-                    answer(.nack(Nack(fault)), to: session.connection)
-                } else if let sequence = fault.sequence {
-                    refuseForRate(sequence, session.user, session.connection)
-                }
+                let isWithinRate = session.allowance.take(now: now.bootMilliseconds)
+                refuse(undecodable: fault, isWithinRate, session.user, session.connection)
             }
         }
     }

@@ -22,12 +22,20 @@ extension Gateway {
             finish(pending(event.publish.sequence, .publish, call), .nack(nack))
             return true
         }
-        let waiting = NewChannels.Waiting(event: event, call: call, app: app)
-        guard newChannels.add(waiting, for: key, now: now.bootMilliseconds) else {
+        guard newChannels.hasRoom(for: call.user) else {
             refuse(
                 pending(event.publish.sequence, .publish, call), Fault(.overloaded, "too many wait for new channels"))
             return true
         }
+        var held: Half = (event, call)
+        if let activity = event.publish.activity {
+            // The activity's half does not wait, or later events for the activity alone would overtake it.
+            let halves = split(event, activity, call)
+            held = halves.channel
+            accept(halves.activity.event, halves.activity.call, app: app, core, now: now)
+        }
+        newChannels.add(
+            NewChannels.Waiting(event: held.event, call: held.call, app: app), for: key, now: now.bootMilliseconds)
         if !isAskedFor {
             let wish = ProducerMessage.channel(ChannelRequest(action: .create, app: key.app, channel: key.name))
             let own = Call(caller: .newChannel(key), user: session.userBytes, audited: session.audited(wish))

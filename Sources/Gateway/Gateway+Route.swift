@@ -29,22 +29,28 @@ extension Gateway {
             effects.append(.input(.request(.publishToBoth(channel: channel, activity: both))))
         case (.node(let first), .node(let second)) where first.id == second.id:
             handOn(OutgoingRequest(event, core), call, to: first, core, now: now)
-        default: split(event, activity, call, app: app, core, now: now)
+        default:
+            let (channel, own) = split(event, activity, call)
+            submit(channel.event, channel.call, app: app, core, now: now)
+            submit(own.event, own.call, app: app, core, now: now)
         }
     }
 
-    private mutating func split(
-        _ event: InspectedPublish, _ activity: Target, _ call: Call, app: UInt16, _ core: NodeCore,
-        now: Moment
-    ) {
+    /// One of the two events that an event for two names becomes when they go different ways.
+    typealias Half = (event: InspectedPublish, call: Call)
+
+    /// Splits an event for two names. Its caller is answered when both halves are.
+    mutating func split(_ event: InspectedPublish, _ activity: Target, _ call: Call) -> (channel: Half, activity: Half)
+    {
         let joint = joints.add(pending(event.publish.sequence, .publish, call))
-        var half = event
-        half.publish.activity = nil
-        submit(
-            half, Call(caller: .joint(joint, .channel), user: call.user, hops: call.hops), app: app, core, now: now)
-        half.publish.target = activity
-        submit(
-            half, Call(caller: .joint(joint, .activity), user: call.user, hops: call.hops), app: app, core, now: now)
+        var channel = event
+        channel.publish.activity = nil
+        var own = channel
+        own.publish.target = activity
+        return (
+            (channel, Call(caller: .joint(joint, .channel), user: call.user, hops: call.hops)),
+            (own, Call(caller: .joint(joint, .activity), user: call.user, hops: call.hops))
+        )
     }
 
     private mutating func submit(

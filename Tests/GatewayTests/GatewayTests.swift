@@ -178,6 +178,18 @@ import Wire
         return node
     }
 
+    @Test func anEventForANewChannelIsNotOvertakenOnItsActivity() throws {
+        let node = nodeThatWaitsForChannels()
+        node.makesChannels = true
+        guard case .publish(var both) = try event(2, kind: .channel), case .publish(let later) = try event(3)
+        else { return }
+        both.activity = later.target
+        var answers = node.take(together: [.publish(both), .publish(later)])
+        for _ in 0..<20 where answers.count < 2 { answers += node.answers() }
+        #expect(answers.sorted() == ["1/2 ack", "1/3 ack"])
+        #expect(node.newestEventID(of: later.target.name) == "event-3")
+    }
+
     @Test func auditedCommandsAreLimitedAndEventsAreNot() throws {
         let node = nodeThatWaitsForChannels(requestsPerSecond: 10_000_000)
         let delete = ChannelRequest(sequence: 2, action: .delete, app: "shop", channel: "match/9")

@@ -1,8 +1,8 @@
-import Cluster
 import Delivery
 import LiveActivity
 import Wire
 
+@testable import Cluster
 @testable import Gateway
 
 /// The core of a cluster of one with its gateway. What is written is durable at once.
@@ -120,6 +120,10 @@ final class LoneNode {
         for _ in 0..<3 { turn() }
         defer { heard = [] }
         return heard
+    }
+
+    func newestEventID(of key: Key) -> String? {
+        core.owner.index[key]?.newest.map { String(decoding: $0.record.eventID, as: UTF8.self) }
     }
 
     func change(_ body: (inout Gateway) -> Void) { body(&gateway) }

@@ -9,47 +9,55 @@ struct EarlyEvents: Sendable {
     static let countMax = 1_000
 
     private struct Early: Sendable {
-        let channel: Key
+        let names: [Key]
         let until: Int64
         let event: CoreInput
     }
 
     /// In the order in which they came.
     private var waiting: [Early] = []
+    /// The names of all events that wait.
+    private var names: Set<Key> = []
 
     /// When the oldest event times out, in milliseconds since boot.
     var nextDeadline: Int64? { waiting.first?.until }
 
+    /// Whether an event has a name in common with one that waits, which it must not overtake.
+    func holdsUp(_ event: CoreInput) -> Bool { !names.isEmpty && !names.isDisjoint(with: event.publishedNames) }
+
     /// Lets an event wait; false when too many do.
-    mutating func add(_ event: CoreInput, for channel: Key, now: Int64) -> Bool {
+    mutating func add(_ event: CoreInput, now: Int64) -> Bool {
         guard waiting.count < Self.countMax else { return false }
-        waiting.append(Early(channel: channel, until: now + Self.patienceMilliseconds, event: event))
+        waiting.append(Early(names: event.publishedNames, until: now + Self.patienceMilliseconds, event: event))
+        names.formUnion(event.publishedNames)
         return true
     }
 
-    /// Removes and returns the events for a channel that now exists.
-    mutating func take(for channel: Key) -> [CoreInput] {
-        guard !waiting.isEmpty else { return [] }
-        let due = waiting.filter { $0.channel == channel }
-        if !due.isEmpty { waiting.removeAll { $0.channel == channel } }
-        return due.map(\.event)
-    }
-
-    /// Takes the events that have waited long enough.
-    mutating func takeOverdue(now: Int64) -> [CoreInput] {
-        let count = waiting.firstIndex { $0.until > now } ?? waiting.count
-        defer { waiting.removeFirst(count) }
-        return waiting.prefix(count).map(\.event)
+    /// Removes and returns the events that have waited long enough, and those that wait neither for their channel nor
+    /// behind another event.
+    mutating func takeDue(now: Int64, lacksChannel: (CoreInput) -> Bool) -> [CoreInput] {
+        var due: [CoreInput] = []
+        names = []
+        waiting.removeAll { early in
+            let isDue = early.until <= now || !lacksChannel(early.event) && names.isDisjoint(with: early.names)
+            if isDue { due.append(early.event) } else { names.formUnion(early.names) }
+            return isDue
+        }
+        return due
     }
 }
 
 extension CoreInput {
-    /// The channel that an event is for, and who waits for the answer.
-    var channelEvent: (channel: Key, origin: UInt64)? {
+    /// The event of a publish, or its channel's half; nil for other inputs.
+    var firstEvent: PublishInput? {
         switch self {
-        case .publish(let event), .publishToBoth(let event, _):
-            event.key.kind == .channel ? (event.key.base, event.origin) : nil
+        case .publish(let event), .publishToBoth(let event, _): event
         default: nil
         }
+    }
+
+    fileprivate var publishedNames: [Key] {
+        if case .publishToBoth(let channel, let activity) = self { return [channel.key.base, activity.key.base] }
+        return firstEvent.map { [$0.key.base] } ?? []
     }
 }

@@ -65,8 +65,7 @@ extension NodeCore {
         let former = state.channels[FormerChannels.key(beside: name)].flatMap { FormerChannels(row: $0) }
         entry?.alsoServed = former?.served ?? []
         handOver(.channelChanged(key: key, entry), now: now)
-        guard entry?.takesEvents == true else { return }
-        for event in earlyEvents.take(for: key.base) { handOver(event, now: now) }
+        if entry?.takesEvents == true, earlyEvents.nextDeadline != nil { serveEarlyEvents(now: now) }
     }
 
     // MARK: Events that come before their channel
@@ -74,10 +73,10 @@ extension NodeCore {
     /// Holds an event whose channel may yet appear in the log, or refuses it if too many wait. Returns false if the
     /// request should be handled now. The coordinator never waits: it knows every channel whose creation was confirmed.
     func waitsForChannel(_ request: CoreInput, now: Moment) -> Bool {
-        guard let (channel, origin) = request.channelEvent, owner.channels[channel]?.takesEvents != true,
-            coordinatesTerm == nil
+        guard lacksChannel(request) && coordinatesTerm == nil || earlyEvents.holdsUp(request),
+            let origin = request.firstEvent?.origin
         else { return false }
-        if !earlyEvents.add(request, for: channel, now: now.bootMilliseconds) {
+        if !earlyEvents.add(request, now: now.bootMilliseconds) {
             let fault = Fault(.overloaded, "too many events wait for their channels")
             let pause = settings.core.overloadRetryMilliseconds
             effects.append(.reply(origin: origin, .refused(fault, retryMilliseconds: pause)))
@@ -88,9 +87,18 @@ extension NodeCore {
     /// Answers events whose channel has not come.
     func answerOverdue(now: Moment) {
         guard let deadline = earlyEvents.nextDeadline, deadline <= now.bootMilliseconds else { return }
-        for event in earlyEvents.takeOverdue(now: now.bootMilliseconds) {
+        serveEarlyEvents(now: now)
+    }
+
+    private func serveEarlyEvents(now: Moment) {
+        for event in earlyEvents.takeDue(now: now.bootMilliseconds, lacksChannel: lacksChannel) {
             handOver(event, now: now)
         }
+    }
+
+    private func lacksChannel(_ request: CoreInput) -> Bool {
+        guard let key = request.firstEvent?.key, key.kind == .channel else { return false }
+        return owner.channels[key.base]?.takesEvents != true
     }
 }
 

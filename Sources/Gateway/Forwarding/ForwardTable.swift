@@ -88,7 +88,11 @@ struct ForwardTable {
             }
             head += 1
         }
-        if head == line.count || head >= 4096 {
+        // Answered requests pile up behind one that takes long, and must not fill the table.
+        if line.count - head - entries.count >= Self.capacity / 2 {
+            line = line[head...].filter { entries[$0.origin] != nil }
+            head = 0
+        } else if head == line.count || head >= 4096 {
             line.removeFirst(head)
             head = 0
         }

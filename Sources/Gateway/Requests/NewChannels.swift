@@ -34,14 +34,16 @@ struct NewChannels {
     /// Whether events wait for this channel.
     func contains(_ key: Key) -> Bool { channels[key] != nil }
 
-    /// Lets an event wait for its channel; false when too many do.
-    mutating func add(_ event: Waiting, for key: Key, now: Int64) -> Bool {
-        let ofUser = countsByUser[event.call.user] ?? 0
-        guard count < Self.eventsMax, ofUser < Self.userEventsMax else { return false }
-        countsByUser[event.call.user] = ofUser + 1
+    /// Whether another event of this user may wait.
+    func hasRoom(for user: [UInt8]) -> Bool {
+        count < Self.eventsMax && countsByUser[user, default: 0] < Self.userEventsMax
+    }
+
+    /// Lets an event wait for its channel.
+    mutating func add(_ event: Waiting, for key: Key, now: Int64) {
+        countsByUser[event.call.user, default: 0] += 1
         count += 1
         channels[key, default: Channel(until: now + Self.patienceMilliseconds)].events.append(event)
-        return true
     }
 
     /// Records a refusal to create the channel. After a success, events still wait until the channel is in the local

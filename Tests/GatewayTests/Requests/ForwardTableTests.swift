@@ -20,6 +20,20 @@ import Wire
         #expect(over.isEmpty, "an answered request does not run out")
     }
 
+    @Test func answeredRequestsBehindASlowOneTakeNoRoom() {
+        var table = ForwardTable()
+        let (slow, fast) = (member(1), member(2))
+        table.add(0, to: slow, now: 0)
+        for origin in 1...UInt64(2 * ForwardTable.capacity) {
+            table.add(origin, to: fast, now: 1)
+            _ = table.answered(origin, by: fast.id)
+            _ = table.expire(now: 1)
+        }
+        #expect(table.hasRoom(for: []))
+        let over = table.expire(now: ForwardTable.timeoutMilliseconds)
+        #expect(over == [0])
+    }
+
     @Test func timeRunsOutInOrder() {
         var table = ForwardTable()
         for origin: UInt64 in 1...5 { table.add(origin, to: member(1), now: Int64(origin) * 10) }

@@ -1,0 +1,19 @@
+import Testing
+import Wire
+
+@testable import Cluster
+
+@Suite struct EarlyEventsTests {
+    @Test func nothingOvertakesAnEventThatWaitsOnEitherOfItsNames() {
+        var early = EarlyEvents()
+        let both = CoreInput.publishToBoth(
+            channel: CoreDriver.event("1", CoreDriver.channel()), activity: CoreDriver.event("1"))
+        let later = CoreInput.publish(CoreDriver.event("2"))
+        _ = early.add(both, now: 0)
+        #expect(early.holdsUp(later) && !early.holdsUp(.publish(CoreDriver.event("3", CoreDriver.activity("other")))))
+        _ = early.add(later, now: 1)
+        let none = early.takeDue(now: 2) { $0.firstEvent?.key.kind == .channel }
+        let all = early.takeDue(now: 3) { _ in false }
+        #expect(none.isEmpty && all.map(\.firstEvent?.eventID) == [[0x31], [0x32]] && !early.holdsUp(later))
+    }
+}
