@@ -151,7 +151,7 @@ extension Name {
 
     /// Releases a record to its audience, and returns the followers that can take it now. The others are held by the
     /// older record, and are owed this one when their lanes have reported.
-    func release(_ sending: Sending, now: Moment) -> [Follower] {
+    @discardableResult func release(_ sending: Sending, now: Moment) -> [Follower] {
         let lacking = audience(of: sending).filter { $0.lacks(sending) }
         offerCount += 1
         sending.markReleased(as: offerCount, to: lacking.count)

@@ -48,6 +48,9 @@ extension Name {
     /// Whether a lane has yet to report on any event.
     var awaitsReports: Bool { unsettled.contains { $0.inLanes > 0 } }
 
+    /// Whether a lane may have any offer of the name, also one that counts for no receipt.
+    var hasOffersUnderWay: Bool { awaitsReports || followers.all.contains { $0.underWay != nil } }
+
     /// The start that a lane has given back, and that is yet to be offered to its device again.
     var owedStart: Sending? { owed.isEmpty ? nil : unsettled.first { $0.isStart && $0.waitingCount > 0 } }
 

@@ -20,14 +20,20 @@ extension Name {
     /// Whether the place is held by an end that may not yield it.
     private func holdsEnd(now: Moment) -> Bool {
         guard let beside, beside.isEnd else { return false }
-        return beside.isUnsent || beside.inLanes > 0
+        return beside.isUnsent || beside.inLanes > 0 || isOwedToLateTokens(beside, now: now)
             || now.isWithin(Self.lateTokensMilliseconds, ofStored: beside.record.acceptedAtMilliseconds)
     }
 
-    /// Whether the record in the place has yet to be handed to a lane for some follower.
+    /// Whether an end has yet to be offered to tokens that do not count for its receipt.
+    private func isOwedToLateTokens(_ end: Sending, now: Moment) -> Bool {
+        followers.hasTokensBehind(end.record.instance) && owed.contains { next(for: $0, now: now) === end }
+    }
+
+    /// Whether the record in the place has yet to be handed to a lane for some follower. A start counts until APNs has
+    /// answered: its lane may give it back, and no newer record could stand in for it.
     private func holdsUnsent(now: Moment) -> Bool {
         guard let beside, !beside.isExpired(now: now) else { return false }
-        return beside.isUnsent
+        return beside.isUnsent || beside.isStart && beside.inLanes > 0
     }
 
     /// What becomes of the newest record when another event arrives.
@@ -47,7 +53,7 @@ extension Name {
         guard old.isReleased || old.isDue(now: now) || old.isEnd else { return .replaced }
         let stands = next.waits(now) && old.record.event == .update
         // A start must reach the devices before the updates that follow it, unless the end comes first.
-        let isCancelled = old.isStart && next.event == .end && !old.isReleased
+        let isCancelled = old.isStart && next.endsAtOnce(now) && !old.isReleased
         guard stands || old.record.keepsPlace && !isCancelled && isAwaited(old) else { return .replaced }
         if beside != nil {
             let takesPlace = old.isEnd || !holdsUnsent(now: now) && (stands || old.isUnsent)
@@ -80,7 +86,7 @@ extension Name {
         if beginsInstance {
             return holdsEnd(now: now) && isAwaited(newest) ? "the ends of two instances are still on their way" : nil
         }
-        if event.event == .update, newest.isStart, !newest.isReleased, !newest.record.audience.isEmpty,
+        if event.event == .update, newest.isStart, isAwaited(newest), !newest.record.audience.isEmpty,
             holdsEnd(now: now) || holdsUnsent(now: now)
         {
             return "the start waits for the end of the instance before"
@@ -97,4 +103,7 @@ extension Name {
 extension PublishInput {
     /// Whether it is not to be sent yet.
     func waits(_ now: Moment) -> Bool { (notBeforeMilliseconds ?? .min) > now.wallMilliseconds }
+
+    /// Whether it is an end that is not scheduled for later.
+    func endsAtOnce(_ now: Moment) -> Bool { event == .end && !waits(now) }
 }

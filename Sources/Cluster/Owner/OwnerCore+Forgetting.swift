@@ -82,13 +82,7 @@ extension OwnerCore {
     ) {
         counters.forgotten += 1
         keepStamp(name)
-        let tickets = name.ticketsInLanes
-        if !tickets.isEmpty { effects.append(.withdraw(tickets: tickets)) }
-        // An offer that still waits for its batch would reach the lanes after that, with nobody left to withdraw it.
-        if !tickets.isEmpty, name.offeredBatch > shards[Int(name.shard)].committed, !isCommitted(name.shard) {
-            afterWrites(name.shard, .withdraw(tickets: tickets))
-        }
-        fallbacks.keep { $0 !== name }
+        if name.hasOffersUnderWay || !fallbacks.isEmpty && starts[name] != nil { withdrawOffers(of: name) }
         for kind in [StoredKind.record, .beside, .intent, .settlement] { writeNamed(name, kind, nil) }
         shards[Int(name.shard)].remove(name)
         var rest = Remains(of: name)
@@ -98,6 +92,23 @@ extension OwnerCore {
         rest.answer = answer
         vacate(name)
         scheduleDeletion(rest)
+    }
+
+    private func withdrawOffers(of name: Name) {
+        let tickets = name.ticketsInLanes
+        forgottenTickets += tickets
+        // An offer that still waits for its batch would reach the lanes after that, with nobody left to withdraw it.
+        if name.offeredBatch > shards[Int(name.shard)].committed, !isCommitted(name.shard) {
+            afterWrites(name.shard, .withdraw(tickets: tickets))
+        }
+    }
+
+    /// Withdraws the offers of all names that were forgotten in this turn at once, because that scans every lane.
+    func withdrawForgotten() {
+        guard !forgottenTickets.isEmpty else { return }
+        effects.append(.withdraw(tickets: forgottenTickets))
+        forgottenTickets = []
+        fallbacks.dropUnserved()
     }
 
     /// A forgotten name's stamp is not kept if it is more than this many seconds ahead of the clock. Forgetting a name

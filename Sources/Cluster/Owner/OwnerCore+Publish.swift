@@ -168,7 +168,7 @@ extension OwnerCore {
     private func makeWay(_ name: Name, for next: PublishInput) -> Int64? {
         guard let old = name.newest else { return nil }
         // An instance that ends before its start has left is not started.
-        if next.event == .end, let beside = name.beside, beside.isStart, !beside.isReleased { dropBeside(name) }
+        if next.endsAtOnce(now), let beside = name.beside, beside.isStart, !beside.isReleased { dropBeside(name) }
         let freed = next.waits(now) ? nil : endStanding(name)
         let fate = name.fateOfNewest(before: next, now: now)
         guard fate == .replaced else {

@@ -81,6 +81,8 @@ extension OwnerCore {
     private func serveOwed(_ sending: Sending, of name: Name) {
         let followers = name.takeOwed(sending, now: now)
         guard !followers.isEmpty else { return }
+        // An event that found no follower is settled by the answers of the first ones that come.
+        if sending.isUnoffered { name.release(sending, now: now) }
         refreshStamp(sending, of: name)
         offer(sending, of: name, to: followers)
     }

@@ -49,7 +49,7 @@ extension OwnerCore {
         case .deferred(let reason) where report.offer.counts: noteDeferred(sending, reason, name)
         case .failed(let status, let reason) where report.offer.counts && sending.tally.failed == 1:
             effects.append(.notice(.refused(app: report.destination.app, status: status, reason: reason)))
-        // Otherwise an event that found no follower, or only tokens that were replaced since, would not count as sent.
+        // Otherwise an event that found only tokens that were replaced since would not count as sent.
         case .accepted where !report.offer.counts && sending.tally.accepted == 0:
             sending.tally.offered += 1
             sending.tally.accepted += 1
@@ -120,7 +120,7 @@ extension OwnerCore {
         guard !sending.isUnoffered, !sending.isDeserted else {
             return conclude(sending, of: name, outcome, afterWrites: outcome != .expired)
         }
-        if sending.isStart, sending.waitingCount > 0 { giveUpStarts(of: sending, name) }
+        if sending.isStart { giveUpStarts(of: sending, name, as: outcome) }
         sending.giveUpWaiting(as: outcome)
         if sending.isAnswered { conclude(sending, of: name, sending.outcome, afterWrites: false) }
     }

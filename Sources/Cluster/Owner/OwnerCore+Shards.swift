@@ -59,7 +59,7 @@ extension OwnerCore {
         openWrites = openWrites.filter { owns($0.shard) }
         dirtyRecords = dirtyRecords.filter { $0.isUsed }
         dirtySettlements = dirtySettlements.filter { $0.isUsed }
-        fallbacks.keep { $0.isUsed }
+        fallbacks.dropUnserved()
         letGoOfTimes()
         letGoOfRemains()
         if !tickets.isEmpty { effects.append(.withdraw(tickets: tickets)) }
@@ -128,8 +128,8 @@ extension OwnerCore {
     ) {
         guard !owns(Shard.registry), mutant != .registryNotHeard else { return }
         if isWhole { (deviceTable, unreadDevices) = (DeviceTable(), [:]) }
-        let deleted =
-            startingNames.isEmpty ? [] : rows.filter { $0.value == nil }.compactMap { registration(ofRow: $0.key) }
+        let hasUnderWay = !startingNames.isEmpty || !fallbacks.isEmpty
+        let deleted = !hasUnderWay ? [] : rows.filter { $0.value == nil }.compactMap { registration(ofRow: $0.key) }
         defer { for former in deleted where hasLost(former) { recallStarts(from: former.token) } }
         for row in rows {
             let isToken = row.kind == StoredKind.deviceToken.rawValue

@@ -110,18 +110,26 @@ extension OwnerCore {
         startingNames[token] = names.isEmpty ? nil : names
     }
 
-    /// Stops the starts that are still being tried for a token that was unregistered. Its user may have signed out.
+    /// Stops the starts and fallback alerts that are still being tried for a token that was unregistered. Its user may
+    /// have signed out.
     func recallStarts(from token: Destination) {
+        for fallback in fallbacks.remove(token) {
+            afterWrites(fallback.name.shard, .offer(PushItem(recalling: fallback.item.ticket, upTo: .max), [token]))
+        }
         for name in startingNames[token] ?? [] {
-            for device in name.unsettled.flatMap(\.devices) where device.destination == token && !device.hasLeft {
-                // Otherwise the report of its lane says whether it has arrived.
-                if device.underWay == nil, let (place, _) = startUnderWay(on: device, name) {
-                    setStart(name, place, .refused, reason: Self.unregistered)
-                }
-                recall(from: device, of: name)
-                name.dismiss(device, now: now)
-            }
+            for sending in name.unsettled { recall(sending, from: token, name) }
             review(name)
+        }
+    }
+
+    private func recall(_ start: Sending, from token: Destination, _ name: Name) {
+        for device in start.devices where device.destination == token && !device.hasLeft {
+            // Otherwise the report of its lane says whether it has arrived.
+            if device.underWay == nil, let (place, _) = startUnderWay(start, on: device, name) {
+                setStart(name, place, .refused, reason: Self.unregistered)
+            }
+            recall(from: device, of: name)
+            name.dismiss(device, now: now)
         }
     }
 
@@ -177,7 +185,7 @@ extension OwnerCore {
 
     /// Records APNs' answer to a start.
     func noteStart(_ report: LaneReport, on device: Follower, _ sending: Sending, _ name: Name) {
-        guard let (place, start) = startUnderWay(on: device, name),
+        guard let (place, start) = startUnderWay(sending, on: device, name),
             let audience = StartAudience(packed: sending.record.audience)
         else { return }
         switch report.outcome {
@@ -194,16 +202,24 @@ extension OwnerCore {
         }
     }
 
-    /// Records that a start will not be offered again to the devices whose lanes gave it back.
-    func giveUpStarts(of sending: Sending, _ name: Name) {
-        for device in sending.devices where device.lacks(sending) && !device.hasUnderWay(sending) {
-            if let (place, _) = startUnderWay(on: device, name) { setStart(name, place, .refused, reason: "expired") }
+    /// Records that a start will not be offered again to the devices whose lanes gave it back. A superseded start is
+    /// recalled from the others, where it could begin an activity beside that of the next instance.
+    func giveUpStarts(of sending: Sending, _ name: Name, as outcome: EventOutcome) {
+        for device in sending.devices where device.lacks(sending) {
+            if device.hasUnderWay(sending) {
+                if outcome == .superseded { recall(from: device, of: name) }
+            } else if let (place, _) = startUnderWay(sending, on: device, name) {
+                setStart(name, place, .refused, reason: "expired")
+            }
         }
     }
 
-    private func startUnderWay(on device: Follower, _ name: Name) -> (place: Int, start: DeviceStart)? {
+    private func startUnderWay(_ sending: Sending, on device: Follower, _ name: Name) -> (
+        place: Int, start: DeviceStart
+    )? {
         guard let place = starts[name]?.placeOfStart(where: { $0.destination == device.destination }),
-            let start = starts[name]?.all[place], start.state == .sending
+            let start = starts[name]?.all[place], start.state == .sending,
+            start.instance == sending.record.instance
         else { return nil }
         return (place, start)
     }

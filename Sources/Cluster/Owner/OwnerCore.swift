@@ -102,6 +102,8 @@ public final class OwnerCore {
     var startHours = StartTimeLine()
     /// When names may be old enough to be forgotten.
     var aging = TimeLine()
+    /// The tickets of names that were forgotten in this turn, if lanes may have their offers.
+    var forgottenTickets: [UInt64] = []
     var unsent = TimeLine()
     /// Names whose stamps were far in the future at take-over.
     var futureStamped: Set<Name> = []
@@ -193,8 +195,9 @@ public final class OwnerCore {
         self.now = now
         tryTokens()
         releaseDue()
-        if mayRelease { offerFallbacksAgain() }
         forgetUnused()
+        withdrawForgotten()
+        if mayRelease { offerFallbacksAgain() }
         watchStarts()
         deleteRemains()
         closeBatch()

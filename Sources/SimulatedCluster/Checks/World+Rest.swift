@@ -4,7 +4,10 @@ internal import Wire
 /// Checks at the end of a run, and the check that acknowledged events are durable.
 extension World {
     /// I14: an acknowledged event, or a newer one of its name, is stored on the required number of disks.
-    mutating func checkCopies(of mark: EventMark, claimed: Int, epoch: UInt64, _ node: Int) {
+    mutating func checkCopies(of mark: EventMark, _ ack: Acknowledgement, _ node: Int) {
+        // The answer to a repeat may wait for its shard until the name's time is over, and the event's rows are gone.
+        if ack.isRepeated, checks.deliveries.isForgotten(mark) { return }
+        let (claimed, epoch) = (ack.copies, ack.version.epoch)
         let shard = shardNumber(ofProducer: mark.producer)
         let isLost = scheme.lostShards.contains(shard)
         // A shard that lost too many copies restarts with a single one. The placement in the log may already have a
@@ -13,10 +16,10 @@ extension World {
         let least = isLost ? 1 : min(2, nodes.count)
         let needed = entry.epoch > epoch ? least : max(least, entry.copiesNeeded)
         let newest = nodes.map { $0.disk.newest(producers[mark.producer]) }
-        // A recently lost disk still counts as a copy, because the owner cannot know of the loss yet. Of two
-        // copies one may be gone for longer when an event is repeated, and its ack is the one that it had.
+        // A recently lost disk still counts as a copy, because the owner cannot know of the loss yet. A repeated
+        // event gets the ack that it had, however long a copy has been gone.
         let lost = nodes.count {
-            (replicas == 2 || mayCountOn(diskLostAt: $0.lostAt, node))
+            (ack.isRepeated || mayCountOn(diskLostAt: $0.lostAt, node))
                 && $0.lostEvents[mark.producer].map { $0 >= mark } ?? false
         }
         let copies = lost + newest.count { $0.map { $0 >= mark } ?? false }

@@ -189,10 +189,7 @@ extension World {
     /// Checks that the copies which an acknowledgement claims are already durable.
     private mutating func check(_ ack: Acknowledgement, isChannel: Bool, _ node: Int) {
         guard let mark = EventMark(eventID: ack.eventID).map({ half($0, isChannel: isChannel) }) else { return }
-        // The answer to a repeat may wait for its shard until the name's time is over, and the event's rows are gone.
-        if !ack.isRepeated || !checks.deliveries.isForgotten(mark) {
-            checkCopies(of: mark, claimed: ack.copies, epoch: ack.version.epoch, node)
-        }
+        checkCopies(of: mark, ack, node)
         if !ack.isRepeated {
             checks.receipts.acknowledged(mark, by: node, run: nodes[node].run, epoch: ack.version.epoch)
         }

@@ -1,7 +1,8 @@
-import Cluster
 import Delivery
 import LiveActivity
 import Testing
+
+@testable import Cluster
 
 /// Who lacks what: each follower gets the record beside the newest first, and is not held up by other followers.
 @Suite struct FollowerTests {
@@ -115,8 +116,12 @@ import Testing
         driver.publishDurably(CoreDriver.event("e", .end))
         driver.register("slow")
         let dead = LaneReport.Outcome.gone(status: 410, reason: "Unregistered", sinceMilliseconds: 1)
-        for _ in 1...2 { driver.report(driver.wait(milliseconds: 1_000).offers[0].item, slow, dead) }
-        #expect(driver.publishDurably(CoreDriver.event("n", instance: 2)).outcomes == ["e superseded"])
+        let outcomes = (1...2).flatMap { _ in
+            driver.report(driver.wait(milliseconds: 1_000).offers[0].item, slow, dead).outcomes
+        }
+        #expect(outcomes == ["e failed"])
+        driver.publishDurably(CoreDriver.event("n", instance: 2))
+        #expect(driver.core.index[CoreDriver.activity()]?.beside == nil)
     }
 
     @Test func aStandingEventThatHasLeftDoesNotFollowANewerOneAfterARestart() {

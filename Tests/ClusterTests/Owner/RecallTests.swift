@@ -44,6 +44,42 @@ import Testing
         #expect(driver.registerDevice(input).offers.map(\.item.isRecall) == [true])
     }
 
+    @Test func aFallbackIsRecalledFromATokenThatWasUnregistered() throws {
+        var driver = CoreDriver()
+        let token = Destination(kind: .ordinaryToken, app: 0, address: [1])
+        let input = DeviceTokenInput(origin: 1, name: CoreDriver.name("phone"), destination: token)
+        driver.registerDevice(input)
+        let offer = try #require(
+            driver.publishDurably(CoreDriver.start("s", device: "phone", fallback: true)).offers.first)
+        driver.report(offer.item, token, .deferred(reason: "503"))
+        #expect((driver.send(.unregisterDevice(input)) + driver.commit()).offers.map(\.item.isRecall) == [true])
+        #expect(driver.core.fallbacks.isEmpty)
+    }
+
+    @Test func theStartOfAnInstanceThatHasEndedIsRecalledAndNotTakenForTheNext() throws {
+        var driver = CoreDriver()
+        let phone = driver.registerStart("phone", "s1")
+        let first = try #require(driver.publishDurably(CoreDriver.start("first")).offers.first).item
+        driver.report(first, phone, .deferred(reason: "503"))
+        var out = driver.publishDurably(CoreDriver.event("e", .end)) + driver.publishDurably(CoreDriver.start("next"))
+        for _ in 0..<3 { out += driver.wait(milliseconds: 1_000) }
+        #expect(out.offers.filter(\.item.isRecall).map(\.item.ticket) == [first.ticket])
+        driver.report(first, phone, .stale)
+        driver.report(try #require(out.offers.last).item, phone, .accepted)
+        #expect(driver.starts() == ["phone pending"])
+    }
+
+    @Test func forgottenNamesCostTheLanesOneScanAndNoneIfTheyHaveNothing() {
+        var driver = CoreDriver()
+        let keys = ["a", "b", "resting"].map(CoreDriver.activity)
+        driver.register("a", keys[0])
+        driver.register("b", keys[1])
+        for key in keys { driver.publishDurably(CoreDriver.event("e", key)) }
+        for key in keys { driver.core.handle(.forget(origin: driver.origin(), key: key), now: driver.now) }
+        let out = driver.endTurn()
+        #expect(out.withdrawn.count == 2 && out.count { if case .withdraw = $0 { true } else { false } } == 1)
+    }
+
     @Test func aTokenThatMovesGetsNoRetryOfItsFormerName() throws {
         var driver = CoreDriver()
         driver.register("t")

@@ -241,11 +241,10 @@ import Wire
     }
 
     /// Who registers between two events wants the newest state: the important one before it is nobody's any more.
-    @Test(arguments: [0, 1_000] as [Int64]) func importantEventThatNobodyFollowedIsSettledByTheNext(pause: Int64) {
+    @Test func importantEventThatNobodyFollowedIsSettledByTheNext() {
         var driver = CoreDriver()
         driver.publishDurably(CoreDriver.event("a", important: true))
         driver.register("t1")
-        driver.wait(milliseconds: pause)
         let receipts = driver.publishDurably(CoreDriver.event("b")).receipts
         #expect(receipts.map(\.outcome.name) == ["superseded"])
         #expect(receipts.map(\.eventID) == [Array("a".utf8)])

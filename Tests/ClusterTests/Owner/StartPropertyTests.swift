@@ -14,7 +14,7 @@ import Wire
         var faults: [String] = []
 
         mutating func note(_ effects: [CoreEffect], at milliseconds: Int64) {
-            for (item, destinations) in effects.offers {
+            for (item, destinations) in effects.offers where !item.isRecall {
                 for destination in destinations where destination.kind == .startToken {
                     if item.event != .start { faults.append("\(item.eventName) became a start") }
                     open.append((item, destination))

@@ -87,6 +87,8 @@ import Wire
         #expect(early.refusals == ["overloaded"])
         let start = driver.wait(milliseconds: 3_000).offers
         #expect(start.map(\.destinations) == [[phone]])
+        #expect(driver.publish(CoreDriver.event("2")).refusals == ["overloaded"], "its lane may give it back")
+        for offer in start { driver.report(offer.item, phone, .accepted) }
         #expect(driver.publishDurably(CoreDriver.event("2")).refusals.isEmpty)
     }
 
