@@ -124,7 +124,7 @@ final class BatchLog {
         try backwards.bind(1, newest)
         defer { backwards.reset() }
         while try backwards.step() {
-            for entry in try entries().reversed() where seen.insert(entry.name) && entry.value != nil {
+            for entry in seen.insert(try entries()) where entry.value != nil {
                 guard !vitalKinds.contains(entry.kind) || entry.isWhole else {
                     throw Fault(.storageCorrupt, "the disk has spoilt a row of kind \(entry.kind)", at: database.path)
                 }
@@ -183,7 +183,7 @@ final class BatchLog {
             slice.numbers = number...(slice.numbers?.upperBound ?? number)
             slice.count += 1
             slice.bytes += size
-            for entry in try entries().reversed() where walk.seen.insert(entry.name) {
+            for entry in walk.seen.insert(try entries()) {
                 // Keep a removal for one complete sweep. Until then an older value may exist, and would reappear.
                 if entry.value != nil || number > sweptUpTo { slice.kept.append(contentsOf: entry.bytes) }
             }

@@ -1,24 +1,54 @@
 /// The names (kind and key) seen during a pass over the log, stored as 128-bit hashes with a per-process seed. A
 /// collision would take about 2^60 names.
 struct SeenNames {
-    private struct Mark: Hashable {
-        let high: Int
-        let low: Int
+    /// A table with linear probing, in which zero is an empty slot. A `Set` would hash each mark again, and again
+    /// whenever it grows, which was an eighth of a start.
+    private struct Part {
+        private var marks: [UInt128] = []
+        private var count = 0
 
-        func hash(into hasher: inout Hasher) { hasher.combine(low) }
+        mutating func insert(_ mark: UInt128) -> Bool {
+            if 4 * count >= 3 * marks.count { grow() }
+            let slot = slot(for: mark)
+            guard marks[slot] == 0 else { return false }
+            marks[slot] = mark
+            count += 1
+            return true
+        }
+
+        /// The slot that has the mark, or else the empty one where it belongs.
+        private func slot(for mark: UInt128) -> Int {
+            let mask = marks.count - 1
+            var slot = Int(truncatingIfNeeded: mark) & mask
+            while marks[slot] != 0, marks[slot] != mark { slot = (slot + 1) & mask }
+            return slot
+        }
+
+        private mutating func grow() {
+            let old = marks
+            marks = [UInt128](repeating: 0, count: max(4, 2 * old.count))
+            for mark in old where mark != 0 { marks[slot(for: mark)] = mark }
+        }
     }
 
-    /// The set is split because rehashing millions of entries at once would delay commits by about 100 ms.
-    private var parts = [Set<Mark>](repeating: [], count: 256)
+    /// The table is split because moving millions of marks at once would delay commits.
+    private var parts = [Part](repeating: Part(), count: 256)
 
-    /// True when the name is new.
-    mutating func insert(_ name: UnsafeRawBufferPointer) -> Bool {
+    /// The entries whose names are new, from the last of a batch to the first.
+    mutating func insert(_ entries: [Entry]) -> [Entry] {
+        // With the hashing done before, the processor waits for the memory of several slots at once.
+        let marks = entries.map { Self.mark($0.name) }
+        return entries.indices.reversed().compactMap { index in
+            parts[Int(marks[index] >> 120)].insert(marks[index]) ? entries[index] : nil
+        }
+    }
+
+    private static func mark(_ name: UnsafeRawBufferPointer) -> UInt128 {
         var first = Hasher()
         first.combine(name.count)
         first.combine(bytes: name)
         var second = first
         second.combine(UInt8.max)
-        let mark = Mark(high: first.finalize(), low: second.finalize())
-        return parts[mark.high & 0xff].insert(mark).inserted
+        return UInt128(UInt(bitPattern: first.finalize() | 1)) << 64 | UInt128(UInt(bitPattern: second.finalize()))
     }
 }

@@ -7,19 +7,14 @@ import Wire
 extension NodeCore {
     /// Takes one stored row; any order.
     public func restore(kind: UInt8, key: [UInt8], value: [UInt8]) {
-        guard staged != nil else { return }
+        guard loading != nil else { return }
         guard let known = StoredKind(rawValue: kind) else {
             obstacle = StoredLayout.unknown("kind \(kind)")
             return
         }
-        guard known == .node else {
-            // Building one shard's table after the other keeps each in the processor's cache.
-            let group = StoredShard.shard(of: known, key: key).map(Int.init) ?? Int(Shard.registry) + 1
-            staged?[group].append(StoreWrite(kind: known, key: key, value: value))
-            return
-        }
-        record = NodeRecord(row: value)
-        if record == nil { obstacle = StoredLayout.obstacle(known, key: key, value: value, isRead: false) }
+        let isRead = restore(known, key, value)
+        obstacle = obstacle ?? StoredLayout.obstacle(known, key: key, value: value, isRead: isRead)
+        if !isRead { loading?.faults.append(Fault(.rowUnreadable, "kind \(kind)")) }
     }
 
     /// Ends the restore. `randomBytes` (at least 64) supply the identity of a new node, and of the cluster if this node
@@ -30,26 +25,12 @@ extension NodeCore {
     public func finishRestore(
         randomBytes: [UInt8], now: Moment
     ) -> [Fault] {
-        guard var groups = staged.take() else { return [] }
+        guard let (loaded, log, faults) = loading.take() else { return [] }
         if let obstacle { return refuseStart(obstacle) }
         _ = clock.read(now)
-        var faults: [Fault] = []
         startRun(randomBytes, now: now)
         guard let record else { return [Fault(.noRandomness, "too few random bytes")] }
-        var log = StoredLog()
-        let shards = ShardSet(settings: settings.shards, me: record.id, generation: record.generation)
-        // Each row is freed as it is read, so that the tables can use its memory.
-        while var rows = groups.popLast() {
-            if groups.count <= Shard.registry { shards.shards[groups.count].table.reserve(rows: rows.count) }
-            while let row = rows.popLast() {
-                guard let value = row.value else { continue }
-                let isRead = restore(row.kind, row.key, value, &log, shards)
-                if let obstacle = StoredLayout.obstacle(row.kind, key: row.key, value: value, isRead: isRead) {
-                    return refuseStart(obstacle)
-                }
-                if !isRead { faults.append(Fault(.rowUnreadable, "kind \(row.kind.rawValue)")) }
-            }
-        }
+        let shards = ShardSet(settings: settings.shards, me: record.id, generation: record.generation, loaded: loaded)
         counters.spoiltRows = UInt64(faults.count)
         disk.write(shards.finishRestore())
         promisedBefore = shards.shards.map(\.promised)
@@ -90,15 +71,18 @@ extension NodeCore {
         if let record { disk.write([record.write]) }
     }
 
-    private func restore(
-        _ kind: StoredKind, _ key: [UInt8], _ value: [UInt8], _ log: inout StoredLog, _ shards: ShardSet
-    ) -> Bool {
+    /// Returns whether the row could be read.
+    private func restore(_ kind: StoredKind, _ key: [UInt8], _ value: [UInt8]) -> Bool {
         switch kind {
+        case .node:
+            record = NodeRecord(row: value)
+            return record != nil
         case .charter:
             charter = try? Charter.decode(value).get()
             return charter != nil
-        case .consensus, .logEntry, .logSnapshot: return log.restore(kind: kind, key: key, value: value)
-        default: return shards.restore(kind: kind, key: key, value: value)
+        case .consensus, .logEntry, .logSnapshot:
+            return loading?.log.restore(kind: kind, key: key, value: value) == true
+        default: return loading?.shards.restore(kind: kind, key: key, value: value) == true
         }
     }
 

@@ -55,8 +55,8 @@ public final class NodeCore {
     var linkWatch = LinkWatch()
     /// When a coordinator that cannot serve looks next whether another voter should lead.
     var resignAt = Int64.min
-    /// The rows that `restore` has collected: a list for each shard, and a last one for all others.
-    var staged: [[StoreWrite]]? = Array(repeating: [], count: Int(Shard.registry) + 2)
+    /// What the stored rows have said so far; nil once `finishRestore` was called.
+    var loading: (shards: LoadedShards, log: StoredLog, faults: [Fault])? = (LoadedShards(), StoredLog(), [])
     /// Why this program must not start with the data directory.
     var obstacle: Fault?
     var random: SplitMix64

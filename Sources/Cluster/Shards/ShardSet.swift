@@ -28,7 +28,7 @@ public final class ShardSet {
     /// The initial stream number. It is derived from the generation, so that acknowledgements meant for an earlier run
     /// do not match.
     private let firstStream: UInt64
-    let shards = (0...Shard.registry).map(HeldShard.init)
+    let shards: [HeldShard]
     /// The shards that this node has ever been given to own, by number: all that periodic work has to look at.
     var led: [HeldShard] = []
     var peers: [ShardPeer] = []
@@ -36,7 +36,7 @@ public final class ShardSet {
     /// What the caller has not taken yet.
     var effects: [ShardEffect] = []
     /// Stored rows that could not be read.
-    private var spoilt: [(shard: HeldShard, kind: StoredKind, key: [UInt8])] = []
+    private var spoilt: [(shard: HeldShard, kind: StoredKind, key: [UInt8])]
     /// Rows on their way here, by shard.
     var arrivals: [UInt16: RowsArrival] = [:]
     var stagedBytes = 0
@@ -56,9 +56,10 @@ public final class ShardSet {
     /// What happened since the start.
     public internal(set) var counters = ShardCounters()
 
-    /// Makes the shards of a node, before what it has stored is restored. `generation` is the node's own: it tells the
+    /// Makes the shards of a node from what it has stored. `generation` is the node's own: it tells the
     /// answers to this run from those to earlier ones.
-    public init(settings: ShardSettings, me: NodeID, generation: UInt64) {
+    public init(settings: ShardSettings, me: NodeID, generation: UInt64, loaded: LoadedShards = LoadedShards()) {
+        (shards, spoilt) = (loaded.shards, loaded.spoilt)
         self.settings = settings
         self.me = me
         firstStream = (generation & 0x7fff_ffff) << 32
@@ -66,36 +67,12 @@ public final class ShardSet {
 
     // MARK: Start
 
-    /// Loads a stored shard row or shard state, in any order. Returns false if the row is neither, or is corrupt.
-    public func restore(kind: StoredKind, key: [UInt8], value: [UInt8]) -> Bool {
-        guard let (number, rowKey) = StoredShard.split(key: key) else { return false }
-        let shard = shards[Int(number)]
-        if kind == .shardState {
-            guard rowKey.isEmpty,
-                let promised = StoredShard.readState(value, key: key, into: &shard.table)
-            else {
-                spoilt.append((shard, kind, key))
-                return false
-            }
-            shard.promised = promised
-            return true
-        }
-        guard kind.isInShardTable else { return false }
-        guard let (version, value) = StoredShard.split(value: value, key: key) else {
-            spoilt.append((shard, kind, key))
-            return false
-        }
-        shard.table.put(ShardTable.Name(kind: kind.rawValue, key: rowKey), version: version, value: value)
-        shard.table.watermark = max(shard.table.watermark, version)
-        return true
-    }
-
     /// Ends loading and returns the writes that delete corrupt rows. A table that had such a row is not valid until
     /// another copy has replaced it.
     @discardableResult
     public func finishRestore() -> [StoreWrite] {
         for shard in shards {
-            shard.table.rebuildTombstones()
+            shard.table.finishLoading()
             if shard.table.validity == .fresh, shard.table.watermark != .zero {
                 shard.table.validity = .invalid
             }

@@ -19,13 +19,20 @@ struct ShardTable: Sendable {
 
     /// The identity of a row within its shard.
     struct Name: Hashable, Sendable {
-        var kind: UInt8
-        var key: [UInt8]
+        let kind: UInt8
+        /// Its seed is this process's own, so that producers cannot make names collide. It lies in what would be
+        /// padding.
+        let indexHash: UInt32
+        let key: [UInt8]
 
-        func hash(into hasher: inout Hasher) {
+        init(kind: UInt8, key: [UInt8]) {
+            var hasher = Hasher()
             hasher.combine(kind)
             key.withUnsafeBytes { hasher.combine(bytes: $0) }
+            (self.kind, self.key, indexHash) = (kind, key, UInt32(truncatingIfNeeded: hasher.finalize()))
         }
+
+        func hash(into hasher: inout Hasher) { hasher.combine(indexHash) }
     }
 
     struct Row: Sendable {
@@ -46,7 +53,7 @@ struct ShardTable: Sendable {
         var name: Name
     }
 
-    private var places: [Name: Int32] = [:]
+    private var index = RowIndex()
     /// The order is arbitrary but deterministic.
     private(set) var rows: [Row] = []
     /// Ordered by version. An entry is stale if its row has been written again since.
@@ -67,7 +74,9 @@ struct ShardTable: Sendable {
 
     var isValid: Bool { validity == .valid }
 
-    func row(_ name: Name) -> Row? { places[name].map { rows[Int($0)] } }
+    func row(_ name: Name) -> Row? { position(of: name).map { rows[$0] } }
+
+    private func position(of name: Name) -> Int? { index.position(hash: name.indexHash) { rows[$0].name == name } }
 
     /// Whether a table that is complete up to `version` can catch up from this table's newer rows alone.
     func extends(_ version: ShardVersion) -> Bool {
@@ -81,50 +90,54 @@ struct ShardTable: Sendable {
         return version.epoch == base.epoch && version.count <= base.count
     }
 
-    /// Makes room for so many rows, unless they are few.
-    mutating func reserve(rows count: Int) {
-        guard count > 8 else { return }
-        places.reserveCapacity(count)
-        rows.reserveCapacity(count)
-    }
-
     mutating func put(_ name: Name, version: ShardVersion, value: [UInt8]?) {
-        if let place = places[name] {
-            let index = Int(place)
-            forget(index)
-            rows[index].version = version
-            rows[index].value = value
-            count(index)
+        if let position = position(of: name) {
+            forget(position)
+            rows[position].version = version
+            rows[position].value = value
+            count(position)
         } else {
-            places[name] = Int32(truncatingIfNeeded: rows.count)
-            rows.append(Row(name: name, nameHash: Self.hash(name), version: version, value: value))
-            count(rows.count - 1)
+            index.insert(hash: name.indexHash, position: rows.count)
+            append(name, version: version, value: value)
         }
         guard value == nil else { return }
         tombstones.append(Tombstone(version: version, name: name))
         if tombstones.count > 2 * tombstoneCount + 64 { rebuildTombstones() }
     }
 
-    private mutating func forget(_ index: Int) {
-        hash ^= rows[index].hash
-        byteCount -= rows[index].byteCount
-        if rows[index].value == nil { tombstoneCount -= 1 }
+    /// Adds a row of a name that the table lacks. It cannot be found until `finishLoading` is called.
+    mutating func append(_ name: Name, version: ShardVersion, value: [UInt8]?) {
+        rows.append(Row(name: name, nameHash: Self.hash(name), version: version, value: value))
+        count(rows.count - 1)
     }
 
-    private mutating func count(_ index: Int) {
-        hash ^= rows[index].hash
-        byteCount += rows[index].byteCount
-        if rows[index].value == nil { tombstoneCount += 1 }
+    /// Indexes the rows that were appended to an empty table. Stored rows come in no order of shards, and indexing each
+    /// as it comes would miss the processor's cache every time.
+    mutating func finishLoading() {
+        for position in rows.indices { index.insert(hash: rows[position].name.indexHash, position: position) }
+        rebuildTombstones()
+    }
+
+    private mutating func forget(_ position: Int) {
+        hash ^= rows[position].hash
+        byteCount -= rows[position].byteCount
+        if rows[position].value == nil { tombstoneCount -= 1 }
+    }
+
+    private mutating func count(_ position: Int) {
+        hash ^= rows[position].hash
+        byteCount += rows[position].byteCount
+        if rows[position].value == nil { tombstoneCount += 1 }
     }
 
     mutating func remove(_ name: Name) {
-        guard let place = places.removeValue(forKey: name) else { return }
-        let index = Int(place)
-        forget(index)
+        guard let position = position(of: name) else { return }
+        index.remove(hash: name.indexHash, position: position)
+        forget(position)
         let last = rows.removeLast()
-        guard index < rows.count else { return }
-        rows[index] = last
-        places[last.name] = place
+        guard position < rows.count else { return }
+        rows[position] = last
+        index.move(hash: last.name.indexHash, from: rows.count, to: position)
     }
 
     /// Removes all rows and returns those that are not in `kept`. This is one mutation because reading the rows first,

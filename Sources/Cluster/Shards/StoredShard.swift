@@ -25,17 +25,6 @@ enum StoredShard {
         Coder.decode(bytes, sealedWith: key) { $0.skipRest() }
     }
 
-    /// The shard that a stored row belongs to; nil if it is of none, or its key is malformed.
-    static func shard(of kind: StoredKind, key: [UInt8]) -> UInt16? {
-        guard kind == .shardState || kind.isInShardTable else { return nil }
-        var shard: UInt16 = 0
-        let isRead = Coder.decode(key) {
-            $0.shard(&shard)
-            $0.skipRest()
-        }
-        return isRead ? shard : nil
-    }
-
     /// Decodes a stored key into the shard and the row's key; nil if it is malformed.
     static func split(key: [UInt8]) -> (shard: UInt16, key: [UInt8])? {
         var (shard, rest) = (UInt16(0), [UInt8]())

@@ -16,12 +16,14 @@ import Wire
     func set(
         _ node: Int, rows: [StoreWrite] = [], generation: UInt64 = 1, settings: ShardSettings = timeless
     ) -> ShardSet {
-        let set = ShardSet(settings: settings, me: Self.ids[node], generation: generation)
-        for row in rows {
+        var loaded = LoadedShards()
+        var seen: Set<[UInt8]> = []
+        for row in rows.reversed() where seen.insert([row.kind.rawValue] + row.key).inserted {
             guard let value = row.value else { continue }
-            let isTaken = set.restore(kind: row.kind, key: row.key, value: value)
+            let isTaken = loaded.restore(kind: row.kind, key: row.key, value: value)
             #expect(isTaken)
         }
+        let set = ShardSet(settings: settings, me: Self.ids[node], generation: generation, loaded: loaded)
         set.finishRestore()
         return set
     }
@@ -276,17 +278,17 @@ import Wire
     }
 
     @Test func storedRowsThatAreNoneAreSaidSo() {
-        let set = ShardSet(settings: ShardSettings(), me: Self.ids[0], generation: 1)
+        var loaded = LoadedShards()
         let zeros = [UInt8](repeating: 0, count: 17)
         let none: [(StoredKind, [UInt8], [UInt8])] = [
             (.record, [1], []), (.record, [0, 1, 2], [1, 2, 3]), (.record, [255, 255, 2], zeros),
             (.shardState, [0, 1], [9]), (.node, [0, 1, 2], zeros),
         ]
         for (kind, key, value) in none {
-            let isTaken = set.restore(kind: kind, key: key, value: value)
+            let isTaken = loaded.restore(kind: kind, key: key, value: value)
             #expect(!isTaken)
         }
-        #expect(set.rowCount == 0)
+        #expect(ShardSet(settings: ShardSettings(), me: Self.ids[0], generation: 1, loaded: loaded).rowCount == 0)
     }
 
     @Test func nothingThatArrivesTraps() {

@@ -26,7 +26,7 @@ extension NodeCore {
         twin.reachWatch = reachWatch
         twin.diskWatch = diskWatch
         twin.resignAt = resignAt
-        twin.staged = staged
+        twin.loading = nil
         twin.random = random
         twin.taken = taken
         twin.placedAt = placedAt

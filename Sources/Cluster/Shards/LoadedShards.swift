@@ -1,0 +1,31 @@
+import Wire
+
+/// The shards of a node while its stored rows are read, before it is known which node it is.
+public struct LoadedShards {
+    let shards = (0...Shard.registry).map(HeldShard.init)
+    /// The rows that the disk has spoilt.
+    private(set) var spoilt: [(shard: HeldShard, kind: StoredKind, key: [UInt8])] = []
+
+    /// Makes shards that are all empty.
+    public init() {}
+
+    /// Loads a stored shard row or shard state, each once and in any order. Returns false if the row is neither, or is corrupt.
+    public mutating func restore(kind: StoredKind, key: [UInt8], value: [UInt8]) -> Bool {
+        guard kind == .shardState || kind.isInShardTable, let (number, rowKey) = StoredShard.split(key: key) else {
+            return false
+        }
+        let shard = shards[Int(number)]
+        if kind == .shardState {
+            if rowKey.isEmpty, let promised = StoredShard.readState(value, key: key, into: &shard.table) {
+                shard.promised = promised
+                return true
+            }
+        } else if let (version, value) = StoredShard.split(value: value, key: key) {
+            shard.table.append(ShardTable.Name(kind: kind.rawValue, key: rowKey), version: version, value: value)
+            shard.table.watermark = max(shard.table.watermark, version)
+            return true
+        }
+        spoilt.append((shard, kind, key))
+        return false
+    }
+}
