@@ -66,10 +66,8 @@ final class BatchLog {
     /// Throws if the disk has lost batches, which SQLite does not notice if their page still looks sound. Only sweeps
     /// leave gaps in the numbers, so only they record how many there are, and a commit writes no second page.
     private func checkCount() throws(Fault) {
-        try database.execute("CREATE TABLE IF NOT EXISTS gaps (count INTEGER NOT NULL)")
-        guard try database.integer("SELECT count(*) FROM gaps") > 0 else {
-            return try database.execute("INSERT INTO gaps VALUES (\(newest - count))")
-        }
+        // A file of an earlier layout has no such table while it is only being checked.
+        guard try database.integer("SELECT count(*) FROM sqlite_master WHERE name = 'gaps'") > 0 else { return }
         guard try database.integer("SELECT count FROM gaps") == newest - count else {
             throw Fault(.storageCorrupt, "the disk has lost some of its \(newest) batches", at: database.path)
         }

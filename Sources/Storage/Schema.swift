@@ -16,6 +16,12 @@ enum Schema {
         PRAGMA application_id = \(applicationID);
         """
 
+    /// How many batch numbers have no batch because sweeps removed it. A file of an earlier layout gets the table too.
+    private static let gaps = """
+        CREATE TABLE IF NOT EXISTS gaps AS
+        SELECT max((SELECT up_to FROM swept), coalesce(max(number), 0)) - count(*) AS count FROM batches
+        """
+
     /// Refuses a file of ours by the layout in its header. This comes before anything else is done to the directory:
     /// taking the lock writes a file, and SQLite folds the write-ahead log into a database that it has only read.
     static func checkHeader(of path: String, _ settings: StoreSettings) throws(Fault) {
@@ -58,6 +64,7 @@ enum Schema {
         guard found != Int64(settings.layout) else { return }
         try database.transaction { () throws(Fault) in
             if found == nil { try database.execute(tables) }
+            try database.execute(gaps)
             try database.execute("PRAGMA user_version = \(settings.layout)")
         }
         // This brings the layout into the header for `checkHeader`. Housekeeping reports a lasting failure.

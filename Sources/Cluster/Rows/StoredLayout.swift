@@ -2,12 +2,12 @@ import Codes
 
 /// One version number for the format of everything that a node stores.
 ///
-/// Raise `number` when you change a row's format or add a kind of row; `StoredLayoutTests` says when. The store writes
-/// it into the file, and a program that knows only lower numbers refuses to start on that file. The versions inside
-/// rows let nodes read each other's rows during an upgrade.
+/// Raise `number` when you change a row's format or the store's tables, or add a kind of row; `StoredLayoutTests` says
+/// when. The store writes it into the file, and a program that knows only lower numbers refuses to start on that file.
+/// The versions inside rows let nodes read each other's rows during an upgrade.
 public enum StoredLayout {
-    /// The layout that this program writes.
-    public static let number = 4
+    /// The layout that this program writes. It differs from 4 only in the store's table `gaps`.
+    public static let number = 5
     /// The lowest layout that it reads: that of 0.2. A release must read at least the layout of the one before it.
     public static let oldest = 4
 
