@@ -6,7 +6,8 @@
 ///
 /// The exception is a token that was refused and never accepted: it is replaced as soon as the clock is corrected. That
 /// is safe because APNs counts only accepted tokens as renewals, per connection, and closes the connection on which it
-/// refused one.
+/// refused one. Nor does a token wait if both APNs and the wall clock say that it has expired: the boot clock may have
+/// stood still while a virtual machine was paused.
 struct ProviderTokenSchedule: Sendable, Equatable {
     /// What to do with the token at hand.
     enum Decision: Sendable, Equatable {
@@ -61,6 +62,7 @@ struct ProviderTokenSchedule: Sendable, Equatable {
         let step = wallMilliseconds - bootMilliseconds - wallOffsetMilliseconds
         let stepped = abs(step) > Self.stepMillisecondsMax
         if age >= Self.renewalMillisecondsMin, stepped || renewalWanted { return .sign }
+        if renewalWanted, age + step >= Self.renewalMillisecondsMax { return .sign }
         if !isProven, wasRefused, abs(step) > Self.unprovenStepMillisecondsMax { return .sign }
         return bootMilliseconds < heldUntilMilliseconds ? .hold(untilMilliseconds: heldUntilMilliseconds) : .keep
     }

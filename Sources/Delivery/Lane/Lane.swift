@@ -89,6 +89,10 @@ final class Lane {
     private(set) var silences = 0
     private var silencedAt = Int64.min
 
+    /// Whether its last item grew too old while it waited. The core offers that again with a fresh stamp, and then the
+    /// lane does not wait its turn anew: in a queue longer than a stamp lasts, it would never be sent.
+    var hasWaitedItsTurn = false
+
     var current: Current?
     private var waiting: SharedItem?
 
@@ -130,7 +134,7 @@ final class Lane {
     var isSilencer: Bool { silences > 2 }
 
     /// Whether its next request depends on how earlier ones fared, so that it is worth keeping without work.
-    var remembersTrouble: Bool { failures > 0 || silences > 0 }
+    var remembersTrouble: Bool { failures > 0 || silences > 0 || hasWaitedItsTurn }
 
     /// APNs has answered.
     func noteAnswer() { silences = 0 }
@@ -218,6 +222,7 @@ final class Lane {
         while hasWork {
             if current == nil { current = waiting.take().map { Current(shared: $0) } }
             guard let outcome = reasonNotToSend(now: now, stampAgeMaxMilliseconds) else { return depart() }
+            hasWaitedItsTurn = outcome == .stale
             finish(outcome, &reports)
         }
         return nil
@@ -235,6 +240,7 @@ final class Lane {
     }
 
     private func depart() -> PushItem? {
+        hasWaitedItsTurn = false
         current?.sends += 1
         var item = current?.item
         if current?.mayHaveArrived == true { item?.quiet = true }

@@ -374,7 +374,7 @@ public final class LaneTable {
         switch lane.phase {
         case .idle:
             idle.remove(lane)
-            enqueue(lane, again: false)
+            enqueue(lane, again: lane.hasWaitedItsTurn)
         case .resting(let rest) where rest.yieldsToNews:
             endRest(lane)
             enqueue(lane, again: false)

@@ -57,7 +57,7 @@ struct TokenTrust: Sendable {
         if verdict.isAccepted {
             // The core remembers the tokens for which it names no registrant.
             if lane.registrant != 0 { accepted(lane.key.mark) }
-        } else if case .dropToken = verdict.reaction, verdict.burden == .heavy {
+        } else if case .dropToken = verdict.reaction, verdict.burden != .none {
             refused(by: lane.registrant)
         }
     }

@@ -24,6 +24,15 @@ private func signedSchedule(renewAfterMilliseconds: Int64 = 45 * minute) -> Prov
         }
     }
 
+    @Test func aTokenThatExpiredWhileTheBootClockStoodStillIsRenewed() {
+        var schedule = signedSchedule()
+        schedule.accepted(generation: 1)
+        let (later, muchLater) = (boot + 2 * minute, wall + 62 * minute)
+        #expect(schedule.decide(bootMilliseconds: later, wallMilliseconds: muchLater) == .keep, "the step may be wrong")
+        schedule.expired(generation: 1, bootMilliseconds: later)
+        #expect(schedule.decide(bootMilliseconds: later, wallMilliseconds: muchLater) == .sign)
+    }
+
     /// A pool made long before its first send must not age a token that does not exist yet.
     @Test func ageCountsFromTheSigning() {
         var schedule = ProviderTokenSchedule()

@@ -103,6 +103,18 @@ struct LaneBench {
         #expect(bench.reports() == (isStale ? ["1: stale"] : []))
     }
 
+    /// A busy lane is always fresh when its turn comes. An end is not, and would wait anew for as long as they last.
+    @Test func anItemThatGrewStaleInTheQueueDoesNotWaitAgain() {
+        var bench = LaneBench()
+        let outlet = Outlet(app: 0, broadcast: false)
+        bench.offer(item(1, .end), to: token(0))
+        bench.wait(11_000)
+        for number in 1...3 { bench.offer(item(5, at: bench.now), to: token(number)) }
+        #expect(bench.send(outlet)?.item.sequence == 5 && bench.reports() == ["1: stale"])
+        bench.offer(item(2, .end, at: bench.now), to: token(0))
+        #expect(bench.send(outlet)?.item.event == .end)
+    }
+
     /// The core holds newer events back meanwhile, so it has to hear when that is of no use any more.
     @Test func anImportantItemSaysWhenItGivesWay() throws {
         func givesWay(_ event: EventKind = .update, after trouble: (inout LaneBench, SendID) -> Void) throws -> Bool {
