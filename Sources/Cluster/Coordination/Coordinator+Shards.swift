@@ -99,7 +99,7 @@ extension Coordinator {
         case .wait: break
         case .place(let next, let isMove):
             // A shard with a living learner already counts as a move, so it must not wait for a second slot.
-            if isMove, round.isBraked || !entry.learners.contains(where: situation.isAlive) {
+            if isMove, round.isBraked || !situation.isMoving(entry) {
                 guard round.hasRoom else {
                     memory.noteDeferred(Int(shard), epoch: entry.epoch)
                     break
@@ -133,7 +133,7 @@ extension Coordinator {
 
     /// The number of shards being copied to a living learner. The registry's learners are permanent and do not count.
     private func underway(_ situation: Situation) -> Int {
-        situation.state.placement.entries.dropLast().count { $0.learners.contains(where: situation.isAlive) }
+        situation.state.placement.entries.dropLast().count(where: situation.isMoving)
     }
 
     private func owned(_ placement: Placement) -> [NodeID: Int] {

@@ -139,9 +139,11 @@ struct ShardJudge {
         left.count == right.count && left.allSatisfy(right.contains)
     }
 
-    /// Whether every wanted node is a replica already, or a learner that has caught up.
+    /// Whether every wanted node is a replica already, or a learner that has caught up, and enough of them live to
+    /// commit a write.
     private func isReady(_ wanted: [NodeID], _ entry: ShardEntry, _ facts: ShardFacts.Row) -> Bool {
-        wanted.allSatisfy { node in
+        guard living(wanted) >= ShardEntry.writesNeeded(of: wanted.count) else { return false }
+        return wanted.allSatisfy { node in
             entry.replicas.contains(node)
                 || entry.learners.contains(node)
                     && (facts.synced.contains(node) || settings.mutant == .swapInUnsyncedLearner)
@@ -151,7 +153,7 @@ struct ShardJudge {
     /// Replaces the permanently lost one of two replicas, without which no write can commit. The owner has every
     /// committed change, so the new replica need not catch up first.
     private func rescue(_ entry: ShardEntry, _ wanted: [NodeID]) -> ShardStep? {
-        guard entry.replicas.count == 2, let owner = entry.owner, wanted.contains(owner),
+        guard entry.replicas.count == 2, let owner = entry.owner, !wanted.isEmpty,
             entry.former.isEmpty || entry.former.contains(owner) && entry.former.count <= 2,
             let lost = entry.replicas.first(where: { $0 != owner }), !wanted.contains(lost), living([lost]) == 0,
             wanted.allSatisfy({ $0 == owner || mayAct($0) })
@@ -174,7 +176,9 @@ struct ShardJudge {
         if situation.has(owner, .draining), entry.replicas.contains(where: { isWilling($0) }) { return .handOver }
         let learners = isRegistry ? listeners(entry.replicas) : missing
         guard isSame(learners, entry.learners) else {
-            let able = learners.filter { entry.learners.contains($0) || isRegistry || mayAct($0) }
+            // A move ends only when all its learners have caught up.
+            let mayBegin = missing.allSatisfy { situation.canLearn($0) || !situation.isAlive($0) }
+            let able = learners.filter { entry.learners.contains($0) || isRegistry || mayBegin && mayAct($0) }
             return learn(entry, facts, able, isRegistry: isRegistry)
         }
         if !isSame(wanted, entry.replicas) {

@@ -23,6 +23,8 @@ struct Situation {
         static let hindered = Ability(rawValue: 128)
         /// Its lease requests are being refused.
         static let barred = Ability(rawValue: 256)
+        /// It is hindered by its disk or its data port, and so can take no copy either.
+        static let takesNoCopies = Ability(rawValue: 512)
         /// Its copies count.
         static let living: Ability = [.alive, .present]
     }
@@ -38,6 +40,15 @@ struct Situation {
     func has(_ node: NodeID, _ ability: Ability) -> Bool { abilities[node]?.contains(ability) ?? false }
 
     func isAlive(_ node: NodeID) -> Bool { has(node, .alive) }
+
+    /// Whether a member can be expected to catch up with a shard. One whose disk is full would hold one of the few
+    /// moves for ever.
+    func canLearn(_ node: NodeID) -> Bool { isAlive(node) && !has(node, .takesNoCopies) }
+
+    /// Whether copies of a shard are on their way, and no learner holds the move up.
+    func isMoving(_ entry: ShardEntry) -> Bool {
+        entry.learners.contains(where: isAlive) && entry.learners.allSatisfy { canLearn($0) || !isAlive($0) }
+    }
 
     /// Whether the node's lease has certainly expired and no new one is about to be granted. For an unknown node that
     /// is so once the leases of earlier coordinators have expired.
@@ -79,6 +90,7 @@ extension Coordinator {
             }
             if member.member.isDraining { ability.insert(.draining) }
             if member.member.isHindered { ability.insert(.hindered) }
+            if member.member.isStranded || member.member.disk != .well { ability.insert(.takesNoCopies) }
             if member.takesShards { ability.insert(.takesShards) }
             if member.leaves { ability.insert(.leaves) }
         }

@@ -26,7 +26,7 @@ public struct ShardEntry: Hashable, Sendable {
     /// to read more replicas, so adding replicas would make a failure worse instead of harmless.
     public var copiesNeeded: Int { Self.writesNeeded(of: replicas.count) }
 
-    private static func writesNeeded(of replicas: Int) -> Int { replicas == 0 ? 0 : replicas / 2 + 1 }
+    static func writesNeeded(of replicas: Int) -> Int { replicas == 0 ? 0 : replicas / 2 + 1 }
 
     /// The read quorum: how many replicas a new owner must read, itself included. It overlaps every write quorum.
     public static func readsNeeded(of replicas: Int) -> Int { replicas - writesNeeded(of: replicas) + 1 }

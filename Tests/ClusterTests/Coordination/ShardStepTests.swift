@@ -7,11 +7,13 @@ import Wire
 @Suite struct ShardStepTests {
     private let ids = (0...5).map { NodeID(high: UInt64($0), low: 0) }
 
-    private func judge(replicas: Int = 3) -> ShardJudge {
+    private func judge(replicas: Int = 3, full: NodeID? = nil) -> ShardJudge {
         let able: Situation.Ability = [.alive, .mayAct, .takesShards, .present]
         let situation = Situation(
             now: 100_000, state: ClusterState(), present: [],
-            abilities: Dictionary(uniqueKeysWithValues: ids.dropFirst().map { ($0, able) }), isPastWait: true)
+            abilities: Dictionary(
+                uniqueKeysWithValues: ids.dropFirst().map { ($0, $0 == full ? able.union(.takesNoCopies) : able) }),
+            isPastWait: true)
         return ShardJudge(
             situation: situation, settings: CoordinatorSettings(), replicas: replicas, owned: [:])
     }
@@ -47,6 +49,26 @@ import Wire
         #expect(
             judge.step(7, entry, facts(10, synced, isReleased: true), goal: goal)
                 == .place(ShardEntry(epoch: 11, replicas: goal, former: nodes(4, 1, 3)), isMove: false))
+    }
+
+    /// Node 0 is dead, and a coordinator that has just begun still plans with it.
+    @Test func fewerCopiesAreNotLeftToTheDead() {
+        var judge = judge(replicas: 2)
+        let entry = ShardEntry(epoch: 9, replicas: nodes(1, 2, 0))
+        #expect(judge.step(7, entry, facts(9, nodes(2)), goal: nodes(1, 0)) == .wait)
+    }
+
+    @Test func theLastOfTwoCopiesIsRescuedEvenIfThePlanMovesItAway() {
+        var judge = judge(replicas: 2)
+        let step = judge.step(7, ShardEntry(epoch: 9, replicas: nodes(1, 0)), facts(9, []), goal: nodes(2, 3))
+        #expect(step == .place(ShardEntry(epoch: 10, replicas: nodes(1, 2), former: nodes(1, 0)), isMove: true))
+    }
+
+    @Test func noMoveBeginsToAMemberThatCannotWrite() {
+        var judge = judge(full: ids[3])
+        let entry = ShardEntry(epoch: 9, replicas: nodes(1, 2, 0))
+        #expect(judge.step(7, entry, facts(9, nodes(2)), goal: nodes(1, 2, 3)) == .wait)
+        #expect(judge.step(7, entry, facts(9, nodes(2)), goal: nodes(1, 3, 4)) == .wait, "nor one that it holds up")
     }
 
     /// Two disks were replaced while copies moved: the owner had begun with what was left, and was given up again and
