@@ -33,10 +33,14 @@ extension Code {
     public static let clusterLives = Code(
         "CRL-N207", "cluster-lives", "Another node of the cluster answers.",
         "Stop all nodes first: a second cluster of the same nodes would send old states.", exit: .temporary)
+    /// A node was asked to leave, and had to end before the cluster could do without it.
+    public static let notLeft = Code(
+        "CRL-N208", "not-left", "The node has stopped, but is still a member: shards may count on its copies.",
+        "Keep its data directory. Start it, and send SIGUSR1 again when carillon status is healthy.", exit: .temporary)
 
     /// Area N, beginning with 200: what a node may say beside its core.
     static let nodeCodes: [Code] = [
         unknownNode, noRandomness, clusterNotMade, unknownMember, memberLives, memberNeeded, nothingToRecover,
-        clusterLives,
+        clusterLives, notLeft,
     ]
 }

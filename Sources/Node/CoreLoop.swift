@@ -109,6 +109,8 @@ actor CoreLoop {
     private let whenOver: CarillonNode.WhenOver
     /// Signalled when the hand-over of shards is complete or impossible.
     nonisolated let handedOver = Wakeup()
+    /// Whether the cluster had removed this node by then.
+    nonisolated let hasLeft = Lock(false)
     /// Signalled when the loop has ended.
     nonisolated let ended = Wakeup()
     var commitBatch: [Commit] = []
@@ -289,6 +291,12 @@ actor CoreLoop {
         phase = .handing
         gateway.sendAway(core)
         core.handle(.drain(isFinal: isFinal), now: moment())
+    }
+
+    func endHandOver() {
+        let isOut = core.hasLeft
+        hasLeft.withLock { $0 = isOut }
+        handedOver.signal()
     }
 
     /// Refuses new events.

@@ -49,7 +49,7 @@ extension CoreLoop {
             case .sendReplication(let message, let member): send(.replication(message), to: member, now: now)
             case .lease(let lease): apns.lease(lease)  // Dispatch
             case .withdraw(let tickets): withdraw(tickets)  // Dispatch
-            case .drained: handedOver.signal()
+            case .drained: endHandOver()
             case .directoryIsOld: giveUpDirectory()
             case .runIsOver: beginNextRun()
             }

@@ -104,13 +104,13 @@ extension NodeCore {
             channel(.delete(origin: 0, app: app, key: key), now: now)
         case .tokenRefused(let kind, let app, let address, let fault):
             guard let kind = Destination.Kind(rawValue: kind), let app = owner.appIndex[app],
-                shards?.isActive(Shard.registry) == true
+                owner.owns(Shard.registry)
             else { return }
             let destination = Destination(kind: kind, app: app, address: address)
             handOver(.deviceTokenRefused(destination, TokenFault(rawValue: fault)), now: now)
         case .tokenUsed(let kind, let app, let address):
             guard let kind = Destination.Kind(rawValue: kind), let app = owner.appIndex[app],
-                shards?.isActive(Shard.registry) == true
+                owner.owns(Shard.registry)
             else { return }
             handOver(
                 .deviceTokenUsed(Destination(kind: kind, app: app, address: address)), now: now)

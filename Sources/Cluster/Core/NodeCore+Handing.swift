@@ -118,6 +118,9 @@ extension NodeCore {
         }
     }
 
+    /// Whether the cluster has removed this node, so that nothing counts on its data directory any more.
+    public var hasLeft: Bool { isRemoved || handing.isRemoved }
+
     /// Whether this node is still a replica or former replica of any shard.
     private var holdsCopies: Bool {
         guard let me = record?.id, state.members[me]?.isRemoved == false else { return false }

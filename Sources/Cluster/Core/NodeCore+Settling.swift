@@ -194,11 +194,10 @@ extension NodeCore {
                 replicate(message, to: node, isAfterStored: true)
             case .committed(let shard, let batch):
                 owner.handle(.committed(shard: shard, upTo: batch), now: now)
-            case .activated(let shard, _): activated.add(shard)
+            case .activated(let shard, _): activate(shard)
             case .deactivated(let shard):
                 gone.append(shard)
-                // The registry was active but `OwnerCore` had not adopted it yet, so it has not seen these rows.
-                if shard == Shard.registry, !owner.owns(shard) { observeRegistry() }
+                if shard == Shard.registry { stopReadingRegistry() }
             case .registryChanged(let rows):
                 if gone.contains(Shard.registry) {
                     // Relinquish the registry first: `OwnerCore` ignores observed changes while it still owns it.
@@ -219,9 +218,14 @@ extension NodeCore {
         if !gone.isEmpty { letGo(gone, now: now) }
     }
 
+    private func activate(_ shard: UInt16) {
+        if shard == Shard.registry { beginReadingRegistry() } else { activated.add(shard) }
+    }
+
     /// Gives shards whose take-over is done to the owner: as many in one turn as take some ten milliseconds, so that
     /// pings are answered meanwhile.
     func adoptActivated(now: Moment) {
+        readRegistry()
         guard !activated.isEmpty else { return }
         var adoptions: [Adoption] = []
         var formers: [NodeID: [Progress.ShardEpoch]] = [:]
@@ -230,7 +234,7 @@ extension NodeCore {
         while rowCount + waiting.count < settings.adoptedRowsPerTurn, let step = activated.next() {
             if let request = step.request { waiting.append(request) }
             for shard in step.shards where shards?.isActive(shard) == true {
-                let rows = rows(of: shard)
+                let rows = shard == Shard.registry ? takeRegistryRows() : rows(of: shard)
                 rowCount += rows.count
                 let epoch = state.placement[shard].epoch
                 let former = taken.removeValue(forKey: shard)
@@ -238,7 +242,7 @@ extension NodeCore {
                 adoptions.append(
                     Adoption(
                         shard: shard, epoch: epoch, copies: state.placement[shard].copiesNeeded, rows: rows,
-                        isReassertion: former != nil, isPartial: shards?.isPartial(shard) ?? false))
+                        isReassertion: former != nil, isPartial: shards?.takePartial(shard) ?? false))
                 if let since = placedAt.removeValue(forKey: shard) {
                     takingOver.milliseconds = max(takingOver.milliseconds, now.bootMilliseconds - since)
                 }
@@ -274,13 +278,7 @@ extension NodeCore {
         }
     }
 
-    /// Gives `OwnerCore` the whole local copy of the registry to look up tokens in.
-    func observeRegistry() {
-        owner.observe(
-            registry: rows(of: Shard.registry).map { (kind: $0.kind, key: $0.key, value: $0.value) }, isWhole: true)
-    }
-
-    private func rows(of shard: UInt16) -> [(kind: UInt8, key: [UInt8], value: [UInt8])] {
+    func rows(of shard: UInt16) -> [Adoption.Row] {
         (shards?.rows(of: shard) ?? []).compactMap { row in row.value.map { (row.kind, row.key, $0) } }
     }
 

@@ -67,6 +67,7 @@ public final class NodeCore {
     var loopback: [ControlMessage] = []
     /// Shards whose take-over is done, not yet given to the owner.
     var activated = ShardQueue()
+    var registryRows: RegistryRows?
     /// Shards given to the owner since the last notice of that, and how long the slowest took.
     var takingOver: (shards: Int, milliseconds: Int64) = (0, 0)
     /// Shards that are being taken over, and from whom.
@@ -180,7 +181,7 @@ public final class NodeCore {
     /// When a turn is due even if nothing happens, in milliseconds since boot.
     public var nextDeadline: Int64? {
         guard !isOver else { return nil }
-        guard activated.isEmpty else { return .min }
+        guard activated.isEmpty, !isReadingRegistry else { return .min }
         var next = Int64.max
         func consider(_ deadline: Int64?) { next = min(next, deadline ?? .max) }
         consider(owner.nextDeadline)

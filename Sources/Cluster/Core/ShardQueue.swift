@@ -28,6 +28,8 @@ struct ShardQueue {
         if unread.insert(shard).inserted { rest.append(shard) }
     }
 
+    mutating func remove(_ shard: UInt16) { unread.remove(shard) }
+
     /// Whether a request about this shard has to wait.
     func holdsUp(_ shard: UInt16) -> Bool { unread.contains(shard) || requestCounts[shard] != nil }
 

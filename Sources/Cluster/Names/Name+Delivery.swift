@@ -89,8 +89,8 @@ extension Name {
         followers.channels = destinations.map { destination in
             if let known = kept.first(where: { $0.destination == destination }) { return known }
             let channel = makeFollower(destination, instance: nil)
-            // A record that APNs refused has not rung.
-            if wasRefused { channel.sent = 0 }
+            // A record that APNs refused has not rung, unless the answer to an earlier request was lost.
+            if wasRefused, newest?.mayHaveArrived != true { channel.sent = 0 }
             owe(channel, now: now)
             return channel
         }

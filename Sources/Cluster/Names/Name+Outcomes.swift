@@ -63,6 +63,14 @@ extension Name {
         return true
     }
 
+    /// Clears the mark that a new token has set, if that token has left again. No event's outcome would clear it.
+    func clearUnsentIfNobodyWaits() {
+        guard let newest, newest.isReleased, newest.isSettled || newest.isUnoffered,
+            !followers.hasTokensBehind(instance)
+        else { return }
+        unsentSinceMilliseconds = nil
+    }
+
     /// What an event's outcome did to the unsent mark.
     enum UnsentChange {
         case unchanged

@@ -24,9 +24,11 @@ extension Name {
             || now.isWithin(Self.lateTokensMilliseconds, ofStored: beside.record.acceptedAtMilliseconds)
     }
 
-    /// Whether an end has yet to be offered to tokens that do not count for its receipt.
+    /// Whether an end has yet to reach tokens that do not count for its receipt. Against the next end it yields once
+    /// their lanes have it, so that one token cannot hold up every further instance.
     private func isOwedToLateTokens(_ end: Sending, now: Moment) -> Bool {
-        followers.hasTokensBehind(end.record.instance) && owed.contains { next(for: $0, now: now) === end }
+        guard followers.hasTokensBehind(end.record.instance) else { return false }
+        return end.heldFollowers > 0 && !hasEnded || owed.contains { next(for: $0, now: now) === end }
     }
 
     /// Whether the record in the place has yet to be handed to a lane for some follower. A start counts until APNs has
@@ -56,7 +58,7 @@ extension Name {
         let isCancelled = old.isStart && next.endsAtOnce(now) && !old.isReleased
         guard stands || old.record.keepsPlace && !isCancelled && isAwaited(old) else { return .replaced }
         if beside != nil {
-            let takesPlace = old.isEnd || !holdsUnsent(now: now) && (stands || old.isUnsent)
+            let takesPlace = old.isEnd || !holdsUnsent(now: now) && (stands || old.isUnsent || old.isStart)
             guard takesPlace, !holdsEnd(now: now) else { return .replaced }
         }
         return stands ? .stands : .kept
@@ -86,7 +88,7 @@ extension Name {
         if beginsInstance {
             return holdsEnd(now: now) && isAwaited(newest) ? "the ends of two instances are still on their way" : nil
         }
-        if event.event == .update, newest.isStart, isAwaited(newest), !newest.record.audience.isEmpty,
+        if !event.endsAtOnce(now), newest.isStart, isAwaited(newest), !newest.record.audience.isEmpty,
             holdsEnd(now: now) || holdsUnsent(now: now)
         {
             return "the start waits for the end of the instance before"

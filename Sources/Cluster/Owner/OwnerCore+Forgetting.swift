@@ -82,7 +82,9 @@ extension OwnerCore {
     ) {
         counters.forgotten += 1
         keepStamp(name)
-        if name.hasOffersUnderWay || !fallbacks.isEmpty && starts[name] != nil { withdrawOffers(of: name) }
+        // Fallback alerts are not kept by name, and may outlast the starts of their instance.
+        let mayHaveFallbacks = !fallbacks.isEmpty && (starts[name] != nil || name.instance > 1)
+        if name.hasOffersUnderWay || mayHaveFallbacks { withdrawOffers(of: name) }
         for kind in [StoredKind.record, .beside, .intent, .settlement] { writeNamed(name, kind, nil) }
         shards[Int(name.shard)].remove(name)
         var rest = Remains(of: name)

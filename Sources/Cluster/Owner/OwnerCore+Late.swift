@@ -34,6 +34,13 @@ extension OwnerCore {
         unsent.append(TimeLine.Entry(name: name, milliseconds: milliseconds))
     }
 
+    /// Counts a settled name as unsent from now on if new tokens still lack its state. Each answer begins the wait
+    /// anew, so that a stream of registrations does not look like one long delay.
+    func noteTokensBehind(_ name: Name) {
+        guard name.newest?.isSettled == true, name.followers.hasTokensBehind(name.instance) else { return }
+        noteUnsent(name, since: now.bootMilliseconds)
+    }
+
     /// The names that have lacked their newest state for longer than this, by app.
     public func lateStates(longerThan milliseconds: Int64, now: Moment) -> [LateStates] {
         var found: [UInt16: LateStates] = [:]

@@ -55,7 +55,7 @@ extension OwnerCore {
             name: name, row: row, doubt: doubt, position: quarantinedByName[name]?.count ?? 0)
         quarantined[destination] = held
         if !row.device.isEmpty { quarantinedOwners[held.owner, default: []].append(destination) }
-        if doubt.fault == .dead { deadKept[destination.app, default: 0] += 1 }
+        count(quarantined: doubt.fault, of: destination.app, 1)
         tokensByProducer.add(row.producer)
         quarantinedByName[name, default: []].append(destination)
     }
@@ -68,8 +68,14 @@ extension OwnerCore {
             quarantinedOwners[token.owner]?.removeAll { $0 == destination }
             if quarantinedOwners[token.owner]?.isEmpty == true { quarantinedOwners[token.owner] = nil }
         }
-        if token.doubt.fault == .dead { deadKept[destination.app, default: 1] -= 1 }
+        count(quarantined: token.doubt.fault, of: destination.app, -1)
         return token
+    }
+
+    private func count(quarantined fault: TokenFault, of app: UInt16, _ change: Int) {
+        guard fault != .dead else { return deadKept[app, default: 0] += change }
+        tokenCounts[app, default: (0, 0)].all += change
+        tokenCounts[app]?.refused += change
     }
 
     /// Takes a token out of quarantine, as when it is registered again or put on trial. The caller rewrites or deletes

@@ -188,7 +188,9 @@ extension OwnerCore {
 
     private func restamp(_ sending: Sending, of name: Name, _ stamp: Int64) {
         counters.restamped += 1
+        let former = sending.sequence
         name.restamp(sending, stamp, epoch: shards[Int(name.shard)].epoch)
+        if !misses.isEmpty, misses[name]?.sequence == former { misses[name]?.sequence = sending.sequence }
         if sending === name.newest { touchRecord(name) } else { writeBeside(name) }
     }
 }

@@ -211,6 +211,7 @@ extension OwnerCore {
         if !newest.isSettled {
             noteUnsent(name, since: now.bootMilliseconds(ofStored: newest.record.acceptedAtMilliseconds))
         }
+        noteTokensBehind(name)
         requestTurn(name)
     }
 

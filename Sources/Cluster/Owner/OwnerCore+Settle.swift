@@ -82,9 +82,11 @@ extension OwnerCore {
         }
         // An event may be settled before it reaches the devices, as while APNs does not know their channel.
         if isNewest, name.newest?.isSettled == true { name.unsentSinceMilliseconds = nil }
-        guard follower.isBehind else { return }
-        name.followers.setBehind(follower, false)
-        write(name, .behind, tokenKey(follower.destination), nil)
+        if follower.isBehind {
+            name.followers.setBehind(follower, false)
+            write(name, .behind, tokenKey(follower.destination), nil)
+        }
+        if isNewest { noteTokensBehind(name) }
     }
 
     // MARK: Outcomes

@@ -31,7 +31,9 @@ extension OwnerCore {
         shards[Int(adoption.shard)] = ShardPlace(
             isOwned: true, epoch: adoption.epoch, copies: adoption.copies, adoption: earlier + 1)
         // The owner's table is the registry; what was heard of it before is replaced.
-        if adoption.shard == Shard.registry { (deviceTable, unreadDevices) = (DeviceTable(), [:]) }
+        if adoption.shard == Shard.registry {
+            (deviceTable, unreadDevices) = (nextRegistry.take() ?? DeviceTable(), [:])
+        }
         return true
     }
 
@@ -82,6 +84,7 @@ extension OwnerCore {
     @discardableResult func letGo(of destination: Destination) -> TokenEntry? {
         guard let entry = tokens.removeValue(forKey: destination) else { return nil }
         tokensByProducer.remove(entry.producer)
+        tokenCounts[destination.app]?.all -= 1
         if !entry.device.isEmpty, owners[entry.owner] == destination { owners[entry.owner] = nil }
         return entry
     }
@@ -138,6 +141,17 @@ extension OwnerCore {
             }
             effects.append(.notice(.rowLeftOut(shard: Shard.registry, fault)))
         }
+    }
+
+    /// Reads rows into the table that the next adoption of the registry begins with. Returns those that are unusable.
+    func readAhead(registry rows: ArraySlice<Adoption.Row>) -> [Adoption.Row] {
+        guard mutant != .registryForgotten else { return [] }
+        var other = nextRegistry.take() ?? DeviceTable()
+        swap(&deviceTable, &other)
+        let refused = rows.filter { $0.kind != StoredKind.deviceToken.rawValue || observe($0.key, $0.value) != nil }
+        swap(&deviceTable, &other)
+        nextRegistry = other
+        return refused
     }
 
     /// A device's token, and what it starts.

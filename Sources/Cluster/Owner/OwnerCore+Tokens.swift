@@ -144,6 +144,7 @@ extension OwnerCore {
         entry.setServed(false)
         tokens[destination] = entry
         tokensByProducer.add(row.producer)
+        tokenCounts[destination.app, default: (0, 0)].all += 1
         if !row.device.isEmpty { owners[entry.owner] = destination }
         return entry
     }
@@ -167,6 +168,7 @@ extension OwnerCore {
         {
             name.followers.setBehind(follower, true)
             write(name, .behind, tokenKey(follower.destination), [1])
+            if state === name.newest, token.doubt == nil { noteUnsent(name, since: now.bootMilliseconds) }
         }
         name.owe(follower, now: now)
         requestTurn(name)
@@ -209,6 +211,7 @@ extension OwnerCore {
         if entry.follower.isBehind { write(entry.name, .behind, tokenKey(destination), nil) }
         entry.name.dismiss(entry.follower, now: now)
         entry.name.followers.remove(entry.follower)
+        entry.name.clearUnsentIfNobodyWaits()
         if reviews { review(entry.name) }
     }
 

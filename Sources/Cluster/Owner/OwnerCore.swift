@@ -39,6 +39,9 @@ public final class OwnerCore {
     /// The same for the tokens of the registry, by the keys of their rows.
     var unreadDevices: [[UInt8]: [UInt8]] = [:]
 
+    /// What has been read of the registry ahead of its adoption.
+    var nextRegistry: DeviceTable?
+
     /// The time of the input that is being handled.
     var now = Moment(wallMilliseconds: 0, bootMilliseconds: 0)
     /// What the caller has not taken yet.
@@ -54,6 +57,8 @@ public final class OwnerCore {
     var index: [Key: Name] = [:]
     var lastTicketSerial: UInt64 = 0
     var tokens: [Destination: TokenEntry] = [:]
+    /// How many update tokens each app has, and how many of them APNs refuses, without those that it calls dead.
+    public internal(set) var tokenCounts: [UInt16: (all: Int, refused: Int)] = [:]
     var owners: [TokenOwner: Destination] = [:]
     /// How many update tokens each producer has registered since this node adopted their names, including quarantined
     /// tokens.

@@ -9,7 +9,8 @@ public struct LoadedShards {
     /// Makes shards that are all empty.
     public init() {}
 
-    /// Loads a stored shard row or shard state, each once and in any order. Returns false if the row is neither, or is corrupt.
+    /// Loads a stored shard row or shard state, each once and in any order. Returns false if the row is neither, or is
+    /// corrupt.
     public mutating func restore(kind: StoredKind, key: [UInt8], value: [UInt8]) -> Bool {
         guard kind == .shardState || kind.isInShardTable, let (number, rowKey) = StoredShard.split(key: key) else {
             return false

@@ -107,7 +107,7 @@ extension ShardSet {
         var writes: [StoreWrite] = []
         if piece.isWhole, isFirst || shard.table.isValid {
             let kept = Set(rows.map { ShardTable.Name(kind: $0.kind, key: $0.key) })
-            tell(removeAll(shard, but: kept, writes: &writes), shard)
+            removeAll(shard, but: kept, writes: &writes)
         }
         for row in rows { put(shard, row, version: row.version, rows: &writes) }
         shard.table.rebuildTombstones()
@@ -125,11 +125,8 @@ extension ShardSet {
         evaluate(shard)
     }
 
-    /// Empties the table. Rows that are not in `kept` are also deleted on disk and returned as deletions.
-    @discardableResult
-    private func removeAll(
-        _ shard: HeldShard, but kept: Set<ShardTable.Name>, writes: inout [StoreWrite]
-    ) -> [ShardRow] {
+    /// Empties the table. Rows that are not in `kept` are also deleted on disk and, of the registry, in `OwnerCore`.
+    func removeAll(_ shard: HeldShard, but kept: Set<ShardTable.Name>, writes: inout [StoreWrite]) {
         let removed = shard.table.removeAll(but: kept)
         for row in removed {
             writes.append(
@@ -138,13 +135,14 @@ extension ShardSet {
                     key: StoredShard.key(shard: shard.number, row.name.key),
                     value: nil))
         }
-        return removed.compactMap {
+        let deletions = removed.compactMap {
             $0.value == nil ? nil : ShardRow(kind: $0.name.kind, key: $0.name.key, version: $0.version, value: nil)
         }
+        tell(deletions, shard)
     }
 
     private func tell(_ rows: [ShardRow], _ shard: HeldShard) {
-        guard shard.number == Shard.registry, !shard.isLeading, !rows.isEmpty else { return }
+        guard shard.number == Shard.registry, !rows.isEmpty else { return }
         effects.append(.registryChanged(rows))
     }
 }

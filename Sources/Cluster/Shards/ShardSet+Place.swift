@@ -13,15 +13,16 @@ extension ShardSet {
         guard entry.epoch >= shard.epoch, entry != shard.entry else { return }
         if entry.epoch == shard.epoch { return amend(shard, entry, now: now) }
         // Several replicas shrink to this node alone, without it being in `former`, only if an operator accepted the
-        // loss of the others.
+        // loss of the others. The next epoch may come before the shard was adopted as partial.
         let isPartial =
-            entry.replicas == [me] && !entry.former.contains(me) && shard.entry.replicas.count > 1
+            shard.isPartial || entry.replicas == [me] && !entry.former.contains(me) && shard.entry.replicas.count > 1
         leave(shard, stage: nil)
         shard.entry = entry
         shard.trustFreshTable(me: me)
         if entry.owner == me {
             take(shard, batch: batch, now: now)
-            shard.isPartial = isPartial
+            // An epoch that is closed at once is replayed from the log, and its loss was dealt with in an earlier run.
+            shard.isPartial = isPartial && shard.stage != .closed
         } else {
             forgetIfUnneeded(shard)
         }
@@ -107,10 +108,6 @@ extension ShardSet {
     /// Stops acting as the shard's owner.
     func leave(_ shard: HeldShard, stage: ShardStage?) {
         let wasActive = shard.stage == .active
-        if shard.number == Shard.registry, shard.isLeading, !wasActive {
-            // Registry rows that arrived during the unfinished take-over have not been announced yet.
-            effects.append(.registryChanged(shard.table.rows.map(\.travelling)))
-        }
         shard.stepDown(to: stage)
         if wasActive { effects.append(.deactivated(shard: shard.number)) }
     }
@@ -149,12 +146,8 @@ extension ShardSet {
             entry.epoch >= shard.table.watermark.epoch, shard.table.validity != .fresh
         else { return }
         dropArrival(shard.number)
-        var writes = shard.table.rows.map {
-            StoreWrite(
-                kind: StoredKind(rawValue: $0.name.kind) ?? .record,
-                key: StoredShard.key(shard: shard.number, $0.name.key),
-                value: nil)
-        }
+        var writes: [StoreWrite] = []
+        removeAll(shard, but: [], writes: &writes)
         shard.table = ShardTable()
         writes.append(stateRow(shard))
         effects.append(.store(writes))

@@ -28,8 +28,9 @@ extension CoreLoop {
         facts.room = (store.statistics().freeBytes, store.statistics().volumeBytes)
         facts.endingTokens = (web?.endingTokens ?? []).map { ($0.name, $0.atMilliseconds - now.wallMilliseconds) }
         facts.identityFault = web?.identityFault
-        facts.tokens.refused = core.owner.quarantinedCount
-        facts.tokens.all = facts.tokens.refused + core.owner.tokenCount
+        facts.tokens = core.owner.settings.apps.enumerated().compactMap { index, app in
+            core.owner.tokenCounts[UInt16(index)].map { (app, $0.refused, $0.all) }
+        }
         let missed = core.owner.recentMisses(atMost: 3, now: now)
         facts.missed = (missed.count, missed.rows.map { $0.key.name })
         facts.fillings = core.owner.fillings

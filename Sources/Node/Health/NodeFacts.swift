@@ -124,8 +124,8 @@ struct NodeFacts {
     /// Settings that wait for the next start.
     var waitingSettings: [String] = []
     var apps: [AppFact] = []
-    /// Tokens that APNs has refused for good, and all that are known.
-    var tokens = (refused: 0, all: 0)
+    /// For each app, the tokens that APNs has refused for good, and all that are known.
+    var tokens: [(app: String, refused: Int, all: Int)] = []
     /// Names whose last state was refused or expired lately: how many, and some of them.
     var missed: (count: Int, names: [String]) = (0, [])
     /// How much is taken of settings of `[limits]`.

@@ -223,9 +223,9 @@ struct NodeHealth {
         late(.statesLate) { "\(count($0)) for devices to get their newest state: \(reason($0))" },
         late(.destinationsLate) { "\(count($0)) for devices that do not take their newest state: \(reason($0))" },
         Rule(.tokensRefused) { facts in
-            let (refused, all) = facts.tokens
-            guard refused >= 10, refused * 2 > all else { return [] }
-            return [(facts.name, "APNs refuses \(refused) of \(all) tokens that \(facts.name) knows")]
+            facts.tokens.filter { $0.refused >= 10 && $0.refused * 2 > $0.all }.map { app, refused, all in
+                (app, "APNs refuses \(refused) of the \(all) tokens of \(app) that \(facts.name) knows")
+            }
         },
         Rule(.diskFilling) { facts in
             let (free, size) = facts.room

@@ -163,6 +163,9 @@ public final class CarillonNode: Sendable {
         return found.withLock { $0 }
     }
 
+    /// Whether the cluster has removed this node, as it does at the end of a `stop` with `isFinal` that had the time.
+    public var hasLeft: Bool { loop.hasLeft.withLock { $0 } }
+
     /// Reads certificates and configuration again; for SIGHUP. What came of it is also in the log.
     @discardableResult
     public func reload() -> ReloadReport {

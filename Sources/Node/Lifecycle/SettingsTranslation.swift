@@ -51,6 +51,9 @@ extension NodeCoreSettings {
             rebalanceAfterMilliseconds: Int64(coordination.rebalanceAfterMilliseconds))
         coordinator.movesMax = coordination.movesMax
         coordinator.replicas = settings.cluster.replicas
+        // A copy that is behind is replaced only when all rows have come, so the largest shard must fit.
+        let rowsMax = max(settings.limits.deviceTokens, settings.limits.tokensPerActivity)
+        shards.stagedBytesMax = max(shards.stagedBytesMax, rowsMax * 1_024)
         shards.tombstoneMilliseconds = Int64(settings.storage.tombstoneKeepMilliseconds)
         let heartbeat = Int64(coordination.leaseHeartbeatMilliseconds)
         lease = LeaseSettings(heartbeatMilliseconds: heartbeat, patienceMilliseconds: heartbeat + heartbeat / 2)

@@ -132,6 +132,7 @@ enum NodeCommand {
                 // From here on a second signal has its default effect again.
                 signals.release()
                 let hasEnded = node.stop(withinMilliseconds: 10_000, isFinal: signal == SIGUSR1)
+                if signal == SIGUSR1, !node.hasLeft { throw Fault(.notLeft, at: name) }
                 return hasEnded ? .success : .internalError
             }
             guard node.abandon() else { return .internalError }

@@ -187,6 +187,29 @@ import Wire
         }
     }
 
+    @Test func aRegistryOfManyTurnsIsKnownThroughoutItsTakeOver() throws {
+        var net = NodeNet(["n1", "n2", "n3"])
+        #expect(net.until(30_000) { $0.isWhole })
+        func keeper(_ net: NodeNet) -> String? { net.up.first { net.nodes[$0]!.core.owner.owns(Shard.registry) } }
+        let (first, count) = (try #require(keeper(net)), 3 * net.settings("n1").adoptedRowsPerTurn + 1)
+        for number in 0..<count {
+            let bytes = Array(String(number).utf8)
+            let input = DeviceTokenInput(
+                origin: UInt64(number + 1), name: DeviceName(app: 0, user: bytes, device: bytes),
+                destination: Destination(kind: .ordinaryToken, app: 0, address: bytes))
+            net.nodes[first]!.core.handle(.request(.registerDevice(input)), now: net.now)
+        }
+        net.give(first, .tick)
+        net.advance(500)
+        net.kill(first)
+        let isTaken = net.until(30_000) { net in
+            let cores = net.up.map { net.nodes[$0]!.core }
+            #expect(cores.allSatisfy { $0.owner.deviceTokenCount == count })
+            return keeper(net) != nil
+        }
+        #expect(isTaken)
+    }
+
     /// Nobody of those whom the charter names lives any more when the last of them comes back as somebody else.
     @Test func allVotersOfTheFirstHourAreReplaced() {
         var net = NodeNet(["n1", "n2", "n3"])

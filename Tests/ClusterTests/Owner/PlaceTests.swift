@@ -21,6 +21,17 @@ import Testing
         #expect(offers(&driver, seconds: 3).map(\.event) == [.start])
     }
 
+    @Test func aScheduledEndWaitsWhileAStartHasNoPlace() {
+        var driver = CoreDriver()
+        driver.registerStart("phone", "s1")
+        driver.register("t")
+        driver.publishDurably(CoreDriver.event("e1", .end))
+        driver.publishDurably(CoreDriver.start("s"))
+        let later = driver.now.wallMilliseconds + 600_000
+        let out = driver.publishDurably(CoreDriver.event("e2", CoreDriver.activity(), .end, notBefore: later))
+        #expect(out.refusals == ["overloaded"])
+    }
+
     @Test func aStartInItsLaneKeepsItsPlaceAgainstAnImportantUpdate() throws {
         var driver = CoreDriver()
         let phone = driver.registerStart("phone", "s1")
@@ -31,19 +42,22 @@ import Testing
         #expect(again.map(\.event) == [.start])
     }
 
-    @Test func aTokenThatComesLongAfterTheEndGetsItAlthoughTheNextInstanceBegins() throws {
+    @Test(arguments: [false, true])
+    func aTokenThatComesLongAfterTheEndGetsItAlthoughTheNextInstanceBegins(isInLane: Bool) throws {
         var driver = CoreDriver()
         driver.registerStart("phone", "s1")
         driver.register("early")
         let end = try #require(driver.publishDurably(CoreDriver.event("e", .end)).offers.first).item
         driver.report(end, CoreDriver.token("early"), .accepted)
         driver.wait(milliseconds: 61_000)
+        driver.core.maySend = isInLane
+        let inLane = driver.register("late").offers
         driver.core.maySend = false
-        driver.register("late")
         driver.publishDurably(CoreDriver.start("s"))
         driver.publishDurably(CoreDriver.event("u"))
+        for offer in inLane { driver.report(offer.item, CoreDriver.token("late"), .stale) }
         driver.core.maySend = true
-        #expect(offers(&driver, seconds: 3).map(\.event) == [.end, .start])
+        #expect(offers(&driver, seconds: 3).map(\.event) == [.end, .start] && inLane.isEmpty != isInLane)
     }
 
     @Test(arguments: [false, true]) func anEventThatCameBeforeItsTokenHasThatTokensOutcome(isRefused: Bool) throws {

@@ -240,6 +240,33 @@ import Wire
         #expect(other.core.ageOfNewestUnsent(now: other.now.advanced(byMilliseconds: 5_000)) == 0)
     }
 
+    @Test(arguments: [false, true]) func aTokenThatComesAfterTheEventCanBeLateToo(leaves: Bool) throws {
+        var driver = CoreDriver()
+        driver.publishDurably(CoreDriver.event("a"))
+        let offer = try #require((driver.register("t") + driver.wait(milliseconds: 1_000)).offers.first)
+        driver.report(offer.item, CoreDriver.token("t"), .deferred(reason: "429"))
+        #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 1_000)
+        if leaves { driver.unregister("t") }
+        driver.report(offer.item, CoreDriver.token("t"), leaves ? .superseded : .accepted)
+        #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 0)
+    }
+
+    @Test func aLateTokenIsNotHiddenByAnotherOneOrByARestart() throws {
+        var driver = CoreDriver()
+        driver.register("first")
+        _ = driver.deliver(driver.publishDurably(CoreDriver.event("a")), seconds: 1)
+        driver.core.maySend = false
+        for token in ["slow", "fast"] { driver.register(token) }
+        driver.core.maySend = true
+        let offer = try #require(driver.wait(milliseconds: 1_000).offers.first)
+        driver.report(offer.item, CoreDriver.token("fast"), .accepted)
+        driver.wait(milliseconds: 3_000)
+        #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 3_000)
+        driver.restart()
+        driver.wait(milliseconds: 2_000)
+        #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 2_000)
+    }
+
     /// Who registers between two events wants the newest state: the important one before it is nobody's any more.
     @Test func importantEventThatNobodyFollowedIsSettledByTheNext() {
         var driver = CoreDriver()

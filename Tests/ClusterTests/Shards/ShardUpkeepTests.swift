@@ -1,6 +1,7 @@
-import Cluster
 import Testing
 import Wire
+
+@testable import Cluster
 
 /// What keeps tables alike and small, and what an operator may force.
 extension ShardSetTests {
@@ -37,6 +38,21 @@ extension ShardSetTests {
         }
         #expect(effects.contains(.activated(shard: shard, epoch: 2)))
         #expect(last[0].rows(of: shard).map(\.value) == [[7]])
+        // The coordinator adds learners before the shard is adopted.
+        last[0].place(shard, ShardEntry(epoch: 3, replicas: [Self.ids[2]], learners: [Self.ids[0]]), batch: 29, now: 0)
+        #expect([last[0].takePartial(shard), last[0].takePartial(shard)] == [true, false])
+    }
+
+    @Test func aLossThatIsReplayedFromTheLogExpiresNothingAgain() {
+        let first = set(2)
+        let entries = [entry(1, [0, 1, 2]), entry(2, [2])]
+        let effects = turn(first, batch: 1) { set in
+            for entry in entries { set.place(shard, entry, batch: 1, now: 0) }
+        }
+        let rows = effects.flatMap { if case .store(let rows) = $0 { rows } else { [StoreWrite]() } }
+        let next = set(2, rows: rows, generation: 2)
+        for entry in entries + [entry(3, [2])] { next.place(shard, entry, batch: 1, now: 0) }
+        #expect(first.takePartial(shard) && !next.takePartial(shard))
     }
 
     @Test func learnersOfTheRegistryHearOfEveryChange() {

@@ -70,7 +70,7 @@ import Wire
         (.channelsReplaced, "cricket", app { $0.renewed = (2, "match/7") }),
         (.channelsUnmanaged, "cricket", app { $0.unmanaged = (16_000, "no connection in time") }),
         (.diskFailing, "n1", facts { $0.logKept = (61_000, 900 << 20, "storage-io") }),
-        (.tokensRefused, "n1", facts { $0.tokens = (60, 100) }),
+        (.tokensRefused, "shop", facts { $0.tokens = [("news", 0, 10_000), ("shop", 60, 100)] }),
         (.statesMissed, "n1", facts { $0.missed = (3, ["ride/9"]) }),
         (.tokensDied, "cricket", app { $0.doubted = 24 }),
         (.startsSilent, "cricket Match", app { $0.silentStarts = [("Match", 12, 30)] }),

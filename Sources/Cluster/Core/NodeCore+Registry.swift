@@ -1,0 +1,46 @@
+import Wire
+
+/// The rows of the registry between its take-over and its adoption. Nothing writes to it in that time.
+struct RegistryRows {
+    var unread: [Adoption.Row]
+    /// Rows that `OwnerCore` could not use. The adoption reports them.
+    var refused: [Adoption.Row] = []
+}
+
+/// Gives `OwnerCore` the registry. It is one shard with the tokens of all devices, and reading a million in one turn
+/// would cost each of its owners in turn the lease. So it is read over many turns, while starts go by the tokens that
+/// were known before, and registrations are told to retry.
+extension NodeCore {
+    /// Gives `OwnerCore` the whole local copy of the registry to look up tokens in, at the start.
+    func observeRegistry() {
+        owner.observe(
+            registry: rows(of: Shard.registry).map { (kind: $0.kind, key: $0.key, value: $0.value) }, isWhole: true)
+    }
+
+    func beginReadingRegistry() {
+        stopReadingRegistry()
+        registryRows = RegistryRows(unread: rows(of: Shard.registry))
+        if !isReadingRegistry { activated.add(Shard.registry) }
+    }
+
+    func stopReadingRegistry() {
+        registryRows = nil
+        owner.nextRegistry = nil
+        activated.remove(Shard.registry)
+    }
+
+    /// Whether more rows are unread than the adoption takes in its one turn.
+    var isReadingRegistry: Bool { registryRows?.unread.count ?? 0 > settings.adoptedRowsPerTurn }
+
+    /// Reads one turn's rows.
+    func readRegistry() {
+        guard isReadingRegistry, var rows = registryRows.take() else { return }
+        rows.refused += owner.readAhead(registry: rows.unread.suffix(settings.adoptedRowsPerTurn))
+        rows.unread.removeLast(settings.adoptedRowsPerTurn)
+        registryRows = rows
+        if !isReadingRegistry { activated.add(Shard.registry) }
+    }
+
+    /// The rows that are left for the adoption.
+    func takeRegistryRows() -> [Adoption.Row] { registryRows.take().map { $0.unread + $0.refused } ?? [] }
+}
