@@ -102,11 +102,13 @@ extension NodeCore {
         isHindered || handing.count < settings.handedShardsMax && handing.names < settings.handedNamesMax
     }
 
-    /// Pauses a shard for its hand-over. A node that is cut off from APNs has no requests in flight to wait for.
+    /// Pauses a shard for its hand-over. A node that is cut off from APNs has no answers to wait for, only the
+    /// starts that its lanes give back.
     private func begin(_ shard: UInt16, now: Moment) {
-        let patience = reachWatch.isCutOff ? 0 : settings.drainMilliseconds
+        let awaitsStarts = owner.pause(shard)
+        translateOwner(now: now)
+        let patience = reachWatch.isCutOff && !awaitsStarts ? 0 : settings.drainMilliseconds
         handing.add(shard, names: owner.nameCount(of: shard), until: now.bootMilliseconds + patience)
-        owner.pause(shard)
     }
 
     /// Whether a live replica that is not draining can take the shard. Without this check, nodes that all drain at once

@@ -18,19 +18,20 @@ extension NodeCore {
     }
 
     func beginReadingRegistry() {
-        stopReadingRegistry()
-        registryRows = RegistryRows(unread: rows(of: Shard.registry))
+        let rows = rows(of: Shard.registry)
+        owner.beginReadingAhead(rowCount: rows.count)
+        registryRows = RegistryRows(unread: rows)
         if !isReadingRegistry { activated.add(Shard.registry) }
     }
 
     func stopReadingRegistry() {
         registryRows = nil
-        owner.nextRegistry = nil
+        owner.beginReadingAhead(rowCount: 0)
         activated.remove(Shard.registry)
     }
 
-    /// Whether more rows are unread than the adoption takes in its one turn.
-    var isReadingRegistry: Bool { registryRows?.unread.count ?? 0 > settings.adoptedRowsPerTurn }
+    /// Whether more of its rows are unread than the adoption takes in its one turn. It is not served meanwhile.
+    public var isReadingRegistry: Bool { registryRows?.unread.count ?? 0 > settings.adoptedRowsPerTurn }
 
     /// Reads one turn's rows.
     func readRegistry() {

@@ -32,11 +32,6 @@ struct DeviceTable: Sendable {
         devices[name]?.first { $0.destination.kind == kind && $0.attributesType == attributesType }
     }
 
-    /// The tokens that satisfy `holds`.
-    func destinations(where holds: (DeviceToken) -> Bool) -> [Destination] {
-        devices.values.flatMap { $0.filter(holds).map(\.destination) }
-    }
-
     /// The tokens that satisfy `holds` within a range of indices below `count`.
     func destinations(at places: Range<Int>, where holds: (DeviceToken) -> Bool) -> [Destination] {
         var found: [Destination] = []
@@ -100,6 +95,18 @@ struct DeviceTable: Sendable {
         let user = UserName(app: name.app, user: name.user)
         users[user]?.removeAll { $0 == name }
         if users[user]?.isEmpty == true { users[user] = nil }
+    }
+
+    /// Removes up to `count` tokens, so that a large table is freed over many turns.
+    mutating func shrink(by count: Int) {
+        for destination in Array(order.suffix(count)).reversed() { remove(destination) }
+    }
+
+    /// Makes room for so many tokens at once. Growing would hash all of them again in one turn.
+    mutating func reserve(_ count: Int) {
+        devices.reserveCapacity(count)
+        users.reserveCapacity(count)
+        owners.reserveCapacity(count)
     }
 
     func token(at destination: Destination) -> DeviceToken? {

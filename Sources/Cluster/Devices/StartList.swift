@@ -53,6 +53,12 @@ struct StartList: Sendable {
         }
     }
 
+    /// Removes the entries in the state `sending`.
+    mutating func removeUnderWay() {
+        all.removeAll { $0.state == .sending }
+        if index != nil { makeIndex() }
+    }
+
     mutating func sort(by isBefore: (DeviceStart, DeviceStart) -> Bool) {
         all.sort(by: isBefore)
         if index != nil { makeIndex() }

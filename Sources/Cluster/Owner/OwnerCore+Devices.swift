@@ -127,12 +127,11 @@ extension OwnerCore {
         write(renewed, of: name)
     }
 
-    /// Lists the long-unused tokens when the registry is adopted. They are checked again some minutes later, by when a
-    /// wrong clock has been corrected or has cost the node its lease.
+    /// Begins a scan for long-unused tokens when the registry is adopted. They are checked again some minutes later, by
+    /// when a wrong clock has been corrected or has cost the node its lease.
     func noteUnusedDeviceTokens() {
-        let old = deviceTable.destinations { isUnused($0) }
-        unusedDeviceTokens = (old, now.bootMilliseconds + Self.deviceLookMilliseconds)
-        deviceSearch = (0, now.bootMilliseconds + Self.deviceSearchMilliseconds)
+        unusedDeviceTokens.list = []
+        deviceSearch = (deviceTable.count, now.bootMilliseconds + Self.deviceSearchMilliseconds)
     }
 
     private static let deviceLookMilliseconds: Int64 = 600_000

@@ -73,7 +73,11 @@ extension OwnerCore {
         let instance = name?.instance ?? 0
         let reply = Reply.unregistered(wasKnown: name != nil, instance: instance, tokens: 0)
         guard let name else { return answerAfterWrites(shard, origin, reply) }
+        let receipts = name.unsettled.filter(\.wantsReceipts).map {
+            name.receipt(for: $0, $0.isUnoffered ? .superseded : .unknown)
+        }
         forget(name, answer: (origin, reply))
+        for receipt in receipts { afterWrites(shard, .receipt(receipt)) }
     }
 
     /// Forgets a name. `answer` is sent once all its rows are deleted.

@@ -48,13 +48,6 @@ extension OwnerCore {
         if releasesNewest, name.waiting === newest { release(newest, of: name) } else { serveOwed(newest, of: name) }
     }
 
-    /// Offers a start again to the devices whose lanes gave it back, although its shard is being handed over. The next
-    /// owner could not know that it has not arrived, and would never send it.
-    private func finishStart(_ name: Name) {
-        guard let start = name.owedStart, !withhold(name) else { return }
-        serveOwed(start, of: name)
-    }
-
     /// Whether the next record is a start that must wait for the device registry, or for scouts to show whether APNs
     /// accepts refused tokens again. Released now, it would reach no device, with no hint why. The wait is bounded
     /// because the name's other events queue behind it.
@@ -78,7 +71,7 @@ extension OwnerCore {
         if !awaitsChannel(name) { name.unsentSinceMilliseconds = nil }
     }
 
-    private func serveOwed(_ sending: Sending, of name: Name) {
+    func serveOwed(_ sending: Sending, of name: Name) {
         let followers = name.takeOwed(sending, now: now)
         guard !followers.isEmpty else { return }
         // An event that found no follower is settled by the answers of the first ones that come.

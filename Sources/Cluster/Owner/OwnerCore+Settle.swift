@@ -28,6 +28,7 @@ extension OwnerCore {
         } else {
             counters.reportsUnmatched += 1
         }
+        if sending?.isStart == true { putStartBack(name) }
         review(name)
     }
 

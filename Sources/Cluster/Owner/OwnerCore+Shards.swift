@@ -32,6 +32,7 @@ extension OwnerCore {
             isOwned: true, epoch: adoption.epoch, copies: adoption.copies, adoption: earlier + 1)
         // The owner's table is the registry; what was heard of it before is replaced.
         if adoption.shard == Shard.registry {
+            discard(deviceTable)
             (deviceTable, unreadDevices) = (nextRegistry.take() ?? DeviceTable(), [:])
         }
         return true
@@ -100,12 +101,13 @@ extension OwnerCore {
 
     // MARK: Handing over
 
-    /// Stops releasing the shard's records until `relinquish`. Records that are already in lanes are still sent, and
-    /// so are the starts and fallback alerts that lanes give back.
-    public func pause(_ shard: UInt16) {
-        guard owns(shard) else { return }
+    /// Stops releasing the shard's records until `relinquish`. Records that are already in lanes are still sent, but
+    /// starts are left to the next owner. Returns whether any start is yet to come back from its lanes for that.
+    @discardableResult public func pause(_ shard: UInt16) -> Bool {
+        guard owns(shard) else { return false }
         shards[Int(shard)].isPaused = true
         hurrySettlements()
+        return recallStarts(of: shard)
     }
 
     /// How many names the shard has here.
@@ -141,6 +143,26 @@ extension OwnerCore {
             }
             effects.append(.notice(.rowLeftOut(shard: Shard.registry, fault)))
         }
+    }
+
+    /// Makes room for reading so many rows ahead, and drops what was read before.
+    func beginReadingAhead(rowCount: Int) {
+        if let table = nextRegistry.take() { discard(table) }
+        guard rowCount > 0 else { return }
+        nextRegistry = DeviceTable()
+        nextRegistry?.reserve(rowCount)
+    }
+
+    private static let freedPerTurn = 2_000
+
+    private func discard(_ table: DeviceTable) {
+        if table.count > Self.freedPerTurn { formerRegistries.append(table) }
+    }
+
+    func freeFormerRegistries() {
+        guard let last = formerRegistries.indices.last else { return }
+        formerRegistries[last].shrink(by: Self.freedPerTurn)
+        if formerRegistries[last].count == 0 { formerRegistries.removeLast() }
     }
 
     /// Reads rows into the table that the next adoption of the registry begins with. Returns those that are unusable.

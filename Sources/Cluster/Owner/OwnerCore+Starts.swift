@@ -181,6 +181,21 @@ extension OwnerCore {
         return list.all
     }
 
+    /// Deletes the rows of the starts that were being sent, which then do not count towards the hourly limit either.
+    func removeStartsUnderWay(_ name: Name) {
+        for start in starts[name]?.all ?? [] where start.state == .sending {
+            endSending(start, name)
+            write(name, .start, DeviceRows.startKey(name.rowKey, start.name), nil)
+            guard let place = startTimes[start.name]?.lastIndex(where: { $0.shard == name.shard }),
+                let time = startTimes[start.name]?.remove(at: place)
+            else { continue }
+            if startTimes[start.name]?.isEmpty == true { startTimes[start.name] = nil }
+            uncount([time])
+            writeTimes(name.shard, start.name)
+        }
+        changeStarts(name) { $0.removeUnderWay() }
+    }
+
     // MARK: Outcomes of starts
 
     /// Records APNs' answer to a start.

@@ -41,6 +41,8 @@ public final class OwnerCore {
 
     /// What has been read of the registry ahead of its adoption.
     var nextRegistry: DeviceTable?
+    /// Tables that are not used any more. Freeing a million tokens in one turn would take a second.
+    var formerRegistries: [DeviceTable] = []
 
     /// The time of the input that is being handled.
     var now = Moment(wallMilliseconds: 0, bootMilliseconds: 0)
@@ -205,6 +207,7 @@ public final class OwnerCore {
         if mayRelease { offerFallbacksAgain() }
         watchStarts()
         deleteRemains()
+        freeFormerRegistries()
         closeBatch()
     }
 
@@ -216,6 +219,7 @@ public final class OwnerCore {
 
     /// When a turn is due even if nothing happens, in milliseconds since boot.
     public var nextDeadline: Int64? {
+        guard formerRegistries.isEmpty else { return now.bootMilliseconds + 1 }
         let next = min(mayRelease ? admission.nextDeadline ?? .max : .max, remainsDeadline ?? .max, settlementsAt)
         return next == .max ? nil : next
     }

@@ -80,6 +80,14 @@ import Testing
         #expect(out.withdrawn.count == 2 && out.count { if case .withdraw = $0 { true } else { false } } == 1)
     }
 
+    @Test func theEventsOfAForgottenNameGetAFinalReceipt() {
+        var driver = CoreDriver()
+        driver.register("t")
+        for id in ["sent", "waiting"] { driver.publishDurably(CoreDriver.event(id)) }
+        let out = driver.send(.forget(origin: driver.origin(), key: CoreDriver.activity())) + driver.commit()
+        #expect(out.outcomes == ["sent unknown", "waiting superseded"])
+    }
+
     @Test func aTokenThatMovesGetsNoRetryOfItsFormerName() throws {
         var driver = CoreDriver()
         driver.register("t")

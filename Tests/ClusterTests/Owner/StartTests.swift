@@ -265,27 +265,6 @@ import Wire
         #expect(next.map(\.destinations) == [phones])
     }
 
-    /// The next owner sends neither again, because it cannot know that they have not arrived.
-    @Test(arguments: [Destination.Kind.startToken, .ordinaryToken])
-    func aHandOverWaitsForWhatALaneGaveBack(kind: Destination.Kind) throws {
-        var driver = CoreDriver()
-        let phone = Destination(kind: kind, app: 0, address: [1])
-        let type = kind == .startToken ? CoreDriver.type : []
-        driver.registerDevice(
-            DeviceTokenInput(origin: 1, name: CoreDriver.name("phone"), destination: phone, attributesType: type))
-        let first = try #require(
-            driver.publishDurably(CoreDriver.start("s", device: "phone", fallback: true)).offers.first)
-        let shard = driver.core.shard(of: CoreDriver.activity())
-        driver.core.pause(shard)
-        var out = driver.report(first.item, phone, .overloaded)
-        #expect(!driver.core.isQuiet(shard))
-        out += driver.wait(milliseconds: 2_000)
-        #expect(out.offers.map(\.destinations) == [[phone]])
-        driver.report(try #require(out.offers.first).item, phone, .accepted)
-        driver.wait(milliseconds: 100)
-        #expect(driver.core.isQuiet(shard))
-    }
-
     /// The loop was full: nothing has left, and nothing newer will come.
     @Test func fallbackThatFoundNoRoomGoesAgainUntilItIsSettled() {
         var driver = CoreDriver()

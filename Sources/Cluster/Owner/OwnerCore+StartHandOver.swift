@@ -1,0 +1,51 @@
+import Delivery
+
+/// What becomes of starts when their shard is handed over. The next owner sends no start that may have left, so those
+/// that certainly have not arrived are put back as if they had never been released.
+extension OwnerCore {
+    /// Asks the lanes for the shard's starts. Returns whether there were any.
+    func recallStarts(of shard: UInt16) -> Bool {
+        guard !startingNames.isEmpty else { return false }
+        var hasAny = false
+        for name in shards[Int(shard)].names {
+            guard let start = name.startToPutBack else { continue }
+            hasAny = true
+            for device in start.devices { recall(from: device, of: name) }
+            putStartBack(name)
+        }
+        return hasAny
+    }
+
+    /// Takes a start's release back, also on disk, once no lane has it any more.
+    func putStartBack(_ name: Name) {
+        guard shards[Int(name.shard)].isPaused, let start = name.startToPutBack, start.inLanes == 0 else { return }
+        removeStartsUnderWay(name)
+        name.takeBackRelease(of: start)
+        writeNamed(name, .intent, SmallRows.encodeIntent(born: name.intended))
+        if start === name.beside { writeBeside(name) }
+    }
+
+    /// Offers a start that cannot be put back, because it has begun on another device, to the devices that lack it.
+    func finishStart(_ name: Name) {
+        guard name.startToPutBack == nil, let start = name.owedStart, !withhold(name) else { return }
+        serveOwed(start, of: name)
+    }
+}
+
+extension Name {
+    /// The released start that has reached no device, unless a later record has been offered since.
+    fileprivate var startToPutBack: Sending? {
+        unsettled.first {
+            $0.isStart && $0.born == intended && ($0 === newest || $0 === beside) && $0.tally.outstanding > 0
+                && $0.tally.accepted == 0 && $0.tally.unknown == 0 && !$0.mayHaveArrived
+        }
+    }
+
+    fileprivate func takeBackRelease(of start: Sending) {
+        (start.release, start.tally, start.devices) = (nil, Tally(), [])
+        start.isStored = start === beside
+        intended = start.born - 1
+        owed.removeAll { $0.destination.kind == .startToken }
+        dismissedCount = owed.count(where: \.hasLeft)
+    }
+}
