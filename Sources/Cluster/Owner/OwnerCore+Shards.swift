@@ -118,6 +118,7 @@ extension OwnerCore {
     public func isQuiet(_ shard: UInt16) -> Bool {
         guard owns(shard) else { return true }
         guard gate.count(of: shard) == 0, !hasRemains(of: shard), !fallbacks.hasAny(of: shard) else { return false }
+        guard shards[Int(shard)].startsPutBack <= shards[Int(shard)].committed else { return false }
         return shards[Int(shard)].names.allSatisfy { !$0.awaitsReports && !$0.settlementIsDirty && $0.owedStart == nil }
     }
 

@@ -6,14 +6,19 @@ extension OwnerCore {
     /// Asks the lanes for the shard's starts. Returns whether there were any.
     func recallStarts(of shard: UInt16) -> Bool {
         guard !startingNames.isEmpty else { return false }
-        var hasAny = false
+        let before = recalledStarts.count
         for name in shards[Int(shard)].names {
             guard let start = name.startToPutBack else { continue }
-            hasAny = true
             for device in start.devices { recall(from: device, of: name) }
-            putStartBack(name)
+            recalledStarts.append(name)
         }
-        return hasAny
+        return recalledStarts.count > before
+    }
+
+    /// Puts back the starts that lanes had given back before their shard was paused. It happens at the end of a turn,
+    /// where the rows get into a batch.
+    func putRecalledStartsBack() {
+        while let name = recalledStarts.popLast() { putStartBack(name) }
     }
 
     /// Takes a start's release back, also on disk, once no lane has it any more.
@@ -22,7 +27,10 @@ extension OwnerCore {
         removeStartsUnderWay(name)
         name.takeBackRelease(of: start)
         writeNamed(name, .intent, SmallRows.encodeIntent(born: name.intended))
-        if start === name.beside { writeBeside(name) }
+        shards[Int(name.shard)].startsPutBack = openBatch
+        guard start === name.beside else { return }
+        // An instance that ends before its start has left is not started.
+        if name.isPassed(start), name.newest?.isDue(now: now) == true { dropBeside(name) } else { writeBeside(name) }
     }
 
     /// Offers a start that cannot be put back, because it has begun on another device, to the devices that lack it.

@@ -85,6 +85,8 @@ public final class OwnerCore {
     var starts: [Name: StartList] = [:]
     /// The names whose start is being sent to each push-to-start token.
     var startingNames: [Destination: [Name]] = [:]
+    /// The names whose starts were recalled for a hand-over since the last turn ended.
+    var recalledStarts: [Name] = []
     /// How many starts and dismissals are recorded on the names that each producer has created, and the latter alone.
     var startsByProducer = Holdings()
     var dismissalsByProducer = Holdings()
@@ -200,6 +202,7 @@ public final class OwnerCore {
     /// `nextDeadline` passes.
     public func endTurn(now: Moment) {
         self.now = now
+        putRecalledStartsBack()
         tryTokens()
         releaseDue()
         forgetUnused()
@@ -219,7 +222,7 @@ public final class OwnerCore {
 
     /// When a turn is due even if nothing happens, in milliseconds since boot.
     public var nextDeadline: Int64? {
-        guard formerRegistries.isEmpty else { return now.bootMilliseconds + 1 }
+        guard formerRegistries.isEmpty, recalledStarts.isEmpty else { return now.bootMilliseconds + 1 }
         let next = min(mayRelease ? admission.nextDeadline ?? .max : .max, remainsDeadline ?? .max, settlementsAt)
         return next == .max ? nil : next
     }

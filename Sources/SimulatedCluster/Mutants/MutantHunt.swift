@@ -105,7 +105,7 @@ public struct MutantHunt: Sendable {
         MutantHunt(.divergentTailKept, .none, [.replicasAgree], hint: 2),
         MutantHunt(.tombstonesDroppedEarly, .gaps, [.deletedStaysDeleted, .replicasAgree], hint: 1),
         MutantHunt(.formerNotRead, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 7),
-        MutantHunt(.countReusedAfterRestart, .none, [.versionsAreUnique], hint: 56),
+        MutantHunt(.countReusedAfterRestart, .none, [.versionsAreUnique], hint: 40),
     ]
 
     private static let owner = [
@@ -126,7 +126,7 @@ public struct MutantHunt: Sendable {
         MutantHunt(
             .sendBeforeCommit, .none, [.stampsGrow, .versionsAreUnique, .deviceNeverGoesBack], hint: 8),
         MutantHunt(.endNotFinal, .none, [.deviceNeverGoesBack], hint: 2),
-        MutantHunt(.repeatsForgotten, .none, [.ringsOnce], hint: 4),
+        MutantHunt(.repeatsForgotten, .none, [.ringsOnce], hint: 44),
         MutantHunt(.lanesKeepMovedShards, .none, [.leaseBeforeWrite], hint: 4),
         MutantHunt(.startSentAgain, .none, [.ringsOnce], hint: 4),
         MutantHunt(.registryForgotten, .none, [.acknowledgedIsCopied], hint: 1),
@@ -135,7 +135,7 @@ public struct MutantHunt: Sendable {
         MutantHunt(.startTokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 3),
         MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 6),
         MutantHunt(.importantNotHeld, .followers, [.followersAreServed], hint: 1),
-        MutantHunt(.givenBackForgotten, .followers, [.lastStateArrives, .followersAreServed], hint: 1),
+        MutantHunt(.givenBackForgotten, .followers, [.lastStateArrives, .followersAreServed], hint: 3),
         MutantHunt(.expiryNotPassedOn, .expiry, [.nothingIsLate], hint: 1),
     ]
 

@@ -36,6 +36,30 @@ import Testing
         #expect(driver.core.startTimes.values.map(\.count) == [1])
     }
 
+    @Test func aStartThatWasGivenBackBeforeHoldsTheShardUntilItsRowsAreCommitted() throws {
+        var driver = CoreDriver()
+        let phone = driver.registerStart("phone", "s1")
+        let start = try #require(driver.publishDurably(CoreDriver.start("s")).offers.first).item
+        driver.report(start, phone, .overloaded)
+        driver.core.pause(driver.core.shard(of: CoreDriver.activity()))
+        #expect(!isQuiet(driver))
+        driver.endTurn()
+        #expect(!isQuiet(driver))
+        driver.commit()
+        #expect(isQuiet(driver))
+        #expect(offersOfNextOwner(&driver) == [[phone]])
+    }
+
+    @Test func aStartWhoseEndHasComeIsNotPassedOn() throws {
+        var driver = CoreDriver()
+        let phone = driver.registerStart("phone", "s1")
+        let start = try #require(driver.publishDurably(CoreDriver.start("s")).offers.first).item
+        _ = pause(&driver)
+        driver.publishDurably(CoreDriver.event("e", .end))
+        #expect(driver.report(start, phone, .superseded).outcomes == ["s superseded"])
+        #expect(offersOfNextOwner(&driver).isEmpty)
+    }
+
     @Test(arguments: [LaneReport.Outcome.accepted, .unknown])
     func aStartThatWasInFlightIsNotSentAgain(outcome: LaneReport.Outcome) throws {
         var driver = CoreDriver()
