@@ -29,8 +29,6 @@ final class BatchLog {
     private let backwards: Statement
     /// Number of the newest batch; it never falls.
     private(set) var newest: Int64
-    /// How many batches there are.
-    private var count: Int64
     private var sweep: Sweep?
     /// Where the last completed sweep began. Up to this batch, no name has two entries.
     private var sweptUpTo: Int64
@@ -59,7 +57,6 @@ final class BatchLog {
         }
         sweptBytes = min(max(0, Int(try database.integer("SELECT bytes FROM swept"))), size)
         (sweptUpTo, newest, bytes) = (swept, last, size)
-        count = try database.integer("SELECT count(*) FROM batches")
         try checkCount()
     }
 
@@ -68,6 +65,7 @@ final class BatchLog {
     private func checkCount() throws(Fault) {
         // A file of an earlier layout has no such table while it is only being checked.
         guard try database.integer("SELECT count(*) FROM sqlite_master WHERE name = 'gaps'") > 0 else { return }
+        let count = try database.integer("SELECT count(*) FROM batches")
         guard try database.integer("SELECT count FROM gaps") == newest - count else {
             throw Fault(.storageCorrupt, "the disk has lost some of its \(newest) batches", at: database.path)
         }
@@ -77,7 +75,7 @@ final class BatchLog {
 
     /// Appends in one durable transaction; nothing is kept when it throws.
     func commit(_ batches: [StoreBatch]) throws(Fault) {
-        let before = (newest, count, bytes)
+        let before = (newest, bytes)
         do throws(Fault) {
             try database.transaction { () throws(Fault) in
                 for batch in batches {
@@ -86,7 +84,7 @@ final class BatchLog {
                 try closeBatch()
             }
         } catch {
-            (newest, count, bytes) = before
+            (newest, bytes) = before
             throw error
         }
     }
@@ -102,7 +100,6 @@ final class BatchLog {
         defer { open.removeAll(keepingCapacity: true) }
         try put(open, as: newest + 1)
         newest += 1
-        count += 1
         bytes += open.count
     }
 
@@ -160,7 +157,6 @@ final class BatchLog {
                 if !slice.kept.isEmpty { try put(slice.kept, as: numbers.upperBound) }
                 try database.execute("UPDATE gaps SET count = count + \(removed)")
             }
-            count -= removed
             bytes -= slice.bytes - slice.kept.count
         }
         walk.next = numbers.lowerBound - 1

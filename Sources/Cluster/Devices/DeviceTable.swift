@@ -109,10 +109,6 @@ struct DeviceTable: Sendable {
         owners.reserveCapacity(count)
     }
 
-    func token(at destination: Destination) -> DeviceToken? {
-        owner(of: destination).flatMap { devices[$0]?.first { $0.destination == destination } }
-    }
-
     mutating func mark(_ destination: Destination, _ fault: TokenFault) { change(destination) { $0.fault = fault } }
 
     /// Records that APNs refused a push from this node to the token.
