@@ -56,7 +56,7 @@ final class ClientLoop {
         connection?.socket.close()
         // What was handed over at the last moment gets its result too.
         shared.mailbox.close()
-        _ = takeCommands(Clock.bootMilliseconds())
+        _ = takeCommands(Clock.bootMilliseconds(), isLast: true)
         perform(Clock.bootMilliseconds())
         deliver()
         shared.end(session.statistics)
@@ -80,8 +80,10 @@ final class ClientLoop {
     private func turn() -> Bool {
         let now = Clock.bootMilliseconds()
         if connection == nil, now >= openAt { open(now) }
-        var isBusy = takeCommands(now)
-        if let deadline = shared.mustEndBy { session.close(by: deadline) }
+        // What was handed over before the wish to end is taken first, so that it is still sent.
+        let deadline = shared.mustEndBy
+        var isBusy = takeCommands(now, isLast: deadline != nil)
+        if let deadline { session.close(by: deadline) }
         isBusy = readMonitor(now) || isBusy
         isBusy = receive(now) || isBusy
         if now - tickedAt >= Self.tickMilliseconds {
@@ -171,8 +173,8 @@ final class ClientLoop {
 
     // MARK: Commands and effects
 
-    private func takeCommands(_ now: Int64) -> Bool {
-        guard session.waiting.count < settings.queueCapacity else { return false }
+    private func takeCommands(_ now: Int64, isLast: Bool) -> Bool {
+        guard isLast || session.waiting.count < settings.queueCapacity else { return false }
         shared.mailbox.take(into: &commands)
         for command in commands {
             switch command {

@@ -8,6 +8,11 @@ extension ClientSession {
         guard !isClosing, phase != .closed else {
             return settle(submission, .failure(Refusal(Fault(.clientClosed))))
         }
+        // The node would cut the connection instead of answering, each time that the event is sent again.
+        guard submission.publish.payload.count <= ProducerProtocol.payloadBytesMax else {
+            let fault = Fault(.tooLarge, "\(submission.publish.payload.count) bytes", at: "payload")
+            return settle(submission, .failure(Refusal(fault)))
+        }
         waiting.append(submission)
     }
 
@@ -92,6 +97,13 @@ extension ClientSession {
         resends.removeFirst(done)
     }
 
+    /// Ends the retries that a later event of their key has followed. The node may have that one already.
+    func giveUpOvertakenRetries() {
+        for retry in retries where pending[retry.sequence].map({ !mayRepeat($0) }) ?? false {
+            settlePending(retry.sequence, .failure(retry.refusal))
+        }
+    }
+
     func retryDue(_ now: Int64) {
         guard !retries.isEmpty else { return }
         let due = retries.filter { $0.at <= now }.sorted { $0.sequence < $1.sequence }
@@ -135,12 +147,23 @@ extension ClientSession {
         // An ack may arrive for an event that is waiting to be resent. Its credit was already returned.
         let isOut = pending[ack.sequence]?.isOut ?? false
         if !unserved.isEmpty, let target = pending[ack.sequence]?.publish.target { unserved[target] = nil }
-        guard settlePending(ack.sequence, .success(ack)) else {
+        guard settlePending(ack.sequence, isDisplaced(ack) ? .failure(Self.displaced) : .success(ack)) else {
             statistics.unexpected += 1
             return
         }
         if isOut { credit.answer() }
     }
+
+    /// Whether the node had a key's last event already, and has just stored an earlier one over it that had been lost.
+    private func isDisplaced(_ ack: Ack) -> Bool {
+        guard ack.repeated, let target = pending[ack.sequence]?.publish.target, let track = targets[target],
+            track.newestSent == ack.sequence, let stored = track.stored
+        else { return false }
+        return stored.sequence < ack.sequence && stored.version > ack.version
+    }
+
+    private static let displaced = Refusal(
+        Fault(.reusedID, "an earlier event was stored after this one; publish its state again under a new ID"))
 
     func refusePublish(_ nack: Nack, _ sequence: Int64, _ now: Int64) {
         guard let submission = pending[sequence] else {
@@ -203,6 +226,9 @@ extension ClientSession {
         _ sequence: Int64, _ result: Result<Ack, Refusal>
     ) -> Bool {
         guard let submission = pending.removeValue(forKey: sequence) else { return false }
+        if case .success(let ack) = result, !ack.repeated {
+            targets[submission.publish.target]?.stored = (sequence, ack.version)
+        }
         untrack(submission.publish.target, sequence, result)
         if let activity = submission.publish.activity { untrack(activity, sequence, result) }
         settle(submission, result)

@@ -33,6 +33,8 @@ final class ClientSession {
         var newestSent: Int64
         /// The highest number acknowledged.
         var newestAcknowledged: Int64 = -1
+        /// The number and version of the event that was stored last, as far as acks that were no repeats say.
+        var stored: (sequence: Int64, version: Int64)?
         /// How many are unanswered.
         var unanswered: Int
     }
@@ -155,6 +157,7 @@ final class ClientSession {
     private func loseSession() {
         credit.end()
         leaveAt = nil
+        giveUpOvertakenRetries()
         retries.removeAll(keepingCapacity: true)
         resends = pending.keys.sorted()
         for sequence in resends { pending[sequence]?.isOut = false }
@@ -222,7 +225,12 @@ final class ClientSession {
             return
         }
         if case .greeting(sequence, _) = phase {
-            failAll(nack.fault)
+            // A node that is full does not speak for the others.
+            failuresInARow += 1
+            if nack.retryMilliseconds == nil || failuresInARow >= nodes {
+                failAll(nack.fault)
+                failuresInARow = 0
+            }
             phase = .connecting(since: now)
             if nodes > 1 { effects.append(.changeNode) }
         } else if sequence >= Self.firstRequest {
@@ -241,7 +249,8 @@ final class ClientSession {
             phase = .connecting(since: now)
             effects.append(.changeNode)
         case .greeting(_, let since) where now - since >= patience.connectMilliseconds:
-            greet(now)
+            // The node's sockets can work while its core hangs.
+            if nodes > 1 { effects.append(.changeNode) } else { greet(now) }
         case .closed: return
         default: break
         }

@@ -91,7 +91,6 @@ extension MeshPort {
 
     private func drop(_ entry: Peer, _ plane: MeshPlane) {
         guard let link = entry[plane] else { return }
-        resolving[link.number] = nil
         link.close()
         entry[plane] = nil
     }
@@ -120,6 +119,7 @@ extension MeshPort {
     }
 
     private func takeAnswers(_ now: Int64) {
+        // The question of a dropped link stays here until its answer is taken, which clears the resolver's signal.
         guard !resolving.isEmpty else { return }
         resolver.take(into: &answers)
         for answer in answers {

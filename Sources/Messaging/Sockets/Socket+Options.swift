@@ -18,6 +18,8 @@ extension Socket {
         try set(ZMQ_CONNECT_TIMEOUT, options.connectMilliseconds)
         try set(ZMQ_TCP_KEEPALIVE, 1)
         try set(ZMQ_TCP_KEEPALIVE_IDLE, options.keepAliveIdleSeconds)
+        // With a full send buffer there are neither heartbeats nor keep-alives, and TCP would go on for minutes.
+        if options.isWriteOnly { try set(ZMQ_TCP_MAXRT, options.heartbeatTimeoutMilliseconds) }
         try set(ZMQ_RECONNECT_IVL, options.reconnectMilliseconds)
         try set(ZMQ_RECONNECT_IVL_MAX, options.reconnectMillisecondsMax)
         try set(ZMQ_BACKLOG, options.backlog)

@@ -35,6 +35,49 @@ import Wire
         #expect(driver.results().count == 19 && driver.session.isIdle)
     }
 
+    @Test func aRefusedEventIsNotSentAgainAfterALaterOneWhenTheSessionIsLost() throws {
+        var driver = SessionDriver()
+        driver.open()
+        driver.submit(try event(1), tag: 1)
+        driver.nack(.shardMoves, 1, retry: 100)
+        driver.submit(try event(2), tag: 2)
+        #expect(driver.sent() == [1, 2])
+        driver.session.disconnected(now: driver.now)
+        driver.open()
+        #expect(driver.sent() == [2] && driver.results() == ["1 shard-moves"])
+    }
+
+    @Test func theCallerHearsWhenALostEventWasStoredOverALaterOne() throws {
+        var driver = SessionDriver()
+        driver.open()
+        for number in 1...2 { driver.submit(try event(number), tag: UInt64(number)) }
+        driver.session.disconnected(now: driver.now)
+        driver.open()
+        driver.receive(.ack(Ack(sequence: 1, instance: 1, epoch: 1, version: 8, copies: 1)))
+        driver.receive(.ack(Ack(sequence: 2, instance: 1, epoch: 1, version: 7, copies: 1, repeated: true)))
+        #expect(driver.results() == ["1", "2 reused-id"])
+    }
+
+    @Test func aHugePayloadIsRefusedBeforeItCostsTheConnection() throws {
+        var driver = SessionDriver()
+        driver.open()
+        var huge = try event(1)
+        huge.payload = [UInt8](repeating: 32, count: 100_000)
+        driver.submit(huge, tag: 1)
+        #expect(driver.sent().isEmpty && driver.results() == ["1 too-large"])
+    }
+
+    @Test func aNodeThatIsFullOrDoesNotAnswerHelloIsLeft() throws {
+        var driver = SessionDriver(nodes: 3)
+        driver.submit(try event(1), tag: 1)
+        driver.session.connected(now: driver.now)
+        driver.nack(.overloaded, ClientSession.firstRequest, retry: 5000)
+        #expect(driver.commands() == ["hello", "change"])
+        driver.session.connected(now: driver.now)
+        driver.pass(3_000)
+        #expect(driver.commands() == ["hello", "change"] && driver.results().isEmpty)
+    }
+
     @Test func anEventForTwoNamesWaitsForBothAndHoldsBothBack() throws {
         var driver = SessionDriver()
         driver.open(credit: 100)
