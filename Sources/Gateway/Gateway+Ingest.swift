@@ -24,6 +24,8 @@ extension Gateway {
         case .success(let request) where session.bye != nil:
             answer(.nack(Nack(.overloaded, sequence: request.sequence, detail: "bye was said")), to: connection)
         case .success(.hello): meet(message, connection, isCounted: true, now: now, who: who)
+        case .success(let request) where session.mustGreet:
+            answer(.nack(Nack(.helloRequired, sequence: request.sequence)), to: connection)
         case .success(let request):
             guard isStillKnown(session, now: now) else {
                 return answer(.nack(Nack(.notAllowed, sequence: request.sequence)), to: connection)
@@ -53,7 +55,7 @@ extension Gateway {
         _ visitor: Visitor, on connection: Connection, client: String, sequence: Int64, now: Moment
     ) -> Bool {
         if let session = sessions.session(of: connection.number) {
-            (session.address, session.role) = (visitor.address, visitor.role)
+            (session.address, session.role, session.mustGreet) = (visitor.address, visitor.role, false)
             return true
         }
         let session = Session(
@@ -99,7 +101,7 @@ extension Gateway {
         }
         // A repeated `hello` keeps the session, so that its unanswered requests still count against its credit.
         if let former = sessions.session(of: connection.number), former.credential == visitor.credential {
-            (former.address, former.role) = (visitor.address, role)
+            (former.address, former.role, former.mustGreet) = (visitor.address, role, false)
             return welcome(former, hello, role)
         }
         let session = Session(

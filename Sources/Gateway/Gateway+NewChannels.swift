@@ -1,6 +1,6 @@
-public import Cluster
+import Cluster
 import Codes
-public import Delivery
+import Delivery
 import Wire
 
 /// Creates channels on their first event, for producers with `makes_channels` in [producer.NAME].
@@ -44,9 +44,8 @@ extension Gateway {
         return true
     }
 
-    /// Routes held events whose channel now exists, and refuses them if its creation failed or timed out. Call it once
-    /// per turn.
-    public mutating func watchNewChannels(_ core: NodeCore, now: Moment) {
+    /// Routes held events whose channel now exists, and refuses them if its creation failed or timed out.
+    mutating func watchNewChannels(_ core: NodeCore, now: Moment) {
         guard !newChannels.isEmpty else { return }
         for (events, refusal) in newChannels.takeDone(now: now.bootMilliseconds, { core.hasChannel($0) }) {
             for waiting in events {

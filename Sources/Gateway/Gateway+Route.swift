@@ -22,7 +22,7 @@ extension Gateway {
         case (.nowhere(let fault), _), (_, .nowhere(let fault)):
             refuseOrAskAnother(OutgoingRequest(event, core), call, fault, core, now: now)
         case (.here, .here):
-            let origin = remember(event.publish.sequence, .publish, call, receipts: event.publish.receipts)
+            let origin = rememberOwn(event.publish.sequence, .publish, call, receipts: event.publish.receipts, now: now)
             let channel = input(event, origin, call, app: app)
             var both = channel
             both.key = activity.name
@@ -60,7 +60,7 @@ extension Gateway {
         switch core.route(publish.target.name, now: now) {
         case .here:
             effects.append(.step(eventID: publish.id.bytes, .ownedHere))
-            let origin = remember(publish.sequence, .publish, call, receipts: publish.receipts)
+            let origin = rememberOwn(publish.sequence, .publish, call, receipts: publish.receipts, now: now)
             effects.append(.input(.request(.publish(input(event, origin, call, app: app)))))
         case .node(let member):
             effects.append(.step(eventID: publish.id.bytes, .handedOn(to: member.name)))
@@ -229,7 +229,7 @@ extension Gateway {
         _ core: NodeCore, now: Moment, _ input: (UInt64) -> NodeInput
     ) {
         switch way {
-        case .here: effects.append(.input(input(remember(request.sequence, kind, call))))
+        case .here: effects.append(.input(input(rememberOwn(request.sequence, kind, call, now: now))))
         case .node(let member):
             let outgoing = OutgoingRequest(request, kind, shard: shard(of: request, core))
             handOn(outgoing, call, to: member, core, now: now)
@@ -247,11 +247,22 @@ extension Gateway {
             audited: call.audited)
     }
 
+    /// Remembers a request that this node's core answers.
+    private mutating func rememberOwn(
+        _ sequence: Int64, _ kind: PendingRequest.Kind, _ call: Call, receipts: Bool = false, now: Moment
+    ) -> UInt64 {
+        let deadline = kind.waitsForCopies ? now.bootMilliseconds + RequestTable.timeoutMilliseconds : .max
+        return remember(sequence, kind, call, receipts: receipts, until: deadline)
+    }
+
     mutating func remember(
-        _ sequence: Int64, _ kind: PendingRequest.Kind, _ call: Call, receipts: Bool = false
+        _ sequence: Int64, _ kind: PendingRequest.Kind, _ call: Call, receipts: Bool = false,
+        until deadline: Int64 = .max
     ) -> UInt64 {
         let (serial, peer) = home(of: call.caller)
-        let origin = requests.add(pending(sequence, kind, call), session: serial, receipts: receipts)
+        var request = pending(sequence, kind, call)
+        request.deadline = deadline
+        let origin = requests.add(request, session: serial, receipts: receipts)
         if receipts, let peer { receiptRoutes.add(origin, peer) }
         return origin
     }

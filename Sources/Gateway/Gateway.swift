@@ -1,6 +1,6 @@
 public import Cluster
 import Codes
-import Delivery
+public import Delivery
 import LiveActivity
 import Wire
 
@@ -11,10 +11,14 @@ import Wire
 /// All doors are treated alike. A door decodes its input and passes in a `ProducerMessage` for a connection; responses
 /// come out as effects. Effects accumulate in order, so `takeEffects` may follow one call or several.
 public struct Gateway {
+    /// A longer time between two turns means that the node stood still, in milliseconds. It is less than producers
+    /// wait before they try another node.
+    private static let standstillMilliseconds: Int64 = 2000
+
     /// The current settings; `use` replaces them.
     var settings: GatewaySettings
     private var apps: [[UInt8]: UInt16]
-    var sessions: SessionTable
+    let sessions: SessionTable
     var allowances: [String: Allowance] = [:]
     var requests = RequestTable()
     var forwards = ForwardTable()
@@ -29,6 +33,7 @@ public struct Gateway {
     /// The placement version that forwarded requests were last checked against.
     var forwardPlacement: UInt64 = 0
     var forwardSweepAt: Int64 = 0
+    private var turnedAt: Int64?
     var effects: [GatewayEffect] = []
     /// Counts since the start.
     public internal(set) var counters = GatewayCounters()
@@ -94,7 +99,7 @@ public struct Gateway {
     // MARK: Connections
 
     /// Whether a connection has a session.
-    public mutating func hasSession(_ connection: UInt64) -> Bool { sessions.session(of: connection) != nil }
+    public func hasSession(_ connection: UInt64) -> Bool { sessions.session(of: connection) != nil }
 
     /// A connection has ended, and its session with it.
     public mutating func ended(_ connection: UInt64) {
@@ -124,6 +129,36 @@ public struct Gateway {
         }
     }
 
+    // MARK: Time
+
+    /// Call it before the messages of every turn, at least once a second.
+    ///
+    /// What has waited in the sockets during a standstill may come from producers that have gone on at another node
+    /// since, and would be taken for their newest state. So everybody has to greet again; a producer that is still
+    /// there then sends what is unanswered, in its order.
+    public mutating func beginTurn(now: Moment) {
+        defer { turnedAt = now.bootMilliseconds }
+        guard let turnedAt, now.bootMilliseconds - turnedAt > Self.standstillMilliseconds else { return }
+        for serial in sessions.serials { sessions[serial]?.mustGreet = true }
+    }
+
+    /// Ends every wait that is over: for a new channel, for another node, and for the copies of this node's own
+    /// changes. Call it once per turn.
+    public mutating func watch(_ core: NodeCore, now: Moment) {
+        watchForwards(core, now: now)
+        watchNewChannels(core, now: now)
+        for request in requests.takeLate(now: now.bootMilliseconds) {
+            counters.late += 1
+            refuse(request, Fault(.noAnswer, "too few of the key's copies are confirmed; see `carillon status`"))
+        }
+    }
+
+    /// When `watch` next has to give up a request, in milliseconds since boot.
+    public var nextDeadline: Int64? {
+        guard let own = requests.nextDeadline else { return forwards.nextDeadline }
+        return min(own, forwards.nextDeadline ?? .max)
+    }
+
     // MARK: Figures
 
     /// Open sessions.
@@ -134,8 +169,6 @@ public struct Gateway {
     public var forwardCount: Int { forwards.count }
     /// What each session may have unanswered now.
     public var credit: Int { backpressure.credit }
-    /// When the next forwarded request times out, in milliseconds since boot.
-    public var nextDeadline: Int64? { forwards.nextDeadline }
 }
 
 /// What the gateway counts.
@@ -158,6 +191,8 @@ public struct GatewayCounters: Hashable, Sendable {
     public var creditChanges: UInt64 = 0
     /// Receipts for sessions that are gone.
     public var receiptsLost: UInt64 = 0
+    /// Requests for this node's own shards that were given up, because too few disks confirmed in time.
+    public var late: UInt64 = 0
     /// Requests handed on to other nodes.
     public var forwards: UInt64 = 0
     /// Forwarded requests that were sent through a relaying node.

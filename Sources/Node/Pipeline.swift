@@ -11,6 +11,7 @@ extension CoreLoop {
     func turn() {
         wait()
         let now = moment()
+        gateway.beginTurn(now: now)
 
         if controlWaits, takeControl(now: now) { carryOut(now: now) }  // others' pings, votes and leases come first
         if ingest(now: now) { lookAtControl() }  // Ingest and Route: the gateway gets messages
@@ -21,9 +22,8 @@ extension CoreLoop {
         takeReports(now: now)  // Settle: what lanes report becomes outcomes
         takeChannelAnswers(now: now)
         watchReach(now: now)
-        gateway.watchForwards(core, now: now)
-        gateway.watchNewChannels(core, now: now)
-        admit(now: now)  // Admit: budgets release keys; the turn's batch is closed
+        gateway.watch(core, now: now)
+        endTurn(now: now)  // Admit: budgets release keys; the turn's batch is closed
         carryOut(now: now)  // Replicate, Dispatch, Settle: what the core wants done
         maintainMesh(now: now)
         watchHealth(now: now)

@@ -31,8 +31,30 @@ import Wire
         #expect(node.gateway.requestCount == 0)
     }
 
-    /// What he has asked for and has no answer to still counts against his credit.
-    @Test func whoGreetsAgainGoesOnWithHisSession() {
+    @Test func anEventWhoseCopiesNeverComeIsAnsweredAllTheSame() throws {
+        let node = LoneNode()
+        _ = node.take(hello(), scores)
+        node.stores = false
+        #expect(node.take(try event(2)).isEmpty)
+        #expect(node.gateway.nextDeadline != nil)
+        for _ in 0..<100 { node.turn() }
+        #expect(node.answers() == ["1/2 no-answer"])
+        #expect(node.gateway.requestCount == 0 && node.gateway.counters.late == 1)
+        #expect(node.gateway.nextDeadline == nil)
+    }
+
+    /// Its producer may have gone on at another node meanwhile, with later states.
+    @Test func anEventThatWaitedThroughAStandstillIsNotTaken() throws {
+        let node = LoneNode()
+        _ = node.take(hello(), scores)
+        node.standStill(milliseconds: 4_000)
+        #expect(node.take(try event(2)) == ["1/2 hello-required"])
+        _ = node.take(hello(3), scores)
+        #expect(node.take(try event(2)) == ["1/2 ack"])
+    }
+
+    /// Unanswered requests still count against the session's credit.
+    @Test func aSecondHelloKeepsTheSession() {
         let node = LoneNode()
         _ = node.take(hello(), scores)
         let first = node.gateway.sessions.serials

@@ -14,6 +14,8 @@ final class LoneNode {
     private var heard: [String] = []
     /// Whether APNs answers when it is asked for a channel.
     var makesChannels = true
+    /// Whether the disk confirms what is written.
+    var stores = true
     /// The steps and commands that the gateway told of, besides answers.
     private(set) var commands: [String] = []
     /// The nodes that handed these commands on.
@@ -43,8 +45,17 @@ final class LoneNode {
         now.bootMilliseconds += milliseconds
         core.handle(.tick, now: now)
         core.endTurn(now: now)
-        gateway.watchNewChannels(core, now: now)
+        gateway.watch(core, now: now)
         carryOut()
+    }
+
+    /// Lets time pass without any turn.
+    func standStill(milliseconds: Int64) {
+        gateway.beginTurn(now: now)
+        now.wallMilliseconds += milliseconds
+        now.bootMilliseconds += milliseconds
+        gateway.beginTurn(now: now)
+        for _ in 0..<1000 where !core.isServing(now: now) { turn() }
     }
 
     /// Hands a message in, and gives what all connections hear within a moment.
@@ -133,7 +144,7 @@ final class LoneNode {
         core.takeEffects(into: &effects)
         for effect in effects {
             switch effect {
-            case .store(let batch, _, _): core.handle(.stored(batch: batch), now: now)
+            case .store(let batch, _, _) where stores: core.handle(.stored(batch: batch), now: now)
             case .reply(let origin, let reply): gateway.reply(origin, reply)
             case .manage(let intent, _, .create) where makesChannels:
                 let answer = ChannelAnswer.created(channelID: Array("id-\(intent)".utf8))

@@ -8,8 +8,6 @@ struct ForwardTable {
     /// Most requests of one user over all sessions, so that one user's requests to a hanging node cannot fill the
     /// table.
     static let nameMax = capacity / 4
-    /// How long a node may take for its answer, in milliseconds.
-    static let timeoutMilliseconds: Int64 = 5000
 
     private struct Destination: Hashable {
         let node: NodeID
@@ -50,7 +48,7 @@ struct ForwardTable {
         countsByUser[user, default: 0] += 1
         if isDetour, let shard { detours[shard, default: (member.id, 0)].count += 1 }
         counts[destination, default: 0] += 1
-        line.append((now + Self.timeoutMilliseconds, origin))
+        line.append((now + RequestTable.timeoutMilliseconds, origin))
     }
 
     /// Whether a request for `owner` can go via `neighbour` without overtaking earlier requests on another route.

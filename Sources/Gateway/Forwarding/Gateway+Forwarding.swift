@@ -50,7 +50,7 @@ extension Gateway {
     }
 
     /// Refuses forwarded requests that have timed out, whose shard has moved, or whose node is gone.
-    public mutating func watchForwards(_ core: NodeCore, now: Moment) {
+    mutating func watchForwards(_ core: NodeCore, now: Moment) {
         guard forwards.count > 0 else { return }
         for origin in forwards.expire(now: now.bootMilliseconds) { giveUp(origin, "the key's node is silent") }
         if forwardPlacement != core.state.placement.version {

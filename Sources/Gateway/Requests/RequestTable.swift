@@ -65,6 +65,14 @@ struct PendingRequest {
             case .publish, .register, .forget, .recovery, .reload: false
             }
         }
+
+        /// Whether its answer waits until the shard's changes are on enough disks, which may never happen.
+        var waitsForCopies: Bool {
+            switch self {
+            case .publish, .get, .status, .register, .activity, .forget: true
+            case .channel, .recovery, .reload, .document: false
+            }
+        }
     }
 
     let sequence: Int64
@@ -76,26 +84,45 @@ struct PendingRequest {
     var user: [UInt8] = []
     /// As in `Call`.
     var audited: AuditedCommand?
+    /// When this node gives up waiting for its own core, in milliseconds since boot.
+    var deadline = Int64.max
 }
 
 /// Pending requests by origin, the ID that the core returns with its reply. An origin has the session's serial in its
 /// upper half (0 for forwarded requests), then one bit for whether receipts are wanted, then the request's serial. The
 /// credit of sessions, here and on forwarding nodes, bounds the table.
 struct RequestTable {
+    /// How long a shard's owner may take for its answer, be it this node or another, in milliseconds.
+    static let timeoutMilliseconds: Int64 = 5000
+    /// The least time between two searches for late requests, in milliseconds, since each reads the whole table.
+    private static let searchMilliseconds: Int64 = 100
+
     private var pending: [UInt64: PendingRequest] = [:]
+    private var searchAt = Int64.max
     private var lastSerial: UInt32 = 0
     private static let receiptsBit: UInt64 = 1 << 31
 
     var count: Int { pending.count }
+    /// When `takeLate` may next find a request, in milliseconds since boot.
+    var nextDeadline: Int64? { pending.isEmpty || searchAt == .max ? nil : searchAt }
 
     mutating func add(_ request: PendingRequest, session: UInt32, receipts: Bool = false) -> UInt64 {
         lastSerial = (lastSerial &+ 1) & 0x7FFF_FFFF
         let origin = UInt64(session) << 32 | (receipts ? Self.receiptsBit : 0) | UInt64(lastSerial)
         pending[origin] = request
+        searchAt = min(searchAt, request.deadline)
         return origin
     }
 
     mutating func take(_ origin: UInt64) -> PendingRequest? { pending.removeValue(forKey: origin) }
+
+    /// Removes and returns the requests whose deadline has passed.
+    mutating func takeLate(now: Int64) -> [PendingRequest] {
+        guard now >= searchAt else { return [] }
+        let late = pending.filter { $0.value.deadline <= now }.keys.sorted().compactMap { take($0) }
+        searchAt = max(pending.values.lazy.map(\.deadline).min() ?? .max, now + Self.searchMilliseconds)
+        return late
+    }
 
     static func session(of origin: UInt64) -> UInt32 { UInt32(truncatingIfNeeded: origin >> 32) }
     static func wantsReceipts(_ origin: UInt64) -> Bool { origin & receiptsBit != 0 }

@@ -25,6 +25,8 @@ final class Session {
     var heardAtMilliseconds: Int64
     /// The `seq` of a `bye` that waits for the answers to earlier requests.
     var bye: Int64?
+    /// Whether its requests are refused until its caller says `hello` again.
+    var mustGreet = false
 
     init(
         _ visitor: Visitor, connection: Connection, allowance: Allowance, credit: NodeCredit, heardAtMilliseconds: Int64
@@ -48,7 +50,7 @@ extension Session {
 
 /// The sessions of a node. When full, the table evicts the producer session that has been silent longest, if that
 /// exceeds `silentMilliseconds`.
-struct SessionTable {
+final class SessionTable {
     /// A session silent for longer may be given up for a new one, in milliseconds.
     static let silentMilliseconds: Int64 = 60_000
 
@@ -68,7 +70,7 @@ struct SessionTable {
     var serials: [UInt32] { sessions.keys.sorted() }
 
     /// The session of a connection.
-    mutating func session(of connection: UInt64) -> Session? {
+    func session(of connection: UInt64) -> Session? {
         if let last, last.connection.number == connection { return last }
         guard let found = byConnection[connection] else { return nil }
         last = found
@@ -81,7 +83,7 @@ struct SessionTable {
     }
 
     /// Opens a session, replacing any on the same connection; false if the table is full and none can be evicted.
-    mutating func open(_ session: Session, now bootMilliseconds: Int64) -> Bool {
+    func open(_ session: Session, now bootMilliseconds: Int64) -> Bool {
         if let former = byConnection[session.connection.number] { close(former) }
         if !session.hasReservedPlace, sessions.count >= capacity, !closeSilent(now: bootMilliseconds) { return false }
         repeat { lastSerial = lastSerial &+ 1 } while lastSerial == 0 || sessions[lastSerial] != nil
@@ -93,7 +95,7 @@ struct SessionTable {
 
     /// Whether a user may open another session. At the limit, evicts one that has been silent for a while, since its
     /// network may be gone.
-    mutating func makeRoom(for session: Session, most: Int, now bootMilliseconds: Int64) -> Bool {
+    func makeRoom(for session: Session, most: Int, now bootMilliseconds: Int64) -> Bool {
         guard sessions.count >= most else { return true }
         let others = sessions.values.filter { $0.user == session.user && $0.connection != session.connection }
         guard others.count >= most else { return true }
@@ -104,7 +106,7 @@ struct SessionTable {
         return true
     }
 
-    mutating func close(_ session: Session) {
+    func close(_ session: Session) {
         guard sessions.removeValue(forKey: session.serial) != nil else { return }
         byConnection[session.connection.number] = nil
         last = nil
@@ -115,7 +117,7 @@ struct SessionTable {
         sessions.values.filter { $0.userBytes == user }.max { $0.heardAtMilliseconds < $1.heardAtMilliseconds }
     }
 
-    private mutating func closeSilent(now: Int64) -> Bool {
+    private func closeSilent(now: Int64) -> Bool {
         let producers = sessions.values.filter { !$0.hasReservedPlace }
         guard let oldest = producers.min(by: { $0.heardAtMilliseconds < $1.heardAtMilliseconds }),
             now - oldest.heardAtMilliseconds > Self.silentMilliseconds

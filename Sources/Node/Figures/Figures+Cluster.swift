@@ -67,6 +67,10 @@ extension Figures {
                 "forwards_unanswered", "Requests handed on that nobody answered.",
                 metric: "carillon_mesh_forwards_unanswered_total"
             ) { $0.gateway.forwardsUnanswered },
+            .counter(
+                "copies_late", "Requests for this node's shards that too few disks confirmed in time.",
+                metric: "carillon_mesh_copies_late_total"
+            ) { $0.gateway.late },
             .counter("forwards_unsent", "Requests that could not be sent to their node.") { $0.gateway.forwardsUnsent },
             .counter("answers_late", "Answers that came after their request was given up.") { $0.gateway.forwardsLate },
             .counter("answers_wrong", "Answers that did not fit their request.") { $0.gateway.forwardsMisanswered },

@@ -9,7 +9,7 @@ extension CoreLoop {
     static let sleepMilliseconds: Int64 = 250
 
     /// Releases what is due and closes the turn's batch.
-    func admit(now: Moment) {
+    func endTurn(now: Moment) {
         core.handle(.tick, now: now)
         core.endTurn(now: now)
     }

@@ -45,8 +45,7 @@ final class NodeTwin {
     }
 
     private func endTurn() {
-        gateway.watchNewChannels(core, now: now)
-        gateway.watchForwards(core, now: now)
+        gateway.watch(core, now: now)
         _ = obeyGateway()
         core.endTurn(now: now)
         core.takeEffects(into: &effects)

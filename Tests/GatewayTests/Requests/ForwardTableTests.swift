@@ -30,14 +30,14 @@ import Wire
             _ = table.expire(now: 1)
         }
         #expect(table.hasRoom(for: []))
-        let over = table.expire(now: ForwardTable.timeoutMilliseconds)
+        let over = table.expire(now: RequestTable.timeoutMilliseconds)
         #expect(over == [0])
     }
 
     @Test func timeRunsOutInOrder() {
         var table = ForwardTable()
         for origin: UInt64 in 1...5 { table.add(origin, to: member(1), now: Int64(origin) * 10) }
-        let limit = ForwardTable.timeoutMilliseconds
+        let limit = RequestTable.timeoutMilliseconds
         let early = table.expire(now: 9 + limit)
         #expect(early.isEmpty)
         let isInTime = table.answered(2, by: member(1).id)
@@ -119,7 +119,7 @@ import Wire
         #expect(table.count == 0)
         for origin in 0..<UInt64(ForwardTable.nameMax) { table.add(origin, of: [1], to: member(1), now: 0) }
         #expect(!table.hasRoom(for: [1]) && table.hasRoom(for: [2]))
-        let over = table.expire(now: ForwardTable.timeoutMilliseconds)
+        let over = table.expire(now: RequestTable.timeoutMilliseconds)
         #expect(over.count == ForwardTable.nameMax && table.hasRoom(for: [1]))
     }
 }
