@@ -25,6 +25,8 @@ import Wire
         #expect(try judge([.apnsAccepted], isAtAPNs: true) == [true])
         #expect(try judge([.superseded], newest: 3) == [false], "there is nothing newer")
         #expect(try judge([.expired]) == [false], "it has no expiry")
+        #expect(try judge([.unknown]) == [false], "nobody has sent it")
+        #expect(try judge([.failed]) == [false], "APNs has not refused it")
     }
 
     @Test func anEventIDNamesItsMark() {

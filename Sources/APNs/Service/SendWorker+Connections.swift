@@ -38,19 +38,7 @@ extension SendWorker {
         pool.drainTimeoutMilliseconds = settings.requestTimeoutMilliseconds + 5000
         pool.churn = Budget(
             capacity: app.connectionBurst, refillMillitokensPerSecond: max(1, app.connectionsPerMinute * 1000 / 60))
-        let trust = outlets.first?.trust ?? .proven
-        if trust != .proven { pool.connectionsMin = 0 }
-        // APNs closes a connection after some tens of bad tokens. Reconnect slowly, so as not to look like an attack.
-        if trust == .doubtful {
-            pool.connectionsMax = 1
-            pool.churn = Budget(capacity: 3, refillMillitokensPerSecond: 100)
-        }
-        // A stuck request gets a connection to itself, so that it cannot block others. Reconnect slowly here too.
-        if trust == .stuck {
-            pool.connectionsMax = 2
-            pool.streamsMax = 1
-            pool.churn = Budget(capacity: 6, refillMillitokensPerSecond: 100)
-        }
+        pool.narrow(for: outlets.first?.trust ?? .proven)
         origins.append(
             Origin(
                 context: context, endpoint: endpoint, outlets: outlets,
@@ -76,7 +64,7 @@ extension SendWorker {
 
     private func close(_ index: Int, _ id: ConnectionID, _ reason: CloseReason) {
         guard !endOpening(index, id, reason), let link = origins[index].link(id) else { return }
-        link.isSilenced = reason == .silent || reason == .sick || reason == .drainTimeout
+        link.isSilenced = reason.isSilence
         end(link)
     }
 

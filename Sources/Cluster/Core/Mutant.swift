@@ -141,6 +141,14 @@ public enum Mutant: String, CaseIterable, Sendable {
     case givenBackForgotten
     /// Lanes are not told when an event expires.
     case expiryNotPassedOn
+    /// A pool is not told that a connection fails its requests.
+    case sickConnectionKept
+    /// A start that APNs has put off is not taken back for the next owner.
+    case startNotPutBack
+    /// An event that a later one has replaced gets no receipt.
+    case receiptWithheld
+    /// An event that a later one has replaced is reported as such, even if APNs has accepted it.
+    case receiptUntrue
 
     // MARK: Gateway
 

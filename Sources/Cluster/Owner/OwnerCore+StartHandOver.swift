@@ -23,6 +23,7 @@ extension OwnerCore {
 
     /// Takes a start's release back, also on disk, once no lane has it any more.
     func putStartBack(_ name: Name) {
+        guard mutant != .startNotPutBack else { return }
         guard shards[Int(name.shard)].isPaused, let start = name.startToPutBack, start.inLanes == 0 else { return }
         removeStartsUnderWay(name)
         name.takeBackRelease(of: start)

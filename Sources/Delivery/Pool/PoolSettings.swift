@@ -105,3 +105,26 @@ public struct PoolSettings: Hashable, Sendable {
         return result
     }
 }
+
+extension PoolSettings {
+    /// Turns the settings of an app's pool for proven lanes into those for another class of lanes.
+    public mutating func narrow(for trust: Outlet.Trust) {
+        if trust != .proven { connectionsMin = 0 }
+        // APNs closes a connection after some tens of bad tokens. Reconnect slowly, so as not to look like an attack.
+        if trust == .doubtful {
+            connectionsMax = 1
+            churn = Budget(capacity: 3, refillMillitokensPerSecond: 100)
+        }
+        // A stuck request gets a connection to itself, so that it cannot block others. Reconnect slowly here too.
+        if trust == .stuck {
+            connectionsMax = 2
+            streamsMax = 1
+            churn = Budget(capacity: 6, refillMillitokensPerSecond: 100)
+        }
+    }
+}
+
+extension CloseReason {
+    /// Whether the connection is closed because it stopped answering, for which a request on it may be to blame.
+    public var isSilence: Bool { self == .silent || self == .sick || self == .drainTimeout }
+}

@@ -2,12 +2,22 @@ internal import Delivery
 
 /// One connection between a node and APNs.
 struct AppleLink: Sendable {
+    /// How a connection fails its requests while it stays open and answers PING.
+    enum Sickness: CaseIterable, Sendable {
+        case swallows
+        case answers500
+        case resets
+        case refuses
+    }
+
     var node: Int
     var run: Int
     /// The connection's ID in the node's pool.
     var connection: ConnectionID
     /// Whether the node has closed its end of the connection.
     var isClosed = false
+    /// A sickness lasts as long as the connection, also after the world has healed.
+    var sickness: Sickness?
     private var lastStream: Int32 = -1
     /// Arrival time of the latest request. As on TCP, later requests cannot overtake it.
     var lastArrival: Int64 = 0

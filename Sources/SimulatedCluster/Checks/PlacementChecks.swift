@@ -8,13 +8,13 @@ struct PlacementChecks: Sendable {
     /// just before. In milliseconds.
     private static let graceMilliseconds: Int64 = 5_000
 
-    private let shards: [UInt16]
+    let shards: [UInt16]
     private let replicas: Int
     private let placesEveryShard: Bool
     private let rebalanceAfterMilliseconds: Int64
     private var index: UInt64 = 0
     private var version: UInt64 = 0
-    private var entries: [ShardEntry]
+    private(set) var entries: [ShardEntry]
     private var term: UInt64 = 0
     /// Since when the coordinator has considered each member dead.
     private var deadSince: [NodeID: Int64] = [:]
@@ -23,7 +23,7 @@ struct PlacementChecks: Sendable {
     private var gone: [NodeID: Int64] = [:]
     /// Members whose share has been added to `granted`.
     private var known: Set<NodeID> = []
-    private var candidates: [NodeID] = []
+    private(set) var candidates: [NodeID] = []
     /// How many copies may move because members joined. `moved` counts those that did.
     private var granted = 0
     private(set) var moved = 0

@@ -24,12 +24,24 @@ struct ReceiptChecks: Sendable {
         var epoch: UInt64
     }
 
+    private struct Request: Hashable, Sendable {
+        var node: Int
+        var run: Int
+        var id: SendID
+    }
+
     private var owners: [EventMark: Owner] = [:]
     private var outcomes: [EventMark: Outcome] = [:]
     /// What APNs has accepted.
     private var taken: Set<EventMark> = []
     /// What APNs has accepted from the event's first owner, for a follower that counts for its receipt.
     private var counted: Set<EventMark> = []
+    /// The requests of `counted` whose answers are on their way.
+    private var answering: [Request: EventMark] = [:]
+    /// The part of `counted` whose answers have reached that owner.
+    private var confirmed: Set<EventMark> = []
+    /// What any node has written to APNs, and the reasons with which APNs has refused it.
+    private var sent: [EventMark: Set<String>] = [:]
     private(set) var owed: [Owed] = []
     /// Events that no node has answered yet, and how many of them went over each connection.
     private var asked: Set<Int64> = []
@@ -55,8 +67,21 @@ struct ReceiptChecks: Sendable {
     mutating func accepted(_ mark: EventMark, _ push: PushUnderWay? = nil) {
         taken.insert(mark)
         guard let push, push.item.offer.counts, let owner = owners[mark] else { return }
-        if owner.node == push.node, owner.run == push.run { counted.insert(mark) }
+        guard owner.node == push.node, owner.run == push.run else { return }
+        counted.insert(mark)
+        answering[Request(node: push.node, run: push.run, id: push.id)] = mark
     }
+
+    /// A node has read the answer to a request that it still waited for.
+    mutating func read(_ id: SendID, node: Int, run: Int) {
+        if let mark = answering.removeValue(forKey: Request(node: node, run: run, id: id)) { confirmed.insert(mark) }
+    }
+
+    mutating func written(_ mark: EventMark) {
+        if Self.areWanted(mark), sent[mark] == nil { sent[mark] = [] }
+    }
+
+    mutating func refused(_ mark: EventMark, _ reason: String) { sent[mark]?.insert(reason) }
 
     /// Who has acknowledged an event that asks for receipts.
     func owner(of mark: EventMark) -> Owner? { owners[mark] }
@@ -92,10 +117,13 @@ struct ReceiptChecks: Sendable {
         let isTrue =
             switch report.outcome {
             case .apnsAccepted: taken.contains(mark)
-            case .superseded: newest > mark
+            case .superseded: newest > mark && !confirmed.contains(mark)
             case .expired: mayHaveExpired && !counted.contains(mark)
-            case .failed, .unknown, .accepted, .deferred: true
+            case .failed: report.reason == "followers-left" || sent[mark]?.contains(report.reason) == true
+            case .unknown: sent[mark] != nil
+            case .accepted, .deferred: true
             }
-        return isTrue ? nil : (.answersAreTrue, "\(mark) is said to be \(report.outcome.rawValue), and it is not")
+        guard !isTrue else { return nil }
+        return (.answersAreTrue, "\(mark) is said to be \(report.outcome.rawValue) \(report.reason), and it is not")
     }
 }

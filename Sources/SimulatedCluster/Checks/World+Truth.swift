@@ -25,7 +25,7 @@ extension World {
         if let problem = checks.copies.turned(home.core, on: node, at: time, begun: &begun, purged: &purged) {
             return fail(problem.0, node, problem.1)
         }
-        if let problem = checks.placement.turned(home.core, at: time) { return fail(problem.0, node, problem.1) }
+        inspectPlacement(home.core, node)
         for shard in begun where violation == nil { serves(node, shard) }
         if !begun.isEmpty || nodes[node].leaseSaidAt == time { checkSole(node) }
         for shard in purged where violation == nil { checkPurge(node, shard) }
@@ -63,6 +63,27 @@ extension World {
     }
 
     // MARK: Shards
+
+    private mutating func inspectPlacement(_ core: NodeCore, _ node: Int) {
+        let before = options.trace == nil ? nil : checks.placement
+        let problem = checks.placement.turned(core, at: time)
+        if let before { tracePlacement(since: before, core, node) }
+        if let problem { fail(problem.0, node, problem.1) }
+    }
+
+    private func tracePlacement(since before: PlacementChecks, _ core: NodeCore, _ node: Int) {
+        func names(_ ids: [NodeID]) -> String {
+            "[" + ids.map { core.state.members[$0]?.member.name ?? "?" }.joined(separator: " ") + "]"
+        }
+        let now = checks.placement
+        if now.candidates != before.candidates { trace(node, "plans with \(names(now.candidates))") }
+        for (at, entry) in now.entries.enumerated() where entry != before.entries[at] {
+            trace(
+                node,
+                "places shard \(now.shards[at]) in epoch \(entry.epoch) on \(names(entry.replicas)), learners"
+                    + " \(names(entry.learners)), former \(names(entry.former))")
+        }
+    }
 
     /// Checks the placement changes and removals that a coordinator proposes. It may take a shard from its owner only
     /// if the owner has stopped serving it, or the owner's lease has expired by the owner's clock.

@@ -137,6 +137,10 @@ public struct MutantHunt: Sendable {
         MutantHunt(.importantNotHeld, .followers, [.followersAreServed], hint: 1),
         MutantHunt(.givenBackForgotten, .followers, [.lastStateArrives, .followersAreServed], hint: 3),
         MutantHunt(.expiryNotPassedOn, .expiry, [.nothingIsLate], hint: 1),
+        MutantHunt(.sickConnectionKept, .none, faults: [.sickConnections], [.lastStateArrives], hint: 1),
+        MutantHunt(.startNotPutBack, .drains, faults: [.offline], [.lastStateArrives], hint: 1),
+        MutantHunt(.receiptWithheld, .none, [.answersAreTrue], hint: 1),
+        MutantHunt(.receiptUntrue, .none, [.answersAreTrue], hint: 1),
     ]
 
     private static let gateway = [

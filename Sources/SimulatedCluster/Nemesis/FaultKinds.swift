@@ -43,10 +43,15 @@ public struct FaultKinds: OptionSet, Hashable, Sendable {
 
     /// Data planes alone are cut, in one or both directions, or only small messages get through.
     public static let links = FaultKinds(rawValue: 1 << 17)
+    /// Connections to APNs stay open and answer PING, but serve no request.
+    public static let sickConnections = FaultKinds(rawValue: 1 << 18)
+    /// Wall clocks are set forward or back for some seconds, and machines are paused with their boot clocks.
+    public static let steps = FaultKinds(rawValue: 1 << 19)
 
     /// The faults that can prevent other nodes from taking over a node's shards.
     static let hindering: FaultKinds = [
         .cuts, .crashes, .restarts, .pauses, .stalls, .failingDisks, .lostDisks, .wrongClock, .outages, .aimed, .links,
+        .sickConnections, .steps,
     ]
 
     static let names: [(FaultKinds, String)] = [
@@ -54,7 +59,7 @@ public struct FaultKinds: OptionSet, Hashable, Sendable {
         (.restarts, "restarts"), (.pauses, "pauses"), (.stalls, "stalls"), (.slowDisks, "slow-disks"),
         (.failingDisks, "failing-disks"), (.lostDisks, "lost-disks"), (.clocks, "clocks"),
         (.wrongClock, "wrong-clock"), (.apple, "apple"), (.outages, "outages"), (.offline, "offline"),
-        (.aimed, "aimed"), (.links, "links"),
+        (.aimed, "aimed"), (.links, "links"), (.sickConnections, "sick-connections"), (.steps, "steps"),
     ]
 
     /// All of them.

@@ -26,6 +26,8 @@ final class SimulatedNode {
     var gateway: Gateway
     /// The connections of producers to this run, by producer.
     var lines: [Int: UInt64] = [:]
+    /// The connections whose producers say `hello` before their next request.
+    var ungreeted: Set<UInt64> = []
     /// Which kind of name each unanswered publish is for, by origin (plan `pairs`).
     var halves: [UInt64: Key.Kind] = [:]
     /// How many names this run had forgotten at the end of its last turn.

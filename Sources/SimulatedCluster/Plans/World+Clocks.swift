@@ -1,7 +1,7 @@
 internal import Cluster
 internal import Delivery
 
-/// The plan `clocks`, which steps wall clocks and suspends machines.
+/// Steps wall clocks and suspends machines: all the time in the plan `clocks`, and now and then as the fault `steps`.
 extension World {
     private static var steps: [Int64] { [1_000, 2_000, 20_000, 3_600_000, 25 * 3_600_000] }
 
@@ -24,11 +24,17 @@ extension World {
         }
     }
 
+    mutating func clockFate(_ node: Int) -> Fate {
+        let (size, length) = (Self.steps[dice.below(Self.steps.count)], dice.between(50, 6_000))
+        guard dice.chance(perMille: 700) else { return .suspend(node, milliseconds: length) }
+        return .stepClock(node, byMilliseconds: dice.chance(perMille: 600) ? size : -size, milliseconds: length)
+    }
+
     /// Records how far a lease's agreed time, on which stamps are based, is from the true time. The cluster cannot
     /// avoid an error when most clocks are wrong, or when it knows only two clocks and they differ.
     mutating func noteClock(of node: Int, _ lease: SendingLease) {
         let boot = nodes[node].now(time).bootMilliseconds
-        guard scheme.plan == .clocks || scheme.plan == .expiry || faults.contains(.wrongClock),
+        guard scheme.plan == .clocks || scheme.plan == .expiry || !faults.isDisjoint(with: [.wrongClock, .steps]),
             lease.untilBootMilliseconds > boot, let clock = lease.clockMilliseconds
         else { return }
         let ahead = boot + clock - SimulatedClock.start - time
@@ -36,7 +42,7 @@ extension World {
         scheme.clocksBehindMost = max(scheme.clocksBehindMost, -ahead)
     }
 
-    private mutating func set(_ node: Int, by step: Int64, after wait: Int64, for length: Int64) {
+    mutating func set(_ node: Int, by step: Int64, after wait: Int64, for length: Int64) {
         plan(.fault(.setClock(node, byMilliseconds: step)), after: wait)
         plan(.fault(.setClock(node, byMilliseconds: -step)), after: length)
     }

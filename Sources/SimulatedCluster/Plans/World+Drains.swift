@@ -1,13 +1,49 @@
 internal import Cluster
+internal import Delivery
 internal import Wire
 
 /// The plan `drains`, in which nodes shut down gracefully or leave the cluster.
 extension World {
     mutating func plotDrains() {
-        guard mayBegin(restMilliseconds: scheme.dice.between(4_000, 9_000)) else { return }
+        guard !isGentle, mayBegin(restMilliseconds: scheme.dice.between(4_000, 9_000)) else { return }
         let node = scheme.dice.below(nodes.count)
         guard !nodes[node].leaves else { return }
         nodes[node].leaves = nodes.count > 3 && scheme.dice.chance(perMille: 300)
+        drain(node)
+    }
+
+    // MARK: Starts that APNs has put off
+
+    /// The faults that may cost a start, which is never sent again once it may have arrived.
+    static var ungentle: FaultKinds { FaultKinds.hindering.union([.apple, .slowDisks, .slowPeers, .weather, .resets]) }
+
+    private var isGentle: Bool { scheme.plan == .drains && faults.isDisjoint(with: Self.ungentle) }
+
+    func isPutOff(_ place: Destination) -> Bool { place.kind == .startToken && time < scheme.startsPutOffUntil }
+
+    /// Where nothing else goes wrong, APNs puts a new start off, and its owner is told to stop meanwhile.
+    mutating func drainOwner(ofStart mark: EventMark) {
+        let owner = nodes[0].core.state.placement.owner(of: shardNumber(ofProducer: mark.producer))
+        guard isGentle, hasPlan, !placesEveryShard, let node = owner.flatMap(nodeIndex),
+            startDevices.contains(where: { $0.producer == mark.producer && $0.registeredAt ?? time < time - 1_000 }),
+            mayBegin(restMilliseconds: 12_000)
+        else { return }
+        scheme.startsPutOffUntil = time + scheme.dice.between(1_500, 4_000)
+        producers[mark.producer].endsNotBefore = time + 20_000
+        plan(.drain(node, run: nodes[node].run), after: scheme.dice.between(20, 1_200))
+        plan(.begun(producer: mark.producer, instance: mark.instance), after: 20_000)
+    }
+
+    /// I17: a start that APNs has only put off survives the hand-over of its shard.
+    mutating func checkBegun(_ producer: Int, _ instance: Int) {
+        let devices = startDevices.filter { $0.producer == producer }
+        guard devices.allSatisfy({ !$0.isDead && $0.phones[instance] == nil }) else { return }
+        fail(.lastStateArrives, nil, "name \(producer)#\(instance) was put off, handed over, and began on no device")
+    }
+
+    // MARK: Stopping
+
+    mutating func drain(_ node: Int) {
         trace(node, nodes[node].leaves ? "leaves" : "drains")
         post(.input(.drain(isFinal: nodes[node].leaves)), to: node)
     }

@@ -25,6 +25,7 @@ enum ClientAnswer: Sendable {
         case .channel(let answer):
             self = .channel(id: answer.channels.first.flatMap { $0.channelID.isEmpty ? nil : Array($0.channelID.utf8) })
         case .nack(let nack) where Self.isForLimit(nack.known, nack.text): self = .full(nack.text)
+        case .nack(let nack) where nack.known == .helloRequired: self = .later(nack.slug)
         case .nack(let nack): self = nack.known?.retryable == true ? .later(nack.slug) : .never(nack.slug)
         default: return nil
         }

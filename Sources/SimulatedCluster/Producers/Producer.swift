@@ -21,6 +21,8 @@ struct Producer: Sendable {
     var stopsAt: Int64
     /// How many of 1000 events are ends.
     var endsPerMille: Int64
+    /// It makes no end before this time.
+    var endsNotBefore: Int64 = 0
     /// Whether its instances are started by push-to-start.
     var startsByPush = false
     /// Whether some of its events have a `not_before_ms`.
@@ -70,7 +72,9 @@ struct Producer: Sendable {
         guard key.kind == .activity || channelID != nil else { return nil }
         number += 1
         let starts = startsByPush && startedAt[instance] == nil
-        let ends = !starts && dice.chance(perMille: endsPerMille) && !(startsByPush && instance >= Self.startsMax)
+        let ends =
+            !starts && time >= endsNotBefore && dice.chance(perMille: endsPerMille)
+            && !(startsByPush && instance >= Self.startsMax)
         waitsForEnd = ends
         waitsForStart = starts
         var event = SimulatedEvent(

@@ -1,7 +1,7 @@
 internal import Cluster
 internal import Delivery
 
-/// One apns loop of one node: lanes and a connection pool with a view of the lease of their own, which may lag behind
+/// One apns loop of one node: lanes and connection pools with a view of the lease of their own, which may lag behind
 /// the core's. The lease is checked when items are chosen and once more before their bytes are flushed.
 final class SendingLoop {
     private struct Flight: Sendable {
@@ -16,12 +16,12 @@ final class SendingLoop {
         var sequence: UInt64
     }
 
-    private static let outlets = Seat.apps.indices.flatMap { app in
-        [true, false].map { Outlet(app: UInt16(app), broadcast: $0) }
-    }
-
     let lanes: LaneTable
-    let pool: ConnectionPool
+    let pools: SendingPools
+    /// The place of the pool that lanes are dispatched to.
+    private var departure = 0
+    /// Connections that were closed because they stopped answering, until they have ended.
+    private var silenced: Set<ConnectionID> = []
     /// The last lease received from the core.
     private var lease = SendingLease(untilBootMilliseconds: .min)
     private var flights: [UInt64: Flight] = [:]
@@ -29,6 +29,8 @@ final class SendingLoop {
     private var outbox: [UInt64] = []
     /// Set for the mutant `sendWithoutLease`.
     private let ignoresLease: Bool
+    /// Set for the mutant `sickConnectionKept`.
+    private let hidesSickness: Bool
     /// Counts lost answers by version for the mutant `lostAnswersGivenUp`; otherwise nil.
     private var losses: [Version: Int]?
     /// What the caller has not taken yet.
@@ -37,10 +39,10 @@ final class SendingLoop {
     init(seed: UInt64, now: Moment, mutant: Mutant?) {
         var settings = LaneSettings(lanesMax: 4_096)
         if mutant == .staleStampSent { settings.stampAgeMaxMilliseconds = .max / 2 }
+        settings.provesTokens = true
         lanes = LaneTable(settings: settings, seed: seed)
-        var pool = PoolSettings()
-        pool.connectionsMax = 2
-        self.pool = ConnectionPool(settings: pool, seed: seed, now: now)
+        pools = SendingPools(seed: seed, now: now)
+        hidesSickness = mutant == .sickConnectionKept
         ignoresLease = mutant == .sendWithoutLease
         losses = mutant == .lostAnswersGivenUp ? [:] : nil
     }
@@ -61,9 +63,8 @@ final class SendingLoop {
 
     /// When `run` is due, in milliseconds since boot.
     var nextDeadline: Int64? {
-        let lane = lanes.nextDeadline
-        guard let pool = pool.nextDeadline else { return lane }
-        return lane.map { min($0, pool) } ?? pool
+        let next = pools.all.reduce(lanes.nextDeadline ?? .max) { min($0, $1.pool.nextDeadline ?? .max) }
+        return next == .max ? nil : next
     }
 
     // MARK: Mail and time
@@ -78,27 +79,42 @@ final class SendingLoop {
         settle(now)
     }
 
-    /// Fires the timers that are due, and chooses as many items as the pool has room for.
+    /// Fires the timers that are due, and chooses as many items as the pools have room for.
     func run(now: Moment) {
         if let due = lanes.nextDeadline, due <= now.bootMilliseconds {
             lanes.tick(now: corrected(now))
         }
-        if let due = pool.nextDeadline, due <= now.bootMilliseconds { pool.tick(now: now) }
+        for (pool, _) in pools.all where pool.nextDeadline ?? .max <= now.bootMilliseconds { pool.tick(now: now) }
         settle(now)
         choose(now)
     }
 
     private func choose(_ now: Moment) {
         guard mayWrite(now) else { return }
-        let waiting = Self.outlets.reduce(0) { $0 + lanes.readyCount($1) }
-        pool.need(waiting: waiting, now: now)
         let before = outbox.count
-        for outlet in Self.outlets where pool.room > 0 {
-            lanes.dispatch(outlet, atMost: pool.room, now: corrected(now))
-            settle(now)
-        }
+        // A lane whose token has gained or lost trust moves to another outlet when its turn comes.
+        if dispatch(now) { _ = dispatch(now) }
         settle(now)
         if outbox.count > before { effects.append(.chosen) }
+    }
+
+    /// Lets every pool take what it has room for. Returns whether any lanes were waiting.
+    private func dispatch(_ now: Moment) -> Bool {
+        var isBusy = false
+        for (place, (pool, outlets)) in pools.all.enumerated() {
+            func waiting() -> Int { outlets.reduce(0) { $0 + lanes.readyCount($1) } }
+            if waiting() > 0 {
+                isBusy = true
+                departure = place
+                pool.wake(now: now)
+                for outlet in outlets where pool.room > 0 {
+                    lanes.dispatch(outlet, atMost: pool.room, now: corrected(now))
+                    settle(now)
+                }
+            }
+            pool.need(waiting: waiting(), now: now)
+        }
+        return isBusy
     }
 
     /// Writes what was chosen. When the lease has ended in between, nothing leaves: the connections are given up and
@@ -133,22 +149,33 @@ final class SendingLoop {
     // MARK: Input from APNs
 
     func opened(_ id: ConnectionID, limit: Int, now: Moment) {
+        let (pool, id) = pools[id]
         pool.opened(id, limit: limit, now: now)
         settle(now)
     }
 
     func limit(_ id: ConnectionID, _ limit: Int, now: Moment) {
+        let (pool, id) = pools[id]
         pool.peerLimit(id, limit, now: now)
         settle(now)
     }
 
-    func pong(_ id: ConnectionID, now: Moment) { pool.pong(id, now: now) }
+    func pong(_ id: ConnectionID, now: Moment) { pools[id].pool.pong(pools[id].id, now: now) }
+
+    func awaits(_ id: SendID) -> Bool { flights[id.rawValue] != nil }
 
     func answered(_ id: SendID, _ answer: Answer, now: Moment) {
         guard let flight = flights.removeValue(forKey: id.rawValue) else { return }
         let verdict = AnswerClassifier.classify(Operation(flight.destination.kind), answer)
         lanes.answered(id, verdict, now: corrected(now))
-        pool.requestFinished(flight.connection, .answered(verdict), now: now)
+        finish(flight, .answered(verdict), now)
+    }
+
+    private func finish(_ flight: Flight, _ end: RequestEnd, _ now: Moment) {
+        let (pool, id) = pools[flight.connection]
+        if end != .timedOut { pool.heard(id, now: now) }
+        let served = RequestEnd.answered(AnswerClassifier.classify(.device, Answer(status: 200)))
+        pool.requestFinished(id, hidesSickness ? served : end, now: now)
         settle(now)
     }
 
@@ -175,9 +202,7 @@ final class SendingLoop {
             let verdict = AnswerClassifier.classify(.device, Answer(status: 413))
             lanes.answered(id, verdict, now: corrected(now))
         }
-        pool.requestFinished(
-            flight.connection, failure == .timedOut ? .timedOut : .reset, now: now)
-        settle(now)
+        finish(flight, failure == .timedOut ? .timedOut : .reset, now)
     }
 
     /// For the mutant `lostAnswersGivenUp`: counts a lost answer, and returns true if the version is to be given up.
@@ -191,7 +216,7 @@ final class SendingLoop {
     func goAway(
         _ id: ConnectionID, reason: String?, unprocessed: [SendID], now: Moment
     ) {
-        pool.goAway(id, reason: reason.map { Reason($0) }, now: now)
+        pools[id].pool.goAway(pools[id].id, reason: reason.map { Reason($0) }, now: now)
         for flight in unprocessed { failed(flight, .refused, now: now) }
         settle(now)
     }
@@ -199,19 +224,20 @@ final class SendingLoop {
     /// A connection has ended, and all requests on it.
     func closed(_ id: ConnectionID, _ cause: CloseCause, now: Moment) {
         let ended = flights.filter { $0.value.connection == id }.keys.sorted()
+        let loss: SendFailure = silenced.remove(id) == nil ? .unknown : .silenced
         for flight in ended {
             let isWritten = flights.removeValue(forKey: flight)?.isWritten ?? false
             lanes.failed(
-                SendID(rawValue: flight), isWritten ? .unknown : .unprocessed, now: corrected(now))
+                SendID(rawValue: flight), isWritten ? loss : .unprocessed, now: corrected(now))
         }
         outbox.removeAll { ended.contains($0) }
-        pool.closed(id, cause, now: now)
+        pools[id].pool.closed(pools[id].id, cause, now: now)
         settle(now)
     }
 
     // MARK: Effects
 
-    /// Carries out the effects of the lanes and the pool until none are left.
+    /// Carries out the effects of the lanes and the pools until none are left.
     private func settle(_ now: Moment) {
         var reports: [LaneReport] = []
         while !lanes.effects.isEmpty {
@@ -223,23 +249,30 @@ final class SendingLoop {
             }
         }
         if !reports.isEmpty { effects.append(.report(reports)) }
-        for effect in pool.takeEffects() {
-            switch effect {
-            case .connect(let id): effects.append(.connect(id))
-            case .close(let id, _): effects.append(.close(id))
-            case .ping(let id): effects.append(.ping(id))
-            case .drain, .report: break
-            }
+        for place in pools.all.indices where !pools.all[place].pool.effects.isEmpty {
+            for effect in pools.all[place].pool.takeEffects() { carryOut(effect, of: place) }
+        }
+    }
+
+    private func carryOut(_ effect: PoolEffect, of place: Int) {
+        switch effect {
+        case .connect(let id): effects.append(.connect(pools.id(id, at: place)))
+        case .close(let id, let reason):
+            if reason.isSilence { silenced.insert(pools.id(id, at: place)) }
+            effects.append(.close(pools.id(id, at: place)))
+        case .ping(let id): effects.append(.ping(pools.id(id, at: place)))
+        case .drain, .report: break
         }
     }
 
     private func depart(_ id: SendID, _ place: Destination, _ item: PushItem, _ now: Moment) {
+        let pool = pools.all[departure].pool
         guard let connection = pool.choose() else {
             lanes.failed(id, .unprocessed, now: corrected(now))
             return
         }
         pool.requestStarted(connection, now: now)
-        flights[id.rawValue] = Flight(connection: connection, destination: place, item: item)
+        flights[id.rawValue] = Flight(connection: pools.id(connection, at: departure), destination: place, item: item)
         outbox.append(id.rawValue)
     }
 }

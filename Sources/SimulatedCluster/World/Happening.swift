@@ -49,6 +49,8 @@ enum Happening: Sendable {
     case die(phone: Int)
     /// A phone must have been sent this event by now, or a newer one.
     case served(phone: Int, number: Int)
+    /// An instance must have begun on a device by now.
+    case begun(producer: Int, instance: Int)
 
     // MARK: Faults
 
@@ -65,6 +67,8 @@ enum Happening: Sendable {
     case operatorLooks
     /// A node restarts, with an empty data directory unless `keepsDisk` is set.
     case beginAnew(Int, run: Int, keepsDisk: Bool)
+    /// A node is told to stop.
+    case drain(Int, run: Int)
     /// A node has handed over its shards and exits.
     case drained(Int, run: Int)
 }
@@ -148,6 +152,10 @@ enum Fate: Sendable {
     case streamResets(milliseconds: Int64)
     case refusals(Int, overloaded: Bool)
     case appleCut(Int)
+    /// The connections that a node has to APNs stay open and serve no request any more.
+    case sickConnections(Int, AppleLink.Sickness)
+    /// Somebody sets the wall clock of a node, and puts it right after a while.
+    case stepClock(Int, byMilliseconds: Int64, milliseconds: Int64)
 }
 
 extension Fate {
@@ -159,7 +167,7 @@ extension Fate {
             .failDisk(_, let length), .sickenDisk(_, _, let length):
             length
         case .crash, .loseDisk, .stallLoop, .mend, .quicken, .reset, .outage, .streamResets, .refusals, .appleCut,
-            .setClock:
+            .setClock, .sickConnections, .stepClock:
             0
         }
     }

@@ -14,14 +14,13 @@ extension World {
         guard !isChannel || !checks.channels.isForeign(push.destination.address) else {
             return fail(.channelsAreOwn, push.node, "a broadcast went to a channel of another system")
         }
+        if let sickness = links[push.appleConnection]?.sickness { return suffer(push, sickness) }
         var push = push
         push.isReset = appleWeather.resetsUntil > time
         // The node does not learn whether its request was carried out.
         if push.isReset, dice.chance(perMille: 500) { return reset(push) }
-        guard !isThrottled(push.destination) else {
-            let refusal = AppleAnswer(status: 429, reason: "TooManyRequests")
-            return answer(push, .answer(connection: push.appleConnection, stream: push.stream, refusal))
-        }
+        guard !isThrottled(push.destination) else { return refuse(push, 429, "TooManyRequests") }
+        guard !isPutOff(push.destination) else { return refuse(push, 503, "ServiceUnavailable") }
         noteArrival(push)
         let effects = apple.push(
             connection: push.appleConnection, stream: push.stream, app: push.destination.app, channel: isChannel,
@@ -30,6 +29,20 @@ extension World {
         for effect in effects { answer(push, effect) }
         afterDelivery(push.node)
         planDelivery()
+    }
+
+    private mutating func suffer(_ push: PushUnderWay, _ sickness: AppleLink.Sickness) {
+        switch sickness {
+        case .swallows: lose(push)
+        case .answers500: refuse(push, 500, "InternalServerError")
+        case .resets: reset(push)
+        case .refuses: answer(push, .reset(connection: push.appleConnection, stream: push.stream, isRefused: true))
+        }
+    }
+
+    private mutating func refuse(_ push: PushUnderWay, _ status: Int, _ reason: String) {
+        let refusal = AppleAnswer(status: status, reason: reason)
+        answer(push, .answer(connection: push.appleConnection, stream: push.stream, refusal))
     }
 
     private mutating func lose(_ push: PushUnderWay) {
@@ -48,7 +61,7 @@ extension World {
         case .answer(_, _, let answer):
             hash.mix(answer.status)
             trace(push.node, "APNs says \(answer.status) \(answer.reason ?? "") to \(push.item.sequence)")
-            if answer.status == 200 { noteAccepted(push) }
+            if answer.status == 200 { noteAccepted(push) } else { noteRefused(push, answer) }
             guard !push.losesAnswer else { return lose(push) }
             guard !push.isReset else { return reset(push) }
             let read = Answer(
@@ -62,6 +75,11 @@ extension World {
         case .goAway(_, let last, let reason):
             plan(.apple(node, run: run, .goAway(push.connection, lastStream: last, reason: reason)), after: back)
         }
+    }
+
+    private mutating func noteRefused(_ push: PushUnderWay, _ answer: AppleAnswer) {
+        guard let mark = EventMark(in: push.item.payload) else { return }
+        checks.receipts.refused(half(mark, isChannel: push.destination.kind == .channel), answer.reason ?? "")
     }
 
     private mutating func noteAccepted(_ push: PushUnderWay) {
@@ -107,7 +125,9 @@ extension World {
             links[number] = AppleLink(node: node, run: nodes[node].run, connection: id)
             nodes[node].loop.opened(id, limit: 100, now: now)
         case .failedToOpen(let id): nodes[node].loop.closed(id, .transient, now: now)
-        case .answered(let id, let answer): nodes[node].loop.answered(id, answer, now: now)
+        case .answered(let id, let answer):
+            if nodes[node].loop.awaits(id) { checks.receipts.read(id, node: node, run: nodes[node].run) }
+            nodes[node].loop.answered(id, answer, now: now)
         case .timedOut(let id): nodes[node].loop.failed(id, .timedOut, now: now)
         case .reset(let id, let isRefused):
             nodes[node].loop.failed(id, isRefused ? .refused : .reset, now: now)

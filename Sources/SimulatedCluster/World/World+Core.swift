@@ -23,11 +23,12 @@ extension World {
         nodes[node].turnAt = .max
         guard nodes[node].coreStillUntil <= time else { return wakeCore(node, at: nodes[node].coreStillUntil) }
         let now = nodes[node].now(time)
+        nodes[node].gateway.beginTurn(now: now)
         if let due = nodes[node].core.nextDeadline, due <= now.bootMilliseconds { apply(.tick, node, now) }
         let inbox = nodes[node].inbox
         nodes[node].inbox.removeAll(keepingCapacity: true)
         for mail in inbox { hear(node, mail, now) }
-        nodes[node].gateway.watchForwards(nodes[node].core, now: now)
+        nodes[node].gateway.watch(nodes[node].core, now: now)
         endTurn(node, now)
     }
 

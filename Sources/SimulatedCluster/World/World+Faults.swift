@@ -26,7 +26,8 @@ extension World {
         let chaos = options.chaosMilliseconds
         for (kind, count) in [
             (FaultKinds.cuts, 6), (.slowPeers, 2), (.crashes, 4), (.restarts, 4), (.pauses, 4), (.stalls, 5),
-            (.slowDisks, 3), (.failingDisks, 3), (.lostDisks, 2), (.outages, 2), (.links, 4),
+            (.slowDisks, 3), (.failingDisks, 3), (.lostDisks, 2), (.outages, 2), (.links, 4), (.sickConnections, 3),
+            (.steps, 3),
         ] where faults.contains(kind) {
             for _ in 0..<1 + dice.below(count) {
                 agenda.plan(
@@ -51,6 +52,8 @@ extension World {
         case .failingDisks: .failDisk(node, milliseconds: dice.between(100, 5_000))
         case .lostDisks: .loseDisk(node)
         case .links: linkFate(node)
+        case .sickConnections: .sickConnections(node, AppleLink.Sickness.allCases[dice.below(4)])
+        case .steps: clockFate(node)
         default: appleFate(node)
         }
     }
@@ -135,6 +138,9 @@ extension World {
         case .streamResets(let length): appleWeather.resetsUntil = time + length
         case .refusals(let count, let overloaded): apple.refuse(next: count, overloaded: overloaded)
         case .appleCut(let node): cutAllApple(node)
+        case .sickConnections(let node, let sickness):
+            for number in nodes[node].connections.values { links[number]?.sickness = sickness }
+        case .stepClock(let node, let step, let length): set(node, by: step, after: 0, for: length)
         case .mend, .quicken: break
         }
     }

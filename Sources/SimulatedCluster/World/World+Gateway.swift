@@ -20,6 +20,9 @@ extension World {
         if nodes[node].lines[producer] == nil {
             lastLine += 1
             nodes[node].lines[producer] = lastLine
+            nodes[node].ungreeted.insert(lastLine)
+        }
+        if let line = nodes[node].lines[producer], nodes[node].ungreeted.remove(line) != nil {
             take(.hello(Hello(sequence: 0, client: "world")), from: producer, node, now)
         }
         attempts[origin]?.line = nodes[node].lines[producer] ?? 0
@@ -142,6 +145,9 @@ extension World {
         if case .nack(let nack) = message, nack.isForCredit, unanswered <= Seat.credit {
             return fail(.answersAreTrue, node, "a producer with \(unanswered) unanswered events has no credit")
         }
+        if case .nack(let nack) = message, nack.known == .helloRequired {
+            nodes[node].ungreeted.insert(connection.number)
+        }
         let origin = UInt64(sequence)
         // If the attempt is gone, it has timed out and the producer has retried.
         guard let attempt = attempts[origin] else { return }
@@ -199,14 +205,16 @@ extension World {
 
     // MARK: At rest
 
-    /// Checks that every request was answered, and that every event acknowledged after healing got its final receipt if
-    /// it asked for one. An event is exempt if its connection, its owner's run or its epoch has changed.
+    /// Checks that every request was answered, and that every acknowledged event got its final receipt if it asked for
+    /// one. An event is exempt if its connection, its owner's run or its epoch has changed, or if the receipt had to
+    /// cross a network that was not yet healed.
     mutating func checkReceipts() {
         for node in nodes.indices where nodes[node].isUp && nodes[node].gateway.requestCount > 0 {
             return fail(.answersAreTrue, node, "\(nodes[node].gateway.requestCount) requests are never answered")
         }
         for owed in checks.receipts.owed {
-            guard owed.at > options.chaosMilliseconds, owed.at < time - Self.receiptMilliseconds,
+            guard owed.at > options.chaosMilliseconds || owed.entry == owed.owner,
+                owed.at < time - Self.receiptMilliseconds,
                 nodes[owed.entry].isUp, nodes[owed.entry].lines[producers[owed.mark.producer].source] == owed.line,
                 nodes[owed.owner].isUp, nodes[owed.owner].run == owed.ownerRun,
                 nodes[owed.owner].core.opened(shardNumber(ofProducer: owed.mark.producer))?.epoch == owed.epoch,

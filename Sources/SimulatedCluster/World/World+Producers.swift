@@ -63,7 +63,10 @@ extension World {
         watch(event)
         if scheme.plan == .memory { registerAgain(index) }
         if event.kind == .end { producers[index].endedAt[event.mark.instance] = time }
-        if event.kind == .start { producers[index].startedAt[event.mark.instance] = time }
+        if event.kind == .start {
+            producers[index].startedAt[event.mark.instance] = time
+            drainOwner(ofStart: event.mark)
+        }
         attempt(.publish(event.mark))
     }
 

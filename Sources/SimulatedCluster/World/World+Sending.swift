@@ -4,8 +4,12 @@ internal import LiveActivity
 
 /// The sending loop of every node: its mailbox, its turns, and the bytes that leave for APNs.
 extension World {
+    /// How many letters fill the mailbox of a sending loop, so that its core releases nothing more.
+    private static var mailMax: Int { 64 }
+
     mutating func post(_ mail: SendingMail, toLoopOf node: Int) {
         nodes[node].mail.append(mail)
+        if nodes[node].mail.count >= Self.mailMax { nodes[node].core.lanesAreFull = true }
         wakeLoop(node, at: time + dice.below(3))
     }
 
@@ -24,6 +28,10 @@ extension World {
         let mail = nodes[node].mail
         nodes[node].mailReadAt = time
         nodes[node].mail.removeAll(keepingCapacity: true)
+        if nodes[node].core.lanesAreFull {
+            nodes[node].core.lanesAreFull = false
+            wakeCore(node, at: time + 1)
+        }
         for letter in mail { nodes[node].loop.take(letter, now: now) }
         nodes[node].loop.run(now: now)
         carryOutSending(node)
@@ -48,7 +56,7 @@ extension World {
 
     /// Tells the core, through its mailbox, when the reachability of APNs changes.
     private mutating func noteReach(_ node: Int) {
-        let reach = nodes[node].loop.pool.reach
+        let reach = nodes[node].loop.pools.reach
         guard reach != nodes[node].reach else { return }
         nodes[node].reach = reach
         post(.input(.reach(reach)), to: node)
@@ -117,6 +125,7 @@ extension World {
             "writes \(mark) v\(item.sequence) stamp \(item.stampSeconds)\(item.quiet ? " quiet" : "") to phones"
                 + " \(audience[place] ?? [])")
         if place.kind == .startToken, isAimed, dice.chance(perMille: 200) { strike(node, within: 40) }
+        checks.receipts.written(mark)
         checkLease(node)
         checkPlace(node, mark.producer)
         checkAge(node, item)

@@ -68,7 +68,13 @@ struct World {
         var scheme = Scheme(plan: options.plan ?? NemesisPlan.drawn(seed: seed, nodes: nodes), seed: seed)
         var drawn = FaultKinds.drawn(&dice)
         if scheme.dice.chance(perMille: 500) { drawn.subtract(scheme.plan.disturbing) }
+        if scheme.plan == .drains, scheme.dice.chance(perMille: 300) { drawn.subtract(Self.ungentle) }
         faults = options.faults ?? drawn
+        var options = options
+        if scheme.plan == .disks, scheme.dice.chance(perMille: 150) {
+            scheme.longSickness = scheme.dice.between(120_000, 200_000)
+            options.chaosMilliseconds += scheme.longSickness
+        }
         self.scheme = scheme
         self.seed = seed
         self.options = options
@@ -231,12 +237,14 @@ struct World {
         case .online(let phone, let isOnline): setOnline(phone, isOnline)
         case .die(let phone): die(phone)
         case .served(let phone, let number): checkServed(phone, number)
+        case .begun(let producer, let instance): checkBegun(producer, instance)
         case .fault(let fate): inject(fate)
         case .nemesis: lookAround()
         case .scheme: plot()
         case .calm: checkLeader()
         case .seen(let node, let run): if isCurrent(node, run) { checkSeen(node) }
         case .operatorLooks: operatorLooks()
+        case .drain(let node, let run): if isCurrent(node, run) { drain(node) }
         case .drained(let node, let run): if isCurrent(node, run) { endDrained(node) }
         case .beginAnew(let node, let run, let keepsDisk):
             if isCurrent(node, run) { beginAnew(node, keepsDisk: keepsDisk) }
