@@ -55,6 +55,18 @@ extension Consensus {
         append.previousIndex <= committed || log.term(at: append.previousIndex) == append.previousTerm
     }
 
+    /// Whether a current leader has another entry than one that this node holds as committed. That cannot happen unless
+    /// a majority has lost entries.
+    func isContradicted(by message: ConsensusMessage) -> Bool {
+        guard case .append(let term, let previousIndex, let previousTerm, let entries, _, _) = message,
+            term >= ballot.term
+        else { return false }
+        func differs(_ index: UInt64, _ term: UInt64) -> Bool {
+            index <= committed && log.term(at: index).map { $0 != term } ?? (term > log.baseTerm)
+        }
+        return differs(previousIndex, previousTerm) || entries.contains { differs($0.index, $0.term) }
+    }
+
     /// Rejects an append with a hint where the logs may match: this log's end, or just before the conflicting term.
     private func reject(_ append: Append, _ from: NodeID) {
         counters.appendsRejected += 1

@@ -57,10 +57,10 @@ struct ConsensusPeer: Hashable, Sendable {
     /// Probes again after a rejected append; the logs may match up to `hint`. That append was sent at `round`.
     ///
     /// A hint below `matched` is usually stale. But a member that has restarted does not know how far its log was
-    /// confirmed, and goes on giving such a hint; so one that answers the latest append counts.
+    /// confirmed, or has lost its last entries with its disk; so a hint that answers the latest append counts.
     mutating func rejected(hint: UInt64, round: Int64) {
         guard hint >= matched || round >= heardAt ?? round else { return }
-        let hint = max(hint, matched)
+        matched = min(matched, hint)
         guard mode != .snapshot, hint + 1 < next else { return }
         mode = .probing
         isProbed = false

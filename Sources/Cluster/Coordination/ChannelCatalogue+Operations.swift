@@ -12,6 +12,7 @@ extension ChannelCatalogue {
 
     /// Starts what is due in every app. `now` is in milliseconds since boot.
     func advance(now: Int64) {
+        begunAt = begunAt ?? now
         for app in lines.keys.sorted() { advance(app: app, now: now) }
     }
 
@@ -100,8 +101,8 @@ extension ChannelCatalogue {
         case .restoring(let wish): restored(wish, answer)
         case .listing(let key):
             if let entry = entries[key] { listed(key, entry, answer, now) }
-        case .reading(let key, let candidates):
-            if let entry = entries[key] { read(key, entry, candidates, answer, now) }
+        case .reading(let key, let candidate):
+            if let entry = entries[key] { read(key, entry, candidate, answer, now) }
         }
     }
 
@@ -125,11 +126,7 @@ extension ChannelCatalogue {
     /// Handles a create whose outcome is unknown. The first retry is immediate because the caller is still waiting.
     /// Later ones back off, because each lost answer may leak a channel.
     private func unanswered(_ key: Key, _ entry: ChannelEntry, _ now: Int64) {
-        guard !isExclusive(entry.app) else {
-            entries[key]?.mayExist = true
-            return goOn(with: key, entry)
-        }
-        noteUnansweredCreates(app: entry.app)
+        if isExclusive(entry.app) { entries[key]?.mayExist = true } else { noteUnansweredCreates(app: entry.app) }
         guard lines[entry.app]?.failures == 0 else {
             return postpone(key, entry, .lost, now)
         }
@@ -189,38 +186,38 @@ extension ChannelCatalogue {
     private func listed(
         _ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64
     ) {
+        if case .refused = answer {
+            noteUnansweredCreates(app: entry.app)
+            return createAnother(key, entry)
+        }
         guard case .listed(let ids) = answer else { return postpone(key, entry, answer, now) }
         let known = Set(
             entries.values.compactMap(\.channelID) + formers.values.flatMap { $0.channels.map(\.id) })
-        let usable = ids.filter { (1...ChannelEntry.channelIDBytesMax).contains($0.count) && !known.contains($0) }
-        readNext(key, entry, usable.sorted { $0.lexicographicallyPrecedes($1) })
+        let unknown = ids.filter { (1...ChannelEntry.channelIDBytesMax).contains($0.count) && !known.contains($0) }
+        guard let candidate = unknown.first else { return createAnother(key, entry) }
+        // One lost answer explains one channel. Of several, any may be followed for another name, as after a restore.
+        guard unknown.count == 1 else {
+            effects.append(.notice(.channelsUnknown(app: entry.app, count: unknown.count)))
+            noteUnansweredCreates(app: entry.app)
+            return createAnother(key, entry)
+        }
+        ask(.reading(key, candidate: candidate), .read(channelID: candidate), entry.app)
     }
 
     private func read(
-        _ key: Key, _ entry: ChannelEntry, _ candidates: [[UInt8]], _ answer: ChannelAnswer, _ now: Int64
+        _ key: Key, _ entry: ChannelEntry, _ candidate: [UInt8], _ answer: ChannelAnswer, _ now: Int64
     ) {
         switch answer {
-        case .policy(entry.policy):
-            goLive(key, entry, candidates[0], .channelAdopted(app: entry.app), now)
-            if candidates.count > 1 {
-                effects.append(.notice(.channelsUnknown(app: entry.app, count: candidates.count - 1)))
-            }
-        case .policy, .missing, .refused:
-            readNext(key, entry, Array(candidates.dropFirst()))
-        default:
-            postpone(key, entry, answer, now)
+        case .policy(entry.policy): goLive(key, entry, candidate, .channelAdopted(app: entry.app), now)
+        case .policy, .missing, .refused: createAnother(key, entry)
+        default: postpone(key, entry, answer, now)
         }
     }
 
-    private func readNext(
-        _ key: Key, _ entry: ChannelEntry, _ candidates: [[UInt8]]
-    ) {
-        guard let first = candidates.first else {
-            // Nothing to adopt: the POST was not carried out.
-            entries[key]?.mayExist = false
-            return goOn(with: key, entry)
-        }
-        ask(.reading(key, candidates: candidates), .read(channelID: first), entry.app)
+    /// Stops looking for the channel of an unanswered create.
+    private func createAnother(_ key: Key, _ entry: ChannelEntry) {
+        entries[key]?.mayExist = false
+        goOn(with: key, entry)
     }
 
     // MARK: Deleting

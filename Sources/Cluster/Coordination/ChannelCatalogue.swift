@@ -7,8 +7,9 @@ import Wire
 /// Creating is idempotent for the caller although Apple's API is not: the intent is stored before the POST, and the
 /// result before the caller is answered. A lost answer may leave a channel without a name at APNs. An unknown channel
 /// could also belong to another system, so a new one is created and the operator is notified. Only an exclusive app
-/// (all of its channels are ours) adopts an unknown channel with the right policy. An app's creates and deletes run
-/// concurrently, up to a limit. Every other operation runs alone, because it compares APNs' state with the catalogue.
+/// (all of its channels are ours) adopts an unknown channel, if it is the only one and has the right policy. An app's
+/// creates and deletes run concurrently, up to a limit. Every other operation runs alone, because it compares APNs'
+/// state with the catalogue.
 final class ChannelCatalogue {
     /// What the catalogue wants done. Everything but `write` waits until all writes so far are durable.
     enum Effect: Hashable, Sendable {
@@ -26,7 +27,7 @@ final class ChannelCatalogue {
     enum Step: Hashable {
         /// Lists the app's channels to find one that an unanswered create may have made.
         case listing(Key)
-        case reading(Key, candidates: [[UInt8]])
+        case reading(Key, candidate: [UInt8])
         /// Checks whether a channel that APNs reported unknown during a send exists.
         case looking(Key)
         case comparing
@@ -67,7 +68,13 @@ final class ChannelCatalogue {
         var channelID: [UInt8]
     }
 
+    /// How long a new coordinator deletes no ended channel, in milliseconds, unless the app's own time is shorter. It
+    /// does not know which IDs its predecessor has handed out.
+    private static let unknowingMilliseconds: Int64 = 8 * 3_600_000
+
     private(set) var settings: CoreSettings
+    /// When the catalogue was first advanced, in milliseconds since boot.
+    var begunAt: Int64?
     var entries: [Key: ChannelEntry] = [:]
     /// Channels that names had before.
     var formers: [Key: FormerChannels] = [:]
@@ -183,6 +190,7 @@ final class ChannelCatalogue {
             guard key.kind == .channel, Int(app) < settings.apps.count else {
                 return refuse(origin, .badField, "not the name of a channel")
             }
+            entries[key.base]?.handedOutAt = now
             create(origin: origin, app: app, key: key.base, policy: policy, producer)
         case .delete(let origin, _, let key): delete(origin: origin, key: key.base)
         case .list(let origin, let app): effects.append(.answer(origin: origin, .channels(list(app: app))))
@@ -194,6 +202,7 @@ final class ChannelCatalogue {
             restoreChannel(Restoration(origin: origin, key: key.base, channelID: channelID), app: app)
         case .answered(let intent, let answer): answered(intent: intent, answer, now: now)
         case .lost(let key): doubt(key.base, now: now)
+        case .over(let key): deleteIfUnwanted(key.base, now: now)
         }
         advance(now: now)
     }
@@ -279,6 +288,17 @@ final class ChannelCatalogue {
             effects.append(.write(key, entry.row))
             effects.append(.changed(key))
         }
+    }
+
+    /// Deletes an ended channel, unless its ID was asked for lately: devices may follow it for the name's next
+    /// instance, of which the owner knows nothing yet.
+    private func deleteIfUnwanted(_ key: Key, now: Int64) {
+        guard let entry = entries[key], let keep = settings.endedChannelMilliseconds[entry.app],
+            now - (begunAt ?? now) >= min(keep, Self.unknowingMilliseconds),
+            entry.handedOutAt.map({ now - $0 >= keep }) ?? true
+        else { return }
+        // Nobody waits for an answer.
+        delete(origin: 0, key: key)
     }
 
     // MARK: Shared helpers

@@ -40,6 +40,8 @@ public struct ChannelEntry: Hashable, Sendable {
     var vainReplacements = 0
     /// When the channel was last checked or replaced, in milliseconds since boot.
     var lookedAt = Int64.min
+    /// When this coordinator last told a caller of `create` the ID, in milliseconds since boot.
+    var handedOutAt: Int64?
     /// Since when the management host has reported the channel missing, in milliseconds since boot; nil if it has not.
     var missedAt: Int64?
 

@@ -21,6 +21,8 @@ public enum ChannelInput: Sendable {
     case answered(intent: UInt64, answer: ChannelAnswer)
     /// APNs said to an owner that the channel of this name does not exist.
     case lost(Key)
+    /// The name's owner says that it ended `delete_channels_after_ms` ago.
+    case over(Key)
 }
 
 /// The producer that asks for a channel.

@@ -36,6 +36,8 @@ struct ChannelDesk {
         let catalogue = ChannelCatalogue(settings: settings, lastIntent: lastIntent)
         held = FIFO()
         resumesAt = nil
+        // What an earlier term proposed is applied by now or was cut from the log, so nothing may wait for it.
+        lastIndex = 0
         for (name, value) in rows.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
             guard let key = Key(bytes: name + Key.firstInstance), let app = appIndex[key.app],
                 let entry = ChannelEntry(row: value, app: app)

@@ -109,7 +109,7 @@ extension ChannelInput {
         case .create(let origin, _, _, _, _), .delete(let origin, _, _), .list(let origin, _),
             .compare(let origin, _, _), .discard(let origin, _, _), .restore(let origin, _, _, _):
             origin
-        case .answered, .lost: nil
+        case .answered, .lost, .over: nil
         }
     }
 }

@@ -18,6 +18,7 @@ extension NodeCore {
         }
         noteCluster(of: header)
         if case .membership(let message) = message {
+            guard isBelieved(message, header, now: now) else { return counters.unheard += 1 }
             membership?.handle(message, header, now: clock.uncorrected(now))
             greet(header, now: now)
             return
@@ -38,6 +39,8 @@ extension NodeCore {
                 return counters.leaps += 1
             }
             guard hears(message, from: header.sender, now: now.bootMilliseconds) else { return counters.unheard += 1 }
+            // Backups that were taken at different moments can make a majority that lacks entries of this snapshot.
+            if settings.isRestored, consensus?.isContradicted(by: message) == true { return giveUpDirectory(now: now) }
             consensus?.handle(message, from: header.sender, now: now.bootMilliseconds)
         case .coordination(let message): hear(message, header, now: now)
         }
@@ -49,6 +52,13 @@ extension NodeCore {
             return false
         }
         return header.generation < known || membership.isWaiting(header.sender, generation: header.generation)
+    }
+
+    /// Two refusals take a node out of service or cost it its data directory, so not every node's key may send them.
+    private func isBelieved(_ message: MembershipMessage, _ header: MeshHeader, now: Moment) -> Bool {
+        guard case .refused(let reason, _) = message, let charter else { return true }
+        guard reason == .removed || reason == .running && !directory.isDone else { return true }
+        return header.cluster == charter.cluster && knowsDirectories(header.sender, now: now.bootMilliseconds)
     }
 
     private func noteCluster(of header: MeshHeader) {
@@ -99,9 +109,8 @@ extension NodeCore {
             guard let key = Key(bytes: name + Key.firstInstance) else { return }
             channel(.lost(key), now: now)
         case .channelOver(let name):
-            guard let key = Key(bytes: name + Key.firstInstance), let app = owner.appIndex[key.app] else { return }
-            // Nobody waits for an answer.
-            channel(.delete(origin: 0, app: app, key: key), now: now)
+            guard let key = Key(bytes: name + Key.firstInstance) else { return }
+            channel(.over(key), now: now)
         case .tokenRefused(let kind, let app, let address, let fault):
             guard let kind = Destination.Kind(rawValue: kind), let app = owner.appIndex[app],
                 owner.owns(Shard.registry)

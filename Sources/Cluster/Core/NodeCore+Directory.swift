@@ -132,7 +132,11 @@ extension NodeCore {
         let isOld = directory.hear(known, standing, from: node)
         if isOld, settings.mutant == .oldDirectoryTrusted { directory = DirectoryCheck() }
         if directory.isDone { return keepDirectory(now: now.bootMilliseconds) }
-        guard isOld else { return }
+        if isOld { giveUpDirectory(now: now) }
+    }
+
+    /// Ends the run, so that the node restarts with an empty directory.
+    func giveUpDirectory(now: Moment) {
         membership?.leave(now: now)
         settle(now: now)
         isOver = true

@@ -174,10 +174,11 @@ extension NodeCore {
         shards?.place(shard, entry, batch: disk.openBatch, now: now.bootMilliseconds)
     }
 
-    /// Takes a snapshot when the log is long. It uses the `index` just applied to `state`, because `consensus.applied`
-    /// also counts entries that are still queued as effects.
+    /// Takes a snapshot when the log is long. `consensus.applied` also counts entries that are still queued as
+    /// effects; waiting for the last of them makes one snapshot instead of one for each.
     private func compactLog(upTo index: UInt64) {
-        guard !isLeftBehind, let consensus, consensus.logEntries > settings.logEntriesKept else { return }
+        guard !isLeftBehind, let consensus, index == consensus.applied, consensus.logEntries > settings.logEntriesKept
+        else { return }
         consensus.compact(upTo: index, state: state.encode())
     }
 

@@ -2,8 +2,9 @@ import Delivery
 
 /// When a name was last used, which decides when it is forgotten.
 struct Lifetime: Sendable {
-    /// The least time between two requests to delete a channel, in milliseconds.
-    private static let deletionIntervalMilliseconds: Int64 = 60_000
+    /// The least time between two requests to delete a channel, in milliseconds. Events are refused while one is
+    /// under way, and the coordinator may turn it down.
+    private static let deletionIntervalMilliseconds: Int64 = 3_600_000
     /// How long such a request may be under way.
     private static let deletionUnderWayMilliseconds: Int64 = 10_000
 

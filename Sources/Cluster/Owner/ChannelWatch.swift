@@ -24,6 +24,9 @@ struct ChannelWatch: Sendable {
     /// Most replaced channels that are remembered; the oldest is dropped first.
     private static let replacedMax = 1_000
 
+    /// How often the coordinator is told of a channel that APNs does not know, in milliseconds.
+    private static let reminderMilliseconds: Int64 = 30_000
+
     private struct Note: Sendable {
         var app: UInt16
         /// In milliseconds since boot.
@@ -32,8 +35,25 @@ struct ChannelWatch: Sendable {
 
     private var missing: [Key: Note] = [:]
     private var replaced: [Key: Note] = [:]
+    /// Channels that APNs did not know when this node sent to them, until the coordinator has changed their entries.
+    private var doubted: Set<Key> = []
+    private var remindAt = Int64.max
+
+    mutating func noteDoubted(_ key: Key, now: Int64) {
+        if doubted.isEmpty { remindAt = now + Self.reminderMilliseconds }
+        doubted.insert(key)
+    }
+
+    /// The doubted channels of which the coordinator is to be told again. A report can be lost, or forgotten with a
+    /// change of coordinator, and after an `end` no later event would make another.
+    mutating func takeReminders(now: Int64) -> [Key] {
+        guard now >= remindAt else { return [] }
+        remindAt = doubted.isEmpty ? .max : now + Self.reminderMilliseconds
+        return doubted.sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }
+    }
 
     mutating func note(_ key: Key, from former: ChannelEntry?, to entry: ChannelEntry?, now: Int64) {
+        if entry != former { doubted.remove(key) }
         guard let entry else {
             missing[key] = nil
             replaced[key] = nil

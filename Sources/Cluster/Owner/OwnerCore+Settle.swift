@@ -145,8 +145,9 @@ extension OwnerCore {
         noteOutcome(name, sending.sequence, outcome, isRefusal: sending.tally.failed > 0)
         if outcome == .apnsAccepted { notePartialMiss(name, sending) }
         touchSettlement(name)
-        if sending.wantsReceipts {
-            let receipt = CoreEffect.receipt(name.receipt(for: sending, outcome))
+        if sending.wantsReceipts, mutant != .receiptWithheld || outcome != .superseded {
+            let told = mutant == .receiptUntrue && sending !== name.newest ? .superseded : outcome
+            let receipt = CoreEffect.receipt(name.receipt(for: sending, told))
             if afterWrites { self.afterWrites(of: name, receipt) } else { effects.append(receipt) }
         }
         if settings.traces { effects.append(.stage(eventID: sending.record.eventID, .settled(outcome))) }
@@ -189,6 +190,7 @@ extension OwnerCore {
         guard case .gone(let status, let reason, let since) = report.outcome else { return }
         guard report.destination.kind != .channel else {
             guard name.followers.channel(report.destination) != nil else { return }
+            channelWatch.noteDoubted(name.key, now: now.bootMilliseconds)
             return effects.append(.channelLost(name.key))
         }
         let registeredAt =

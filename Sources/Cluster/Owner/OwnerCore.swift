@@ -209,6 +209,7 @@ public final class OwnerCore {
         withdrawForgotten()
         if mayRelease { offerFallbacksAgain() }
         watchStarts()
+        for key in channelWatch.takeReminders(now: now.bootMilliseconds) { effects.append(.channelLost(key)) }
         deleteRemains()
         freeFormerRegistries()
         closeBatch()

@@ -65,14 +65,15 @@ extension AppSettings: NamedSection {
         .boolean(
             "exclusive_channels", \.exclusiveChannels,
             """
-            Whether nobody else makes channels for this app in this environment. Then a channel that APNs has and no \
-            name here is taken for the next name instead of being left over, after an answer was lost.
+            Whether nobody else makes channels for this app in this environment. Then, when the answer to a create \
+            was lost and APNs has exactly one channel that no name has, the name gets that one instead of another.
             """),
         .integer(
             "delete_channels_after_ms", \.deleteChannelsAfterMilliseconds, 0...2_592_000_000,
             """
-            Time after its end at which a channel is deleted at APNs for ever, because an app may have 10,000. 0: only \
-            when somebody deletes it. Give phones that are offline the time to get the end: APNs keeps it for 8 hours.
+            Time after its end, and after the last `create` of its name, at which a channel is deleted at APNs for \
+            ever, because an app may have 10,000. 0: only when somebody deletes it. Give phones that are offline the \
+            time to get the end: APNs keeps it for 8 hours.
             """),
     ]
 }

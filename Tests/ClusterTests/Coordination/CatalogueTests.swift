@@ -62,6 +62,37 @@ import Wire
         #expect(out == [.manage(intent: 2, app: 0, .create(.none))])
     }
 
+    /// A daily show: its backend asks for the ID of yesterday's channel, and phones subscribe before the first event.
+    @Test func anEndedChannelWhoseIDWasJustHandedOutIsNotDeleted() {
+        let day: Int64 = 86_400_000
+        var settings = settings
+        settings.endedChannelMilliseconds = [0: day]
+        let catalogue = ChannelCatalogue(settings: settings)
+        var entry = ChannelEntry(app: 0, policy: .none, state: .live)
+        entry.channelID = [65]
+        catalogue.restore(key, entry)
+        catalogue.advance(now: 0)
+        func state(after input: ChannelInput, at now: Int64) -> ChannelState? {
+            catalogue.handle(input, now: now)
+            return catalogue.entries[key]?.state
+        }
+        #expect(state(after: .over(key), at: 1_000) == .live, "the coordinator before may have handed it out")
+        #expect(state(after: .create(origin: 1, app: 0, key: key, policy: .none), at: day) == .live)
+        #expect(state(after: .over(key), at: day + 60_000) == .live)
+        #expect(state(after: .over(key), at: 2 * day) == .deleting)
+    }
+
+    @Test func nothingWaitsForRowsThatWereCutFromTheLog() {
+        var desk = ChannelDesk(settings: settings)
+        var effects: [NodeEffect] = []
+        desk.lead([:], appIndex: ["shop": 0])
+        desk.proposed(300)
+        desk.stepDown(into: &effects)
+        desk.lead([:], appIndex: ["shop": 0])
+        desk.after(.reply(origin: 1, .channels([])), applied: 110, into: &effects)
+        #expect(effects.count == 1)
+    }
+
     @Test func inputThatMakesNoSenseIsRefused() {
         let catalogue = ChannelCatalogue(settings: settings)
         let activity = CoreDriver.activity()

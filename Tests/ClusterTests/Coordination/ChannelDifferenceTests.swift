@@ -39,6 +39,18 @@ import Wire
         return []
     }
 
+    @Test func aLostChannelIsReportedUntilTheCoordinatorHasLooked() {
+        var driver = OwnerDriver()
+        driver.adopt([driver.shard(key)])
+        driver.makeChannel(key)
+        driver.publish(CoreDriver.event("full-time", key, .end))
+        let gone = LaneReport.Outcome.gone(status: 400, reason: "ChannelNotRegistered", sinceMilliseconds: nil)
+        #expect(driver.report(driver.commitAll().offers[0], gone).contains(.channelLost(key)))
+        #expect(driver.wait(milliseconds: 30_000).contains(.channelLost(key)))
+        driver.makeChannel(key, id: "CH2")
+        #expect(!driver.wait(milliseconds: 60_000).contains(.channelLost(key)))
+    }
+
     @Test func lostChannelIsReplacedAndItsNameGoesOn() {
         var driver = NodeDriver()
         driver.makeChannel(key)

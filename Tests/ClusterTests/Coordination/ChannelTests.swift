@@ -127,17 +127,27 @@ import Wire
         let asked = create(&driver).operations
         let listing = answer(&driver, asked[0].intent, .lost).operations
         #expect(listing.map(\.operation) == [.list])
-        let ids = ["ORPHAN2", "KNOWN", "ORPHAN1"].map { Array($0.utf8) }
+        let ids = ["KNOWN", "ORPHAN"].map { Array($0.utf8) }
         let first = answer(&driver, listing[0].intent, .listed(ids)).operations
-        #expect(first.map(\.operation) == [.read(channelID: Array("ORPHAN1".utf8))])
-        let second = answer(&driver, first[0].intent, .policy(.mostRecent)).operations
-        #expect(second.map(\.operation) == [.read(channelID: Array("ORPHAN2".utf8))])
-        let out = answer(&driver, second[0].intent, .policy(.none))
-        #expect(summary(out) == ["match ORPHAN2 true"])
+        #expect(first.map(\.operation) == [.read(channelID: Array("ORPHAN".utf8))])
+        let out = answer(&driver, first[0].intent, .policy(.none))
+        #expect(summary(out) == ["match ORPHAN true"])
         #expect(out.notices == [.channelAdopted(app: 0)])
         // Nothing to adopt: another is made.
         let next = answer(&driver, create(&driver, "b").operations[0].intent, .lost).operations
         #expect(answer(&driver, next[0].intent, .listed([])).operations.map(\.operation) == [.create(.none)])
+    }
+
+    /// After a restore, phones follow the channels that were made since the backup.
+    @Test(arguments: [ChannelAnswer.listed([Array("A".utf8), Array("B".utf8)]), .refused(reason: "TopicMismatch")])
+    func nothingIsAdoptedWhereTheLostChannelCannotBeTold(list: ChannelAnswer) {
+        var settings = CoreSettings(apps: ["shop"])
+        settings.exclusiveApps = [0]
+        var driver = NodeDriver(settings: settings)
+        let listing = answer(&driver, create(&driver).operations[0].intent, .lost).operations
+        let out = answer(&driver, listing[0].intent, list)
+        #expect(out.operations.map(\.operation) == [.create(.none)])
+        #expect(out.notices.contains(.channelMayBeLeft(app: 0)))
     }
 
     @Test func restartWithAPendingIntentMakesAnother() {

@@ -28,6 +28,34 @@ import Wire
         #expect(net.nodes["n2"]!.core.record?.id != id)
     }
 
+    /// The copy passes the check, and lacks entries that the coordinator has seen it confirm.
+    @Test func aCopyThatIsYoungerThanTheLastMarkCatchesUp() throws {
+        var net = NodeNet(["n1", "n2", "n3"], markMilliseconds: 600_000)
+        #expect(net.until(30_000) { $0.isWhole })
+        net.advance(2_000)
+        let leader = try #require(net.up.first { net.nodes[$0]!.core.isLeader })
+        let follower = try #require(net.up.first { $0 != leader })
+        let young = net.nodes[follower]!.disk
+        net.give(leader, .channel(.create(origin: 1, app: 0, key: CoreDriver.channel(), policy: .none)))
+        net.advance(500)
+        net.start(follower, from: young)
+        #expect(net.until(20_000) { $0.maySend(follower) })
+        #expect(net.begunAnew == 0 && net.nodes[leader]!.core.isLeader)
+    }
+
+    @Test func onlyWhoMayLeadCanTellANodeThatItWasRemoved() throws {
+        var net = whole()
+        let core = net.nodes["n1"]!.core
+        let (record, charter) = (try #require(core.record), try #require(core.charter))
+        let header = MeshHeader(
+            cluster: charter.cluster, sender: NodeID(high: 7, low: 7), generation: 1, target: record.id,
+            targetGeneration: record.generation)
+        net.give("n1", .control(.membership(.refused(code: .removed, detail: "")), header))
+        net.advance(100)
+        let isRemoved = core.isRemoved
+        #expect(!isRemoved)
+    }
+
     @Test func theNewestDirectoryIsKept() throws {
         var net = whole()
         let ids = ["n1", "n2", "n3"].map { net.nodes[$0]!.core.record?.id }
