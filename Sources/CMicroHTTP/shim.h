@@ -19,9 +19,9 @@ struct crl_http_callbacks {
     void (*disconnected)(void *context, void *remembered);
     // A request's first line has come; returns what is to be remembered of the request.
     void *(*begin)(void *context, const char *target, struct MHD_Connection *connection, void *of_connection);
-    // Its header has come, then each piece of its body (count > 0), then its end. 0: cut the connection.
+    // Called for a request's header, for each piece of its body (count > 0), and at its end. 0: cut the connection.
     int (*handle)(void *context, void *request, const char *method, const char *bytes, size_t count);
-    // It was answered, or its client is gone.
+    // Called when the request was answered, or its client is gone.
     void (*end)(void *context, void *request);
 };
 

@@ -73,7 +73,7 @@ extension Code {
         "Look for the program at the address that is named: it has the wrong port, an old library, "
             + "or a socket such as PUSH or PUB where a producer needs a DEALER.",
         exit: .permission)
-    /// Its owner would be cut off.
+    /// Removing the key would cut off its owner.
     public static let keyInUse = Code(
         "CRL-K116", "key-in-use", "The key that is to go may still be in use.",
         "See carillon keys rotate NAME for what is left to do, or add --force, which cuts off who still uses it.",
@@ -83,7 +83,7 @@ extension Code {
         "CRL-K117", "node-limit", "A node takes more of this one than a node needs.",
         "Look at the log of the node that is named; if it is honest, report this. Else somebody else has its key: "
             + "remove keys/node/NAME.key on all nodes.", exit: .permission)
-    /// Its certificate is gone from the directory, and so are its connections.
+    /// The certificate was removed from the directory, so its connections were closed.
     public static let keyWithdrawn = Code(
         "CRL-K118", "key-withdrawn", "The certificate of an open connection was taken away.",
         "Nothing, if that was meant. Else put the public file back: it counts within two seconds.", exit: .permission)

@@ -6,7 +6,7 @@ internal import CLinux
 public struct ChildProcess: Sendable {
     /// How a process ended.
     public enum Ending: Sendable, Hashable {
-        /// It returned this status.
+        /// The process exited with this status.
         case exited(Int32)
         /// This signal ended it.
         case signalled(Int32)

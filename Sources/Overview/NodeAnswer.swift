@@ -5,13 +5,13 @@ public import LiveActivity
 public struct NodeAnswer: Sendable {
     /// The node's name in the configuration.
     public let name: String
-    /// Its document, or why there is none.
+    /// The node's document, or why there is none.
     public let result: Result<JSONValue, Fault>
 
     /// Makes an answer.
     public init(name: String, result: Result<JSONValue, Fault>) { (self.name, self.result) = (name, result) }
 
-    /// Its document; nil when it did not answer.
+    /// The node's document; nil when it did not answer.
     public var document: JSONValue? { try? result.get() }
 
     /// Reads a document; up to a megabyte, as the protocol allows.

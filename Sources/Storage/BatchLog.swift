@@ -138,8 +138,8 @@ final class BatchLog {
 
     // MARK: Sweeping
 
-    /// Takes the replaced entries out of one slice, and begins a sweep when none is under way. What stays keeps its
-    /// place in the order, so a crash between two slices loses nothing. When it throws, the next sweep begins anew.
+    /// Takes the replaced entries out of one slice, and begins a sweep when none is under way. The other entries keep
+    /// their order, so a crash between two slices loses nothing. When this throws, the next sweep begins anew.
     func sweepSlice() throws(Fault) {
         var walk = sweep.take() ?? Sweep(newest: newest, next: newest)
         let slice = try nextSlice(&walk)

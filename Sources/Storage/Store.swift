@@ -45,8 +45,8 @@ public final class Store: Sendable {
         Store(try StoreFile(directory: directory, settings: settings, name: name), settings, directory: directory)
     }
 
-    /// Renames the files of a directory that nobody has open, so that it is empty for the next `open`. What was put
-    /// aside before is replaced.
+    /// Renames the files of a directory that nobody has open, so that it is empty for the next `open`. Files that were
+    /// put aside earlier are replaced.
     public static func putAside(directory: String) throws(Fault) {
         CommitNote.remove(directory)
         // Move the write-ahead log first. If it were left behind, SQLite would apply it to the next database.

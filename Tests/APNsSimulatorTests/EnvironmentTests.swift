@@ -4,7 +4,7 @@ import LiveActivity
 import SimulatedAPNs
 import Testing
 
-/// What belongs to one environment is strange to the other: two simulators, side by side.
+/// Runs two simulators side by side, to check that neither accepts what belongs to the other's environment.
 @Suite struct EnvironmentTests {
     private let sandbox: TestSimulator
     private let production: TestSimulator

@@ -45,7 +45,7 @@ import Testing
 }
 
 @Suite struct ShellWordTests {
-    /// A command that a page offers means the same in a shell, whatever a producer has called his match.
+    /// A command that a page offers means the same in a shell, whatever name a producer has chosen.
     @Test func whatAProducerWritesStaysOneWord() {
         #expect(ShellWord.quoted("match/7") == "match/7")
         #expect(ShellWord.quoted("evil/1 ;touch /tmp/owned; #") == "'evil/1 ;touch /tmp/owned; #'")

@@ -53,7 +53,7 @@ import Testing
         #expect(!health.troubles.contains { $0.code == .nodeSilent })
     }
 
-    /// Its disk is good: nobody may be told to replace it.
+    /// The node's disk is good, so the advice must not be to replace it.
     @Test func whoDoesNotAnswerTheCommandMayRunAllTheSame() {
         let unasked = health { $0 == "n3" ? JSONValue?.none : $1 }
         #expect(unasked.troubles.map(\.code) == [.nodeUnasked])
@@ -125,7 +125,7 @@ import Testing
         #expect(StatusCommand.exitStatus(ofNode: well.with("phase", value: "draining")) == .unhealthy)
     }
 
-    /// Who asks with an old file misses a share of the shards, and the cluster does not.
+    /// A command with an outdated configuration misses a share of the shards, although the cluster serves them.
     @Test func aLivingNodeThatTheConfigurationLacksIsNamed() {
         let health = health { _, document in
             document.with("members", value: [SampleAnswers.member("n4")]).with("shards", "owned", value: 1024)
@@ -227,7 +227,7 @@ import Testing
         #expect(lost.troubles.contains { $0.code == .shardsStuck })
     }
 
-    /// Whoever sets replicas = 1 waits for no copies.
+    /// With so few replicas configured, there are no missing copies to wait for.
     @Test func fewCopiesByConfigurationAreAWarning() {
         for wanted in [1, 2] as [Int64] {
             let health = health { _, document in

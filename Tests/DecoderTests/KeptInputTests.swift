@@ -51,7 +51,7 @@ import Testing
 extension Decoder: CustomTestStringConvertible {
     var testDescription: String { name }
 
-    /// Those that need a node or a connection for each input take milliseconds.
+    /// Decoders that need a node or a connection take milliseconds for each input.
     fileprivate var changesInTests: Int {
         switch name {
         case "producer", "control", "data", "rows", "log", "snapshot", "http2-server", "http2-client": 3

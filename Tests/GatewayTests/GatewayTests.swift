@@ -31,7 +31,7 @@ import Wire
         #expect(node.gateway.requestCount == 0)
     }
 
-    /// What he has asked for and has no answer to still counts against his credit.
+    /// The caller's unanswered requests still count against its credit.
     @Test func whoGreetsAgainGoesOnWithHisSession() {
         let node = LoneNode()
         _ = node.take(hello(), scores)
@@ -102,7 +102,7 @@ import Wire
         }
     }
 
-    /// The role belongs to what somebody shows with each request, and not to the session that he has had for long.
+    /// The role comes from the credential shown with each request, not from the session.
     @Test func whoeverIsMadeLessIsLessAtOnce() throws {
         let node = LoneNode()
         #expect(node.greet(ops) == [])
@@ -133,7 +133,7 @@ import Wire
         #expect(node.take(try start(4, "fan-7")) == ["1/4 ack"])
     }
 
-    /// Who holds a node's key can say that an admin of its own asks.
+    /// Anybody who holds a node's key can claim to forward an admin's request.
     @Test func whatAnotherNodeSaysOfAnAdminIsInTheAuditLog() throws {
         let node = LoneNode()
         let target = try #require(Target(app: "shop", kind: .activity, name: "match/1"))
@@ -143,7 +143,7 @@ import Wire
         #expect(node.ways == ["n1", "n1"], "the node that said it")
     }
 
-    /// One request is enough for a newcomer. Who does not say that he wants it hears of a slip in a name.
+    /// One request is enough for a newcomer. A producer that has not opted in gets an error for a mistyped name.
     @Test func eventsMakeTheirChannelsWhereThatIsAllowed() throws {
         let node = LoneNode {
             let scores = AccessControl.Grant(
@@ -241,7 +241,7 @@ import Wire
         #expect(node.answers() == ["1/2 channel-failed"])
     }
 
-    /// Whoever holds a node's key cannot speak to callers about what it was not asked.
+    /// The holder of a node's key cannot answer requests that were not forwarded to that node.
     @Test func anotherNodeAnswersWhatItWasAsked() throws {
         let node = LoneNode()
         _ = node.take(hello(), scores)

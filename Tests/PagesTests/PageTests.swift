@@ -113,7 +113,7 @@ import Wire
         #expect(text.contains("<h1>Yes.</h1>") && text.contains("each of 3 names"))
     }
 
-    /// What a node does not say may be the very thing that waits.
+    /// A node that does not answer may own the very name that is waiting.
     @Test func silenceIsNoYes() throws {
         #expect(try page("/").contains("<h1>Not known.</h1>"))
         #expect(try page("/console/why?phone=ann").contains("n1 did not answer"))
@@ -130,7 +130,7 @@ import Wire
         #expect(text.contains("Apple does not know this token in the app's environment."))
     }
 
-    /// What comes and goes with every look would move the page; what waits for a moment is no trouble.
+    /// A short wait is no trouble, and showing it would make the page jump with every refresh.
     @Test func aNameThatWaitsForItsPaceIsNoTrouble() throws {
         let row: JSONValue = [
             "app": "shop", "kind": "channel", "name": "match/7", "event": "update", "unsent_ms": 900,

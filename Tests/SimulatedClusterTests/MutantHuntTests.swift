@@ -23,7 +23,7 @@ import Testing
         #expect(hunt.repetition(seed: 2) == "carillon simulate --mutant gapAccepted --plan gaps --nodes 3 --seeds 2..2")
     }
 
-    /// Those that show in the first seconds of a world, so that the hunt itself is tested.
+    /// These mutants show in the first seconds of a world, so they test the hunt itself.
     @Test(arguments: [
         Mutant.ackBeforeSave, .majorityTooSmall, .epochNotOpened, .copiedBeforeStored, .ackBeforeCommit, .gapAccepted,
         .leaseNotBoundToGeneration, .noLeaseWaitAfterElection, .creditKept, .receiptToldTwice,

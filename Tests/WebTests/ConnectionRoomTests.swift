@@ -25,7 +25,7 @@ import Testing
         #expect(room.welcome(from: "b", three) == .free)
     }
 
-    /// A stranger's request takes a place as little as his silence.
+    /// An unauthenticated connection has no claim to a place, whether it sends a request or stays silent.
     @Test func whoIsServedStays() {
         let served = (0..<4).map { guest("\($0)", 0, known: true, served: true) }
         #expect(room.welcome(from: "d", served) == .none)

@@ -121,7 +121,7 @@ import Wire
         #expect(try client.answer().status == 403)
     }
 
-    /// Whoever owns a domain can let it lead to this machine, and then a page of his may read what the node says.
+    /// An attacker can point a domain at this machine, and a page of that domain could then read the node's answers.
     @Test func namesOfStrangersAreNotAnsweredWithoutTokens() {
         for host in ["evil.example", "evil.example:7781", "127.0.0.1.evil.example"] {
             #expect(APISite.isPublicName(host))
@@ -233,7 +233,7 @@ import Wire
         #expect(try follow().answer().status == 403, "a reader has published nothing")
     }
 
-    /// What was kept for a reader who comes back is more than may wait for one who is slow.
+    /// The backlog kept for a returning reader is larger than the queue allowed for a slow one.
     @Test func aStreamGoesOnWhereItWasCut() throws {
         let world = try World()
         defer { world.end() }
@@ -321,7 +321,7 @@ import Wire
                 payload: Array("{\r\n\"aps\":\(version)}".utf8)))
     }
 
-    /// However many follow a name, its owner is asked once; who comes back gets what he missed.
+    /// The owner is asked once, however many readers follow a name. A reader that returns gets what it missed.
     @Test func aNameIsFollowed() throws {
         let world = try World()
         defer { world.end() }

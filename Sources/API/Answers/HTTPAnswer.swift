@@ -6,9 +6,9 @@ public import Wire
 public struct HTTPAnswer: Sendable, Hashable {
     /// A field of the header besides the usual ones.
     public struct Field: Sendable, Hashable {
-        /// Its name.
+        /// The field's name.
         public let name: String
-        /// Its value; never holds a line break.
+        /// The field's value, which never holds a line break.
         public let value: String
 
         /// Makes a field.

@@ -1,7 +1,7 @@
 public import Wire
 
-/// The newest receipts of one caller, so that a stream that was cut goes on where it ended. Bounded: what is older is
-/// forgotten, and the stream says that something may be missing.
+/// The newest receipts of one caller, so that a stream that was cut can resume where it ended. Older receipts are
+/// forgotten, and the stream then says that some may be missing.
 public struct ReceiptMemory: Sendable {
     /// Most receipts that are kept.
     public static let capacity = 256

@@ -3,7 +3,7 @@ struct ClockSkew: Sendable, Equatable {
     enum Change: Sendable, Equatable {
         /// The clock is off; positive: ours is behind.
         case skewed(seconds: Int64)
-        /// It agrees again.
+        /// The clock agrees with that of APNs again.
         case agrees
     }
 

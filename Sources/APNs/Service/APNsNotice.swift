@@ -15,7 +15,7 @@ public struct APNsNotice: Sendable, Hashable {
 
     /// How much it matters.
     public let level: Level
-    /// What it is, with the particulars; the place names app or endpoint.
+    /// The problem and its details. The fault's place names the app or the endpoint.
     public let fault: Fault
     /// Index of the app it concerns; nil when it concerns the node.
     public let app: UInt16?

@@ -22,7 +22,7 @@ public struct APNsStatistics: Sendable {
 
     /// A connection that was replaced because its requests were not served.
     public struct Replacement: Sendable, Hashable {
-        /// Its number in the notices.
+        /// The connection's number in the notices.
         public var connection: UInt64
         /// Why, in words.
         public var reason: String

@@ -2,7 +2,7 @@ internal import Codes
 internal import LiveActivity
 internal import SimulatedAPNs
 
-/// What a `fault` command changes; what it does not name stays as it is.
+/// The changes of a `fault` command. Settings that the command does not name stay as they are.
 struct FaultChange {
     private let value: JSONValue
     private let reason: Reason?

@@ -2,7 +2,7 @@ internal import Codes
 internal import LiveActivity
 internal import SimulatedAPNs
 
-/// What a `rules` command changes; what it does not name stays as it is.
+/// The changes of a `rules` command. Rules that the command does not name stay as they are.
 struct RuleChange {
     private var clears = false
     private var counts: [(CountRule, Int)] = []

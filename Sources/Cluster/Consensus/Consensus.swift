@@ -26,7 +26,7 @@ public final class Consensus {
 
     /// What part this node plays.
     public internal(set) var role = ConsensusRole.follower
-    /// Who leads this term, as far as this node knows.
+    /// The leader of this term, as far as this node knows.
     public internal(set) var leader: NodeID?
     /// Index up to which this node knows the log to be committed.
     public internal(set) var committed: UInt64
@@ -55,7 +55,7 @@ public final class Consensus {
     var isTrial = false
     /// Whether this node may ask for votes. False while its disk rejects writes, since it could not save its own vote.
     var mayStand = true
-    /// Who would vote for this node in the next term.
+    /// The voters that would vote for this node in the next term.
     var trialVotes: Set<NodeID> = []
     /// The votes for this node in this term. Late ones from slow disks still count during the trial for the next term.
     var votes: Set<NodeID> = []
@@ -64,7 +64,7 @@ public final class Consensus {
 
     // Leading.
     var peers: [NodeID: ConsensusPeer] = [:]
-    /// Whom this leader sends to, in order: the keys of `peers`.
+    /// The members that this leader sends to, in order: the keys of `peers`.
     var others: [NodeID] = []
     var leaderSince: Int64 = 0
     /// Index of the first entry of the own term.

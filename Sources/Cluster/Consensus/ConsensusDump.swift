@@ -6,7 +6,7 @@ public struct ConsensusDump: Hashable, Sendable {
     public struct Peer: Hashable, Sendable {
         /// The member's ID.
         public var node: NodeID
-        /// It has everything up to here, durably.
+        /// The index up to which the member has stored the log durably.
         public var matched: UInt64
         /// The index of the next entry to send.
         public var next: UInt64
@@ -30,7 +30,7 @@ public struct ConsensusDump: Hashable, Sendable {
     public var role: ConsensusRole
     /// The current term.
     public var term: UInt64
-    /// Who leads, if that is known.
+    /// The leader, if one is known.
     public var leader: NodeID?
     /// Whether this node is certainly the only leader.
     public var hasQuorum: Bool

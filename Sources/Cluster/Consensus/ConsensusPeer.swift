@@ -8,12 +8,12 @@ struct ConsensusPeer: Hashable, Sendable {
         case probing
         /// Messages are sent without waiting for each answer.
         case streaming
-        /// It needs a snapshot first.
+        /// The member needs a snapshot first.
         case snapshot
     }
 
     var mode = Mode.probing
-    /// It has everything up to here, durably.
+    /// The index up to which the member has stored the log durably.
     var matched: UInt64 = 0
     /// The index of the next entry to send.
     var next: UInt64

@@ -105,7 +105,7 @@ struct Ballot: Hashable, Sendable {
     static let lost = UInt64.max
 
     var term: UInt64 = 0
-    /// Who got this node's vote in `term`.
+    /// The candidate that this node voted for in `term`.
     var vote: NodeID?
     /// Nonzero when entries that this node had acknowledged may be missing. The node then does not vote until an entry
     /// of a higher term is committed here.

@@ -121,7 +121,7 @@ final class ChannelCatalogue {
 
     // MARK: Leadership
 
-    /// Takes a stored channel; what was under way is taken up by the next `advance`.
+    /// Restores a stored channel. The next `advance` resumes any operation that was under way.
     func restore(_ key: Key, _ entry: ChannelEntry) {
         entries[key] = entry
         counts[entry.app, default: 0] += 1

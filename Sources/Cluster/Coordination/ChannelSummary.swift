@@ -6,9 +6,9 @@ public struct ChannelSummary: Hashable, Sendable {
     public var name: String
     /// Apple's channel ID in base64; nil until APNs has given one.
     public var channelID: [UInt8]?
-    /// Its storage policy.
+    /// The channel's storage policy.
     public var policy: StoragePolicy
-    /// Its lifecycle state.
+    /// The channel's lifecycle state.
     public var state: ChannelState
     /// How often APNs had lost the channel of this name, so that another was made.
     public var replacements: UInt32

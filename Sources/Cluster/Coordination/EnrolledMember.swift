@@ -8,7 +8,7 @@ public struct EnrolledMember: Hashable, Sendable {
     public var generation: UInt64
     /// The member's latest description of itself. Use `generation`, not the incarnation in here, for its current run.
     public var member: Member
-    /// It was removed for good: this identity never comes back.
+    /// Whether the member was removed for good. Its identity never comes back.
     public var isRemoved: Bool
 
     /// The newest run and mark that its data directory is known to have had.
@@ -16,9 +16,9 @@ public struct EnrolledMember: Hashable, Sendable {
         max(Incarnation(generation: generation), member.directoryMark)
     }
 
-    /// It takes shards: it was not removed and does not leave for good.
+    /// Whether the member may hold shards: it was not removed, and its weight is above 0.
     public var takesShards: Bool { !isRemoved && member.weight > 0 }
-    /// It wants to leave for good: its copies are replaced, then it is removed.
+    /// Whether the member wants to leave for good. Its copies are replaced, and then it is removed.
     public var leaves: Bool { !isRemoved && member.isLeaving }
 
     /// The stored form.

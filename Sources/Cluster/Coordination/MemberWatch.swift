@@ -6,9 +6,9 @@ struct MemberWatch: Sendable {
     struct Sighting: Sendable {
         let node: NodeID
         let isAlive: Bool
-        /// It holds a lease, or will with its next request.
+        /// Whether the member holds a lease, or will get one with its next request.
         let mayAct: Bool
-        /// Its last lease is over for certain.
+        /// Whether the member's last lease has certainly expired.
         let hasLapsed: Bool
     }
 

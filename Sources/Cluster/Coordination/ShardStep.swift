@@ -2,19 +2,19 @@ import Wire
 
 /// What should happen to a shard next.
 enum ShardStep: Hashable {
-    /// It is as it should be.
+    /// The shard needs no change.
     case none
     /// Something is under way, or has to be waited for.
     case wait
     /// No node can serve the shard, because too few of its replicas are alive.
     case closed
-    /// Its entry changes; `isMove`: data begins to move.
+    /// The shard gets a new entry. `isMove` says that data begins to move.
     case place(ShardEntry, isMove: Bool)
-    /// Its former replicas can be forgotten.
+    /// The shard's former replicas can be forgotten.
     case confirm
-    /// Its owner should release it.
+    /// The owner should release the shard.
     case handOver
-    /// Its owner is to begin with the copies that it could read: an operator has accepted the loss of the others.
+    /// The owner should begin with the copies that it could read: an operator has accepted the loss of the others.
     case acceptLoss
 }
 

@@ -5,27 +5,27 @@ struct Situation {
     /// What a member can do.
     struct Ability: OptionSet, Hashable {
         let rawValue: UInt16
-        /// It answers, or holds a lease.
+        /// The member answers, or holds a lease.
         static let alive = Ability(rawValue: 1)
-        /// It holds a lease, or will with its next request.
+        /// The member holds a lease, or will get one with its next request.
         static let mayAct = Ability(rawValue: 2)
-        /// It should hand its shards over: it is draining, or it cannot serve while others can.
+        /// The member should hand its shards over: it is draining, or it cannot serve while others can.
         static let draining = Ability(rawValue: 4)
-        /// It may hold copies.
+        /// The member may hold copies.
         static let takesShards = Ability(rawValue: 8)
-        /// Its last lease is over for certain, and no new one is on its way.
+        /// The member's last lease has certainly expired, and no new one is on its way.
         static let lapsed = Ability(rawValue: 16)
-        /// It was not removed.
+        /// The member was not removed.
         static let present = Ability(rawValue: 32)
-        /// It leaves for good.
+        /// The member is leaving for good.
         static let leaves = Ability(rawValue: 64)
-        /// It says that it cannot serve: it does not reach APNs, or its disk takes no writes.
+        /// The member reports that it cannot serve, for example because it is cut off from APNs or its disk fails.
         static let hindered = Ability(rawValue: 128)
-        /// Its lease requests are being refused.
+        /// The member's lease requests are being refused.
         static let barred = Ability(rawValue: 256)
-        /// It is hindered by its disk or its data port, and so can take no copy either.
+        /// The member's disk or data port is failing, so it cannot take copies either.
         static let takesNoCopies = Ability(rawValue: 512)
-        /// Its copies count.
+        /// The member's copies count towards a quorum.
         static let living: Ability = [.alive, .present]
     }
 

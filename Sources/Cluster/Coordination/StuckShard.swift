@@ -5,7 +5,7 @@ public import Wire
 public struct StuckShard: Hashable, Sendable {
     /// 0…4096; 4096 is the registry.
     public var shard: UInt16
-    /// Its replicas, the owner first.
+    /// The shard's replicas, the owner first.
     public var replicas: [NodeID]
     /// Members that live and have a copy.
     public var living: [NodeID]

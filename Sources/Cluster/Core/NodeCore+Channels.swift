@@ -103,7 +103,7 @@ extension NodeCore {
 }
 
 extension ChannelInput {
-    /// Who waits for an answer.
+    /// The origin of the request that waits for an answer, if any.
     var origin: UInt64? {
         switch self {
         case .create(let origin, _, _, _, _), .delete(let origin, _, _), .list(let origin, _),

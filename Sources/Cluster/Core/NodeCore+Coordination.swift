@@ -60,7 +60,8 @@ extension NodeCore {
         coordinatesTerm = term
         guard let term else { return }
         coordinator?.begin(term: term, now: now)
-        // Its request at the election came too early, and its own clock decides between two others that disagree.
+        // Ask for a lease again at once. This node's request at the election came too early, and the coordinator needs
+        // this node's clock to decide between two others that disagree.
         lease?.know(coordinator: record?.id, now: now.bootMilliseconds)
         lease?.hurry()
         channels.lead(state.channels, appIndex: owner.appIndex)

@@ -94,7 +94,7 @@ extension NodeCore {
 
     // MARK: Coordinator
 
-    /// Who coordinates, as far as this node knows.
+    /// The coordinator, as far as this node knows.
     public var coordinatorID: NodeID? { consensus?.leader }
 
     /// The coordinator's term; 0 before there is a cluster.
@@ -106,7 +106,7 @@ extension NodeCore {
         coordinatesTerm == nil ? nil : coordinator?.flapPenalty(of: id, now: now)
     }
 
-    /// Who votes.
+    /// The members that vote.
     public var voters: [NodeID] { consensus?.voters.voters ?? [] }
 
     /// The last entry of the coordinator's log that is applied here.

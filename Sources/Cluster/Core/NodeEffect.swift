@@ -54,17 +54,17 @@ public enum NodeEffect: Hashable, Sendable {
 public enum TraceStage: Hashable, Sendable {
     /// The event has its version and is being replicated.
     case versioned(shard: UInt16, ShardVersion)
-    /// It is on W copies.
+    /// The event is stored on W copies.
     case replicated(copies: Int)
     /// The event was released to the lanes.
     case admitted
     /// The event was released to the lanes after being deferred for this reason.
     case admittedAfter(Deferral)
-    /// It leaves with a later stamp than it was accepted with.
+    /// The event leaves with a later stamp than it was accepted with.
     case restamped
-    /// A lane could not get it through and tries again.
+    /// A lane could not deliver the event and tries again.
     case retried(reason: String)
-    /// What became of it.
+    /// The event has its outcome.
     case settled(EventOutcome)
 }
 
@@ -80,7 +80,7 @@ public enum ClusterNotice: Hashable, Sendable {
     case member(name: String, MemberState)
     /// Two processes run under one name; the cluster goes on with one of them.
     case twin(name: String, goesOn: String, waits: String)
-    /// Who coordinates changed; nil: nobody.
+    /// The coordinator has changed; `name` is nil if there is none.
     case coordinator(name: String?, term: UInt64)
     /// This node's lease began or ended.
     case lease(isHeld: Bool)

@@ -1,7 +1,7 @@
 public import Codes
 public import Wire
 
-/// Who answers a request.
+/// Says which node answers a request.
 public enum Routing: Hashable, Sendable {
     /// This node.
     case here

@@ -2,9 +2,9 @@ import Delivery
 
 /// The state of an activity's start on one device. Raw values are on disk: never renumber.
 public enum StartState: UInt8, Hashable, Sendable {
-    /// Its intent is stored and it is on its way to APNs.
+    /// The intent to send is stored, and the start is on its way to APNs.
     case sending = 1
-    /// APNs took it; the app has not yet registered the activity's update token.
+    /// APNs accepted the start; the app has not yet registered the activity's update token.
     case pending = 2
     /// The answer was lost or the node was restarted meanwhile: it may have started. Not sent again.
     case unknown = 3

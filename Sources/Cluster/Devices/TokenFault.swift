@@ -31,9 +31,9 @@ public enum TokenFault: UInt8, Hashable, Sendable {
 
 /// What an unregistering app says about its activity.
 public enum ActivityEnd: UInt8, Hashable, Sendable {
-    /// The user took it off the screen.
+    /// The user took the activity off the screen.
     case dismissed
-    /// It ended.
+    /// The activity ended.
     case ended
 }
 

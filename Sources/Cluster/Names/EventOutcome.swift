@@ -8,11 +8,11 @@ public enum EventOutcome: Hashable, Sendable {
     case apnsAccepted
     /// A newer event of the key took its place.
     case superseded
-    /// Its `expires_at` passed before it was sent.
+    /// The event's `expires_at` passed before it was sent.
     case expired
     /// APNs accepted the event for no destination. The reason is one of Apple's, or the node's own if it sent nothing.
     case failed(reason: String)
-    /// It was sent and the answer was lost, or the node cannot tell after a restart.
+    /// The event was sent and the answer was lost, or the node cannot tell after a restart.
     case unknown
 
     /// The outcome's name in receipts and in `status`.

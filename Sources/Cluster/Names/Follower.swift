@@ -18,7 +18,7 @@ final class Follower {
     let instance: UInt32?
     /// The name's `offerCount` when it joined.
     let since: UInt64
-    /// It needs no event up to this one: APNs has answered for good, or a newer event has passed it.
+    /// The follower needs no event up to this one: APNs has given a final answer, or a newer event has overtaken it.
     var has: UInt64 = 0
     /// Events up to this one may have arrived, so they never ring here again, and no older one may follow.
     var sent: UInt64 = 0
@@ -28,9 +28,9 @@ final class Follower {
     /// Whether a row says that the token has had no state since it registered. A settled record means that all other
     /// followers have it.
     var isBehind = false
-    /// `PushItem.registrant`: who brought the token; 0 once APNs has accepted a push for it.
+    /// The caller that registered the token (`PushItem.registrant`); 0 once APNs has accepted a push for it.
     var registrant: UInt32 = 0
-    /// Its index among the tokens of its instance.
+    /// The follower's index among the tokens of its instance.
     var position: Int32 = 0
 
     init(_ destination: Destination, instance: UInt32?, since: UInt64) {

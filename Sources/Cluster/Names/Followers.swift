@@ -36,7 +36,7 @@ struct Followers {
 
     func tokenCount(of instance: UInt32) -> Int { group(of: instance).map { groups[$0].tokens.count } ?? 0 }
 
-    /// Any token, for whoever removes all of them.
+    /// An arbitrary token, for a caller that removes all of them one by one.
     var lastToken: Follower? { groups.last?.tokens.last }
 
     /// Whether an instance can take another token.

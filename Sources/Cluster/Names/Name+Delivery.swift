@@ -1,8 +1,8 @@
 import Delivery
 import LiveActivity
 
-/// Who lacks what. Nothing here remembers why a follower lacks a record: a token that has just registered, an offer
-/// that a lane gave back, a restart and a channel that came late all look the same (Docs/Decisions/0014).
+/// Decides which records each follower lacks. The reason is not kept: a token that has just registered, an offer that a
+/// lane gave back, a restart and a channel that came late all look the same (Docs/Decisions/0014).
 extension Name {
     /// What a follower is to be offered at the name's next turn; nil if it has everything, or has to wait for its lane.
     func next(for follower: Follower, now: Moment) -> Sending? {

@@ -41,9 +41,9 @@ extension Name {
     /// What becomes of the newest record when another event arrives.
     enum Fate {
         case replaced
-        /// It moves to the place beside the newest until its followers have it.
+        /// The record moves to the place beside the newest until its followers have it.
         case kept
-        /// It moves there until the new event is due.
+        /// The record moves to the place beside the newest until the new event is due.
         case stands
     }
 

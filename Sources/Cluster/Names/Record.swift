@@ -3,9 +3,9 @@ public import LiveActivity
 
 /// Whether an instance still takes events.
 public enum RecordState: UInt8, Sendable, CaseIterable {
-    /// It takes events.
+    /// The instance takes events.
     case live = 1
-    /// Its `end` was accepted; final.
+    /// The instance's `end` was accepted; this state is final.
     case ended = 2
 
     /// The state's name in the protocol and on the command line.
@@ -14,7 +14,7 @@ public enum RecordState: UInt8, Sendable, CaseIterable {
 
 /// The most recent message of a name: what is stored, copied and brought to the devices.
 public struct Record: Hashable, Sendable {
-    /// Its version; a fresh stamp makes a new version of the same event.
+    /// The record's version. A fresh stamp makes a new version of the same event.
     public var version: Version
     /// Sequence of the first version of this event: stays when a fresh stamp is given, so that an alert's intent is
     /// found again.

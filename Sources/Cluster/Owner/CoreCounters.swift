@@ -6,7 +6,7 @@ public struct CoreCounters: Hashable, Sendable {
     public var repeated: UInt64 = 0
     /// Requests refused, of all kinds.
     public var refused: UInt64 = 0
-    /// Of these: because a bound was reached.
+    /// Requests refused because a bound was reached; part of `refused`.
     public var overloaded: UInt64 = 0
     /// Events replaced by a newer one before they left the core.
     public var conflated: UInt64 = 0
@@ -26,9 +26,9 @@ public struct CoreCounters: Hashable, Sendable {
     public var followingDropped: UInt64 = 0
     /// Tokens removed because APNs said that they are dead.
     public var tokensGone: UInt64 = 0
-    /// Of these: 410 `Unregistered`.
+    /// Tokens removed after 410 `Unregistered`; part of `tokensGone`.
     public var tokensUnregistered: UInt64 = 0
-    /// Of these: 410 `ExpiredToken`.
+    /// Tokens removed after 410 `ExpiredToken`; part of `tokensGone`.
     public var tokensExpired: UInt64 = 0
     /// Tokens put into quarantine because they belong to the other environment or are no tokens.
     public var tokensWrongEnvironment: UInt64 = 0

@@ -12,7 +12,7 @@ public enum Delay: Hashable, Sendable {
     case disk
     /// Too few replicas have stored the record yet.
     case copies
-    /// Its shard is on its way to another node.
+    /// The name's shard is moving to another node.
     case move
     /// The lanes have no room for more.
     case lanes

@@ -7,11 +7,11 @@ public struct LateStates: Hashable, Sendable {
     public var app: UInt16
     /// How many names are late.
     public var names = 0
-    /// Of these, channels: all devices that follow one lack its state.
+    /// How many of the late names are channels, whose followers all lack the state.
     public var channels = 0
     /// How many destinations wait for these names, at least one for each.
     public var destinations = 0
-    /// Of these, names that still wait for their turn by the budgets.
+    /// How many of the late names still wait for their turn under the budgets.
     public var waiting = 0
     /// How long the longest-waiting name has been late, in milliseconds.
     public var milliseconds: Int64 = 0

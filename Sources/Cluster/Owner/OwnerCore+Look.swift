@@ -30,7 +30,7 @@ public struct NameRow: Hashable, Sendable {
 public struct NameView: Sendable {
     /// The summary that listings show.
     public var row: NameRow
-    /// Its newest record.
+    /// The name's newest record.
     public var record: Record?
     /// The ticket that identifies the name to the lanes.
     public var ticket: UInt64

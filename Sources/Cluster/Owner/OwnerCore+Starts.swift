@@ -80,8 +80,8 @@ extension OwnerCore {
         starts[name]?.place(of: device, instance)
     }
 
-    /// What a producer's limit of starts applies to: those that are remembered with the names of the name's creator, or
-    /// those that it has sent in the last hour, whichever are more.
+    /// The number of starts that count against a producer's limit: those remembered with the names of the name's
+    /// creator, or those that the producer has sent in the last hour, whichever are more.
     func startCount(of producer: [UInt8], _ name: Name?) -> Int {
         max(startsByProducer[name?.creator ?? producer], startTimeCounts[StartTime.number(of: producer)] ?? 0)
     }

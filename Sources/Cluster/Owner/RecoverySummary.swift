@@ -4,9 +4,9 @@ public struct RecoverySummary: Hashable, Sendable {
     public var shards = 0
     /// Names with a record.
     public var records = 0
-    /// Of these: the newest event was not settled, so it is sent again.
+    /// Records whose newest event was not settled and is sent again.
     public var unsettled = 0
-    /// Of the settled: sent within the last minute by another owner, so sent again quietly.
+    /// Settled records that are sent again quietly, because another owner sent them within the last minute.
     public var reasserted = 0
     /// Unsettled records that are resent without their alert, because it may have rung.
     public var quieted = 0

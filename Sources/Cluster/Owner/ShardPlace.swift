@@ -17,7 +17,7 @@ struct ShardPlace {
     var adoption: UInt64 = 0
     /// The last batch with rows of the shard, which may be the open batch.
     var written: UInt64 = 0
-    /// Its rows up to this batch are committed.
+    /// The batch up to which the shard's rows are committed.
     var committed: UInt64 = 0
     var names: [Name] = []
 

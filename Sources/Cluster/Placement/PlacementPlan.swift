@@ -10,7 +10,7 @@ public struct PlacementPlan: Hashable, Sendable {
     public struct Candidate: Hashable, Sendable {
         /// The member's ID.
         public var id: NodeID
-        /// Its share relative to others; 0 takes none.
+        /// The node's share of the shards, relative to other nodes; with 0 it takes none.
         public var weight: UInt16
         /// Failure domain.
         public var zone: String

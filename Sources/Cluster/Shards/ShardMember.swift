@@ -9,7 +9,7 @@ final class ShardMember {
         case answered
         /// The rows that the member lacks are queued or in transit.
         case syncing
-        /// It gets every change, in order.
+        /// The member gets every change, in order.
         case streaming
     }
 
@@ -18,12 +18,12 @@ final class ShardMember {
     var isLearner = false
     var isFormer = false
     var state = State.unknown
-    /// Whether it has promised this epoch.
+    /// Whether the member has promised this epoch.
     var hasPromised = false
     /// The watermark that the member reported.
     var watermark = ShardVersion.zero
     var isValid = false
-    /// Its table must be replaced although its watermark fits.
+    /// Whether the member's table must be replaced although its watermark fits.
     var needsWhole = false
     /// The count of the last change of this epoch that is durable on the member; 0: none.
     var matched: UInt64 = 0

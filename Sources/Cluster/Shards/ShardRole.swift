@@ -1,10 +1,10 @@
 /// This node's role for a shard.
 public enum ShardRole: Hashable, Sendable {
-    /// The placement does not name it, or only as a former replica.
+    /// The placement does not name the node, or only as a former replica.
     case none
     /// The node gets copies, but they do not count towards W.
     case learner
-    /// It keeps a copy.
+    /// The node keeps a copy.
     case replica
     /// The node is the owner, at this stage of its take-over.
     case owner(ShardStage)
@@ -12,16 +12,16 @@ public enum ShardRole: Hashable, Sendable {
 
 /// The stages of an owner's take-over of a shard.
 public enum ShardStage: UInt8, Hashable, Sendable {
-    /// It may not serve this epoch: a higher one was promised, or an earlier run of this node had it.
+    /// The owner may not serve this epoch: a higher one was promised, or an earlier run of this node had it.
     case closed
-    /// Its own promise is not durable yet.
+    /// The owner's own promise is not durable yet.
     case promising
-    /// It collects promises.
+    /// The owner collects promises.
     case asking
-    /// It fetches the rows that it lacks from a member with a higher watermark.
+    /// The owner fetches the rows that it lacks from a member with a higher watermark.
     case fetching
     /// The change that opens the epoch is not on W replicas yet.
     case opening
-    /// It serves the shard.
+    /// The owner serves the shard.
     case active
 }

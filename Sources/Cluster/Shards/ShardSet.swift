@@ -100,8 +100,8 @@ public final class ShardSet {
         return peer
     }
 
-    /// A peer has started again (a higher generation than before), or can be reached again: what it lacks is found out
-    /// and sent. Lower generations than the known one are ignored.
+    /// Notes that a peer has restarted (with a higher generation) or can be reached again, and sends it the changes
+    /// that it lacks. Generations below the known one are ignored.
     public func peerChanged(_ node: NodeID, generation: UInt64, now: Int64) {
         let peer = peer(node)
         guard generation >= peer.generation else { return }

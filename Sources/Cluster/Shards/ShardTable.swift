@@ -20,8 +20,8 @@ struct ShardTable: Sendable {
     /// The identity of a row within its shard.
     struct Name: Hashable, Sendable {
         let kind: UInt8
-        /// Its seed is this process's own, so that producers cannot make names collide. It lies in what would be
-        /// padding.
+        /// A hash with a seed of this process's own, so that producers cannot make names collide. The field occupies
+        /// bytes that would otherwise be padding.
         let indexHash: UInt32
         let key: [UInt8]
 

@@ -102,7 +102,7 @@ struct Field<Section>: Sendable {
 protocol SettingsSection: Sendable {
     /// With every default.
     init()
-    /// Its keys in the order of the reference.
+    /// The section's keys, in the order of the reference.
     static var fields: [Field<Self>] { get }
 }
 

@@ -12,7 +12,7 @@ public struct ProducerSettings: Sendable, Hashable {
     public var starts: [String] = []
     /// Whether publishing to an unknown channel creates that channel.
     public var makesChannels = false
-    /// Its resource limits on each node.
+    /// The producer's resource limits on each node.
     public var limits = ProducerLimits()
 
     /// With every default.

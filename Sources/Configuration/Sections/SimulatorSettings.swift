@@ -2,9 +2,9 @@
 public struct SimulatorSettings: Sendable, Hashable {
     /// What a device does with a stamp equal to the one it shows (Docs/APNs.md 4.3: unknown).
     public enum StampReading: String, Sendable, CaseIterable {
-        /// It shows only a larger one.
+        /// The device shows an update only if its stamp is larger.
         case strict
-        /// It shows an equal one too.
+        /// The device also shows an update with an equal stamp.
         case equal
     }
 

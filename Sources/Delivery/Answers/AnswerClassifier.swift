@@ -41,7 +41,7 @@ public enum AnswerClassifier {
         case "UnrelatedKeyIdInToken": verdict(answer, .reconnect, closes: true, pace: .immediately)
         case "TooManyRequests", "TooManyProviderTokenUpdates": later(answer, .throttled)
         case "InternalServerError", "ServiceUnavailable": later(answer, .serverError)
-        // It was not processed and a new connection meets another server, so there is no cause to wait long.
+        // The request was not processed and a new connection meets another server, so a short wait is enough.
         case "Shutdown":
             verdict(answer, .reconnect, .none, closes: true, pace: .throttled)
         default: nil

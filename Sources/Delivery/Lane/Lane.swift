@@ -74,7 +74,7 @@ final class Lane {
     }
 
     let key: Key
-    /// Its number in the table, by which requests and the heap of rests name it.
+    /// The lane's number in the table, by which requests and the heap of rests refer to it.
     let slot: Int
     var phase = Phase.idle
     /// The index of the lane's outlet, chosen each time the lane becomes ready.

@@ -60,7 +60,7 @@ public enum LaneEffect: Hashable, Sendable {
 public enum SendFailure: UInt8, Hashable, Sendable {
     /// APNs has certainly not processed it: REFUSED_STREAM, above the last stream of a GOAWAY, or never written.
     case unprocessed
-    /// It may or may not have been processed: connection lost, time-out, reset with another code.
+    /// The request may or may not have been processed: connection lost, time-out, or reset with another code.
     case unknown
     /// Like `unknown`, and the connection was closed because it stopped responding.
     case silenced

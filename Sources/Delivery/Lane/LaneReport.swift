@@ -6,20 +6,20 @@ public struct LaneReport: Sendable, Hashable {
         case accepted
         /// A newer item took its place before it was sent.
         case superseded
-        /// Its `expiresAt` passed before it was sent.
+        /// The item's `expiresAt` passed before it was sent.
         case expired
-        /// Its stamp is older than 10 s (stamp rule S2): the core must give it a fresh one and offer it again.
+        /// The item's stamp is older than 10 s (stamp rule S2): the core must give it a fresh one and offer it again.
         case stale
         /// APNs refused it for good; `reason` in Apple's words or `HTTP <status>`.
         case failed(status: UInt16, reason: String)
         /// The destination is dead (410, BadDeviceToken …); `sinceMilliseconds` is APNs' timestamp when it gave one.
         case gone(status: UInt16, reason: String, sinceMilliseconds: Int64?)
-        /// It was sent and the answer was lost; a newer item made sending again pointless, its time is over, or it was
-        /// a push-to-start, which is sent at most once.
+        /// The item was sent and the answer was lost. It is not sent again, because there is a newer item, its time is
+        /// over, or it is a push-to-start, which is sent at most once.
         case unknown
         /// Not taken: the loop holds as many lanes as it may and all are busy. Offer it again later.
         case overloaded
-        /// It could not be sent yet and waits to be tried again; `reason` says why. Not final.
+        /// The item could not be sent yet and will be tried again; `reason` says why. This outcome is not final.
         case deferred(reason: String)
     }
 

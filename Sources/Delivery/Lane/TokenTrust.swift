@@ -64,7 +64,7 @@ struct TokenTrust: Sendable {
 
     private mutating func accepted(_ mark: Int) {
         guard proven.insert(mark).inserted, proven.count >= Self.provenMax else { return }
-        // Those that are still in use come back into the new generation.
+        // Tokens that are still in use will enter the new generation again.
         formerlyProven = proven
         proven = []
     }

@@ -14,10 +14,10 @@ public struct ClientResponse: Sendable, Hashable {
 
 /// Why a request has no response.
 public enum StreamFailure: Sendable, Hashable {
-    /// The peer has not acted on it: it never left whole, it was refused, or it lies above GOAWAY's last stream.
+    /// The peer has not acted on the request: it never left whole, was refused, or lies above GOAWAY's last stream.
     /// Sending it again cannot double it.
     case unprocessed
-    /// It left, and what became of it is not known: reset by the peer, cancelled by us, or the connection was lost.
+    /// The request was sent and its fate is unknown: the peer reset it, we cancelled it, or the connection was lost.
     case unknown(errorCode: ErrorCode)
     /// The peer answered with more than the options allow.
     case responseTooLarge

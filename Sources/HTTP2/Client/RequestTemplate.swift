@@ -37,7 +37,7 @@ public final class RequestTemplate: Sendable {
     struct Fixed {
         let name: [UInt8]
         let value: [UInt8]
-        /// Its representation if it is never indexed; nil when the encoder may use the table.
+        /// The field's encoding if it is never indexed; nil when the encoder may use the table.
         let literal: [UInt8]?
     }
 

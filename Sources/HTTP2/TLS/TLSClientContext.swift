@@ -1,7 +1,7 @@
 internal import COpenSSL
 public import Codes
 
-/// Whom a client trusts and who it is.
+/// The authorities that a client trusts, and its own identity.
 public struct TLSClientSettings: Sendable, Hashable {
     /// Trusted roots instead of the system's.
     public var authorities: PEM?

@@ -1,7 +1,7 @@
 internal import COpenSSL
 public import Codes
 
-/// Who a server is.
+/// The identity that a server presents.
 public struct TLSServerSettings: Sendable, Hashable {
     /// The certificate shown to clients, and its key.
     public var credentials: Credentials

@@ -3,7 +3,7 @@ enum JSONPlace {
     /// Offset of the name of the last member of `path` that is there; 0 when none is.
     static func offset(of path: [String], in bytes: Span<UInt8>, limits: JSONLimits) -> Int {
         var visitor = PlaceVisitor(path: path)
-        // What was found before a fault is as good: the caller has parsed the document already.
+        // A fault can be ignored: the caller has already parsed the document, and an offset found earlier is valid.
         do throws(JSONFault) { try JSONScanner.scan(bytes, limits: limits, visitor: &visitor) } catch {}
         return visitor.offset
     }

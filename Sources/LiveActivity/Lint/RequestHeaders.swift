@@ -13,7 +13,7 @@ public struct RequestHeaders: Sendable, Hashable {
     /// The policy of the channel; nil when it is not known or there is none.
     public var policy: StoragePolicy?
 
-    /// Makes headers; what is not among them is not sent.
+    /// Makes headers. A header that is not in `fields` is not sent.
     public init(_ fields: [(name: String, value: String)] = [], policy: StoragePolicy? = nil) {
         self.policy = policy
         for field in fields { add(field.name, field.value) }

@@ -1,9 +1,9 @@
 import Codes
 
-/// Compares one document with a shape while the scanner reads it; builds nothing but what there is to say.
+/// Compares one document with a shape while the scanner reads it, and builds nothing but the findings.
 ///
-/// It decides as a plain `JSONDecoder` does (Docs/APNs.md 4.4). What stands inside a value that is wrong already, or
-/// that the shape does not know, is passed over.
+/// The check decides as a plain `JSONDecoder` does (Docs/APNs.md 4.4). It skips the contents of a value that is already
+/// wrong, or that the shape does not know.
 struct SchemaCheck: JSONVisitor {
     /// A step of the way to a value.
     enum Step {
@@ -11,7 +11,7 @@ struct SchemaCheck: JSONVisitor {
         case position(Int)
     }
 
-    /// What is wrong, before names are read for the message.
+    /// A mismatch, recorded before the names for its message are read.
     struct Trouble {
         let code: Code
         let offset: Int
@@ -51,7 +51,7 @@ struct SchemaCheck: JSONVisitor {
     var top: Frame
     /// Number of containers that are open and of interest.
     private(set) var depth = 0
-    /// Those around the innermost one.
+    /// The containers around the innermost one.
     private var outer: [Frame] = []
     /// Depth of the container that is passed over.
     private var passedOver: Int?

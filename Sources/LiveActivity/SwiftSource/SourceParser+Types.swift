@@ -1,6 +1,6 @@
 /// Types as they are spelled.
 extension SourceParser {
-    /// One type. What is none of the known forms is skipped and comes back as `other`.
+    /// Parses one type. An unknown form is skipped and returned as `other`.
     mutating func spelling(depth: Int) throws(SourceTrouble) -> TypeSpelling {
         guard depth < Self.depthMax else { throw trouble("the type is nested too deeply") }
         while token.isMark("@"), ahead().isName {

@@ -13,7 +13,7 @@ public enum SwiftSource {
     public struct File: Sendable {
         /// As messages name it.
         public let name: String
-        /// Its contents.
+        /// The file's contents.
         public let bytes: [UInt8]
 
         /// Makes a file.

@@ -4,15 +4,15 @@
 /// Honest nodes wait for each other's answers, so little of their data is ever unread. An attacker with a node's key
 /// need not wait.
 struct MeshBounds {
-    /// What a connection is cut for; the names are those of the metrics.
+    /// The reasons for cutting a connection, named as in the metrics.
     enum Excess: String {
-        /// Its certificate was taken away.
+        /// The connection's certificate was withdrawn.
         case withdrawn
         /// The peer has more unread bytes queued here than an honest node would send.
         case waitingBytes = "waiting_bytes"
-        /// Its node has more connections than any node makes.
+        /// The peer has more connections than any node makes.
         case connections
-        /// It has sent more bytes than the longest message has, and completed none.
+        /// The connection has sent more bytes than the longest message has, without completing one.
         case hostile
     }
 

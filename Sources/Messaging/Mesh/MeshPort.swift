@@ -34,7 +34,7 @@ public final class MeshPort {
 
     /// A received message.
     public struct Message: Sendable {
-        /// Its bytes, in one piece.
+        /// The message's bytes, in one piece.
         public let bytes: [UInt8]
         /// Name in the certificate of the connection; empty without encryption.
         public let name: String
@@ -152,7 +152,7 @@ public final class MeshPort {
     @discardableResult
     public func sendControl(_ bytes: [UInt8], to peer: String) -> SendResult { send(bytes, .control, to: peer) }
 
-    /// Sends a data message to a peer. Those of one connection arrive in order; any of them may be lost.
+    /// Sends a data message to a peer. Messages on one connection arrive in order, but any of them may be lost.
     @discardableResult
     public func sendData(_ bytes: [UInt8], to peer: String) -> SendResult { send(bytes, .data, to: peer) }
 
@@ -243,7 +243,7 @@ public final class MeshPort {
         }
     }
 
-    /// Lets go of all connections and both ports. What was not sent is dropped.
+    /// Closes all connections and both ports. Unsent messages are dropped.
     public func close() {
         resolver.stop()
         for peer in peers.values { for plane in MeshPlane.allCases { peer[plane]?.close() } }

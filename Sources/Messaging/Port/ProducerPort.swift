@@ -46,15 +46,15 @@ public final class ProducerPort {
 
     /// What became of a connection.
     public enum Change: Sendable, Equatable {
-        /// Its first message has come.
+        /// The connection's first message has arrived.
         case heard(Connection)
-        /// It is gone.
+        /// The connection is gone.
         case ended(Connection)
-        /// It was cut for claiming a routing identity that libzmq may generate, which no client does by accident.
+        /// The connection was cut for claiming a routing identity that libzmq may generate, which is never an accident.
         case claimed(Connection)
         /// The result of `countHidden`.
         case hidden(count: Int)
-        /// It has delivered its first message after `countHidden` counted it.
+        /// The connection has delivered its first message after `countHidden` counted it.
         case wasHidden(Connection)
     }
 

@@ -12,7 +12,7 @@ public final class AllowList: Sendable {
     public struct Snapshot: Sendable {
         /// Certificates by name.
         public fileprivate(set) var byName: [String: Certificate] = [:]
-        /// Those of `NAME.next.key` by name.
+        /// The certificates from `NAME.next.key` files, by name.
         public fileprivate(set) var nextByName: [String: Certificate] = [:]
         /// Files that could not be used, for logs and metrics.
         public fileprivate(set) var faults: [Fault] = []

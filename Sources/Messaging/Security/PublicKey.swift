@@ -20,6 +20,6 @@ public struct PublicKey: Hashable, Sendable, CustomStringConvertible {
     /// The key in Z85. Public keys are no secret.
     public var description: String { Z85.encode(bytes) }
 
-    /// Its first characters: enough to tell keys apart in a log.
+    /// The key's first characters, which are enough to tell keys apart in a log.
     public var short: String { String(description.prefix(8)) }
 }

@@ -5,7 +5,7 @@ internal import Gateway
 ///
 /// Each kind of source has its own table, so a flood from many addresses cannot suppress lines about known callers.
 struct AuditPace {
-    /// Whom a line is about.
+    /// The kind of party that a line is about.
     enum Kind: CaseIterable {
         /// A caller authenticated by certificate or token.
         case named

@@ -1,6 +1,6 @@
 internal import LiveActivity
 
-/// Who owns and keeps which shard, as one node knows it: the JSON object behind `carillon shards`.
+/// The owner and the replicas of each shard, as one node knows them: the JSON object behind `carillon shards`.
 struct ShardsDocument {
     /// A shard's state on the reporting node.
     enum State: String {

@@ -12,7 +12,7 @@ internal import Storage
 internal import Telemetry
 internal import Wire
 
-/// What is wrong, from where this node stands.
+/// Finds and logs the troubles that this node can see.
 extension CoreLoop {
     /// Everything that this node finds wrong.
     func troubles(_ view: ClusterView, now: Moment) -> [Trouble] {
@@ -63,8 +63,8 @@ extension CoreLoop {
         if isTwin { facts.twinOf = refusal.detail } else { facts.refusal = refusal.detail }
     }
 
-    /// Remembers a cluster that was made on empty directories by a node that has had its key for long: there may have
-    /// been another one, whose disks are not there.
+    /// Notes that the cluster was founded on empty directories although this node's key is old. An earlier cluster may
+    /// exist whose disks are not mounted.
     func noteFounding() {
         guard let node = settings.node(nodeName), !settings.cluster.insecure else { return }
         var status = stat()
@@ -73,10 +73,10 @@ extension CoreLoop {
         if age > Self.oldKeySeconds { refoundedAt = Clock.bootMilliseconds() }
     }
 
-    /// A key older than this was not made for the cluster that is made now.
+    /// A key older than this was not made for the cluster that is being founded.
     private static let oldKeySeconds: Int64 = 86_400
 
-    /// Says in the log which troubles stay and which are over.
+    /// Logs the troubles that persist and those that have ended.
     func watchHealth(now: Moment) {
         let boot = now.bootMilliseconds
         guard troubleWatch.isDue(now: boot) else { return }
@@ -97,7 +97,7 @@ extension CoreLoop {
         }
     }
 
-    /// Says once that the database grows because it cannot be tidied, and once that this is over.
+    /// Logs once when housekeeping of the database begins to fail, and once when it works again.
     private func watchStore() {
         let statistics = store.statistics()
         let fault = statistics.housekeepingTrouble?.fault
@@ -112,7 +112,7 @@ extension CoreLoop {
             ])
     }
 
-    /// What this node has given up of its own within the last hour, a clause.
+    /// A clause that describes the data which this node has discarded within the last hour; nil if there is none.
     private func givenUp(now: Moment) -> String? {
         func isRecent(_ milliseconds: Int64) -> Bool { now.bootMilliseconds - milliseconds < Self.givenUpMilliseconds }
         if let gaveWay = core.gaveWayAt, isRecent(gaveWay) {

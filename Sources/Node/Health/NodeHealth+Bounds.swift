@@ -1,6 +1,6 @@
 internal import Codes
 
-/// Rules for what goes beyond a bound while every device may still have its state.
+/// Rules for exceeded bounds, which can occur even while every device has its newest state.
 extension NodeHealth {
     static func filling(_ code: Code, isFull: Bool) -> Rule {
         Rule(code) { facts in
@@ -18,7 +18,7 @@ extension NodeHealth {
 
     static let skewedClock = Rule(.clockUnlikeAPNs) { facts in
         let skew = facts.clockSkewSeconds
-        // A clock that differs from those of the other nodes is told as that.
+        // A clock that also differs from those of the other nodes is reported as `clock-wrong` instead.
         let isTold = NodeHealth.clocksOff(facts.members, hasLease: facts.hasLease).contains { $0.name == facts.name }
         guard skew != 0, !isTold else { return [] }
         let side = skew > 0 ? "behind" : "ahead of"

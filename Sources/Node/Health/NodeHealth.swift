@@ -1,27 +1,27 @@
 internal import Cluster
 internal import Codes
 
-/// What a node finds wrong, by itself and with others: one rule for each row of `Code.troubles` that a node can see.
-/// What only all nodes together show, `carillon status` finds.
+/// Finds the troubles of a node and its peers, with one rule for each code in `Code.troubles` that a single node can
+/// detect. `carillon status` finds the troubles that show only when all nodes are compared.
 ///
-/// Who adds a trouble writes its row in `Code.troubles`, a value in `NodeFacts`, and the rule here.
+/// To add a trouble, add its code to `Code.troubles`, a value to `NodeFacts`, and a rule here.
 struct NodeHealth {
-    /// Devices may lack their newest state for so long without being a trouble, in milliseconds.
+    /// How long devices may lack their newest state before that is a trouble, in milliseconds.
     static let lateMilliseconds: Int64 = 15_000
     /// More late devices than this are not a few, however many others are served.
     private static let fewDestinationsMax = 100
-    /// Housekeeping of the database may fail for so long, in milliseconds: it is tried again all the while.
+    /// How long housekeeping of the database may keep failing before that is a trouble, in milliseconds.
     private static let logMilliseconds: Int64 = 60_000
     /// A disk is slow when each commit takes longer, in milliseconds.
     private static let commitMilliseconds: Int64 = 250
     /// A volume with more room than this is not full, however large it is; in bytes.
     private static let roomMin: Int64 = 10 << 30
-    /// For how long a new cluster of old nodes is told, in milliseconds.
+    /// How long `cluster-refounded` is reported after the founding, in milliseconds.
     private static let refoundedMilliseconds: Int64 = 86_400_000
     /// A clock this far off gets no lease, in milliseconds.
     private static let clockMilliseconds: Int64 = 2_000
 
-    /// Finds one kind of trouble: whom or what it is about, and a sentence.
+    /// Finds one kind of trouble. Each finding has a subject and a sentence that describes it.
     struct Rule: Sendable {
         let code: Code
         let find: @Sendable (NodeFacts) -> [(about: String, text: String)]
@@ -31,7 +31,7 @@ struct NodeHealth {
             self.find = find
         }
 
-        /// A trouble that is there or not.
+        /// Makes a rule that reports a trouble of this node whenever a condition holds.
         init(
             _ code: Code, if holds: @escaping @Sendable (NodeFacts) -> Bool,
             _ text: @escaping @Sendable (String) -> String
@@ -42,13 +42,13 @@ struct NodeHealth {
 
     /// Everything that is wrong, by the rules in their order.
     static func troubles(_ facts: NodeFacts) -> [Trouble] {
-        // Who belongs to no cluster knows nothing of one.
+        // A node outside any cluster knows nothing about one, so most rules do not apply.
         let isOutside = facts.isRemoved || !facts.awaitedVoters.isEmpty
         let rules = facts.twinOf != nil ? [twin] : isOutside ? outside : rules
         return rules.flatMap { rule in rule.find(facts).map { Trouble(rule.code, about: $0.about, $0.text) } }
     }
 
-    /// The rule for a process that has to wait because another one has its name: it hears nothing else.
+    /// The only rule for a process that must wait because another one has its name, and so learns nothing else.
     private static let twin = Rule(.nodeDoubled) { facts in
         facts.twinOf.map { [(facts.name, $0)] } ?? []
     }
@@ -100,7 +100,7 @@ struct NodeHealth {
             }
         },
         Rule(.linkSick) { facts in
-            // Who has no link that is well says so itself.
+            // A node without any working data link is reported as `node-stranded` instead.
             guard !isStranded(facts) else { return [] }
             return facts.members.filter { $0.isHeard && $0.link != nil && !$0.isStranded }.map { member in
                 let both = both(facts, member)
@@ -295,7 +295,7 @@ struct NodeHealth {
 
     // MARK: Sending
 
-    /// The apps, unless this node may not send: that is another trouble, which is told.
+    /// The apps to check; none if this node cannot send at all, which is reported as another trouble.
     private static func sending(_ facts: NodeFacts) -> [NodeFacts.AppFact] {
         let isCutOff = facts.members.contains { $0.name == facts.name && $0.isCutOff }
         return facts.hasLease && !facts.diskIsFailing && !facts.directoryIsGone && !isCutOff && !isStranded(facts)
@@ -344,8 +344,8 @@ struct NodeHealth {
         }
     }
 
-    /// Why names of an app are late, as far as the node can tell; nil when none is, or when another trouble says it. A
-    /// few activities that fail while others are served are their devices' own trouble; a channel has many.
+    /// Why names of an app are late; nil when none is, or when another trouble explains it. A few failing activities
+    /// among many healthy ones are blamed on their devices. A late channel never is, because many devices follow it.
     static func cause(of app: NodeFacts.AppFact) -> Code? {
         guard app.late > 0, (app.failing?.milliseconds ?? 0) <= lateMilliseconds else { return nil }
         if let refused = app.refused, refused.isWide, refused.milliseconds > lateMilliseconds { return nil }

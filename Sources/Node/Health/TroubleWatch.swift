@@ -1,6 +1,6 @@
 internal import Codes
 
-/// Says which troubles stay, for the log: what is over within seconds, as at a start or a take-over, is none.
+/// Picks the troubles that are worth logging. It ignores those that end within seconds, as at a start or a take-over.
 struct TroubleWatch {
     private struct Subject: Hashable {
         let code: Code
@@ -17,7 +17,8 @@ struct TroubleWatch {
 
     func isDue(now: Int64) -> Bool { now >= lookAt }
 
-    /// Takes what is wrong now: what was wrong at the last look too has begun, what was told and is gone has ended.
+    /// Takes the current troubles. One has begun if the previous look saw it too, and has ended if it was reported and
+    /// is now gone.
     mutating func look(_ troubles: [Trouble], now: Int64) -> (begun: [Trouble], ended: [Trouble]) {
         lookAt = now + Self.everyMilliseconds
         let current = Set(troubles.map(Subject.init))

@@ -3,7 +3,7 @@ public import Configuration
 internal import Gateway
 internal import LiveActivity
 
-/// What the events of each app are compared with: `schema_file` and `attributes_types` of [app.NAME].
+/// The schemas against which each app's events are checked: `schema_file` and `attributes_types` of [app.NAME].
 public struct AppSchemas: Sendable {
     /// For each app the linters of its names.
     let linters: AppLinters

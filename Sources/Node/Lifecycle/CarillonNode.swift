@@ -12,21 +12,21 @@ public import Telemetry
 internal import Web
 internal import Wire
 
-/// A running node: the threads core, store, apns-0… and their order of starting and stopping.
+/// A running node. It starts and stops the threads core, store and apns-0… in the right order.
 ///
 /// Threads: `start`, `stop` and the destructor from one thread that is none of the node's.
 public final class CarillonNode: Sendable {
     /// Version of the software.
     public static let version = Release.current.description
 
-    /// Hears that a node has to begin anew.
+    /// A callback for when the node must be started anew.
     public typealias WhenOver = @Sendable (_ keepsDirectory: Bool) -> Void
 
-    /// Longest time for handing over, in milliseconds.
+    /// The longest wait for a hand-over before a stop, in milliseconds.
     private static let handOverMilliseconds: Int32 = 16_000
-    /// Longest time for handing over everything for good, in milliseconds.
+    /// The longest wait for a hand-over when the node leaves for good, in milliseconds.
     private static let leaveMilliseconds: Int32 = 55_000
-    /// Longest time that a thread which is well takes for an answer or its end, in milliseconds.
+    /// The longest time that a healthy thread takes to answer or to end, in milliseconds.
     static let answerMilliseconds: Int64 = 20_000
 
     let loop: CoreLoop
@@ -56,10 +56,10 @@ public final class CarillonNode: Sendable {
     /// Starts the node `name` of the configuration: recovers what is on disk, connects to APNs, opens the port. Nothing
     /// runs when it throws.
     ///
-    /// `isRestored`: the data directory comes from a backup, as those of all other nodes do. `whenOver` is called when
-    /// the node has to begin anew: `abandon` it and start again; when the directory turned out to be an old copy
-    /// `putAside` that before, and start with `hasBegunAnew`.
-    /// `readSettings` is asked whenever the configuration is to be read again; nil: nothing of it ever changes.
+    /// `isRestored` says that the data directories of all nodes come from backups. `whenOver` is called when the node
+    /// must begin anew: call `abandon` and start it again. If its directory turned out to be an old copy, call
+    /// `putAside` in between and start with `hasBegunAnew`. `readSettings` is called for each reload; if it is nil, the
+    /// configuration never changes.
     public static func start(
         _ settings: Settings, name: String, log: Logger, isRestored: Bool = false, hasBegunAnew: Bool = false,
         readSettings: ReadSettings? = nil,
@@ -119,7 +119,7 @@ public final class CarillonNode: Sendable {
             endpoint: endpoint)
     }
 
-    /// Reads every stored row into a new core; what is served of it is known when the shards are this node's again.
+    /// Reads every stored row into a new core. The core learns only later which of the shards it serves.
     private static func recover(
         _ store: Store, _ settings: NodeCoreSettings, _ description: NodeDescription, log: Logger
     ) throws(Fault) -> NodeCore {
@@ -136,8 +136,8 @@ public final class CarillonNode: Sendable {
         return core
     }
 
-    /// Ends at once and hands nothing over: nothing of an old data directory may be used. False when one of its
-    /// threads is stuck, so that no other node may start in this process.
+    /// Stops at once without a hand-over, because an outdated data directory must not be used. Returns false when a
+    /// thread is stuck; no other node may then start in this process.
     public func abandon() -> Bool {
         let hasEnded = endLoop(within: 0, patience: Self.answerMilliseconds)
         apns.stop(deadlineMilliseconds: 0)
@@ -147,13 +147,13 @@ public final class CarillonNode: Sendable {
         return true
     }
 
-    /// Puts the database of a node that does not run aside, so that it starts with none. One copy is kept.
+    /// Moves a stopped node's database aside, so that the node starts without one. One such copy is kept.
     public static func putAside(_ settings: Settings, name: String) throws(Fault) {
         guard let node = settings.node(name) else { return }
         try Store.putAside(directory: node.dataDirectory)
     }
 
-    /// What was found on disk of the shards that the node serves since its start; nil until there are some.
+    /// A summary of the stored data of the shards that the node has served since its start; nil until it serves any.
     public func recovery() -> RecoveryReport? {
         let found = Lock<RecoveryReport?>(nil)
         waitFor { [loop] in
@@ -166,7 +166,7 @@ public final class CarillonNode: Sendable {
     /// Whether the cluster has removed this node, as it does at the end of a `stop` with `isFinal` that had the time.
     public var hasLeft: Bool { loop.hasLeft.withLock { $0 } }
 
-    /// Reads certificates and configuration again; for SIGHUP. What came of it is also in the log.
+    /// Reads certificates and configuration again, as on SIGHUP, and logs the result.
     @discardableResult
     public func reload() -> ReloadReport {
         let done = Lock(ReloadReport())
@@ -177,7 +177,7 @@ public final class CarillonNode: Sendable {
         return done.withLock { $0 }
     }
 
-    /// Lets other nodes take over what this one owns; returns when they have, or nobody can.
+    /// Lets other nodes take over this node's shards. Returns when they have done so, or when none can.
     private func handOver(isFinal: Bool, patience: Int64) -> Bool {
         guard waitFor(within: patience, { [loop] in await loop.handOver(isFinal: isFinal) }) else { return false }
         let poller = Poller()
@@ -187,12 +187,11 @@ public final class CarillonNode: Sendable {
         return true
     }
 
-    /// Lame duck: hands over what it owns while everything goes on, then refuses new events, lets requests in flight
-    /// end for up to `milliseconds`, stores what became of them, closes. Everything acknowledged and not yet sent is
-    /// sent after the next start. `isFinal`: the node leaves the cluster for good: others get its copies before it
-    /// ends.
+    /// Stops gracefully. The node hands over its shards while still serving, refuses new events, waits up to
+    /// `milliseconds` for requests in flight, stores their outcomes and closes. Acknowledged events that were not sent
+    /// are sent after the next start. With `isFinal` the node leaves for good, and first passes its copies to others.
     ///
-    /// False when one of its threads is stuck: then only the end of the process ends it, which is safe.
+    /// Returns false when a thread is stuck. The process must then exit to end it, which is safe.
     @discardableResult
     public func stop(withinMilliseconds milliseconds: Int64 = 10_000, isFinal: Bool = false) -> Bool {
         stop(withinMilliseconds: milliseconds, isFinal: isFinal, patience: Self.answerMilliseconds)
@@ -211,7 +210,7 @@ public final class CarillonNode: Sendable {
         return true
     }
 
-    /// A disk that hangs holds the store's thread, and those that look for new tokens and certificates.
+    /// A hanging disk can block the store's thread and the threads that look for new tokens and certificates.
     private func endOtherThreads(patience: Int64) -> Bool {
         guard waitFor(within: patience, { [web] in web?.stop() }) else { return giveUp("web") }
         guard waitFor(within: patience, { [store] in store.stop() }) else { return giveUp("store") }
@@ -226,7 +225,7 @@ public final class CarillonNode: Sendable {
         return true
     }
 
-    /// A thread does not end: nothing that it may still use is taken away.
+    /// Logs a stuck thread, and leaks the node so that nothing which the thread may still use is freed.
     private func giveUp(_ thread: String) -> Bool {
         log.error(
             "thread stuck",
@@ -236,14 +235,13 @@ public final class CarillonNode: Sendable {
     }
 }
 
-/// Runs an async piece of control plane from a plain thread and waits for it; false when it took longer than a thread
-/// that is well would. It may still be done later.
+/// Runs async work from a plain thread and waits for it. Returns false on a time-out; the work may still finish later.
 @discardableResult
 private func waitFor(
     within milliseconds: Int64 = CarillonNode.answerMilliseconds, _ body: @escaping @Sendable () async -> Void
 ) -> Bool {
     let done = Wakeup()
-    // Each priority has threads of its own, as many as there are CPUs: all of the caller's may be waiting here.
+    // Each priority has one thread per CPU, and all threads of the caller's priority may be waiting here.
     Task.detached(priority: .high) {
         await body()
         done.signal()
@@ -252,7 +250,7 @@ private func waitFor(
 }
 
 extension Wakeup {
-    /// Waits until somebody signals it, for so many milliseconds at most.
+    /// Waits up to `milliseconds` for a signal, and returns whether one came.
     func isSignalled(within milliseconds: Int64) -> Bool {
         let poller = Poller()
         poller.add(descriptor, tag: 0)

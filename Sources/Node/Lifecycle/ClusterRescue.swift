@@ -5,19 +5,18 @@ public import Configuration
 internal import Loops
 internal import Storage
 
-/// Lets a cluster whose voters are lost for the most part go on from the data directory of one node, which must not
-/// run.
+/// Recovers a cluster that has lost its majority of voters, from the data directory of one stopped node.
 public enum ClusterRescue {
-    /// What the directory knows.
+    /// A summary of the data directory.
     public struct Report: Sendable, Hashable {
         /// The cluster's name.
         public let cluster: String
-        /// Term of the log's last entry: of several directories, the one with the highest term and then index knows
-        /// most.
+        /// Term of the log's last entry. Of several directories, the one with the highest term, then index, is the
+        /// newest.
         public let term: UInt64
         /// Index of the log's last entry.
         public let index: UInt64
-        /// Names of those that voted.
+        /// Names of the voters.
         public let voters: [String]
         /// Names of all members.
         public let members: [String]
@@ -25,8 +24,8 @@ public enum ClusterRescue {
         public let copies: Int
     }
 
-    /// Reads the directory of a node and, when `isMeant`, makes it the only voter. Fails with `nothing-to-recover`,
-    /// `storage-locked` while the node runs, or what the disk says.
+    /// Reads a node's directory and, if `isMeant`, makes that node the only voter. Fails with `nothing-to-recover`,
+    /// with `storage-locked` while the node runs, or with a disk error.
     public static func recover(_ settings: Settings, name: String, isMeant: Bool) throws(Fault) -> Report {
         guard let node = settings.node(name) else {
             throw Fault(.unknownNode, "no section [node.\(name)]", at: settings.file)

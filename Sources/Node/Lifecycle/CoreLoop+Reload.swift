@@ -5,10 +5,10 @@ internal import Gateway
 internal import Loops
 internal import Telemetry
 
-/// The configuration is read again while the node runs: apps, rights, limits, schemas and provider keys count at once.
-/// All of it is taken, or nothing.
+/// Reloads the configuration while the node runs. Apps, rights, limits, schemas and provider keys take effect at once.
+/// A reload applies either completely or not at all.
 extension CoreLoop {
-    /// Everything that was read, and fits together.
+    /// A configuration that was read and found consistent.
     private struct Reading: Sendable {
         /// How many apps the node had when the reading began.
         let appsBefore: Int
@@ -18,13 +18,12 @@ extension CoreLoop {
         let appFiles: StartFiles
     }
 
-    /// Reads the files, which may take a while, and takes what they say unless this is only a trial. Not on the core's
-    /// thread.
+    /// Reads the files and applies them, unless this is a trial. Reading may be slow, so it runs off the core's thread.
     nonisolated func reload(isTrial: Bool) async -> ReloadReport {
         let (number, running, filesBefore) = await beginReading()
         var report = ReloadReport(isTrial: isTrial)
         let reading = read(running, filesBefore, &report)
-        // What is wrong is remembered also after a trial: the node would not start again with this file.
+        // Faults are remembered even after a trial, because the node could not restart with this file.
         guard !isTrial || reading == nil else { return report }
         if await finishReading(number, reading, report) { return report }
         return await reload(isTrial: isTrial)
@@ -64,7 +63,7 @@ extension CoreLoop {
         }
     }
 
-    /// False when the files must be read again: another reading has given numbers to new apps meanwhile.
+    /// Returns false when the files must be read again, because another reload has numbered new apps meanwhile.
     private func finishReading(_ number: UInt64, _ reading: Reading?, _ report: ReloadReport) -> Bool {
         guard number > configuration.readingTaken else { return true }
         if let reading, reading.appsBefore != settings.apps.count { return false }
@@ -100,7 +99,7 @@ extension CoreLoop {
         return report
     }
 
-    /// An admin asks for it.
+    /// Reloads at an admin's request, and answers with the report.
     func reload(for origin: UInt64, isTrial: Bool) {
         Task.detached { [self] in
             let report = await reload(isTrial: isTrial)

@@ -2,8 +2,8 @@ internal import CLinux
 internal import Configuration
 internal import Telemetry
 
-/// How many descriptors the process may have. The usual soft limit of 1024 is for programs that use select(2): as many
-/// idle strangers would keep every producer out.
+/// The process's limit of open descriptors. The usual soft limit of 1024 exists for programs that use select(2); with
+/// it, 1024 idle connections from strangers would lock every producer out.
 enum DescriptorLimit {
     /// Raises the soft limit to the hard one.
     static func raise(_ log: Logger) {
@@ -21,11 +21,11 @@ enum DescriptorLimit {
         return getrlimit(RLIMIT_NOFILE, &limit) == 0 ? Int(clamping: limit.rlim_cur) : .max
     }
 
-    /// Files, sockets inside the process, and connections that come and go.
+    /// An allowance for files, sockets inside the process, and short-lived connections.
     private static let others = 256
 
-    /// What the settings can need: one for each session, each connection over HTTP and to APNs, and five for each other
-    /// node.
+    /// The most descriptors that the settings can need: one for each session, HTTP connection and APNs connection, and
+    /// five for each other node.
     static func needed(_ settings: Settings) -> Int {
         settings.limits.producers + settings.limits.httpConnections + settings.apps.count
             * settings.delivery.connections * settings.delivery.loops

@@ -6,7 +6,7 @@ internal import Messaging
 internal import Telemetry
 internal import Wire
 
-/// What stands between the network and the core: the ZeroMQ context, the allow-list with its ZAP handler, the
+/// The parts between the network and the core: the ZeroMQ context, the allow-list with its ZAP handler, and the
 /// producers' port.
 struct Door {
     /// ZAP domain of producers and admins; nodes of a cluster have another.
@@ -16,11 +16,11 @@ struct Door {
     let allowList: AllowList?
     let authenticator: Authenticator?
     let port: ProducerPort
-    /// Told by the ZAP handler and by the core.
+    /// The audit log, to which both the ZAP handler and the core write.
     let audit: AuditLog
-    /// Asked by the ZAP handler and by the core.
+    /// The record of each producer's connections, which the ZAP handler and the core share.
     let book: Lock<ProducerBook>
-    /// The same of the other nodes, by the names in their certificates.
+    /// The same record for the other nodes, by the names in their certificates.
     let members = Lock(ProducerBook([]))
     private let security: MeshSettings.Security?
     /// The node's own key, and the nodes that it knows in a cluster.
@@ -29,7 +29,7 @@ struct Door {
     var endpoint: String { port.endpoint }
 
     init(_ settings: Settings, _ node: NodeSettings, log: Logger) throws(Fault) {
-        // The control plane has an I/O thread of its own: what it carries never waits behind anything.
+        // The control plane has its own I/O thread, so that its messages never wait behind other traffic.
         context = node.hasMesh ? MessagingContext(ioThreads: 2, socketsMax: 4096) : MessagingContext()
         let audit = AuditLog(log)
         self.audit = audit
@@ -100,7 +100,7 @@ struct Door {
         return try MeshPort(context: context, settings: mesh)
     }
 
-    /// Does the rest of a start, and lets go of the port when it fails.
+    /// Runs the rest of the start, and closes the port if that fails.
     func closingOnFault<Result: ~Copyable>(_ body: () throws(Fault) -> Result) throws(Fault) -> Result {
         do throws(Fault) {
             return try body()

@@ -8,15 +8,15 @@ internal import Messaging
 internal import Storage
 internal import Web
 
-/// What would keep a node from starting: everything at once, and nothing is started or changed.
+/// Finds everything that would keep a node from starting, without starting or changing anything.
 public enum NodeCheck {
-    /// What was found.
+    /// The result of the check.
     public struct Findings: Sendable {
-        /// With these it would not start.
+        /// Faults that would keep the node from starting.
         public var faults: [Fault] = []
-        /// What an operator should look at all the same.
+        /// Problems that allow a start, but that an operator should look at.
         public var warnings: [Fault] = []
-        /// Who has the data directory: the node runs, and its directory and ports are taken for that reason.
+        /// The fault that names the holder of the data directory, if the node is already running.
         public var running: Fault?
     }
 
@@ -62,7 +62,7 @@ public enum NodeCheck {
         } else if let fault = Store.diskTrouble(directory: node.dataDirectory) {
             faults.append(fault)
         }
-        // A port that is in use is the running node's, as far as anybody can tell.
+        // If the node is running, a port in use is assumed to be its own.
         func attemptPort(_ body: () throws(Fault) -> Void) {
             attempt { () throws(Fault) in
                 do throws(Fault) { try body() } catch {
@@ -82,7 +82,7 @@ public enum NodeCheck {
 
     private static let inUse = String(cString: strerror(EADDRINUSE))
 
-    /// Takes the port for a moment.
+    /// Binds the port and releases it at once.
     private static func listen(_ endpoint: String) throws(Fault) {
         try ProducerPort(context: MessagingContext(), endpoint: endpoint, security: .insecure).close()
     }

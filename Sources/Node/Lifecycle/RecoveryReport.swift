@@ -1,13 +1,13 @@
 internal import Cluster
 internal import Telemetry
 
-/// What a node found on its disk, as it says it in the log.
+/// A summary of what a node found on its disk, for the log.
 public struct RecoveryReport: Sendable, Hashable {
     /// Names with a record.
     public let records: Int
-    /// Of these, newest events that were not settled and are sent again.
+    /// Records whose newest event was not settled and is sent again.
     public let unsettled: Int
-    /// Of the unsettled, those sent again without their alert because it may have been heard.
+    /// Unsettled records that are sent again without their alert, because it may have rung already.
     public let quieted: Int
     /// Channels in use.
     public let channels: Int

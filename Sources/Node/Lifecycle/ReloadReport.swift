@@ -6,21 +6,21 @@ internal import Loops
 /// Reads the configuration of a running node again, as its start did.
 public typealias ReadSettings = @Sendable () -> Result<LoadedSettings, SettingsProblems>
 
-/// What came of reading the configuration again: all of it was taken, or nothing.
+/// The result of a reload, which applies either completely or not at all.
 public struct ReloadReport: Sendable, Hashable {
-    /// Whether the node was only asked.
+    /// Whether the files were only checked, not applied.
     public var isTrial = false
-    /// Everything that is wrong, as `carillon config check` and `carillon node --check` say it; the node goes on with
-    /// what it had.
+    /// The faults, as `carillon config check` and `carillon node --check` report them. If there are any, the node keeps
+    /// its previous settings.
     public var faults: [Fault] = []
-    /// What is doubtful.
+    /// Problems that do not prevent the reload.
     public var warnings: [Fault] = []
-    /// Settings that changed and count at once.
+    /// Settings that changed and take effect at once.
     public var changed: [String] = []
     /// Settings that changed and wait for the node's next start.
     public var waiting: [String] = []
 
-    /// Whether it was taken, or would be.
+    /// Whether the configuration was applied or, in a trial, would be.
     public var isTaken: Bool { faults.isEmpty }
 
     /// The answer to `reload`.
@@ -39,19 +39,19 @@ public struct ReloadReport: Sendable, Hashable {
     }
 }
 
-/// Since when the settings of a node hold, and what became of its file since then.
+/// When a node's settings took effect, and what later reloads have found.
 struct ConfigurationState {
-    /// In milliseconds since 1970.
+    /// When the settings took effect, in milliseconds since 1970.
     var sinceMilliseconds = Clock.wallMilliseconds()
     /// Settings that wait for the next start.
     var waiting: [String] = []
-    /// What was wrong with the file when it was read last, and when that was.
+    /// The time and the faults of the last reload, if it was refused.
     var refusal: (atMilliseconds: Int64, faults: [Fault])?
-    /// Of two readings at once the one that began later counts.
+    /// Reloads are numbered so that, of two that overlap, the one that began later wins.
     var readingsBegun: UInt64 = 0
     var readingTaken: UInt64 = 0
 
-    /// `settings` are those that count now.
+    /// Writes the `configuration` object. `settings` are the ones in effect.
     func write(_ settings: Settings, _ json: inout JSONWriter) {
         json.object("configuration") { json in
             json.member("since_ms", sinceMilliseconds)
@@ -67,7 +67,7 @@ struct ConfigurationState {
 }
 
 extension JSONWriter {
-    /// More would not fit into a document.
+    /// The most entries in a list; more would not fit into a document.
     fileprivate static let listMax = 1000
 
     fileprivate mutating func strings(_ name: String, _ texts: [String]) {

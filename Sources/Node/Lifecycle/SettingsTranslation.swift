@@ -9,7 +9,7 @@ internal import Storage
 internal import Telemetry
 internal import Wire
 
-/// The configuration in the terms of the modules that do the work; they do not know cluster.toml.
+/// Translates the configuration for the modules that do the work, which do not know cluster.toml.
 extension CoreSettings {
     init(_ settings: Settings) {
         self.init(apps: settings.apps.map(\.name))
@@ -26,7 +26,7 @@ extension CoreSettings {
             endedChannelMilliseconds[UInt16(index)] = Int64(app.deleteChannelsAfterMilliseconds)
         }
         for (index, app) in settings.apps.enumerated() {
-            // A wrong key is refused itself, and no token for it.
+            // The provider key is left out: APNs refuses a wrong key as such, and blames no device token for it.
             let host = settings.environments[app.environment].sendHost
             appChecksums[UInt16(index)] = Self.appChecksum([app.environment.rawValue, host, app.bundleID, app.teamID])
         }
@@ -35,7 +35,7 @@ extension CoreSettings {
 }
 
 extension NodeCoreSettings {
-    /// What one node is told.
+    /// Derives the settings of one node's core.
     init(_ settings: Settings, _ node: NodeSettings) {
         self.init(
             core: CoreSettings(settings), clusterName: settings.cluster.name, voters: settings.voters,
@@ -81,7 +81,7 @@ extension Cluster.MembershipSettings {
 }
 
 extension MeshProtocol {
-    /// The minor version that it stands for in this program.
+    /// The minor version of the mesh protocol that this choice stands for in this release.
     var minor: UInt8 { self == .current ? MeshHeader.minor : MeshHeader.previousMinor }
 }
 
@@ -97,7 +97,7 @@ extension NodeDescription {
 }
 
 extension GatewaySettings {
-    /// What the gateway is told.
+    /// Derives the gateway's settings.
     init(_ settings: Settings, node: String, _ schemas: AppSchemas) {
         let producers = settings.producers.map {
             (
@@ -140,7 +140,7 @@ extension CallerLimits {
 }
 
 extension Role {
-    /// What a certificate lets its owner ask for; nil: nodes ask over the mesh.
+    /// Maps a certificate's role to a caller's role; nil for nodes, which use the mesh instead.
     init?(_ role: Certificate.Role) {
         switch role {
         case .producer: self = .producer
@@ -205,7 +205,7 @@ extension StoreSettings {
 }
 
 extension Logger {
-    /// Writes what the APNs client finds worth saying. An app whose key is only being checked is not in `apps` yet.
+    /// Logs a notice from the APNs client. An app whose key is only being checked is not in `apps` yet.
     func note(_ notice: APNsNotice, apps: [String]) {
         let app: String = notice.app.flatMap { apps.dropFirst(Int($0)).first } ?? ""
         let level: LogLevel =

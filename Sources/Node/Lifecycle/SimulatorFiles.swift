@@ -9,7 +9,7 @@ internal import Telemetry
 enum SimulatorFiles {
     private static let waitMilliseconds: Int64 = 15_000
 
-    /// Returns when they are there, or the time is over: then the start says what is missing.
+    /// Waits until the files exist. After a time-out it returns anyway, and the node's start reports what is missing.
     static func wait(_ settings: Settings, log: Logger) {
         let missing = missing(settings)
         guard let first = missing.first else { return }

@@ -12,7 +12,7 @@ internal import Wire
 ///
 /// Its numbers come from the table in `Figures`. This file puts the sections in their places and adds the rest.
 extension CoreLoop {
-    /// The document has a largest size.
+    /// The most producers that are listed, because the document's size is limited.
     private static let producersShown = 1000
 
     /// Writes the document.
@@ -102,7 +102,7 @@ extension CoreLoop {
         }
     }
 
-    /// Who is connected, and who had too much of what: by the names in the certificates.
+    /// Writes each caller's connections and the limits it has exceeded, by the name in its certificate.
     private func write(
         _ reports: [ProducerBook.Report], as section: FigureSection<ProducerBook.Report>, _ json: inout JSONWriter
     ) {
@@ -115,8 +115,8 @@ extension JSONWriter {
         member(name, Int64(clamping: value))
     }
 
-    /// Pairs: so many took at most so many microseconds, and more than the pair before says. The bounds of `buckets`
-    /// have `perMicrosecond` units in a microsecond.
+    /// Writes a histogram as pairs of an upper bound in microseconds and the count in that bucket alone. The bounds of
+    /// `buckets` have `perMicrosecond` units in a microsecond.
     mutating func counts(_ name: String, _ buckets: [(upTo: Int64, times: UInt64)], perMicrosecond: Int64 = 1000) {
         self.name(name)
         beginArray()

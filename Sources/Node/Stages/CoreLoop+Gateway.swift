@@ -67,7 +67,7 @@ extension CoreLoop {
         gateway.judgeAgain { web?.role(of: $0) ?? allowed.role(of: $0).flatMap { Role($0) } }
     }
 
-    /// Who has sent a message; nil when the connection is gone. Without certificates everybody is an admin.
+    /// The sender of a message; nil when the connection is gone. Without certificates everybody is an admin.
     private func visitor(_ message: Multipart, _ allowed: AllowList.Snapshot?) -> Visitor? {
         guard port.isOpen(message.connection) else { return nil }
         return Visitor(

@@ -2,7 +2,7 @@
 public struct Device: Sendable {
     /// Whether messages reach it.
     public internal(set) var isOnline: Bool
-    /// Its activities, as indices of the world; at most `Limits.activitiesPerDevice`.
+    /// The device's activities, as indices of the world; at most `Limits.activitiesPerDevice`.
     public internal(set) var activities: [Int] = []
     /// Alerts shown to an ordinary token.
     public internal(set) var banners = 0

@@ -43,7 +43,7 @@ struct Scheme: Sendable {
     var cutOff: Int?
     /// Shards that lost more copies than replication tolerates.
     var lostShards: Set<UInt16> = []
-    /// Those that were stuck when the operator last looked.
+    /// The shards that were stuck when the operator last looked.
     var stuckShards: Set<UInt16> = []
     /// Whether all clocks may be stepped together, in which case the cluster cannot know the true time.
     var setsAllClocks = false

@@ -4,18 +4,18 @@ internal import LiveActivity
 internal import Wire
 
 /// I32 and the plan `followers`: every activity has two tokens, and APNs throttles one of them half of the time.
-/// That and publishing go on after healing, when nothing else may delay an event.
+/// Throttling and publishing go on after healing, when nothing else may delay an event.
 extension World {
     /// An important event that competes with no other for the place beside the newest.
     struct Important: Sendable {
         var mark: EventMark
-        /// The owner that has delivered the important event before; nil if there was none.
+        /// The owner that delivered the previous important event; nil if there was none.
         var owner: ReceiptChecks.Owner?
-        /// Who followed when it was made, and has not been sent it yet.
+        /// The followers that existed when the event was made and have not been sent it yet.
         var lacking: Set<Destination>
     }
 
-    /// Whether the faults are so long over that no time-out or back-off of theirs is left.
+    /// Whether the faults ended so long ago that all time-outs and back-offs they caused are over.
     var isCalm: Bool { time > options.chaosMilliseconds + 15_000 }
 
     private var throttlingEndsAt: Int64 { options.chaosMilliseconds + options.restMilliseconds * 2 / 3 }
@@ -80,7 +80,7 @@ extension World {
         fail(.followersAreServed, node, "writes \(mark) to a follower that has not had the important \(important.mark)")
     }
 
-    /// A follower has an event, as far as its node can know.
+    /// Notes that a follower has an event, as far as its node can know.
     mutating func noteReached(_ place: Destination, _ mark: EventMark) {
         guard importants[mark.producer]?.mark == mark else { return }
         if importants[mark.producer]?.lacking.remove(place) != nil { report.importantsOwed += 1 }

@@ -4,7 +4,7 @@ internal import Delivery
 internal import Gateway
 
 /// The plan `limits`: nodes have room for fewer names and tokens than there are. A take-over may exceed the limits,
-/// since what was acknowledged must not be lost; I14 and I17 see to that.
+/// because acknowledged data must not be lost, which I14 and I17 check.
 extension World {
     /// I22: passes a request to a core, and checks that no table grows beyond its limit by it.
     mutating func applyWithinLimits(_ input: NodeInput, _ node: Int, _ now: Moment) {
@@ -15,7 +15,7 @@ extension World {
         }
     }
 
-    /// I26: a refusal at a limit says when to try again, and a node that has no room for a name has none.
+    /// I26: a refusal at a limit says when to try again, and a node that claims to have no room for names is full.
     mutating func checkRefusal(_ node: Int, _ reply: Reply) {
         guard scheme.plan == .limits, case .refused(let fault, let retry) = reply,
             ClientAnswer.isForLimit(fault.code, fault.detail)

@@ -36,7 +36,7 @@ extension World {
         }
     }
 
-    /// A control message is about to leave.
+    /// Shows the plan a control message that is about to be sent.
     mutating func overhear(_ message: ControlMessage, from node: Int, to target: Int) {
         guard hasPlan, case .consensus(let message) = message else { return }
         switch scheme.plan {
@@ -58,7 +58,7 @@ extension World {
         return true
     }
 
-    /// A node leads from now on.
+    /// Tells the plan that a node has become the leader.
     mutating func overhearElection(of node: Int) {
         if hasPlan, scheme.plan == .tails { chainElections(node) }
     }

@@ -25,7 +25,7 @@ struct Producer: Sendable {
     var startsByPush = false
     /// Whether some of its events have a `not_before_ms`.
     var namesTimes = false
-    /// Those times, by event.
+    /// The `not_before_ms` of each event that has one.
     private(set) var times: [EventMark: Int64] = [:]
     /// Whether some of its events have an `expires_at_ms`, and those times.
     var namesExpiries = false
@@ -38,7 +38,7 @@ struct Producer: Sendable {
     var pairedWith: Int?
     /// The producer that makes the name's events.
     var source: Int { pairedWith ?? index }
-    /// It makes no events during this time.
+    /// The period in which the producer makes no events.
     var pause: Range<Int64> = 0..<0
     /// When it sent its latest request, and the latest that certainly counted as a use of the name.
     var askedAt: Int64 = 0

@@ -10,7 +10,7 @@ public enum LogFormat: String, Sendable, CaseIterable {
 
 /// Builds one line of the log. Pure.
 enum LogLine {
-    /// Longest text value in bytes; what is beyond is cut, at a character's border, and `…` added.
+    /// Longest text value in bytes. A longer one is cut at a character boundary and ends with `…`.
     static let valueBytesMax = 1024
     /// Most fields of a line; the rest is left out.
     static let fieldsMax = 32

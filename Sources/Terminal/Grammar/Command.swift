@@ -43,7 +43,7 @@ public struct Command: Sendable, Hashable {
     public let details: String
     /// In order.
     public let arguments: [CommandArgument]
-    /// Its own options, in the order of the help.
+    /// The command's own options, in the order of the help.
     public let options: [CommandOption]
     /// Two or three, shown first.
     public let examples: [CommandExample]

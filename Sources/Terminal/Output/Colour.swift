@@ -2,8 +2,8 @@ internal import CLinux
 
 /// Whether a stream may be coloured.
 public enum ColourPolicy {
-    /// Only on a terminal, and not when NO_COLOR is set and not empty (no-color.org), TERM is `dumb`, or the user says
-    /// so.
+    /// Whether to use colour: only on a terminal, and not if NO_COLOR is non-empty (no-color.org), TERM is `dumb`, or
+    /// `noColour` is set.
     public static func isOn(terminal: Bool, environment: [String: String], noColour: Bool) -> Bool {
         terminal && !noColour && environment["NO_COLOR", default: ""].isEmpty && environment["TERM"] != "dumb"
     }
@@ -14,21 +14,21 @@ public enum ColourPolicy {
 
 /// How a piece of text stands out. Colour never carries the only meaning.
 public enum Style: String, Sendable, CaseIterable {
-    /// Heavier.
+    /// Heavier text.
     case bold = "1"
-    /// Lighter.
+    /// Fainter text.
     case dim = "2"
-    /// Wrong.
+    /// Marks errors.
     case red = "31"
-    /// Right.
+    /// Marks success.
     case green = "32"
-    /// Doubtful.
+    /// Marks warnings.
     case yellow = "33"
-    /// Names.
+    /// Marks names.
     case cyan = "36"
 }
 
-/// Colours text, or does not.
+/// Colours text if colour is on.
 public struct Painter: Sendable, Hashable {
     /// Whether text is coloured.
     public let isOn: Bool

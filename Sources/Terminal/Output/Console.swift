@@ -2,13 +2,13 @@ internal import CLinux
 public import Codes
 public import LiveActivity
 
-/// Where a command says things: data on standard output, everything else on standard error.
+/// A command's output: data goes to standard output, everything else to standard error.
 ///
 /// Threads: any; whole texts are written at once.
 public struct Console: Sendable {
     /// How data is printed.
     public let format: OutputFormat
-    /// Colours what goes to standard output.
+    /// Colours the text for standard output.
     public let painter: Painter
     /// Whether standard output is a terminal.
     public let isTerminal: Bool
@@ -19,8 +19,8 @@ public struct Console: Sendable {
     private let diagnostics: Int32
     private let whenLost: @Sendable (Fault) -> Void
 
-    /// Speaks on two descriptors; `noColour` is the option `--no-color`. `whenLost` is told when data could not be
-    /// written although somebody reads: the disk is full.
+    /// Makes a console on two descriptors. `noColour` is the option `--no-color`. `whenLost` is called when data cannot
+    /// be written for any reason but a closed pipe, such as a full disk.
     public init(
         format: OutputFormat = .table, environment: [String: String], noColour: Bool = false, output: Int32 = 1,
         diagnostics: Int32 = 2, whenLost: @escaping @Sendable (Fault) -> Void = { _ in }
@@ -37,7 +37,7 @@ public struct Console: Sendable {
         diagnosticsPainter = painter(diagnosticsAreTerminal)
     }
 
-    /// Prints data: the table, or the same as JSON when that is asked for. False when nobody reads.
+    /// Prints data as a table or as JSON, depending on `format`. Returns false if the write fails.
     @discardableResult
     public func show(_ table: @autoclosure () -> Table, json: @autoclosure () -> JSONValue) -> Bool {
         switch format {
@@ -47,24 +47,24 @@ public struct Console: Sendable {
         }
     }
 
-    /// Prints text as it is. False when nobody reads.
+    /// Prints text as it is. Returns false if the write fails.
     @discardableResult
     public func write(_ text: String) -> Bool {
         guard !Descriptor.writeAll(output, text) else { return true }
-        // Who has read enough, like head(1), has lost nothing.
+        // A closed pipe is no error: a reader such as head(1) has simply read enough.
         if crl_errno() != EPIPE { whenLost(Fault(.outputUnwritable, Descriptor.errorText(), at: "standard output")) }
         return false
     }
 
-    /// Says one line on standard error: progress, or what to do next.
+    /// Prints one line on standard error, such as progress or advice.
     public func say(_ line: String) { Descriptor.writeAll(diagnostics, line + "\n") }
 
-    /// Says what is doubtful.
+    /// Prints a warning on standard error.
     public func warn(_ fault: Fault) {
         say(diagnosticsPainter("warning:", .yellow) + " " + Printable.text(fault.description))
     }
 
-    /// Says what is wrong, and returns how the process has to end.
+    /// Prints an error on standard error, and returns the exit status for it.
     @discardableResult
     public func fail(_ fault: Fault) -> ExitStatus {
         say(diagnosticsPainter("error:", .red) + " " + Printable.text(fault.description))

@@ -51,7 +51,7 @@ public enum Humanised {
         return (perSecond < 100 ? fixed(perSecond, 1) : count(Int64(perSecond.rounded()))) + "/s"
     }
 
-    /// A number with so many digits behind the point.
+    /// Formats a number with `decimals` digits after the point.
     public static func fixed(_ value: Double, _ decimals: Int) -> String {
         guard value.isFinite, value.magnitude < 1e15 else { return String(value) }
         var factor: Int64 = 1

@@ -1,4 +1,4 @@
-/// Text from elsewhere as it may reach a terminal.
+/// Makes untrusted text safe to print on a terminal.
 public enum Printable {
     /// The text with every control character replaced by `?`, so that a name cannot move the cursor or forge a line.
     public static func text(_ text: String) -> String {

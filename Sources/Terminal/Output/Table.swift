@@ -1,20 +1,20 @@
-/// Rows under upper-case headers, without borders; the last column is not filled up.
+/// Rows under upper-case headers, without borders. The last column is not padded.
 public struct Table: Sendable, Hashable {
     /// One column.
     public struct Column: Sendable, Hashable {
-        /// In capitals.
+        /// The column's title, in capitals.
         public let header: String
-        /// Numbers stand to the right.
+        /// Whether the column holds numbers, which are aligned to the right.
         public let isNumber: Bool
-        /// Only shown by `-o wide`.
+        /// Whether only `-o wide` shows the column.
         public let isWide: Bool
 
-        /// Text.
+        /// Makes a column of text.
         public static func text(_ header: String, wide: Bool = false) -> Column {
             Column(header: header, isNumber: false, isWide: wide)
         }
 
-        /// A number.
+        /// Makes a column of numbers.
         public static func number(_ header: String, wide: Bool = false) -> Column {
             Column(header: header, isNumber: true, isWide: wide)
         }
@@ -22,27 +22,27 @@ public struct Table: Sendable, Hashable {
 
     /// One value, perhaps in a style.
     public struct Cell: Sendable, Hashable, ExpressibleByStringInterpolation {
-        /// Control characters are shown as `?`.
+        /// The cell's text, with control characters replaced by `?`.
         public let text: String
-        /// Used when colour is on.
+        /// The style to use when colour is on.
         public let style: Style?
 
-        /// A value.
+        /// Makes a cell.
         public init(_ text: String, _ style: Style? = nil) {
             self.text = Printable.text(text)
             self.style = style
         }
 
-        /// A value without style.
+        /// Makes a cell without a style.
         public init(stringLiteral value: String) { self.init(value) }
     }
 
-    /// In the order shown.
+    /// The columns, in the order shown.
     public let columns: [Column]
-    /// One cell per column.
+    /// The rows, each with one cell per column.
     public private(set) var rows: [[Cell]] = []
 
-    /// Makes a table without rows; printed, it is its header.
+    /// Makes a table without rows, which prints as its header alone.
     public init(_ columns: [Column]) { self.columns = columns }
 
     /// Adds a row with one cell per column; missing ones are empty.

@@ -1,4 +1,4 @@
-/// How many columns of a terminal text takes, and text of a given width. Escape sequences for colour take none.
+/// Measures, pads and cuts text by its width in terminal columns. Escape sequences for colour have no width.
 public enum TextWidth {
     private static let escape: Character = "\u{1B}"
 
@@ -7,7 +7,7 @@ public enum TextWidth {
         pieces(text).reduce(0) { $0 + $1.columns }
     }
 
-    /// The text filled up with spaces to `columns`; longer text stays as it is.
+    /// Pads the text with spaces to `columns`; longer text stays as it is.
     public static func padded(_ text: String, to columns: Int, right: Bool = false) -> String {
         let missing = columns - Self.columns(text)
         guard missing > 0 else { return text }
@@ -15,7 +15,7 @@ public enum TextWidth {
         return right ? space + text : text + space
     }
 
-    /// The text cut to `columns`, its last one a `…` when something is missing; colour is ended.
+    /// Cuts the text to `columns`. Text that was cut ends with `…`, and its colour is reset.
     public static func cut(_ text: String, to columns: Int) -> String {
         guard Self.columns(text) > columns else { return text }
         guard columns > 0 else { return "" }

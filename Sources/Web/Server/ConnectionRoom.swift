@@ -3,11 +3,11 @@
 struct ConnectionRoom {
     /// An open connection.
     struct Guest: Equatable {
-        /// Where it comes from, without a port.
+        /// The client's address, without a port.
         let address: String
-        /// When it came, or was answered last, in milliseconds since boot.
+        /// When the connection was opened or last answered, in milliseconds since boot.
         let idleSince: Int64
-        /// Its caller has shown a good token.
+        /// Whether the caller has shown a valid token.
         let isKnown: Bool
         /// A request or stream is in progress on the connection, and counts against its caller's limits.
         let isServed: Bool
@@ -17,9 +17,9 @@ struct ConnectionRoom {
     enum Welcome: Equatable {
         /// There is room.
         case free
-        /// It replaces the guest at this index.
+        /// The connection replaces the guest at this index.
         case insteadOf(Int)
-        /// It is rejected, because every candidate for eviction is serving an authenticated caller.
+        /// The connection is rejected, because every candidate for eviction is serving an authenticated caller.
         case none
     }
 

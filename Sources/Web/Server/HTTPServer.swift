@@ -11,15 +11,15 @@ public protocol HTTPHandler: AnyObject {
     func begin(_ exchange: HTTPExchange) -> HTTPOpening
     /// Handles a complete request. Return nil to answer with `HTTPExchange.answer` or `startStream` instead.
     func take(_ exchange: HTTPExchange) -> HTTPAnswer?
-    /// It was answered, or its client is gone.
+    /// Called when the request was answered, or its client is gone.
     func end(_ exchange: HTTPExchange)
 }
 
 /// What becomes of a request whose header has come.
 public enum HTTPOpening {
-    /// Its body is read, at most so many bytes.
+    /// The body is read, up to `bytesMax` bytes.
     case read(bytesMax: Int)
-    /// It is answered at once.
+    /// The request is answered at once.
     case refuse(HTTPAnswer)
 }
 

@@ -16,7 +16,7 @@ public final class HTTPStream {
     private var beginningBytes: Int
     private var isSuspended = false
     private var hasEnded = false
-    /// Its client is gone.
+    /// Whether the stream's client is gone.
     var isOver = false
 
     init(

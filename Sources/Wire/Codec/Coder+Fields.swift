@@ -1,6 +1,6 @@
 /// The kinds of fields. Each method reads into its argument or writes it, as the coder's direction says.
 extension Coder {
-    /// The size of the count in front of bytes or a list. What is too long for its prefix is cut when it is written.
+    /// The size of the count in front of bytes or a list. A value too long for its prefix is cut when it is written.
     public enum Prefix: Sendable {
         case oneByte, twoBytes, fourBytes
     }

@@ -15,11 +15,11 @@ public struct LogEntry: Hashable, Sendable {
 
     /// Term of the leader that made it.
     public var term: UInt64
-    /// Its place, from 1.
+    /// The entry's position in the log, from 1.
     public var index: UInt64
     /// What it is.
     public var kind: Kind
-    /// Its bytes.
+    /// The entry's contents.
     public var payload: [UInt8]
 
     /// Makes an entry.

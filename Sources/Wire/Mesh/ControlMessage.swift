@@ -1,6 +1,6 @@
 /// Everything that travels on the control plane. All of it may be lost and is repeated by its sender.
 public enum ControlMessage: Hashable, Sendable {
-    /// Who is alive.
+    /// A message about which nodes are alive.
     case membership(MembershipMessage)
     /// The coordinator's log.
     case consensus(ConsensusMessage)

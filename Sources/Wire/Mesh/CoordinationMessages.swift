@@ -47,7 +47,7 @@ public enum CoordinationMessage: Hashable, Sendable {
 
 /// What a node knows of its own data directory. Raw values are on the wire: never renumber.
 public enum DirectoryStanding: UInt8, Hashable, Sendable, CaseIterable {
-    /// It is the newest that the cluster has seen of the node.
+    /// The directory is the newest that the cluster has seen of the node.
     case confirmed = 1
     /// The node is still checking the directory with its peers.
     case unconfirmed = 2
@@ -61,9 +61,9 @@ public enum DirectoryStanding: UInt8, Hashable, Sendable, CaseIterable {
 public enum LeaseRefusal: UInt8, Hashable, Sendable, CaseIterable {
     /// The node is not a member yet; it will be enrolled.
     case notEnrolled = 1
-    /// Its clock is more than 2 s off the median.
+    /// The node's clock is more than 2 s off the median.
     case clockOff = 2
-    /// It was removed.
+    /// The node was removed.
     case removed = 3
     /// The coordinator has just been elected and waits for the leases of the old one to end.
     case tooEarly = 4
@@ -89,7 +89,7 @@ public struct Progress: Hashable, Sendable {
     public struct ShardEpoch: Hashable, Sendable {
         /// 0…4096; 4096 is the registry.
         public var shard: UInt16
-        /// Its epoch.
+        /// The shard's epoch.
         public var epoch: UInt64
 
         /// Makes a pair.
@@ -105,7 +105,7 @@ public struct Progress: Hashable, Sendable {
         public var shard: UInt16
         /// The owner's epoch.
         public var epoch: UInt64
-        /// Who is in step.
+        /// The member that is in step.
         public var member: NodeID
 
         /// Makes a triple.

@@ -1,6 +1,6 @@
 /// What a node says of the disk under its data directory. Raw values are on the wire: never renumber.
 public enum DiskState: UInt8, Hashable, Sendable, CaseIterable {
-    /// It takes writes.
+    /// The disk takes writes.
     case well = 0
     /// There is no room.
     case full = 1

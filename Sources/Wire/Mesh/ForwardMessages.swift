@@ -57,6 +57,6 @@ public enum DataMessage: Hashable, Sendable {
     case replication(ReplicationMessage)
     /// A request for another node.
     case forward(Forward)
-    /// Its answer or a receipt.
+    /// The answer to a forwarded request, or a receipt.
     case forwarded(Forwarded)
 }

@@ -23,7 +23,7 @@ public struct Member: Hashable, Sendable {
     public var producers: String
     /// Highest minor version of the mesh protocol that it speaks.
     public var minor: UInt8
-    /// It wants to hand over what it owns and leave for good, or until its next start.
+    /// Whether the node wants to hand over its shards and leave, for good or until its next start.
     public var isDraining: Bool
     /// The node reaches its peers but not APNs. Other nodes should own its shards meanwhile.
     public var isCutOff: Bool
@@ -93,11 +93,11 @@ public struct Member: Hashable, Sendable {
 
 /// What membership thinks of a node. Raw values are on the wire: never renumber.
 public enum MemberState: UInt8, Hashable, Sendable, CaseIterable {
-    /// It answers.
+    /// The node answers.
     case alive = 1
     /// A probe went unanswered. The node may refute the suspicion.
     case suspect = 2
-    /// It did not refute in time. Not final.
+    /// The node did not refute the suspicion in time. This state is not final.
     case dead = 3
     /// The node announced that it is leaving.
     case left = 4
@@ -120,7 +120,7 @@ public enum MemberUpdate: Hashable, Sendable {
     /// `by` says that the incarnation of the node is suspect, dead or has left; never `alive`.
     case verdict(MemberState, node: NodeID, incarnation: Incarnation, by: NodeID)
 
-    /// Whom it is about.
+    /// The node that this is about.
     public var node: NodeID {
         switch self {
         case .alive(let member): member.id

@@ -11,11 +11,11 @@ public struct MeshHeader: Hashable, Sendable {
     public var minor: UInt8
     /// The cluster's identity; all zero from a node that belongs to none yet.
     public var cluster: NodeID
-    /// Who sends. The receiver checks it against the certificate's name.
+    /// The sending node. The receiver checks it against the certificate's name.
     public var sender: NodeID
     /// Which run of the sender.
     public var generation: UInt64
-    /// Whom it is for; all zero when the sender knows only an address.
+    /// The node that the frame is for; all zero when the sender knows only an address.
     public var target: NodeID
     /// Which run of the target the sender believes to talk to; 0: any.
     public var targetGeneration: UInt64

@@ -24,7 +24,7 @@ public struct ShardVersion: Hashable, Comparable, Sendable {
 public struct ShardRow: Hashable, Sendable {
     /// What it holds: `StoredKind`'s number.
     public var kind: UInt8
-    /// Its key within kind and shard.
+    /// The row's key within its kind and shard.
     public var key: [UInt8]
     /// The change that wrote it. In `copies` the section's version.
     public var version: ShardVersion

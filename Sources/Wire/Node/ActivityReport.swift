@@ -56,7 +56,7 @@ public struct ActivityReport: Hashable, Sendable, HeaderCoded {
 public struct TokenView: Hashable, Sendable {
     /// Which of APNs' tokens it is.
     public var kind: Registration.TokenKind
-    /// Its first and last digits, see `PushToken.description`.
+    /// The token's first and last digits; see `PushToken.description`.
     public var token: String
     /// The attributes type of a push-to-start token; empty for the others.
     public var attributesType: String

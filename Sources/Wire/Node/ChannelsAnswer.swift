@@ -4,7 +4,7 @@ public struct ChannelDescription: Hashable, Sendable {
     public enum State: String, Sendable, CaseIterable {
         /// APNs is being asked.
         case creating
-        /// It can be published to.
+        /// The channel can be published to.
         case active
         /// APNs is being asked to delete it.
         case deleting

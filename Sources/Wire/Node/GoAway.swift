@@ -1,4 +1,4 @@
-/// `goaway`: the node stops; what is unanswered will be answered, new requests belong elsewhere.
+/// `goaway`: the node is stopping. It still answers open requests, but new ones should go to another node.
 public struct GoAway: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "goaway"
 

@@ -18,7 +18,7 @@ public enum NodeMessage: Hashable, Sendable {
     case outcome(sequence: Int64, EventReport)
     /// A token was added or taken off.
     case registered(Registered)
-    /// Who follows an activity, and its starts.
+    /// An activity's followers and starts.
     case activity(ActivityReport)
     /// About channels.
     case channel(ChannelsAnswer)

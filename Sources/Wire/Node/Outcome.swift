@@ -6,13 +6,13 @@ public enum Outcome: String, Sendable, CaseIterable {
     case apnsAccepted = "apns_accepted"
     /// A newer event of its key took its place before it was sent.
     case superseded
-    /// It waits longer than usual: a budget, a pause of APNs; not final.
+    /// The event waits longer than usual, for a budget or because APNs is paused. This outcome is not final.
     case deferred
-    /// Its `expires_at_ms` passed before it was sent.
+    /// The event's `expires_at_ms` passed before it was sent.
     case expired
     /// APNs refused it, or every destination is gone; the reason says more.
     case failed
-    /// It was sent and the answer was lost.
+    /// The event was sent and the answer was lost.
     case unknown
 
     /// Whether nothing more will be heard of the event.

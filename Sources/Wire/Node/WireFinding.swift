@@ -4,7 +4,7 @@ public struct WireFinding: Hashable, Sendable {
     public enum Severity: String, Sendable, CaseIterable {
         /// APNs or the device would refuse it.
         case error
-        /// It will probably not do what is meant.
+        /// The payload will probably not do what is meant.
         case warning
         /// Worth knowing.
         case info

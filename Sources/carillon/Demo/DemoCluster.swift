@@ -26,7 +26,7 @@ final class DemoCluster {
     let nodes: [String]
     /// The app that is published for.
     let app: String
-    /// Its bundle ID.
+    /// The app's bundle ID.
     let bundleID: String
 
     /// A cluster of its own; nothing runs yet.

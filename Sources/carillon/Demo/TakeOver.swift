@@ -39,7 +39,7 @@ final class TakeOver {
     private var acceptedBefore = 0
     /// Milliseconds from the kill to the next update that APNs took for the channel.
     private(set) var gapMilliseconds: Int64?
-    /// Who took over.
+    /// The name of the node that took over.
     private(set) var successor = ""
 
     init(

@@ -40,7 +40,7 @@ import Testing
         #expect((body["timestamp"]?.integer ?? 0 > 1_700_000_000_000) == (response.status == 410))
     }
 
-    /// What Docs/APNs.md 3.4 lists is what the table holds: reasons, statuses, and on which requests.
+    /// The table matches Docs/APNs.md 3.4 in its reasons, their statuses and the requests they apply to.
     @Test func everyDocumentedReasonIsProvoked() throws {
         let rows = try DocumentedReason.all()
         #expect(Set(rows.map(\.name)) == Set(Reason.allCases.map(\.rawValue)))
@@ -56,7 +56,7 @@ import Testing
         }
     }
 
-    /// The other way round: what a check can say somebody can hear.
+    /// Conversely, every check is triggered by some provocation.
     @Test func everyCheckIsReached() {
         for operation in Operation.allCases {
             let provoked = Set(Provocation.all.filter { $0.kinds.contains(operation) }.map(\.reason))

@@ -149,7 +149,7 @@ private struct Bench {
                 }
             }
         }
-        // Nobody knows what became of a create without an answer: whoever asked asks again.
+        // The outcome of an unanswered create is unknown, so the caller asks again.
         if fault == "is silent" { #expect(await bench.fault(.create(.none))?.code == .apnsAnswerLost) }
         #expect(try await bench.loop.perform(.create(.none), app: 0) == .created(channelID: channelID))
         #expect(bench.server.acceptedCount == 2)

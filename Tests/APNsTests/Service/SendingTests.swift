@@ -46,7 +46,7 @@ import Testing
         bench.stop()
     }
 
-    /// Whoever brings bad tokens gets connections closed, and those are not the ones on which others are served.
+    /// Bad tokens get connections closed, so they must not share connections with tokens that are known to work.
     @Test func aTokenThatHasProvedItselfNeverWaitsForBadOnes() throws {
         let (bad, good) = (Lock<Set<Int>>([]), Lock<[Int]>([]))
         let bench = try ServiceBench(change: { $0.provesTokens = true }) { turn in

@@ -6,7 +6,7 @@ import Testing
 
 @testable import APNs
 
-/// What a connection does that lives, answers every PING, and is of no use.
+/// The ways in which a connection can be useless although it is open and answers every PING.
 private enum Illness: String, CaseIterable {
     case answers500
     case answers503
@@ -86,7 +86,7 @@ private struct Ward {
         bench.stop()
     }
 
-    /// It served thousands before, beside others that go on serving.
+    /// The connection has served many requests before it falls sick, and the other connections stay healthy.
     @Test(arguments: Illness.allCases) fileprivate func itMayHaveServedLong(illness: Illness) throws {
         let bench = try bench(Ward(illness: illness, wellRequests: 1000), connections: 3)
         bench.offer(0..<3000)

@@ -6,13 +6,13 @@ import Testing
 
 @testable import APNs
 
-/// What is sent is lost and nobody says so.
+/// The network drops packets without reporting an error.
 @Suite struct SilentWayTests {
     /// A firewall has forgotten the connection while nothing was to be sent.
     @Test func nothingIsSentIntoAConnectionThatDiedWhileItWasQuiet() throws {
         let bench = try ServiceBench(change: {
             $0.quietAfterMilliseconds = 1
-            // Whoever finds it by these is too late.
+            // These time-outs are too long to help, so the loss must be detected in another way.
             $0.pingAfterIdleMilliseconds = 3_600_000
             $0.pingAfterSilenceMilliseconds = 600_000
             $0.requestTimeoutMilliseconds = 600_000

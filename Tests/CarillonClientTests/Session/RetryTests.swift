@@ -63,7 +63,7 @@ import Wire
         #expect(driver.results() == ["2", "1"] && driver.session.credit.unanswered == 0)
     }
 
-    /// It is cut off from one other, and the next node may reach both.
+    /// The node is cut off from the owner, but the next node may reach it.
     @Test func aNodeThatDoesNotReachTheOwnerForLongIsLeft() throws {
         var driver = SessionDriver(nodes: 3)
         driver.open()

@@ -18,7 +18,7 @@ struct ConsensusNode {
 
     let name: NodeID
     let charter: VoterSet
-    /// Its clock against the world's.
+    /// The offset of the node's clock from the world's.
     let offset: Int64
     /// How much faster it runs, in thousandths.
     let rate: Int64
@@ -31,7 +31,7 @@ struct ConsensusNode {
     var diskIsSlow = false
     var frozenUntil: Int64 = 0
     var wakeAt = Int64.max
-    /// Its disk has lost something.
+    /// Whether the node's disk has lost data.
     var isSpoilt = false
 
     // The state that the log makes: a hash over all entries.

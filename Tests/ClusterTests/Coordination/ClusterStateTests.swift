@@ -31,7 +31,7 @@ import Wire
         #expect(state.present.map(\.number) == [1, 3])
     }
 
-    /// Whoever joins with a new identity every few seconds has used them up in two days.
+    /// A node that joins with a new identity every few seconds would use up all member numbers in two days.
     @Test func numbersDoNotRunOut() throws {
         var state = ClusterState()
         _ = apply(&state, .enrol(member(1)), .enrol(member(2)), .remove(node(2)))

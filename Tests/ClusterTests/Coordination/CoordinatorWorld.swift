@@ -12,13 +12,13 @@ struct CoordinatorWorld {
         var lease: LeaseClient
         var coordinator: Coordinator
         var isUp = true
-        /// Its messages do not get through.
+        /// Whether the node's messages are lost.
         var isCut = false
-        /// It lets nothing go, whatever it is asked.
+        /// Whether the node ignores requests to release shards.
         var isDeaf = false
         var clockOffset: Int64 = 0
         var clockSince: Int64 = 0
-        /// What it has let go, by shard: the epoch.
+        /// The epoch in which the node released each shard.
         var released: [UInt16: UInt64] = [:]
         var nextReport: Int64 = 0
         /// Since when nobody hears it; nil while it is heard.

@@ -3,7 +3,7 @@ import Wire
 
 @testable import Cluster
 
-/// Who comes and goes, as the coordinator remembers it.
+/// How the coordinator keeps track of members that come and go.
 @Suite struct MemberWatchTests {
     private let me = NodeID(high: 1, low: 0)
     private let other = NodeID(high: 2, low: 0)

@@ -34,7 +34,7 @@ import Wire
         #expect(net.nodes["n2"]!.core.record?.id == id)
     }
 
-    /// What the copy lacks is known to nobody but the one that went on.
+    /// Only the original, which kept running, knows which data the copy lacks.
     @Test func aCopyThatHadToWaitIsNeverTrusted() {
         var net = whole()
         net.clone("n2", at: "copy")
@@ -45,7 +45,7 @@ import Wire
         #expect(net.until(60_000) { $0.begunAnew == 1 && $0.isWhole })
     }
 
-    /// Its machine was paused, and the copy was started because it did not answer.
+    /// The original's machine was paused, and the copy was started because the original did not answer.
     @Test func whoWasAwayGivesWayToItsCopy() {
         var net = whole()
         net.freeze("n2", true)

@@ -56,7 +56,7 @@ import Testing
         try leave(&net, try coordinator(net))
     }
 
-    /// It drains and has weight 0, as one that leaves.
+    /// Draining with weight 0 means leaving for good, so a node of weight 0 that only stops must not look like that.
     @Test func whoTakesNoShardsStaysAMemberWhenItStops() throws {
         var net = NodeNet(["n1", "n2", "n3", "n4"], voters: ["n1", "n2", "n3"], weightless: ["n4"])
         #expect(net.until(30_000) { $0.isWhole && $0.nodes["n1"]!.core.state.present.count == 4 })

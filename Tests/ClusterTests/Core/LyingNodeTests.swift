@@ -5,8 +5,8 @@ import Wire
 
 @testable import Cluster
 
-/// Whoever has the key of one node can say anything with it. None of it may end a process, or the cluster for longer
-/// than it is said.
+/// An attacker with one node's key can send any message. No message may end a process, or stop the cluster for longer
+/// than the attack lasts.
 @Suite struct LyingNodeTests {
     static let numbers: [UInt64] = [0, 1, 1_000, 1 << 31, 1 << 32, 1 << 48, 1 << 62, 1 << 63, .max - 1, .max]
 
@@ -145,8 +145,8 @@ import Wire
         try expectService(&net, 1)
     }
 
-    /// Whoever may not lead a shard cannot say either that a copy of it has got further than it has: the owner's
-    /// changes would be refused for as long as the epoch lasts.
+    /// A node that may not lead a shard must not be able to overstate a copy's watermark either: the owner's changes
+    /// would be refused for as long as the epoch lasts.
     @Test func aFalseWatermarkKeepsNoChangesOut() throws {
         var net = NodeNet(["n1", "n2", "n3"])
         #expect(net.until(30_000) { $0.isWhole })

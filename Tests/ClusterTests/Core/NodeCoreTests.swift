@@ -352,7 +352,7 @@ import Wire
         }
     }
 
-    /// Whoever makes a channel through one node may publish through another whose log has not got that far.
+    /// A producer may create a channel through one node, and publish through another whose log lacks the channel.
     @Test func anEventMayComeBeforeItsChannel() throws {
         var net = NodeNet(["n1", "n2", "n3"])
         #expect(net.until(5000) { $0.isWhole }, "\(net.notices.suffix(20))")

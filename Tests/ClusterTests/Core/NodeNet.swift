@@ -26,15 +26,15 @@ struct NodeNet {
     var managed: [(node: String, intent: UInt64)] = []
     var notices: [String] = []
     var drained: Set<String> = []
-    /// Who has found that its directory is an old copy, and has not begun anew yet.
+    /// Nodes that have found their directory to be an old copy, and have not begun anew yet.
     private var outdated: Set<String> = []
-    /// Who has heard that a later run of it is over, and has not begun the next one yet.
+    /// Nodes that have heard that a later run of theirs is over, and have not begun the next one yet.
     private var overtaken: Set<String> = []
     /// What the node in a place is called, when that is not the name of the place.
     private var names: [String: String] = [:]
     /// How often somebody had to begin anew.
     var begunAnew = 0
-    /// Who is told that its directory comes from a backup, as all do.
+    /// Nodes that are started as restored from a backup.
     var restored: Set<String> = []
     var leases: [String: Int64] = [:]
     /// How far the wall clocks of nodes were set, in milliseconds.
@@ -58,9 +58,9 @@ struct NodeNet {
     var delayMilliseconds: Int64 = 0
     private var travelling: [(arrivesAt: Int64, to: String, input: NodeInput)] = []
     let voters: [String]
-    /// Whom a node asks when it knows nobody.
+    /// The nodes to ask when a node knows no other.
     let seeds: [String]
-    /// Who takes no shards.
+    /// Nodes that take no shards.
     let weightless: Set<String>
     /// Names that a node has under way to others before it waits; nil: the default.
     let handedNamesMax: Int?
@@ -81,7 +81,7 @@ struct NodeNet {
 
     static func control(_ name: String) -> String { "tcp://\(name):1" }
 
-    /// Who listens there.
+    /// The place that listens at an endpoint.
     private static func place(_ endpoint: String) -> String { String(endpoint.dropFirst(6).dropLast(2)) }
 
     func settings(_ name: String) -> NodeCoreSettings {
@@ -132,7 +132,7 @@ struct NodeNet {
         start(place, from: nodes[name]!.disk)
     }
 
-    /// It stands still, or goes on.
+    /// Freezes a node, or lets it go on.
     mutating func freeze(_ name: String, _ isFrozen: Bool) { nodes[name]?.isUp = !isFrozen }
 
     /// The directory is lost: the next start makes another node of the same name.
@@ -185,7 +185,7 @@ struct NodeNet {
         }
     }
 
-    /// Looks every 50 ms: what is waited for is seldom cheap to see.
+    /// Checks the condition only every 50 ms, because most conditions are expensive.
     mutating func until(_ limit: Int64, _ condition: (NodeNet) -> Bool) -> Bool {
         for _ in 0..<(limit / 50) {
             if condition(self) { return true }
@@ -327,7 +327,7 @@ struct NodeNet {
 
     var up: [String] { nodes.filter(\.value.isUp).keys.sorted() }
 
-    /// Who answers for the key, when every living node agrees.
+    /// The key's owner, if every living node agrees on it.
     func owner(of key: Key) -> String? {
         let found = up.filter { nodes[$0]!.core.route(key, now: moment($0)) == .here }
         return found.count == 1 ? found[0] : nil

@@ -40,8 +40,8 @@ import Wire
         #expect(bench.state(3) == nil)
     }
 
-    /// A run that has just begun believes everybody: its log may be behind. Whoever fills its table then keeps nobody
-    /// out who speaks for himself, and not for longer than until the log is heard.
+    /// A run that has just begun believes everybody, because its log may be behind. An attacker who fills its table
+    /// then cannot keep out a node that speaks for itself, and keeps out others only until the log has caught up.
     @Test func aFullTableKeepsNobodyOut() {
         var bench = MembershipBench()
         let second = MembershipBench.member(2)

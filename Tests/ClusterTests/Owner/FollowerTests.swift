@@ -4,7 +4,7 @@ import Testing
 
 @testable import Cluster
 
-/// Who lacks what: each follower gets the record beside the newest first, and is not held up by other followers.
+/// Each follower gets the record beside the newest first, and is not held up by other followers.
 @Suite struct FollowerTests {
     private let slow = CoreDriver.token("slow")
     private let fast = CoreDriver.token("fast")

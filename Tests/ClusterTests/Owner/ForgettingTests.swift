@@ -100,7 +100,7 @@ import Wire
         #expect(driver.send(.forget(origin: 1, key: CoreDriver.activity())).replies.isEmpty)
         #expect(driver.commit().replies == [.unregistered(wasKnown: true, instance: 1, tokens: 0)])
         #expect(driver.publishDurably(CoreDriver.event("b", other)).acknowledgements.count == 1)
-        // What lanes still say of it is nobody's.
+        // Late reports from lanes about the forgotten name are ignored.
         driver.report(first.item, first.destinations[0], .stale)
         #expect(driver.wait(milliseconds: 2_000).offers.isEmpty)
         driver.restart()

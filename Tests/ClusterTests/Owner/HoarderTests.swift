@@ -162,7 +162,7 @@ import Wire
         }
         #expect(Self.writes(driver.endTurn()) <= 1_700)
         driver.commit()
-        // What its owner has no time to delete the next one does.
+        // The next owner deletes the rows that this one had no time for.
         driver.restart()
         for _ in 0..<20 { driver.wait(milliseconds: 20) }
         #expect(Self.rows(driver, .start) == 0 && driver.core.keyCount == 0)

@@ -32,7 +32,7 @@ import Wire
         #expect(driver.publishDurably(event("d", by: "p1")).acknowledgements.count == 1, "forgotten names are free")
     }
 
-    /// It has what belongs to the shards of a node that is away, and new names come to them as before.
+    /// The node holds the shards of a node that is away, and these shards take new names as before.
     @Test func aNodeThatServesForAnotherTakesWhatThatOneWould() {
         var driver = CoreDriver()
         driver.core.membersCount = 2

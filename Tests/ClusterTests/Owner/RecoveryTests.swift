@@ -75,7 +75,7 @@ import Wire
         #expect(driver.summary.unsettled == 1)
         driver.wait(milliseconds: 2_000)
         #expect(driver.uncommitted.isEmpty && driver.core.counters.restamped == 0)
-        // Whoever follows it later gets a fresh stamp all the same.
+        // A token that registers later still gets a fresh stamp.
         let offers = driver.register("t1").offers + driver.wait(milliseconds: 2_000).offers
         #expect(offers.map(\.item.eventName) == ["goal"])
         #expect(offers.allSatisfy { $0.item.stampSeconds >= driver.now.wallMilliseconds / 1000 - 2 })

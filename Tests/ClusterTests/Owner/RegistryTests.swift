@@ -41,7 +41,7 @@ import Wire
         #expect(reader.core.deviceTokenCount == 1)
         reader.core.observe(registry: changes(owner.send(.unregisterDevice(input("pad", "s2")))))
         #expect(reader.core.deviceTokenCount == 0 && reader.endTurn().isEmpty)
-        // What cannot be read is left out and said.
+        // Unreadable rows are left out and reported.
         reader.core.observe(registry: [(9, [1], [1]), (1, [1], [1])])
         #expect(reader.endTurn().count == 2)
     }
@@ -58,14 +58,14 @@ import Wire
         #expect(reader.core.deviceTokenCount == 1)
         reader.core.observe(registry: rows, isWhole: true)
         #expect(reader.core.deviceTokenCount == 1 && reader.endTurn().isEmpty)
-        // Who becomes its owner goes by the rows alone.
+        // A node that becomes the registry's owner goes by the rows alone.
         reader.tables[Shard.registry] = owner.tables[Shard.registry]
         reader.adopt([Shard.registry], epoch: 2)
         #expect(reader.core.deviceTokenCount == 1)
-        // Its owner hears of nobody else's.
+        // The registry's owner ignores rows observed from other nodes.
         reader.core.observe(registry: [], isWhole: true)
         #expect(reader.core.deviceTokenCount == 1)
-        // Who was its owner goes on reading.
+        // A former owner goes on reading the registry.
         reader.relinquish([Shard.registry])
         #expect(reader.core.deviceTokenCount == 1)
     }
@@ -90,7 +90,7 @@ import Wire
         #expect(owner.send(.deviceTokenRefused(CoreDriver.startToken("s9"), fault)).isEmpty)
     }
 
-    /// Bad tokens are held against whoever has brought them, whichever node meets them.
+    /// Bad tokens count against the producer that registered them, whichever node sends to them.
     @Test func everyNodeKnowsWhoBroughtAToken() {
         func registrant(_ producer: String) -> UInt32? {
             var owner = OwnerDriver()

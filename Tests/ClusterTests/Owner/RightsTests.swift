@@ -6,9 +6,9 @@ import Wire
 
 @testable import Cluster
 
-/// What a producer has left behind when the configuration knows him no more, and what he may take from others.
+/// What becomes of the data of a producer that is no longer configured, and what a producer may take from others.
 @Suite struct RightsTests {
-    /// Each may use the names that begin like his own.
+    /// Each producer may use the names that begin with its own name.
     private struct Rights: CallerRights {
         var users: Set<String>
         var starters: Set<String> = ["p1", "p2"]
@@ -139,7 +139,7 @@ import Wire
         }
         #expect(register("p1/a", by: "p1").refusals.isEmpty)
         #expect(register("p2/a", by: "p2").refusals == ["not-allowed"])
-        // His own he may move, and what both may use.
+        // A producer may move its own tokens, and those of names that both may use.
         #expect(register("p1/b", by: "p1").refusals.isEmpty)
         #expect(register("order", by: "p1").refusals.isEmpty)
         #expect(register("p2/a", by: "p2").refusals.isEmpty)

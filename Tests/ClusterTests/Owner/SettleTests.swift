@@ -148,7 +148,7 @@ import Wire
         #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 5_000)
     }
 
-    /// Whoever publishes for later does not miss it before.
+    /// An event that is scheduled for later does not count as late before its time.
     @Test func aScheduledEventIsMissedFromItsTimeOn() {
         var driver = CoreDriver()
         driver.register("t1")
@@ -181,7 +181,7 @@ import Wire
         #expect(late.map(\.names) == [1] && late.first?.example.name == "late")
     }
 
-    /// It went back to the core for a fresh stamp, and its time was over before its next turn.
+    /// The event went back to the core for a fresh stamp, and expired before its next turn.
     @Test func whatExpiresBeforeItIsSentAgainIsSettled() {
         var driver = CoreDriver()
         driver.register("t1")
@@ -267,7 +267,7 @@ import Wire
         #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 2_000)
     }
 
-    /// Who registers between two events wants the newest state: the important one before it is nobody's any more.
+    /// A token that registers between two events needs only the newest, so no follower is owed the important one.
     @Test func importantEventThatNobodyFollowedIsSettledByTheNext() {
         var driver = CoreDriver()
         driver.publishDurably(CoreDriver.event("a", important: true))

@@ -84,7 +84,7 @@ import Wire
         #expect(driver.relinquish([shard]).isEmpty)
         driver.adopt([shard, shard], epoch: 3)
         #expect(driver.core.tokenCount == 2)
-        // What is served already is let go first.
+        // A shard that is already served is released first.
         driver.publish(CoreDriver.event("a", one))
         let out = driver.adopt([shard], epoch: 4)
         #expect(out.refusals == ["shard-moves"])
@@ -146,7 +146,7 @@ import Wire
         #expect(driver.send(.committed(shard: shard, upTo: batches[0] - 1)).acknowledgements.isEmpty)
         let first = driver.send(.committed(shard: shard, upTo: batches[1]))
         #expect(first.acknowledgements.map(\.eventID) == [Array("a".utf8), Array("b".utf8)])
-        // What is known already, and another shard's commit, let nothing out.
+        // Neither a repeated commit nor another shard's commit releases anything.
         #expect(driver.send(.committed(shard: shard, upTo: batches[0])).isEmpty)
         #expect(driver.send(.committed(shard: driver.shard(two), upTo: batches[2])).isEmpty)
         #expect(driver.send(.committed(shard: 60_000, upTo: batches[2])).isEmpty)

@@ -102,7 +102,7 @@ import Wire
         #expect(driver.core.deviceTokenCount == 3)
     }
 
-    /// The node that knew is gone: whoever reads the row tries the token.
+    /// The node that saw the refusal is gone, so the node that reads the row tries the token.
     @Test func aRestartLosesNoRefusedToken() {
         var driver = drivers(2)
         for offer in ride("first", &driver, users: 2) {

@@ -63,7 +63,7 @@ import Wire
             #expect((driver.effects.offers + driver.commit().offers).isEmpty)
             #expect(driver.wait(milliseconds: 30_000).offers.isEmpty)
         }
-        // Whoever comes meanwhile is shown what counts now.
+        // A token that registers meanwhile gets the current state.
         let late = driver.register("t2").offers + driver.wait(milliseconds: 2_000).offers
         #expect(late.map(\.item.eventName) == ["a"] && late.map(\.destinations) == [[CoreDriver.token("t2")]])
         #expect(late.map(\.item.quiet) == [true])

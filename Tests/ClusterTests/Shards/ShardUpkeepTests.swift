@@ -111,7 +111,7 @@ extension ShardSetTests {
         #expect(Set(sets.map { $0.digest(shard) }).count == 1)
     }
 
-    /// Somebody makes names and has them forgotten, as fast as he can.
+    /// A producer creates names and has them forgotten as fast as it can.
     @Test func aReplicaThatMissesMoreThanThereIsIsGivenUp() {
         var sets = [set(0), set(1), set(2)]
         _ = placed(sets, entry(1, [0, 1, 2]))

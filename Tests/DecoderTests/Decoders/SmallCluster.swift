@@ -101,7 +101,7 @@ final class SmallCluster {
     /// A node as it stands now, as often as wanted.
     func twin(of name: String) -> NodeTwin {
         let core = nodes[name]!.core.twin()
-        // Who is alone needs no plans of who owns what, which take longer than everything else.
+        // A single node needs no placement plans, which take longer than everything else.
         if names.count == 1 { core.coordinator = nil }
         return NodeTwin(core, now: now)
     }

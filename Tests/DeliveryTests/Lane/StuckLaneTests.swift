@@ -2,7 +2,7 @@ import Testing
 
 @testable import Delivery
 
-/// What is open each time that a connection falls silent goes alone: it may be the cause.
+/// A request that is open each time a connection falls silent may be the cause, so it is sent apart from others.
 @Suite struct StuckLaneTests {
     private let stuck = Outlet(app: 0, broadcast: true, trust: .stuck)
     private var patient: LaneSettings {

@@ -51,7 +51,7 @@ import Testing
         #expect(bench.send(proven) != nil)
     }
 
-    /// Those that wait already change their way, too: else they would keep new tokens of others waiting.
+    /// The producer's waiting tokens are moved apart too, or they would hold up the new tokens of other producers.
     @Test func whoBringsManyBadTokensTriesHisNextOnesApart() throws {
         var bench = bench()
         let allowed = TokenTrust.patience.capacity

@@ -95,7 +95,7 @@ import Testing
         #expect(world.connects < 120)
     }
 
-    /// Whoever ignores a 429 or a Retry-After is blocked.
+    /// APNs blocks a sender that ignores a 429 or a Retry-After.
     @Test func whatAPNsAsksForStands() {
         for reply in [
             .answer(429, "TooManyRequests", retryAfter: 20_000), .answer(503, retryAfter: 20_000),

@@ -89,7 +89,7 @@ final class FaultRun {
     private static func settings(
         _ cluster: LocalCluster, _ scenario: FaultScenario
     ) throws(Fault) -> ProducerSettings {
-        // Who knows one node only cannot go to another.
+        // A producer that knows only one node cannot switch to another.
         var settings = try scenario == .missingLink ? cluster.clientSettings(nodes: ["n1"]) : cluster.clientSettings()
         settings.answerMilliseconds = 120_000
         settings.connectMilliseconds = 1000
@@ -155,13 +155,13 @@ final class FaultRun {
             environment: cluster.variables, prefix: spaces?.place(NetworkSpaces.producer).prefix ?? [])
     }
 
-    /// Who owns the first channel.
+    /// The owner of the first channel.
     func owner() throws -> String {
         let run = try command(["shards", "--key", plan.path(0), "-o", "json"])
         return try #require(run.json?["owner"]?.string, "\(run.errors)")
     }
 
-    /// Who coordinates.
+    /// The coordinator's name.
     func coordinator() throws -> String {
         let nodes = try command(["status", "-o", "json"]).json?["nodes"]?.array ?? []
         let names = nodes.compactMap { $0["status"]?["cluster"]?["coordinator"]?.string }

@@ -8,7 +8,7 @@ import SimulatedAPNs
 import Testing
 import Wire
 
-/// What is alive and yet sick: connections, clocks, disks, numbers.
+/// Scenarios in which a part keeps running but misbehaves: connections, clocks, disks, numbers.
 extension FaultScenario {
     static let sicknesses: Set<FaultScenario> = [
         .errorsOnFirst, .refusalsOnFirst, .silenceOnFirst, .crawlOnFirst, .outage, .refusedKey, .refusedTopic,

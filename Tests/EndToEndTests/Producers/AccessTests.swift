@@ -7,7 +7,7 @@ import Testing
 import Wire
 
 extension EndToEnd {
-    /// Who is let in changes while the node runs.
+    /// Access rights change while the node runs.
     @Suite struct AccessTests {
         private func refusal(_ client: CarillonProducer, _ counter: Int) async -> Code? {
             do throws(Refusal) {

@@ -1,6 +1,6 @@
 import CLinux
 
-/// What somebody does who has the key of a producer, `scores`, or of another node.
+/// Attacks with the key of the producer `scores`, or of another node.
 enum Attack: String, CaseIterable {
     case none
     /// Requests as fast as they go.
@@ -29,7 +29,7 @@ enum Attack: String, CaseIterable {
 
     var isNode: Bool { self == .endlessFromNode || self == .floodFromNode }
 
-    /// Those that are to run: `CARILLON_ATTACKS="names claims"`, or all.
+    /// The attacks to run: those in `CARILLON_ATTACKS="names claims"`, or all.
     static var chosen: [Attack] {
         let text = getenv("CARILLON_ATTACKS").map { String(cString: $0) } ?? ""
         let named = text.split(separator: " ").compactMap { Attack(rawValue: String($0)) }

@@ -7,7 +7,7 @@ import Testing
 import Wire
 
 extension EndToEnd {
-    /// What a reader may, and what an operator finds in the log of who came and what he did.
+    /// What a reader may do, and what the audit log records of callers and their actions.
     @Suite struct AuditTests {
         @Test(.timeLimit(.minutes(1))) func aReaderSeesTheClusterAndNothingElse() async throws {
             let trial = try Trial()
@@ -49,7 +49,7 @@ extension EndToEnd {
             await producer.close()
         }
 
-        /// As Docs/Security.md tells whoever has lost a producer's key.
+        /// Follows the steps that Docs/Security.md gives for a stolen producer key.
         @Test(.timeLimit(.minutes(1))) func whatAThiefPublishedIsReplaced() async throws {
             let trial = try Trial()
             defer { trial.end() }

@@ -7,7 +7,7 @@ import Testing
 import Wire
 
 extension EndToEnd {
-    /// The holder of a producer's certificate is that producer and nobody else, whatever he calls himself.
+    /// A caller is identified by its certificate alone, whatever name it claims.
     @Suite struct ImpostorTests {
         /// The number with which libzmq's second ROUTER begins when nobody seeds `rand`: that of the producers' port.
         private static let unseeded: UInt32 = 3_829_176_425

@@ -87,7 +87,7 @@ extension EndToEnd {
             let reader = try self.token(trial, "reader", "monitoring")
             #expect(try eventually(pause: 100) { try curl(trial, "/v1/status", token: reader).status == "200" })
 
-            // Whose token is moved to another role has that one's rights, and no others, though he is known already.
+            // A token that is moved to another role has only that role's rights, even if the node already knows it.
             let keys = trial.cluster.directory + "/data/keys/"
             try TextFile.write(TextFile.read(keys + "producer/scores.token"), to: keys + "reader/scores.token")
             TextFile.remove(keys + "producer/scores.token")

@@ -31,7 +31,7 @@ import Testing
         #expect(cuts((1...32).map { load($0, $0 > 16 ? "n1" : "n2") }).isEmpty)
     }
 
-    /// Nobody knows whether they will show a key: whoever opens many must not end those of nodes that have just come.
+    /// New connections have not shown a key yet. A flood of them must not push out nodes that have just connected.
     @Test func strangersPushNobodyOut() {
         #expect(cuts((1...5_000).map { load($0, nil) }).isEmpty)
         #expect(cuts([load(1, nil, MeshBounds.unheardBytesMax + 1)]).count == 1)

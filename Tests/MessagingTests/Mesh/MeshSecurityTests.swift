@@ -4,7 +4,7 @@ import Loops
 import Messaging
 import Testing
 
-/// Whoever may speak on the mesh may end nodes: only nodes may.
+/// Only nodes may use the mesh, because its messages can stop other nodes.
 @Suite struct MeshSecurityTests {
     private let directory: TemporaryDirectory
 
@@ -135,7 +135,7 @@ import Testing
         return socket
     }
 
-    /// Whoever has the key of a node can be that node, and not fill the memory of the others.
+    /// The holder of a node's key can pose as that node, but cannot fill the memory of the others.
     @Test(arguments: [true, false]) func aNodeThatFillsMemoryIsCut(speaksFirst: Bool) throws {
         let refused = Lock<[RefusedConnection]>([])
         let node = try MeshNode("n1", directory: directory.path) {

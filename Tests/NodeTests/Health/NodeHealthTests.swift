@@ -102,7 +102,7 @@ import Wire
         #expect(NodeHealth.troubles(Self.facts { $0.logKept = (59_000, 9, "storage-io") }) == [])
         let rules = NodeHealth.outside + NodeHealth.rules
         #expect(Set(rules.map(\.code)) == Set(Self.provocations.map(\.code)), "each rule has its provocation")
-        // What only all nodes together show is found by `carillon status`; ClusterHealthTests provoke it.
+        // `carillon status` finds these troubles by comparing all nodes; ClusterHealthTests provoke them.
         let together: Set<Code> = [
             .nodeStopping, .nodeForgotten, .nodeUnlisted, .nodeUnheard, .nodeUnasked, .nodeAbsent, .clustersDiffer,
             .coordinatorsDiffer, .copiesMissing, .copiesFew, .configurationsDiffer, .configurationsChange,
@@ -116,7 +116,7 @@ import Wire
         #expect(NodeHealth.troubles(facts).map(\.code) == [.diskFailing])
     }
 
-    /// Its names wait for copies and not for devices, whatever else is late.
+    /// A stranded node's names wait for copies and not for devices, so they are not reported as late.
     @Test func aStrandedNodeSaysOnlyThat() {
         var facts = Self.app(late: 1)
         facts.members[0].isStranded = true

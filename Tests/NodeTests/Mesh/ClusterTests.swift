@@ -70,7 +70,7 @@ import Wire
         await admin.close()
     }
 
-    /// Two nodes live and do not reach each other: whoever knows one of them only is served all the same.
+    /// Two living nodes cannot reach each other. A producer that knows only one of them is still served.
     @Test(.timeLimit(.minutes(4))) func aThirdNodeBringsWhatTwoCannotTellEachOther() async throws {
         let trio = try NodeTrio()
         defer { trio.end() }

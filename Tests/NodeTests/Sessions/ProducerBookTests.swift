@@ -86,7 +86,7 @@ import Testing
         #expect(book.allows(9, of: "scores", now: 20_002) == false)
     }
 
-    /// Whoever delays his handshake is let in when he likes, and so chooses who comes nearest to it.
+    /// An attacker can delay a handshake to choose when it is let in, and so which other caller falls under suspicion.
     @Test func nobodyHasToWaitForWhatAnotherOneMayHaveDone() {
         var book = book()
         let acceptedAt: Int64 = 100_000

@@ -32,7 +32,7 @@ import Wire
         }
     }
 
-    /// Whoever puts the stamp in trusts the places that another node has found.
+    /// The node that inserts the stamp trusts the offsets that another node has found.
     @Test func anEventWithPlacesOutsideItsPayloadIsRefused() {
         var event = MeshSamples.event
         (event.layout.alertOffset, event.layout.alertLength) = (20, 200)

@@ -20,7 +20,7 @@ import Wire
         #expect(fault(ProducerMessage.batch(try batch(0)).frames()) == .badField)
     }
 
-    /// Its producer waits for answers: he has to be told by the batch's number.
+    /// The producer waits for answers, so the refusal must carry the batch's number.
     @Test func aBatchThatIsTooLongIsRefusedByItsNumber() throws {
         let frames = ProducerMessage.batch(try batch(ProducerProtocol.batchItemsMax + 1)).frames()
         // The port reads no more of it.

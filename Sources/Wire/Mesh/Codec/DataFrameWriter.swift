@@ -8,11 +8,11 @@ public struct DataFrameWriter: Sendable {
 
     /// What became of a message.
     public enum AppendResult: Sendable, Equatable {
-        /// It is in the frame.
+        /// The message is in the frame.
         case taken
         /// The frame has messages and no room for this one: send it, `reset`, append again.
         case full
-        /// It is larger than any frame.
+        /// The message is larger than any frame.
         case tooLarge
     }
 
