@@ -155,16 +155,10 @@ public final class ConnectionPool {
     /// Call before dispatching requests. A connection that was idle for a while may have died unnoticed, so it gets no
     /// request until the peer sends something. It is pinged if no other connection has room.
     public func wake(now: Moment) {
-        for at in connections.indices where connections[at].isOpen && connections[at].inUse == 0 {
-            let silence = now.bootMilliseconds - connections[at].heardAt
-            connections[at].isQuiet = silence >= settings.quietAfterMilliseconds
-        }
+        for at in connections.indices { connections[at].noteSilence(now, settings) }
         guard room == 0 else { return }
-        for at in connections.indices where connections[at].isQuiet && connections[at].wokenAt == nil {
-            connections[at].wokenAt = now.bootMilliseconds
-            guard connections[at].pingedAt == nil else { continue }
-            connections[at].pingedAt = now.bootMilliseconds
-            effects.append(.ping(connections[at].id))
+        for at in connections.indices {
+            if connections[at].wake(now) { ping(at, now) }
         }
     }
 
@@ -179,12 +173,8 @@ public final class ConnectionPool {
         guard let at = find(id) else { return counters.ignored += 1 }
         if connections[at].room(settings) == 0 { counters.overcommitted += 1 }
         counters.started += 1
-        // Silence counts from here: an idle connection may have been quiet for long.
-        if connections[at].inUse == 0 { connections[at].heardAt = max(connections[at].heardAt, now.bootMilliseconds) }
-        connections[at].inUse += 1
-        connections[at].started += 1
-        connections[at].health.start(now, settings)
-        if connections[at].started >= settings.requestsPerConnectionMax, connections[at].isOpen {
+        connections[at].startRequest(now, settings)
+        if connections[at].isWornOut(settings) {
             drain(at, now)
             grow(now)
         }
@@ -223,7 +213,7 @@ public final class ConnectionPool {
         misses = 0
         forgiveConnections()
         if trouble?.reason == Self.unreachable { trouble = nil }
-        setLimit(at, limit, now)
+        connections[at].setLimit(limit, now)
         grow(now)
     }
 
@@ -231,7 +221,7 @@ public final class ConnectionPool {
     public func peerLimit(_ id: ConnectionID, _ limit: Int, now: Moment) {
         guard let at = find(id) else { return counters.ignored += 1 }
         connections[at].heard(now)
-        setLimit(at, limit, now)
+        connections[at].setLimit(limit, now)
         grow(now)
     }
 
@@ -264,7 +254,7 @@ public final class ConnectionPool {
         guard connections[at].isLive else { return counters.ignored += 1 }
         counters.goAways += 1
         if calm || !connections[at].isProven { noteFailure(now, isReached: true) } else { refundOpening(at, now) }
-        connections[at].phase = .draining(deadline: now.bootMilliseconds + settings.drainTimeoutMilliseconds)
+        connections[at].drain(now, settings)
         if let reason { considerGoAway(reason, now) }
         closeIfDrained(id)
         grow(now)
@@ -445,9 +435,7 @@ public final class ConnectionPool {
 
     /// A request was served.
     private func noteServed(_ at: Int, _ now: Moment) {
-        let isInTime = connections[at].health.serve(now, settings)
-        guard connections[at].isOpen, isInTime else { return }
-        if connections[at].sickness != nil { connections[at].sickness = nil }
+        guard connections[at].serve(now, settings) else { return }
         if fruitless > 0, connections[at].health.servedInARow >= settings.proofOfHealth {
             fruitless = 0
             replaceNotBefore = .min
@@ -458,9 +446,7 @@ public final class ConnectionPool {
 
     /// Refunds a rate limit token for a connection that served well: only unused connections look like an attack.
     private func refundOpening(_ at: Int, _ now: Moment) {
-        guard !connections[at].isRewarded, connections[at].health.servedCount >= settings.proofOfHealth else { return }
-        connections[at].isRewarded = true
-        guard now.bootMilliseconds >= earnNotBefore else { return }
+        guard connections[at].claimRefund(settings), now.bootMilliseconds >= earnNotBefore else { return }
         earnNotBefore = now.bootMilliseconds + settings.earnedAfterMilliseconds
         churn.refill(bootMilliseconds: now.bootMilliseconds)
         churn.give()
@@ -487,8 +473,7 @@ public final class ConnectionPool {
     /// Finds out whether an open connection is sick, and replaces it if another may be opened now.
     private func examine(_ at: Int, _ answer: String?, _ now: Moment) {
         guard connections[at].isOpen, !circuit.isOpen, !isShuttingDown else { return }
-        if let found = connections[at].health.diagnose(now, settings) { connections[at].sickness = found }
-        guard let sickness = connections[at].sickness else { return }
+        guard let sickness = connections[at].diagnose(now, settings) else { return }
         noteTrouble(trouble?.reason ?? sickness.trouble, now)
         refundOpening(at, now)
         churn.refill(bootMilliseconds: now.bootMilliseconds)
@@ -526,18 +511,8 @@ public final class ConnectionPool {
 
     private func find(_ id: ConnectionID) -> Int? { connections.firstIndex { $0.id == id } }
 
-    private func setLimit(_ at: Int, _ limit: Int?, _ now: Moment) {
-        if let limit, limit < connections[at].inUse {
-            connections[at].health.expectResets(connections[at].inUse - limit)
-        }
-        connections[at].peerLimit = limit.map { max(0, $0) }
-        let starved = connections[at].peerLimit == 0
-        connections[at].starvedSince = starved ? connections[at].starvedSince ?? now.bootMilliseconds : nil
-        if !starved, connections[at].sickness == .noStreams { connections[at].sickness = nil }
-    }
-
     private func drain(_ at: Int, _ now: Moment) {
-        connections[at].phase = .draining(deadline: now.bootMilliseconds + settings.drainTimeoutMilliseconds)
+        connections[at].drain(now, settings)
         effects.append(.drain(connections[at].id))
     }
 
@@ -554,7 +529,7 @@ public final class ConnectionPool {
     }
 
     private func closeIfDrained(_ id: ConnectionID) {
-        guard let at = find(id), connections[at].isDraining, connections[at].inUse == 0 else { return }
+        guard let at = find(id), connections[at].isDrained else { return }
         close(at, .drained)
     }
 
@@ -593,6 +568,10 @@ public final class ConnectionPool {
             noteTrouble("connections fall silent", now, metRequests: connections[at].inUse > 0)
             return noteLoss(askedAt)
         }
+        ping(at, now)
+    }
+
+    private func ping(_ at: Int, _ now: Moment) {
         connections[at].pingedAt = now.bootMilliseconds
         effects.append(.ping(connections[at].id))
     }

@@ -12,18 +12,18 @@ struct PooledConnection: Sendable {
     let id: ConnectionID
     var phase: Phase
     /// The peer's MAX_CONCURRENT_STREAMS; nil until it is known (RFC 9113 6.5.2: then there is no limit).
-    var peerLimit: Int?
+    private var peerLimit: Int?
     /// A request with a valid token was answered: until then there is one stream (Docs/APNs.md 1.3).
     var isProven = false
     var inUse = 0
-    var started = 0
-    var heardAt: Int64
+    private(set) var started = 0
+    private var heardAt: Int64
     var pingedAt: Int64?
     /// The connection has been idle for so long that it takes no request until the peer sends something.
-    var isQuiet = false
+    private var isQuiet = false
     /// Since when a request has waited for this quiet connection to answer a PING.
-    var wokenAt: Int64?
-    var starvedSince: Int64?
+    private(set) var wokenAt: Int64?
+    private(set) var starvedSince: Int64?
     /// Errors less successes, never negative.
     var penalty = 0
     var isDistrusted = false
@@ -31,7 +31,7 @@ struct PooledConnection: Sendable {
     /// What is wrong with it; it is used only while there is no other, until it serves again or is replaced.
     var sickness: Sickness?
     /// Whether the connection was already considered for a refund of its rate limit token.
-    var isRewarded = false
+    private var isRewarded = false
     /// Since when it drains because it is sick.
     var givenUpAt: Int64?
 
@@ -44,6 +44,9 @@ struct PooledConnection: Sendable {
 
     var isOpen: Bool { phase == .open }
     var isConnecting: Bool { if case .connecting = phase { true } else { false } }
+    var isDraining: Bool { if case .draining = phase { true } else { false } }
+    /// The connection drains, and its last request has ended.
+    var isDrained: Bool { isDraining && inUse == 0 }
     /// Counted against the maximum: it takes requests now or soon.
     var isLive: Bool { isOpen || isConnecting }
 
@@ -59,11 +62,50 @@ struct PooledConnection: Sendable {
 
     func room(_ settings: PoolSettings) -> Int { isQuiet ? 0 : max(0, allowed(settings) - inUse) }
 
+    /// Whether the connection is open and has carried as many requests as one connection may.
+    func isWornOut(_ settings: PoolSettings) -> Bool { started >= settings.requestsPerConnectionMax && isOpen }
+
+    mutating func startRequest(_ now: Moment, _ settings: PoolSettings) {
+        // Silence counts from here: an idle connection may have been quiet for long.
+        if inUse == 0 { heardAt = max(heardAt, now.bootMilliseconds) }
+        inUse += 1
+        started += 1
+        health.start(now, settings)
+    }
+
+    /// Takes the peer's MAX_CONCURRENT_STREAMS; `limit` is nil when the peer names none.
+    mutating func setLimit(_ limit: Int?, _ now: Moment) {
+        if let limit, limit < inUse { health.expectResets(inUse - limit) }
+        peerLimit = limit.map { max(0, $0) }
+        let isStarved = peerLimit == 0
+        starvedSince = isStarved ? starvedSince ?? now.bootMilliseconds : nil
+        if !isStarved, sickness == .noStreams { sickness = nil }
+    }
+
+    mutating func drain(_ now: Moment, _ settings: PoolSettings) {
+        phase = .draining(deadline: now.bootMilliseconds + settings.drainTimeoutMilliseconds)
+    }
+
+    // MARK: Signs of life
+
     mutating func heard(_ now: Moment) {
         heardAt = max(heardAt, now.bootMilliseconds)
         pingedAt = nil
         isQuiet = false
         wokenAt = nil
+    }
+
+    /// Marks an open connection without requests as quiet if the peer has been silent for long.
+    mutating func noteSilence(_ now: Moment, _ settings: PoolSettings) {
+        guard isOpen, inUse == 0 else { return }
+        isQuiet = now.bootMilliseconds - heardAt >= settings.quietAfterMilliseconds
+    }
+
+    /// Begins to wait for a quiet connection to answer; returns true if a PING has to be sent for that.
+    mutating func wake(_ now: Moment) -> Bool {
+        guard isQuiet, wokenAt == nil else { return false }
+        wokenAt = now.bootMilliseconds
+        return pingedAt == nil
     }
 
     /// When to send a PING or, if one is outstanding, to close the connection.
@@ -74,7 +116,28 @@ struct PooledConnection: Sendable {
         return heardAt + (inUse > 0 ? settings.pingAfterSilenceMilliseconds : settings.pingAfterIdleMilliseconds)
     }
 
-    var isDraining: Bool { if case .draining = phase { true } else { false } }
+    // MARK: Health and trust
+
+    /// Notes a served request. Returns true if it came in time on an open connection, which cures any sickness.
+    mutating func serve(_ now: Moment, _ settings: PoolSettings) -> Bool {
+        let isInTime = health.serve(now, settings)
+        guard isOpen, isInTime else { return false }
+        sickness = nil
+        return true
+    }
+
+    /// Updates the sickness from the recent requests and returns it. An earlier sickness stays if none is found.
+    mutating func diagnose(_ now: Moment, _ settings: PoolSettings) -> Sickness? {
+        if let found = health.diagnose(now, settings) { sickness = found }
+        return sickness
+    }
+
+    /// Claims the refund of the connection's rate limit token. The claim succeeds once, after it has served well.
+    mutating func claimRefund(_ settings: PoolSettings) -> Bool {
+        guard !isRewarded, health.servedCount >= settings.proofOfHealth else { return false }
+        isRewarded = true
+        return true
+    }
 
     /// Weighs an answer; returns whether trust was lost (false) or regained (true), if it changed.
     mutating func weigh(_ verdict: Verdict, penaltyMax: Int) -> Bool? {
