@@ -31,29 +31,6 @@ public struct Admission: Sendable {
         var turns = Turns()
     }
 
-    private enum Place: Sendable { case nowhere, due, normal, urgent }
-
-    private struct Entry: Sendable {
-        var ticket: UInt64
-        var account: Account
-        var payer: UInt32 = 0
-        var cost = 1
-        var urgent = false
-        var waiting = false
-        var place = Place.nowhere
-        var order: UInt64 = 0
-        /// When the key's own limits allow its release, in milliseconds since boot.
-        var readyAt: Int64 = 0
-        /// The key's position in the app's fair queue; nil until it is first queued.
-        var turn: Int64?
-        var notBefore: Int64?
-        var releasedAt: Int64?
-        var bucket: ReservedBucket?
-        /// Causes counted already for this release, one bit each.
-        var counted: UInt8 = 0
-        var cause: Deferral?
-    }
-
     /// Makes an Admit with full budgets.
     public init(settings: AdmissionSettings = AdmissionSettings()) {
         self.settings = settings
@@ -119,12 +96,9 @@ public struct Admission: Sendable {
         }
         if entries[slot].account != account { move(slot, to: account) }
         let wasWaiting = entries[slot].waiting
-        let unchanged =
-            wasWaiting && entries[slot].urgent == urgent && entries[slot].notBefore == notBeforeMilliseconds
-        (entries[slot].payer, entries[slot].cost) = (payer, max(cost, 0))
-        if unchanged, entries[slot].place != .nowhere { return true }
-        entries[slot].urgent = urgent
-        entries[slot].notBefore = notBeforeMilliseconds
+        let keepsPlace = entries[slot].isQueued(urgent: urgent, notBefore: notBeforeMilliseconds)
+        entries[slot].ask(payer: payer, cost: cost, urgent: urgent, notBefore: notBeforeMilliseconds)
+        if keepsPlace { return true }
         if !wasWaiting { begin(slot) }
         let kept = wasWaiting && entries[slot].readyAt <= clock ? entries[slot].readyAt : nil
         detach(slot)
@@ -175,17 +149,13 @@ public struct Admission: Sendable {
 
     private mutating func begin(_ slot: Int) {
         serial += 1
-        entries[slot].waiting = true
-        entries[slot].order = serial
-        entries[slot].turn = nil
-        entries[slot].counted = 0
-        entries[slot].cause = nil
+        entries[slot].beginWaiting(order: serial)
         waitingCount += 1
     }
 
     /// Puts a waiting, detached key into `due` or its app's queue. `kept` is when it became ready, if it already was.
     private mutating func schedule(_ slot: Int, keeping kept: Int64?, _ now: Moment) {
-        let (time, cause) = ownTime(slot, now)
+        let (time, cause) = entries[slot].ownTime(clock: clock, interval: settings.keyIntervalMilliseconds, now)
         guard time <= clock else {
             note(cause, slot)
             entries[slot].readyAt = time
@@ -195,24 +165,6 @@ public struct Admission: Sendable {
         }
         entries[slot].readyAt = kept ?? clock
         enqueue(slot)
-    }
-
-    /// The earliest release that the key's interval, channel budget and `not_before` allow, and which of them decides.
-    private mutating func ownTime(_ slot: Int, _ now: Moment) -> (Int64, Deferral) {
-        var time = clock
-        var cause = Deferral.key
-        if let releasedAt = entries[slot].releasedAt { time = max(time, releasedAt + settings.keyIntervalMilliseconds) }
-        if entries[slot].bucket != nil {
-            entries[slot].bucket!.refill(bootMilliseconds: clock)
-            let available = entries[slot].bucket!.availableAt(1, urgent: entries[slot].urgent)
-            if available > time { (time, cause) = (available, .channel) }
-        }
-        if let notBefore = entries[slot].notBefore, notBefore > now.wallMilliseconds {
-            // Looked at again every minute, because the wall clock may be set meanwhile.
-            let wait = notBefore - max(now.wallMilliseconds, notBefore - 60_000)
-            if clock + wait > time { (time, cause) = (clock + wait, .notBefore) }
-        }
-        return (time, cause)
     }
 
     private mutating func takeDue(_ now: Moment) {
@@ -283,20 +235,13 @@ public struct Admission: Sendable {
         detach(slot)
         counters.released += 1
         if entries[slot].urgent { counters.releasedUrgent += 1 }
-        entries[slot].waiting = false
-        entries[slot].releasedAt = clock
-        entries[slot].bucket?.refill(bootMilliseconds: clock)
-        entries[slot].bucket?.take(1)
+        entries[slot].release(clock: clock)
         waitingCount -= 1
         remember(slot)
     }
 
     private mutating func note(_ cause: Deferral, _ slot: Int) {
-        entries[slot].cause = cause
-        let bit: UInt8 = 1 << cause.rawValue
-        guard entries[slot].counted & bit == 0 else { return }
-        entries[slot].counted |= bit
-        counters.count(cause)
+        if entries[slot].note(cause) { counters.count(cause) }
     }
 
     // MARK: The table
@@ -304,8 +249,7 @@ public struct Admission: Sendable {
     private mutating func slot(for ticket: UInt64, _ account: Account) -> Int? {
         if let slot = index[ticket] { return Int(slot) }
         guard index.count < settings.ticketsMax else { return nil }
-        var entry = Entry(ticket: ticket, account: account)
-        entry.bucket = bucket(for: account)
+        let entry = Entry(ticket: ticket, account: account, bucket: bucket(for: account))
         let slot: Int
         if let reused = free.popLast() {
             slot = Int(reused)
@@ -344,8 +288,7 @@ public struct Admission: Sendable {
 
     /// Keeps an idle key until its interval has passed and its bucket is full, so that it cannot bypass either limit.
     private mutating func remember(_ slot: Int) {
-        var until = entries[slot].releasedAt.map { $0 + settings.keyIntervalMilliseconds } ?? clock
-        if let bucket = entries[slot].bucket { until = max(until, bucket.fullAt) }
+        let until = entries[slot].limitsResetAt(clock: clock, interval: settings.keyIntervalMilliseconds)
         guard until > clock else {
             index[entries[slot].ticket] = nil
             free.append(Int32(slot))

@@ -1,0 +1,95 @@
+extension Admission {
+    /// What `Admission` knows about one key. `clock` is milliseconds since boot, and `interval` is the key interval.
+    struct Entry: Sendable {
+        /// The heap that holds the key.
+        enum Place: Sendable { case nowhere, due, normal, urgent }
+
+        let ticket: UInt64
+        var account: Account
+        private(set) var payer: UInt32 = 0
+        private(set) var cost = 1
+        private(set) var urgent = false
+        var waiting = false
+        var place = Place.nowhere
+        private(set) var order: UInt64 = 0
+        /// When the key's own limits allow its release, in milliseconds since boot.
+        var readyAt: Int64 = 0
+        /// The key's position in the app's fair queue; nil until it is first queued.
+        var turn: Int64?
+        private var notBefore: Int64?
+        private var releasedAt: Int64?
+        var bucket: ReservedBucket?
+        /// Causes counted already for this release, one bit each.
+        private var counted: UInt8 = 0
+        private(set) var cause: Deferral?
+
+        init(ticket: UInt64, account: Account, bucket: ReservedBucket?) {
+            self.ticket = ticket
+            self.account = account
+            self.bucket = bucket
+        }
+
+        /// Whether the key already waits in a heap on these terms, so that it can stay where it is.
+        func isQueued(urgent: Bool, notBefore: Int64?) -> Bool {
+            waiting && self.urgent == urgent && self.notBefore == notBefore && place != .nowhere
+        }
+
+        /// Takes the terms of the key's latest request.
+        mutating func ask(payer: UInt32, cost: Int, urgent: Bool, notBefore: Int64?) {
+            self.payer = payer
+            self.cost = max(cost, 0)
+            self.urgent = urgent
+            self.notBefore = notBefore
+        }
+
+        /// Starts a new wait, and forgets the turn and the deferrals of the previous one.
+        mutating func beginWaiting(order: UInt64) {
+            waiting = true
+            self.order = order
+            turn = nil
+            counted = 0
+            cause = nil
+        }
+
+        /// Returns the earliest release that the key's interval, channel budget and `not_before` allow, and which of
+        /// them decides. It refills the channel budget first.
+        mutating func ownTime(clock: Int64, interval: Int64, _ now: Moment) -> (Int64, Deferral) {
+            var time = clock
+            var cause = Deferral.key
+            if let releasedAt { time = max(time, releasedAt + interval) }
+            bucket?.refill(bootMilliseconds: clock)
+            if let available = bucket?.availableAt(1, urgent: urgent), available > time {
+                (time, cause) = (available, .channel)
+            }
+            if let notBefore, notBefore > now.wallMilliseconds {
+                // The key is looked at again every minute, because the wall clock may be set meanwhile.
+                let wait = notBefore - max(now.wallMilliseconds, notBefore - 60_000)
+                if clock + wait > time { (time, cause) = (clock + wait, .notBefore) }
+            }
+            return (time, cause)
+        }
+
+        /// Notes what holds the key up; returns true if this cause is new for this release.
+        mutating func note(_ cause: Deferral) -> Bool {
+            self.cause = cause
+            let bit: UInt8 = 1 << cause.rawValue
+            guard counted & bit == 0 else { return false }
+            counted |= bit
+            return true
+        }
+
+        /// Ends the wait and debits the key's own budget.
+        mutating func release(clock: Int64) {
+            waiting = false
+            releasedAt = clock
+            bucket?.refill(bootMilliseconds: clock)
+            bucket?.take(1)
+        }
+
+        /// When the key's interval has passed and its bucket is full again.
+        func limitsResetAt(clock: Int64, interval: Int64) -> Int64 {
+            let intervalEnd = releasedAt.map { $0 + interval } ?? clock
+            return bucket.map { max(intervalEnd, $0.fullAt) } ?? intervalEnd
+        }
+    }
+}
