@@ -50,9 +50,7 @@ extension Membership {
         _ member: Member, state: MemberState, _ header: MeshHeader, now: Moment
     ) {
         if let index = table.index(of: member.id) {
-            table[index].member = member
-            table[index].counter = member.incarnation.counter
-            table[index].knowsUs = false
+            table[index].replaceRun(with: member)
             setState(state, at: index, by: .none, now: now)
             return
         }

@@ -184,11 +184,9 @@ extension Membership {
         table[index].clock = ClockSample(offset: offset, roundTrip: roundTrip)
         guard let median = medianOffset else { return }
         let difference = offset - median
-        let isOff = abs(difference) > (table[index].isClockOff ? 500 : 1_000)
-        if isOff, !table[index].isClockOff {
+        if table[index].judgeClock(difference: difference) {
             effects.append(.notice(.clockOff(name: table[index].member.name, milliseconds: difference)))
         }
-        table[index].isClockOff = isOff
     }
 
     /// The year 9999: clocks beyond it are nonsense, and sums of them might overflow.

@@ -72,7 +72,7 @@ extension Membership {
             counters.oldRuns += 1
             return false
         }
-        if header.cluster != .none { table[index].cluster = header.cluster }
+        table[index].note(cluster: header.cluster)
         return true
     }
 

@@ -27,12 +27,8 @@ extension Membership {
         let isNewRun = member.incarnation.generation > described.generation
         if settings.mutant == .newRunIgnored, isNewRun, before.rank < MemberState.dead.rank { return }
         table[index].member = member
-        if cluster != .none { table[index].cluster = cluster }
-        if isNewRun {
-            table[index].knowsUs = false
-            table[index].clock = nil
-            table[index].isClockOff = false
-        }
+        table[index].note(cluster: cluster)
+        if isNewRun { table[index].forgetRun() }
         guard member.incarnation > known else {
             effects.append(.changed(table[index].row, before: before))
             return
@@ -57,11 +53,8 @@ extension Membership {
         if statement > (peer.counter, peer.state.rank) {
             table[index].counter = verdict.incarnation.counter
             setState(verdict.state, at: index, by: verdict.accuser, now: now)
-        } else if statement == (peer.counter, peer.state.rank), peer.state == .suspect, isMember(verdict.accuser),
-            table[index].suspicion?.confirm(by: verdict.accuser) == true
-        {
-            table[index].accuser = verdict.accuser
-            table[index].told = 0
+        } else if statement == (peer.counter, peer.state.rank), peer.state == .suspect, isMember(verdict.accuser) {
+            table[index].confirmSuspicion(by: verdict.accuser)
         }
         return false
     }
@@ -103,10 +96,7 @@ extension Membership {
         _ state: MemberState, at index: Int, by accuser: NodeID, now: Moment
     ) {
         let before = table[index].state
-        table[index].state = state
-        table[index].accuser = accuser
-        table[index].told = 0
-        table[index].suspicion = nil
+        table[index].enter(state, by: accuser)
         if state == .suspect {
             table[index].suspicion = Suspicion(
                 settings: settings, members: membersPresent, accuser: accuser, now: now.bootMilliseconds)

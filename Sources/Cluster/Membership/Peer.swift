@@ -49,6 +49,48 @@ struct Peer: Hashable, Sendable {
         roundTrips.append(roundTrip)
     }
 
+    /// Notes the cluster that the peer was seen in, unless it was seen without one.
+    mutating func note(cluster: NodeID) {
+        if cluster != .none { self.cluster = cluster }
+    }
+
+    /// Changes the state, drops any suspicion, and makes the change news to pass on.
+    mutating func enter(_ state: MemberState, by accuser: NodeID) {
+        self.state = state
+        self.accuser = accuser
+        told = 0
+        suspicion = nil
+    }
+
+    /// Adds an accuser to the suspicion. A confirmation that counts is news to pass on.
+    mutating func confirmSuspicion(by accuser: NodeID) {
+        guard suspicion?.confirm(by: accuser) == true else { return }
+        self.accuser = accuser
+        told = 0
+    }
+
+    /// Forgets what held only for the peer's previous run: that it knows us, and its clock.
+    mutating func forgetRun() {
+        knowsUs = false
+        clock = nil
+        isClockOff = false
+    }
+
+    /// Takes the description of a later run, which does not know us yet.
+    mutating func replaceRun(with member: Member) {
+        self.member = member
+        counter = member.incarnation.counter
+        knowsUs = false
+    }
+
+    /// Judges the peer's clock by its difference from the median, in milliseconds. Returns true if it has just gone
+    /// off. A clock that is off must come closer before it counts as right again, so that notices do not flap.
+    mutating func judgeClock(difference: Int64) -> Bool {
+        let wasOff = isClockOff
+        isClockOff = abs(difference) > (wasOff ? 500 : 1_000)
+        return isClockOff && !wasOff
+    }
+
     /// The row as a piece of gossip.
     var update: MemberUpdate {
         state == .alive ? .alive(member) : .verdict(state, node: id, incarnation: incarnation, by: accuser)
