@@ -52,11 +52,12 @@ struct DirectoryCheck: Sendable {
         isDone = decidesAlone && voters.learners.isEmpty
     }
 
-    /// When `mayAsk` is to be called, in milliseconds since boot; nil: not at all.
+    /// When `beginRound` is to be called, in milliseconds since boot; nil: not at all.
     var nextDeadline: Int64? { isDone ? nil : min(askAt, giveUpAt) }
 
-    /// Whether it is time to ask the live members again. Also ends the check when a sole voter's wait is over.
-    mutating func mayAsk(now: Int64) -> Bool {
+    /// Begins a round of asking the live members if one is due, and returns whether it did. It also ends the check when
+    /// a sole voter's wait is over.
+    mutating func beginRound(now: Int64) -> Bool {
         guard !isDone else { return false }
         guard now < giveUpAt else {
             isDone = true
@@ -79,8 +80,7 @@ struct DirectoryCheck: Sendable {
 
     /// Notes an answer, and says whether answers may be acted on by now. Only a peer that runs on an old copy can tell
     /// that histories have diverged, so all `living` voters are heard first, and none may be saying so.
-    mutating func mayDecide(after standing: DirectoryStanding, from node: NodeID, living: [NodeID], now: Int64) -> Bool
-    {
+    mutating func collect(_ standing: DirectoryStanding, from node: NodeID, living: [NodeID], now: Int64) -> Bool {
         answers[node] = standing
         let first = firstAnswerAt ?? now
         firstAnswerAt = first

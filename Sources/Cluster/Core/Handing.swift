@@ -94,7 +94,8 @@ struct Handing: Sendable {
         self.giveUpAt = giveUpAt
     }
 
-    mutating func isDue(now: Int64) -> Bool {
+    /// Begins the next look at the hand-overs if one is due, and returns whether it did.
+    mutating func beginLook(now: Int64) -> Bool {
         guard nextDeadline != nil, now >= lookAt else { return false }
         waitNoLonger(now: now)
         lookAt = now + Self.everyMilliseconds

@@ -50,7 +50,7 @@ struct LogSpeakers: Sendable {
         // Consensus itself ignores votes from non-voters.
         case .vote: return true
         case .appended(let term, _, _, _, _), .snapshotTaken(let term, _, _):
-            return term <= consensus.term || mayNameLaterTerm(speaker.node, now: now)
+            return term <= consensus.term || allowLaterTerm(from: speaker.node, now: now)
         }
     }
 
@@ -63,7 +63,8 @@ struct LogSpeakers: Sendable {
         return consensus.leader == nil && now - ledAt >= patience
     }
 
-    private mutating func mayNameLaterTerm(_ node: NodeID, now: Int64) -> Bool {
+    /// Uses up the one report of a later term that a node has in each interval; returns false if it is used already.
+    private mutating func allowLaterTerm(from node: NodeID, now: Int64) -> Bool {
         if let last = laterTermAt[node], now - last < Self.laterTermMilliseconds { return false }
         laterTermAt = laterTermAt.filter { now - $0.value < Self.laterTermMilliseconds }
         laterTermAt[node] = now

@@ -25,7 +25,7 @@ extension NodeCore {
         guard disk.durableBatch > 0 else { return }
         let boot = now.bootMilliseconds
         guard directory.isDone else {
-            if directory.mayAsk(now: boot) { askAboutDirectory() }
+            if directory.beginRound(now: boot) { askAboutDirectory() }
             if directory.isDone { keepDirectory(now: boot) }
             return
         }
@@ -127,7 +127,7 @@ extension NodeCore {
         // merged with theirs.
         if standing == .diverged { distrustDirectory() }
         let living = voters.filter { $0 != record?.id && member($0)?.state == .alive }
-        let mayDecide = directory.mayDecide(after: standing, from: node, living: living, now: now.bootMilliseconds)
+        let mayDecide = directory.collect(standing, from: node, living: living, now: now.bootMilliseconds)
         guard mayDecide || directory.isOutdated(by: known, standing) else { return }
         let isOld = directory.hear(known, standing, from: node)
         if isOld, settings.mutant == .oldDirectoryTrusted { directory = DirectoryCheck() }

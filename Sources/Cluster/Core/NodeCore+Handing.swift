@@ -37,7 +37,7 @@ extension NodeCore {
     /// Releases quiet shards and reports them to the coordinator. Ends a drain when it is complete, times out, or no
     /// other node can take over.
     func watchHanding(now: Moment) {
-        guard handing.isDue(now: now.bootMilliseconds), let record else { return }
+        guard handing.beginLook(now: now.bootMilliseconds), let record else { return }
         if handing.isDraining {
             guard hasSomeoneElse else { return endDrain(now: now) }
             guard isKnownToDrain || now.bootMilliseconds >= handing.announceUntil else { return }

@@ -38,7 +38,7 @@ struct Circuit: Sendable {
     }
 
     /// Notes that APNs accepted the credentials; returns true if that ends a trial.
-    mutating func believed() -> Bool {
+    mutating func noteAccepted() -> Bool {
         // An answer that was still under way when the circuit opened proves nothing about now.
         guard !isOpen else { return false }
         let ended = isTrying

@@ -392,7 +392,7 @@ public final class ConnectionPool {
         if verdict.provesCredentials {
             connections[at].isProven = true
             failures = 0
-            if circuit.believed() { effects.append(.report(.credentialsAccepted)) }
+            if circuit.noteAccepted() { effects.append(.report(.credentialsAccepted)) }
         }
         if verdict.isServed {
             noteServed(at, now)

@@ -10,7 +10,7 @@ import Testing
         return handing
     }
 
-    private func looks(_ handing: inout Handing, _ now: Int64) -> Bool { handing.isDue(now: now) }
+    private func looks(_ handing: inout Handing, _ now: Int64) -> Bool { handing.beginLook(now: now) }
 
     @Test func aShardCountsUntilItsNewOwnerServesIt() {
         var handing = draining()
