@@ -118,11 +118,11 @@ let decoding: [Target.Dependency] = [
 
 let suites: [Target] = [
     tests("Codes"),
-    tests("LiveActivity", ["Codes"]),
-    tests("Wire", ["Codes", "LiveActivity"], resources: [.copy("Golden"), .copy("Regressions")]),
+    tests("LiveActivity", ["Codes", "Randomness"]),
+    tests("Wire", ["Codes", "Randomness", "LiveActivity"], resources: [.copy("Golden"), .copy("Regressions")]),
     tests("API", ["Codes", "LiveActivity", "Wire"]),
     tests("Pages", ["Codes", "LiveActivity", "Wire", "API", "Overview"]),
-    tests("Cluster", ["Codes", "LiveActivity", "Wire", "Delivery"], resources: [.copy("Golden")]),
+    tests("Cluster", ["Codes", "Randomness", "LiveActivity", "Wire", "Delivery"], resources: [.copy("Golden")]),
     tests("Delivery", ["Codes", "Randomness", "LiveActivity"]),
     tests("Gateway", ["Codes", "LiveActivity", "Wire", "Delivery", "Cluster"]),
     tests("SimulatedAPNs", ["Randomness", "LiveActivity"]),
@@ -132,7 +132,7 @@ let suites: [Target] = [
     tests("Configuration", ["Codes", "Randomness", "CLinux"]),
     tests("Terminal", ["Codes", "Randomness", "LiveActivity", "CLinux"]),
     tests("Messaging", ["Codes", "Loops", "CZeroMQ", "CLinux"]),
-    tests("HTTP2", ["Codes", "Loops", "COpenSSL", "CLinux"]),
+    tests("HTTP2", ["Codes", "Randomness", "Loops", "COpenSSL", "CLinux"]),
     tests("Storage", ["Codes", "Loops", "CSQLite", "CLinux"]),
     tests("Web", ["Codes", "LiveActivity", "Wire", "API", "Loops", "HTTP2", "COpenSSL", "CLinux"]),
     tests(
@@ -142,7 +142,7 @@ let suites: [Target] = [
     tests(
         "APNsSimulator",
         ["Codes", "Randomness", "LiveActivity", "SimulatedAPNs", "Loops", "HTTP2", "COpenSSL", "CLinux"]),
-    tests("CarillonClient", ["Codes", "LiveActivity", "Wire", "Loops", "Messaging"]),
+    tests("CarillonClient", ["Codes", "Randomness", "LiveActivity", "Wire", "Loops", "Messaging"]),
     tests(
         "Node",
         [
@@ -156,12 +156,13 @@ let suites: [Target] = [
         swiftSettings: strict),
     .testTarget(name: "TidyTests", swiftSettings: strict),
     .testTarget(
-        name: "DecoderTests", dependencies: decoding, exclude: ["Fuzzer", "Inputs"], swiftSettings: strict),
+        name: "DecoderTests", dependencies: decoding + ["Randomness"], exclude: ["Fuzzer", "Inputs"],
+        swiftSettings: strict),
     .testTarget(
         name: "EndToEndTests",
         dependencies: [
-            "Codes", "LiveActivity", "Wire", "Loops", "Messaging", "CarillonClient", "SimulatedAPNs", "APNsSimulator",
-            "LocalCluster", "CLinux",
+            "Codes", "Randomness", "LiveActivity", "Wire", "Loops", "Messaging", "CarillonClient", "SimulatedAPNs",
+            "APNsSimulator", "LocalCluster", "CLinux",
         ],
         swiftSettings: strict),
 ]

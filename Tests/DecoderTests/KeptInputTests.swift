@@ -1,4 +1,5 @@
 import Foundation
+import Randomness
 import Testing
 
 /// Every input that the fuzzer has kept goes through its decoder for ever, with some changes besides.
@@ -62,17 +63,11 @@ extension Decoder: CustomTestStringConvertible {
 
 /// Small changes of known inputs, from one seed.
 private struct Changes {
-    private var state: UInt64
+    private var random: SplitMix64
 
-    init(seed: UInt64) { state = seed }
+    init(seed: UInt64) { random = SplitMix64(seed: seed) }
 
-    private mutating func below(_ bound: Int) -> Int {
-        state &+= 0x9e37_79b9_7f4a_7c15
-        var mixed = state
-        mixed = (mixed ^ mixed >> 30) &* 0xbf58_476d_1ce4_e5b9
-        mixed = (mixed ^ mixed >> 27) &* 0x94d0_49bb_1331_11eb
-        return Int((mixed ^ mixed >> 31) % UInt64(bound))
-    }
+    private mutating func below(_ bound: Int) -> Int { Int(random.below(Int64(bound))) }
 
     mutating func changed(_ inputs: [[UInt8]]) -> [UInt8] {
         var input = inputs[below(inputs.count)]

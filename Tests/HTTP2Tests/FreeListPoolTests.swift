@@ -1,4 +1,5 @@
 import CLinux
+import Randomness
 import Testing
 
 @testable import HTTP2
@@ -8,7 +9,7 @@ import Testing
     @Test func blocksNeverOverlap() throws {
         var pool = FreeListPool()
         defer { pool.destroy() }
-        var random = SplitMix64(state: 3)
+        var random = SplitMix64(seed: 3)
         var live: [(block: UnsafeMutableRawPointer, size: Int, mark: UInt8)] = []
         func holds(_ entry: (block: UnsafeMutableRawPointer, size: Int, mark: UInt8), _ count: Int) -> Bool {
             UnsafeRawBufferPointer(start: entry.block, count: count).allSatisfy { $0 == entry.mark }

@@ -1,4 +1,5 @@
 import Codes
+import Randomness
 import Testing
 
 @testable import HTTP2
@@ -36,7 +37,7 @@ import Testing
         let loop = try Loopback()
         loop.serve = answerOK
         try #require(try loop.connect())
-        var random = SplitMix64(state: 11)
+        var random = SplitMix64(seed: 11)
         let templates = (0..<50).map { template($0, &random) }
         var expected: [Expectation] = []
         for round in 0..<12 {

@@ -1,20 +1,13 @@
 import CLinux
 import Codes
 import Loops
+import Randomness
 import Testing
 
 @testable import HTTP2
 
-/// Deterministic bytes for fuzzing.
-struct SplitMix64 {
-    var state: UInt64
-    mutating func next() -> UInt64 {
-        state &+= 0x9e37_79b9_7f4a_7c15
-        var mixed = state
-        mixed = (mixed ^ (mixed >> 30)) &* 0xbf58_476d_1ce4_e5b9
-        mixed = (mixed ^ (mixed >> 27)) &* 0x94d0_49bb_1331_11eb
-        return mixed ^ (mixed >> 31)
-    }
+extension SplitMix64 {
+    /// Returns bytes for fuzzing, one from each number.
     mutating func bytes(_ count: Int) -> [UInt8] { (0..<count).map { _ in UInt8(truncatingIfNeeded: next()) } }
 }
 
@@ -38,7 +31,7 @@ struct SplitMix64 {
         let loop = try Loopback()
         loop.serve = answerOK
         try #require(try loop.connect())
-        var random = SplitMix64(state: 1)
+        var random = SplitMix64(seed: 1)
         for round in 0..<20 {
             let peer = try plainSocket(loop)
             var bytes = random.bytes(Int(random.next() % 2_000) + 1)
@@ -77,7 +70,7 @@ struct SplitMix64 {
 
     /// TLS and ALPN are right, but what comes is not HTTP/2.
     @Test func fuzzedFramesNeverTrap() throws {
-        var random = SplitMix64(state: 7)
+        var random = SplitMix64(seed: 7)
         for round in 0..<60 {
             let toServer = round % 2 == 0
             let loop = try Loopback()

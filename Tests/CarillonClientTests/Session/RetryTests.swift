@@ -1,4 +1,5 @@
 import Codes
+import Randomness
 import Testing
 import Wire
 
@@ -152,7 +153,7 @@ import Wire
     /// Nodes that refuse, say nothing, answer twice and go away for six seconds: nobody is told anything but success.
     @Test(arguments: 1...60 as ClosedRange<UInt64>)
     func troubleOfSecondsIsNobodysBusiness(seed: UInt64) throws {
-        var dice = SessionDice(seed: seed)
+        var dice = SplitMix64(seed: seed)
         var driver = SessionDriver(nodes: 2)
         driver.open(credit: 8)
         let begun = driver.now
@@ -165,13 +166,13 @@ import Wire
                     try event(submitted, name: "m\(dice.below(6))", revision: Int64(submitted)), tag: UInt64(submitted))
             }
             out += driver.sent()
-            if !out.isEmpty { answer(out[Int(dice.below(UInt64(out.count)))], &driver, &dice) }
+            if !out.isEmpty { answer(out[Int(dice.below(Int64(out.count)))], &driver, &dice) }
             if dice.below(40) == 0 {
                 driver.session.disconnected(now: driver.now)
                 out = []
                 driver.open(credit: 8)
             }
-            driver.pass(Int64(20 + dice.below(80)))
+            driver.pass(20 + dice.below(80))
             #expect(driver.session.credit.unanswered <= 8)
         }
         for _ in 0..<75 {
@@ -182,9 +183,9 @@ import Wire
         #expect(driver.session.isIdle)
     }
 
-    private func answer(_ sequence: Int64, _ driver: inout SessionDriver, _ dice: inout SessionDice) {
+    private func answer(_ sequence: Int64, _ driver: inout SessionDriver, _ dice: inout SplitMix64) {
         switch dice.below(8) {
-        case 0: driver.nack(.shardMoves, sequence, retry: Int64(dice.below(300)))
+        case 0: driver.nack(.shardMoves, sequence, retry: dice.below(300))
         case 1: driver.nack(.shardMoves, sequence)
         case 2: driver.nack(.noAnswer, sequence, retry: 100)
         case 3: driver.nack(.overloaded, sequence, retry: 50)
@@ -196,20 +197,5 @@ import Wire
             driver.nack(.shardMoves, sequence, retry: 100)
         default: break
         }
-    }
-}
-
-/// SplitMix64.
-struct SessionDice {
-    private var state: UInt64
-
-    init(seed: UInt64) { state = seed }
-
-    mutating func below(_ bound: UInt64) -> UInt64 {
-        state &+= 0x9E37_79B9_7F4A_7C15
-        var mixed = state
-        mixed = (mixed ^ (mixed >> 30)) &* 0xBF58_476D_1CE4_E5B9
-        mixed = (mixed ^ (mixed >> 27)) &* 0x94D0_49BB_1331_11EB
-        return (mixed ^ (mixed >> 31)) % bound
     }
 }

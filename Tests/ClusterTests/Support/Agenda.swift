@@ -1,3 +1,5 @@
+import Randomness
+
 /// Things to happen, by time and then in the order in which they were planned.
 struct Agenda<Item> {
     private struct Node {
@@ -46,21 +48,15 @@ struct Agenda<Item> {
     }
 }
 
-/// A small seeded generator.
+/// The seeded generator, with the draws that these tests need.
 struct Dice: RandomNumberGenerator {
-    private var state: UInt64
+    private var random: SplitMix64
 
-    init(seed: UInt64) { state = seed &* 0x9e37_79b9_7f4a_7c15 &+ 1 }
+    init(seed: UInt64) { random = SplitMix64(seed: seed &* 0x9e37_79b9_7f4a_7c15 &+ 1) }
 
-    mutating func next() -> UInt64 {
-        state &+= 0x9e37_79b9_7f4a_7c15
-        var mixed = state
-        mixed = (mixed ^ (mixed >> 30)) &* 0xbf58_476d_1ce4_e5b9
-        mixed = (mixed ^ (mixed >> 27)) &* 0x94d0_49bb_1331_11eb
-        return mixed ^ (mixed >> 31)
-    }
+    mutating func next() -> UInt64 { random.next() }
 
-    mutating func below(_ bound: Int64) -> Int64 { bound > 0 ? Int64(next() % UInt64(bound)) : 0 }
+    mutating func below(_ bound: Int64) -> Int64 { random.below(bound) }
 
     mutating func between(_ low: Int64, _ high: Int64) -> Int64 { low + below(high - low + 1) }
 

@@ -1,3 +1,5 @@
+import Randomness
+
 /// When a kill strikes: always right after something was seen, never after a time.
 enum KillMoment: CaseIterable, Sendable {
     /// An ack has just arrived: the event is on disk and not yet sent.

@@ -5,6 +5,7 @@ import Codes
 import LiveActivity
 import LocalCluster
 import Loops
+import Randomness
 import SimulatedAPNs
 import Testing
 import Wire

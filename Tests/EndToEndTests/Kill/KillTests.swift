@@ -3,6 +3,7 @@ import CarillonClient
 import Codes
 import LiveActivity
 import LocalCluster
+import Randomness
 import SimulatedAPNs
 import Testing
 import Wire

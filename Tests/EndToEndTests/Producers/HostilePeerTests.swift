@@ -3,6 +3,7 @@ import Codes
 import LiveActivity
 import LocalCluster
 import Loops
+import Randomness
 import Testing
 import Wire
 

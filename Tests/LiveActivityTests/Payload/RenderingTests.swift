@@ -1,4 +1,5 @@
 import LiveActivity
+import Randomness
 import Testing
 
 @Suite struct RenderingTests {

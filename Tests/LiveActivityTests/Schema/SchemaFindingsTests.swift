@@ -1,5 +1,6 @@
 import Codes
 import LiveActivity
+import Randomness
 import Testing
 
 @Suite struct SchemaFindingsTests {

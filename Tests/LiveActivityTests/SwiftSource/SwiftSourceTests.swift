@@ -1,6 +1,7 @@
 import Codes
 import Foundation
 import LiveActivity
+import Randomness
 import Testing
 
 @Suite struct SwiftSourceTests {

@@ -1,4 +1,5 @@
 import Foundation
+import Randomness
 import Testing
 import Wire
 
@@ -27,7 +28,7 @@ import Wire
 
     private func change(_ frame: inout [UInt8], _ random: inout SplitMix64) {
         let count = frame.count
-        let place = count == 0 ? 0 : Int(random.below(UInt64(count)))
+        let place = count == 0 ? 0 : Int(random.below(Int64(count)))
         switch random.below(7) {
         case 0 where count > 0: frame[place] = UInt8(truncatingIfNeeded: random.next())
         case 1 where count > 0: frame[place] ^= 1 << UInt8(random.below(8))
@@ -43,7 +44,7 @@ import Wire
         var random = SplitMix64(seed: UInt64(seed))
         let seeds = MeshSamples.frames + [MeshSamples.charter.encoded(), MeshSamples.voters.encoded()]
         for _ in 0..<1500 {
-            var frame = seeds[Int(random.below(UInt64(seeds.count)))]
+            var frame = seeds[Int(random.below(Int64(seeds.count)))]
             for _ in 0...random.below(3) { change(&frame, &random) }
             check(frame)
         }

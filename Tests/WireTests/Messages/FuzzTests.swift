@@ -1,4 +1,5 @@
 import Foundation
+import Randomness
 import Testing
 import Wire
 
@@ -22,9 +23,9 @@ import Wire
     }
 
     private func change(_ frames: inout [[UInt8]], _ random: inout SplitMix64) {
-        let frame = Int(random.below(UInt64(frames.count)))
+        let frame = Int(random.below(Int64(frames.count)))
         let count = frames[frame].count
-        let place = count == 0 ? 0 : Int(random.below(UInt64(count)))
+        let place = count == 0 ? 0 : Int(random.below(Int64(count)))
         switch random.below(8) {
         case 0 where count > 0: frames[frame][place] = UInt8(truncatingIfNeeded: random.next())
         case 1 where count > 0: frames[frame][place] ^= 1 << UInt8(random.below(8))
@@ -42,7 +43,7 @@ import Wire
         var random = SplitMix64(seed: UInt64(seed))
         let seeds = try Samples.producer().map { $0.message.frames() } + Samples.node().map { $0.message.frames() }
         for _ in 0..<400 {
-            var frames = seeds[Int(random.below(UInt64(seeds.count)))]
+            var frames = seeds[Int(random.below(Int64(seeds.count)))]
             for _ in 0...random.below(3) { change(&frames, &random) }
             check(frames)
         }
