@@ -213,7 +213,7 @@ extension Gateway {
             let nack = Nack(.draining, sequence: sequence, retryMilliseconds: 1000)
             return finish(pending(sequence, kind, call), .nack(nack))
         }
-        let policy: StoragePolicy = channel.storage == .some(.none) ? .none : .mostRecent
+        let policy = channel.storage ?? .mostRecent
         let producer = ChannelProducer(name: call.user, channelsMax: limits(of: call.user).channels)
         direct(request, kind, call, core.routeCoordinator(), core, now: now) { origin in
             .channel(

@@ -103,7 +103,7 @@ extension ChannelDescription {
         self.init(
             channel: summary.name, state: state,
             channelID: String(decoding: summary.channelID ?? [], as: UTF8.self),
-            storage: summary.policy == .mostRecent ? .newest : .none)
+            storage: summary.policy)
         if summary.state == .replacing {
             reason = "APNs has lost the channel; another is being made"
         } else if summary.state == .live, summary.replacements > 0 {

@@ -72,7 +72,7 @@ extension World {
                 ChannelRequest(
                     sequence: sequence, action: .create, app: producers[producer].key.app,
                     channel: producers[producer].key.name,
-                    storage: producer % 4 == 0 ? .newest : ChannelRequest.Storage.none))
+                    storage: producer % 4 == 0 ? .mostRecent : StoragePolicy.none))
         }
     }
 

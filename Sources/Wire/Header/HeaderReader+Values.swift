@@ -18,9 +18,16 @@ extension HeaderReader {
     mutating func requireWord<Word: RawRepresentable & CaseIterable>(
         _ name: StaticString, _ type: Word.Type
     ) throws(WireFault) -> Word where Word.RawValue == String {
+        try requireWord(name, type) { $0.rawValue }
+    }
+
+    /// Reads one of the cases of a type whose raw values are not its words.
+    mutating func requireWord<Word: CaseIterable>(
+        _ name: StaticString, _ type: Word.Type, spelling: (Word) -> String
+    ) throws(WireFault) -> Word {
         let text = try requireName(name, limit: 32)
-        for word in Word.allCases where text.elementsEqual(word.rawValue.utf8) { return word }
-        throw fault(name, "must be " + Word.allCases.map(\.rawValue).joined(separator: ", "))
+        for word in Word.allCases where text.elementsEqual(spelling(word).utf8) { return word }
+        throw fault(name, "must be " + Word.allCases.map(spelling).joined(separator: ", "))
     }
 
     /// Reads an unsigned 32-bit count; 0 when it is not there.

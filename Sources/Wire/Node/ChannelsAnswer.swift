@@ -1,3 +1,5 @@
+public import LiveActivity
+
 /// A channel as the catalogue knows it.
 public struct ChannelDescription: Hashable, Sendable {
     /// Where a channel is in its life.
@@ -25,13 +27,13 @@ public struct ChannelDescription: Hashable, Sendable {
     /// Apple's name, base64: what an app subscribes to. Empty until there is one.
     public var channelID: String
     /// What APNs keeps for offline devices; meaningless for an `unknown` channel.
-    public var storage: ChannelRequest.Storage
+    public var storage: StoragePolicy
     /// Why it failed, or what an operator should know of it; empty otherwise.
     public var reason: String
 
     /// Makes a description.
     public init(
-        channel: String, state: State, channelID: String, storage: ChannelRequest.Storage, reason: String = ""
+        channel: String, state: State, channelID: String, storage: StoragePolicy, reason: String = ""
     ) {
         self.channel = channel
         self.state = state
@@ -48,7 +50,7 @@ public struct ChannelDescription: Hashable, Sendable {
             ? try header.text("channel", limit: Key.nameBytesMax)
             : try header.requireText("channel", limit: Key.nameBytesMax)
         channelID = try header.text("channel_id", limit: ProducerProtocol.channelIDBytesMax)
-        storage = isUnknown ? .none : try header.requireWord("storage", ChannelRequest.Storage.self)
+        storage = isUnknown ? .none : try header.requireWord("storage", StoragePolicy.self, spelling: \.word)
         reason = try header.text("reason")
     }
 
@@ -56,7 +58,7 @@ public struct ChannelDescription: Hashable, Sendable {
         header.text("channel", channel)
         header.string("state", state.rawValue)
         header.text("channel_id", channelID)
-        if state != .unknown { header.string("storage", storage.rawValue) }
+        if state != .unknown { header.string("storage", storage.word) }
         header.text("reason", reason)
     }
 }

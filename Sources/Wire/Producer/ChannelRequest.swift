@@ -1,3 +1,5 @@
+public import LiveActivity
+
 /// `channel`: asks for a channel by name, or about channels; answered by `channel`.
 public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "channel"
@@ -28,14 +30,6 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
         }
     }
 
-    /// What APNs keeps for devices that are offline (Docs/APNs.md 3.3).
-    public enum Storage: String, Sendable, CaseIterable {
-        /// Nothing; highest publish rate.
-        case none
-        /// The most recent message.
-        case newest
-    }
-
     /// Echoed by the answer.
     public var sequence: Int64
     /// What is to be done.
@@ -47,7 +41,7 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
     /// For `discard` and `restore`: Apple's ID, base64.
     public var channelID: String
     /// For `create`; nil: the app's default.
-    public var storage: Storage?
+    public var storage: StoragePolicy?
     /// For `list`: names after this one, in the order of their bytes; for `reconcile`: IDs; empty: from the first.
     public var after: String
     /// For `list` and `reconcile`: at most so many, 1…500; nil: 500.
@@ -56,7 +50,7 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
     /// Makes the message; `CarillonProducer` sets the number itself.
     public init(
         sequence: Int64 = 0, action: Action, app: String, channel: String = "", channelID: String = "",
-        storage: Storage? = nil, after: String = "", limit: Int? = nil
+        storage: StoragePolicy? = nil, after: String = "", limit: Int? = nil
     ) {
         self.sequence = sequence
         self.action = action
@@ -78,7 +72,7 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
             ? try header.requireText("channel_id", limit: ProducerProtocol.channelIDBytesMax) : ""
         guard Self.isBase64(channelID) else { throw header.fault("channel_id", "must be base64 with padding") }
         let storage = try header.text("storage", limit: 16)
-        guard let known = storage.isEmpty ? .some(nil) : Storage(rawValue: storage).map(Optional.some) else {
+        guard let known = storage.isEmpty ? .some(nil) : StoragePolicy(word: storage).map(Optional.some) else {
             throw header.fault("storage", "must be none or newest")
         }
         self.storage = known
@@ -107,7 +101,7 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
         header.string("app", app)
         header.text("channel", channel)
         header.text("channel_id", channelID)
-        if let storage { header.string("storage", storage.rawValue) }
+        if let storage { header.string("storage", storage.word) }
         header.text("after", after)
         header.integer("limit", limit.map { Int64($0) })
     }

@@ -56,7 +56,7 @@ enum ChannelCommands {
         ])
 
     static func create(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let storage = invocation.text("storage").flatMap(ChannelRequest.Storage.init(rawValue:))
+        let storage = invocation.text("storage").flatMap(StoragePolicy.init(word:))
         print(try request(.create, storage: storage, program, invocation), program)
         return .success
     }
@@ -100,7 +100,7 @@ enum ChannelCommands {
     }
 
     private static func request(
-        _ action: ChannelRequest.Action, storage: ChannelRequest.Storage?, _ program: Program, _ invocation: Invocation
+        _ action: ChannelRequest.Action, storage: StoragePolicy?, _ program: Program, _ invocation: Invocation
     ) throws(Fault) -> [ChannelDescription] {
         let request = ChannelRequest(
             sequence: 0, action: action, app: invocation.text("app") ?? "", channel: invocation.argument("NAME") ?? "",
@@ -116,7 +116,7 @@ enum ChannelCommands {
     }
 
     private static func storage(of channel: ChannelDescription) -> String {
-        channel.state == .unknown ? "" : channel.storage.rawValue
+        channel.state == .unknown ? "" : channel.storage.word
     }
 
     private static func state(of channel: ChannelDescription) -> String {

@@ -1,5 +1,6 @@
 internal import CarillonClient
 internal import Codes
+internal import LiveActivity
 internal import Loops
 internal import Telemetry
 internal import Wire
@@ -65,7 +66,7 @@ final class Commentary: Sendable {
     func openChannel() async throws(Refusal) -> String {
         let answer = try await client.channel(
             ChannelRequest(
-                sequence: 0, action: .create, app: app, channel: Self.name, storage: .newest))
+                sequence: 0, action: .create, app: app, channel: Self.name, storage: .mostRecent))
         return answer.channels.first?.channelID ?? ""
     }
 

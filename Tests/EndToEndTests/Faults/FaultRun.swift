@@ -115,7 +115,7 @@ final class FaultRun {
         let admin =
             try spaces.map { try $0.atProducer { try CarillonProducer(settings) } } ?? CarillonProducer(settings)
         for key in 0..<plan.channels {
-            let request = ChannelRequest(action: .create, app: Trial.app, channel: plan.name(key), storage: .newest)
+            let request = ChannelRequest(action: .create, app: Trial.app, channel: plan.name(key), storage: .mostRecent)
             let id = try await admin.channel(request).channels.first?.channelID ?? ""
             try control.addDevices(plan.devicesPerChannel, app: Trial.bundle, .channel(id), schema: "Score")
             channels.append(id)

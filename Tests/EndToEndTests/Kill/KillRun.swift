@@ -67,7 +67,7 @@ final class KillRun {
             try await withThrowingTaskGroup(of: (Int, String).self) { group in
                 for key in first..<min(first + 25, plan.channels) {
                     let request = ChannelRequest(
-                        action: .create, app: Trial.app, channel: plan.name(key), storage: .newest)
+                        action: .create, app: Trial.app, channel: plan.name(key), storage: .mostRecent)
                     group.addTask { (key, try await admin.channel(request).channels.first?.channelID ?? "") }
                 }
                 for try await (key, id) in group { channels[key] = id }

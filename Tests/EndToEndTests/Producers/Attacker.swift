@@ -1,6 +1,7 @@
 import CLinux
 import CarillonClient
 import Codes
+import LiveActivity
 import LocalCluster
 import Loops
 import Messaging
@@ -100,7 +101,7 @@ final class Attacker: @unchecked Sendable {  // made by one thread and then used
                 .channel(
                     ChannelRequest(
                         sequence: sequence, action: .create, app: Trial.app, channel: "match/\(count)",
-                        storage: .newest)))
+                        storage: .mostRecent)))
         default: producer.send(.ping(sequence: sequence))
         }
         if count % 64 == 0 { while producer.receive(within: 0) != nil {} }

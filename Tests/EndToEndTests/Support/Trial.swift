@@ -54,7 +54,7 @@ final class Trial {
 
     /// Creates a channel through the node; returns its ID at APNs.
     func createChannel(_ name: String, _ admin: CarillonProducer) async throws -> String {
-        let request = ChannelRequest(action: .create, app: Self.app, channel: name, storage: .newest)
+        let request = ChannelRequest(action: .create, app: Self.app, channel: name, storage: .mostRecent)
         return try await admin.channel(request).channels.first?.channelID ?? ""
     }
 

@@ -75,7 +75,7 @@ extension Samples {
                         channels: [
                             ChannelDescription(
                                 channel: "match/ipl-2024-final", state: .active, channelID: "dHN0LXNyY2gtY2hubA==",
-                                storage: .newest)
+                                storage: .mostRecent)
                         ], more: true))),
             Sample(
                 name: "channel-differences", meaning: "A channel that no name has, and one that APNs has lost.",
@@ -87,7 +87,7 @@ extension Samples {
                                 channel: "", state: .unknown, channelID: "b3RoZXI=", storage: .none),
                             ChannelDescription(
                                 channel: "match/7", state: .missing, channelID: "dHN0LXNyY2gtY2hubA==",
-                                storage: .newest),
+                                storage: .mostRecent),
                         ], unansweredCreates: 1))),
             Sample(
                 name: "pong", meaning: "The node is there.",

@@ -124,7 +124,7 @@ enum Samples {
                 message: .channel(
                     ChannelRequest(
                         sequence: 5, action: .create, app: "cricket", channel: "match/ipl-2024-final",
-                        storage: .newest))),
+                        storage: .mostRecent))),
             Sample(
                 name: "channel-reconcile", meaning: "Asks where APNs and the catalogue differ.",
                 message: .channel(ChannelRequest(sequence: 6, action: .reconcile, app: "cricket"))),

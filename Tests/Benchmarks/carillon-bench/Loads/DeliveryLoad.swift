@@ -1,5 +1,6 @@
 import CarillonClient
 import Codes
+import LiveActivity
 import LocalCluster
 import Loops
 import Wire
@@ -107,7 +108,7 @@ final class DeliveryLoad: Sendable {
                             for name in stride(from: lane, to: names.count, by: 32).map({ names[$0] }) {
                                 _ = try await producer.channel(
                                     ChannelRequest(
-                                        action: .create, app: LocalCluster.app, channel: name, storage: .newest))
+                                        action: .create, app: LocalCluster.app, channel: name, storage: .mostRecent))
                             }
                             return nil
                         } catch {
