@@ -107,7 +107,7 @@ extension Gateway {
             credit: NodeCredit(credit: backpressure.credit), heardAtMilliseconds: now.bootMilliseconds)
         let most = settings.limits(of: session.user).sessions
         guard sessions.makeRoom(for: session, most: most, now: now.bootMilliseconds) else {
-            effects.append(.overLimit(user: session.user, .sessions))
+            effects.append(.overLimit(user: session.user, .connections))
             effects.append(.session(session.who, client: hello.client, refusal: .producerLimit))
             let nack = Nack(
                 .producerLimit, sequence: hello.sequence, detail: "\(most) sessions of \(session.user) are open",

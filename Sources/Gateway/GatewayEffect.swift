@@ -35,18 +35,6 @@ public enum GatewayEffect: Sendable {
     indirect case decision(ProducerMessage, by: [UInt8])
 }
 
-/// The limits per caller, apart from those that doors enforce; named as in `[producer.NAME]`.
-public enum CallerLimit: String, Sendable {
-    case sessions = "connections"
-    case requestsPerSecond = "requests_per_second"
-    /// Commands that the audit log records. There is no setting for it.
-    case commands
-    case names
-    case deviceTokens = "device_tokens"
-    case updateTokens = "update_tokens"
-    case channels
-}
-
 /// A step of an event that the gateway sees.
 public enum EventStep: Hashable, Sendable {
     /// It came from a session of this user.

@@ -205,7 +205,7 @@ actor CoreLoop {
         rules.withLock { $0 = new }
         gateway.use(new)
         core.use(new.access, now: moment())
-        book.withLock { $0.use(settings.producers) }
+        book.withLock { $0.use(DoorLimits.byName(settings.producers)) }
         apns.use(keys)
         core.useApps(of: CoreSettings(settings), now: moment())
         // The next turn carries out what the core wants.

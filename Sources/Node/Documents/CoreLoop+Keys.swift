@@ -1,3 +1,4 @@
+internal import Gateway
 internal import LiveActivity
 internal import Loops
 internal import Messaging

@@ -1,4 +1,5 @@
 internal import APNs
+internal import Gateway
 internal import Telemetry
 
 /// The figures of each app's way to APNs, and of each producer.

@@ -1,6 +1,7 @@
 internal import Cluster
 internal import Codes
 internal import Configuration
+internal import Gateway
 internal import Loops
 internal import Messaging
 internal import Telemetry
@@ -54,7 +55,10 @@ struct Door {
         ])
         let producers = Authenticator.Domain(Self.domain, list, roles: [.producer, .reader, .admin]) {
             certificate, connection in
-            book.withLock { $0.allowsCaller(connection, as: certificate.userID, now: Clock.bootMilliseconds()) }
+            let name = Certificate.name(ofUserID: certificate.userID)
+            return book.withLock {
+                $0.allowsCaller(connection, of: name, as: certificate.userID, now: Clock.bootMilliseconds())
+            }
         }
         var domains = [producers]
         if node.hasMesh {
@@ -91,7 +95,7 @@ struct Door {
         mesh.ioThreads = (control: 0, data: 1)
         mesh.whenRefused = { [audit, members] refused in
             audit.refused(refused)
-            guard let limit = ProducerBook.Limit(of: refused.fault), !refused.name.isEmpty else { return }
+            guard let limit = CallerLimit(of: refused.fault), !refused.name.isEmpty else { return }
             members.withLock { $0.refused(refused.name, limit) }
         }
         mesh.whenLooked = { [members] changes, silentSince in

@@ -139,6 +139,26 @@ extension CallerLimits {
     }
 }
 
+extension DoorLimits {
+    init(_ limits: ProducerLimits) {
+        self.init(
+            caller: CallerLimits(limits), connectionsPerMinute: limits.connectionsPerMinute,
+            httpRequests: limits.httpRequests, waitingBytes: limits.waitingBytes)
+    }
+
+    /// The limits of each `[producer.NAME]`, by name.
+    static func byName(_ producers: [ProducerSettings]) -> [String: DoorLimits] {
+        Dictionary(producers.map { ($0.name, DoorLimits($0.limits)) }, uniquingKeysWith: { first, _ in first })
+    }
+}
+
+extension ProducerBook {
+    /// Makes a book in which all names but these producers have the limits of operators.
+    init(_ producers: [ProducerSettings]) {
+        self.init(limits: DoorLimits.byName(producers), otherLimits: DoorLimits(.operators))
+    }
+}
+
 extension Role {
     /// What a certificate lets its owner ask for; nil: nodes ask over the mesh.
     init?(_ role: Certificate.Role) {

@@ -2,6 +2,7 @@ internal import APNs
 internal import Cluster
 internal import Configuration
 internal import Delivery
+internal import Gateway
 internal import LiveActivity
 internal import Loops
 internal import Messaging

@@ -102,8 +102,7 @@ extension CoreLoop {
         case .step(let eventID, let step): trace.note(eventID, step, at: now.wallMilliseconds)
         case .session(let who, let client, let refusal): audit.session(who, client: client, refusal: refusal)
         case .command(let command, let refusal): audit.command(command, refusal: refusal)
-        case .overLimit(let user, let limit):
-            if let limit = ProducerBook.Limit(rawValue: limit.rawValue) { book.withLock { $0.refused(user, limit) } }
+        case .overLimit(let user, let limit): book.withLock { $0.refused(user, limit) }
         case .document(let query, let connection):
             let document = document(query.subject, asker: connection.number, now: now)
             let answer =

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Node
+@testable import Gateway
 
 @Suite struct HiddenConnectionsTests {
     /// Opens one silent connection a second, and counts as the port would.

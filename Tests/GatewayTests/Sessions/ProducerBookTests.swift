@@ -1,15 +1,16 @@
-import Configuration
 import Testing
 
-@testable import Messaging
-@testable import Node
+@testable import Gateway
 
 @Suite struct ProducerBookTests {
-    private func book(_ change: (inout ProducerLimits) -> Void = { _ in }) -> ProducerBook {
-        var scores = Configuration.ProducerSettings()
-        scores.name = "scores"
-        change(&scores.limits)
-        return ProducerBook([scores])
+    private func book(_ change: (inout DoorLimits) -> Void = { _ in }) -> ProducerBook {
+        var caller = CallerLimits.unlimited
+        (caller.sessions, caller.requestsPerSecond) = (64, 50_000)
+        var scores = DoorLimits(caller: caller, connectionsPerMinute: 60, httpRequests: 256, waitingBytes: 64 << 20)
+        var others = scores
+        others.connectionsPerMinute = 120
+        change(&scores)
+        return ProducerBook(limits: ["scores": scores], otherLimits: others)
     }
 
     private func connection(
@@ -18,12 +19,12 @@ import Testing
         .init(descriptor: descriptor, name: name, acceptedAt: acceptedAt, waitingBytes: waiting)
     }
 
-    private func refused(_ book: ProducerBook, _ name: String, _ limit: ProducerBook.Limit) -> UInt64 {
+    private func refused(_ book: ProducerBook, _ name: String, _ limit: CallerLimit) -> UInt64 {
         book.reports.first { $0.name == name }?.refused.first { $0.limit == limit }?.count ?? 0
     }
 
     @Test func connectionsAreLimitedByName() {
-        var book = book { ($0.connections, $0.connectionsPerMinute) = (2, 100_000) }
+        var book = book { ($0.caller.sessions, $0.connectionsPerMinute) = (2, 100_000) }
         var allowed: [UInt64] = []
         for number in 1...9 as ClosedRange<UInt64> where book.allows(number, of: "scores", now: Int64(number)) {
             allowed.append(number)
@@ -36,23 +37,9 @@ import Testing
         #expect(book.allows(11, of: "scores", now: 11) == true)
     }
 
-    /// The connections of other nodes are told by the mesh: those that say nothing, and those that do.
-    @Test func connectionsOfNodesCountToo() {
-        var book = ProducerBook([])
-        func heard(_ number: UInt64) -> ProducerPort.Change { .heard(.init(number: number, userID: "n1")) }
-        let name = Certificate.name(ofUserID: "n1")
-        for number in 1...64 as ClosedRange<UInt64> { #expect(book.allows(number, of: name, now: 1) == true) }
-        #expect(book.allows(65, of: name, now: 1) == false, "none of them has said anything")
-        book.follow((1...64).map(heard), silentSince: [], now: 10_000)
-        #expect(book.reports.first?.connections == 64)
-        #expect(book.allows(66, of: name, now: 60_000) == true)
-        book.follow([.ended(.init(number: 1, userID: "n1"))], silentSince: [60_000], now: 60_001)
-        #expect(book.reports.first?.connections == 63)
-    }
-
     /// libzmq connects the workers of a producer again when the node is back, and they have nothing to say.
     @Test func whoSaysNothingStaysUpToANumber() {
-        var book = book { ($0.connections, $0.connectionsPerMinute) = (3, 100_000) }
+        var book = book { ($0.caller.sessions, $0.connectionsPerMinute) = (3, 100_000) }
         let silent = (1...3).map { connection($0, nil, acceptedAt: Int64($0)) }
         for number in 1...3 as ClosedRange<UInt64> {
             #expect(book.allows(number, of: "scores", as: "scores key", now: Int64(number)) == true)
@@ -69,7 +56,7 @@ import Testing
     /// After a node was started again all come at once; then the workers of one are started anew, and the other one's
     /// have still nothing to say.
     @Test func whatAnotherOneLeavesOpenKeepsNobodyOut() {
-        var book = book { ($0.connections, $0.connectionsPerMinute) = (3, 100_000) }
+        var book = book { ($0.caller.sessions, $0.connectionsPerMinute) = (3, 100_000) }
         for number in 1...3 as ClosedRange<UInt64> {
             #expect(book.allows(number, of: "scores", as: "scores key", now: 10) == true)
         }
@@ -115,6 +102,18 @@ import Testing
         #expect(allowed.scores == 129 && allowed.honest == 131)
         let names = book.recentFloods(now: 3_000_000)?.names
         #expect(names == ["honest", "scores"])
+    }
+
+    @Test func aKeyWithTooManyHiddenConnectionsIsShutOutByTheLimitOfItsName() {
+        var book = book { $0.caller.sessions = 100 }
+        for name in ["scores", "other"] {
+            #expect(book.allowsCaller(1, of: name, as: "\(name) key", now: 0) == true)
+            for _ in 0..<70 { book.hidden.wasHidden(with: "\(name) key") }
+        }
+        #expect(book.shutOut == ["other key"])
+        #expect(book.allowsCaller(2, of: "other", as: "other key", now: 1) == false)
+        #expect(book.allowsCaller(3, of: "other", as: "other next", now: 1) == true)
+        #expect(book.allowsCaller(4, of: "scores", as: "scores key", now: 1) == true)
     }
 
     @Test func theConnectionThatHoldsMostIsCutFirst() {
@@ -164,7 +163,7 @@ import Testing
     }
 
     @Test func everyHTTPRequestCountsTowardsTheRate() {
-        var book = book { $0.requestsPerSecond = 2 }
+        var book = book { $0.caller.requestsPerSecond = 2 }
         let limits = [0, 0, 0, 500].map { book.limitReached(by: "scores", connections: 1, bytes: 0, now: $0) }
         #expect(limits == [nil, nil, "requests_per_second", nil])
     }

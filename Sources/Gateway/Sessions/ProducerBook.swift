@@ -1,37 +1,21 @@
-internal import Codes
-internal import Configuration
-internal import Gateway
-internal import Messaging
-
 /// Accounts for what each producer and admin uses of this node, over all its connections and keys, and applies its
 /// limits. Callers are identified by certificate name. Uses neither sockets nor clocks. A second book covers the other
 /// nodes, with limits from `MeshBounds`.
-struct ProducerBook {
-    /// The limits that a caller can exceed, named as in the settings and metrics.
-    enum Limit: String, CaseIterable {
-        case connections
-        case connectionsPerMinute = "connections_per_minute"
-        case httpRequests = "http_requests"
-        case requestsPerSecond = "requests_per_second"
-        case waitingBytes = "waiting_bytes"
-        case names
-        case deviceTokens = "device_tokens"
-        case updateTokens = "update_tokens"
-        case channels
-        /// Commands that the audit log records. There is no setting for it.
-        case commands
-        /// Deliberate abuse: flooding a connection with bytes that form no message, or claiming a ZeroMQ identity that
-        /// the client may not use. There is no setting for it.
-        case hostile
-    }
-
+public struct ProducerBook: Sendable {
     /// A connection as the port sees it.
-    struct Connection {
+    public struct Connection: Sendable {
         let descriptor: Int32
-        /// The certificate name; nil until the first message arrives.
         let name: String?
         let acceptedAt: Int64
         let waitingBytes: Int
+
+        /// Describes a connection. `name` is the certificate's name, or nil until the first message arrives.
+        public init(descriptor: Int32, name: String?, acceptedAt: Int64, waitingBytes: Int) {
+            self.descriptor = descriptor
+            self.name = name
+            self.acceptedAt = acceptedAt
+            self.waitingBytes = waitingBytes
+        }
     }
 
     /// An allowed connection that has sent no message. libzmq does not reveal its descriptor, so the entry is kept
@@ -48,7 +32,7 @@ struct ProducerBook {
     }
 
     private struct Account {
-        var limits: ProducerLimits
+        var limits: DoorLimits
         var arrivals: RateLimit
         /// The gateway limits the request rate too, but never sees lint requests, pages or malformed bodies.
         var httpRequests: RateLimit
@@ -60,22 +44,22 @@ struct ProducerBook {
         var suspendedMilliseconds: Int64 = 0
         /// How many of the name's connections, open or closed, are suspected of a flood and have sent no message.
         var suspects = 0
-        var refused = [UInt64](repeating: 0, count: Limit.allCases.count)
+        var refused = [UInt64](repeating: 0, count: CallerLimit.allCases.count)
 
         /// Applies changed limits, which resets the rate limits.
-        mutating func use(_ limits: ProducerLimits) {
+        mutating func use(_ limits: DoorLimits) {
             guard limits != self.limits else { return }
             let fresh = Account(limits)
             (self.limits, arrivals, httpRequests) = (fresh.limits, fresh.arrivals, fresh.httpRequests)
         }
 
-        init(_ limits: ProducerLimits) {
+        init(_ limits: DoorLimits) {
             self.limits = limits
             arrivals = RateLimit(limits.connectionsPerMinute, inMilliseconds: 60_000, burst: limits.connections)
             httpRequests = RateLimit(limits.requestsPerSecond, inMilliseconds: 1_000, burst: limits.requestsPerSecond)
         }
 
-        mutating func refuse(_ limit: Limit) -> Bool {
+        mutating func refuse(_ limit: CallerLimit) -> Bool {
             refused[limit.index] += 1
             return false
         }
@@ -93,32 +77,39 @@ struct ProducerBook {
     static let suspensionMilliseconds: Int64 = 60_000
     static let suspensionMillisecondsMax: Int64 = 86_400_000
 
-    private var settings: [String: ProducerLimits] = [:]
+    private var settings: [String: DoorLimits]
+    private let otherLimits: DoorLimits
     private var accounts: [String: Account] = [:]
+    /// The name behind each key that was let in at the producers' port, by user ID.
+    private var keyNames: [String: String] = [:]
     /// When silent connections were last compared with the open ones.
     private var lookedAt = Int64.min / 2
     /// How many connections were cut for flooding, when the last one was, and the names it may have belonged to.
     private var floods: (count: Int, at: Int64, names: [String]) = (0, 0, [])
 
     /// Stays empty in the book of the other nodes, because the mesh has no routing identities.
-    var hidden = HiddenConnections()
+    public var hidden = HiddenConnections()
 
-    init(_ producers: [ProducerSettings]) { use(producers) }
+    /// Begins without connections. `limits` has the limits by name, and `otherLimits` apply to all other names.
+    public init(limits: [String: DoorLimits], otherLimits: DoorLimits) {
+        settings = limits
+        self.otherLimits = otherLimits
+    }
 
-    /// Takes the limits of `[producer.NAME]`, also while connections are open.
-    mutating func use(_ producers: [ProducerSettings]) {
-        settings = Dictionary(producers.map { ($0.name, $0.limits) }, uniquingKeysWith: { first, _ in first })
+    /// Takes new limits by name, also while connections are open.
+    public mutating func use(_ new: [String: DoorLimits]) {
+        settings = new
         for name in accounts.keys {
             let limits = limits(of: name)
             accounts[name]?.use(limits)
         }
     }
 
-    func limits(of name: String) -> ProducerLimits { settings[name] ?? .operators }
+    private func limits(of name: String) -> DoorLimits { settings[name] ?? otherLimits }
 
     private mutating func with<Result>(_ name: String, _ body: (inout Account) -> Result) -> Result {
-        let settings = settings
-        return body(&accounts[name, default: Account(settings[name] ?? .operators)])
+        let (settings, otherLimits) = (settings, otherLimits)
+        return body(&accounts[name, default: Account(settings[name] ?? otherLimits)])
     }
 
     // MARK: Connections
@@ -128,7 +119,7 @@ struct ProducerBook {
     /// A silent connection may stay open: libzmq reconnects by itself after a node restarts, and an idle producer sends
     /// nothing. But it may have claimed an identity that libzmq will assign later, which only its first message would
     /// reveal (Docs/Security.md). So the silent connections of each name are limited.
-    mutating func allows(_ connection: UInt64, of name: String, as userID: String = "", now: Int64) -> Bool {
+    public mutating func allows(_ connection: UInt64, of name: String, as userID: String = "", now: Int64) -> Bool {
         let seenBefore = seenBefore
         return with(name) { account in
             guard now >= account.suspendedUntil else { return account.refuse(.hostile) }
@@ -147,20 +138,20 @@ struct ProducerBook {
     }
 
     /// Decides about a connection to the producers' port, where the key's hidden connections count as well.
-    mutating func allowsCaller(_ connection: UInt64, as userID: String, now: Int64) -> Bool {
-        let name = Certificate.name(ofUserID: userID)
-        guard !isShutOut(userID) else { return with(name) { $0.refuse(.hostile) } }
+    public mutating func allowsCaller(_ connection: UInt64, of name: String, as userID: String, now: Int64) -> Bool {
+        guard !isShutOut(userID, of: name) else { return with(name) { $0.refuse(.hostile) } }
         guard allows(connection, of: name, as: userID, now: now) else { return false }
+        keyNames[userID] = name
         hidden.opened(connection, with: userID, now: now)
         return true
     }
 
-    private func isShutOut(_ userID: String) -> Bool {
-        hidden.hasTooMany(userID, connections: limits(of: Certificate.name(ofUserID: userID)).connections)
+    private func isShutOut(_ userID: String, of name: String) -> Bool {
+        hidden.hasTooMany(userID, connections: limits(of: name).connections)
     }
 
     /// The first message of a connection has come.
-    mutating func heard(_ connection: UInt64, of name: String) {
+    public mutating func heard(_ connection: UInt64, of name: String) {
         with(name) { account in
             if account.silent.contains(where: { $0.connection == connection && $0.isSuspect }) { account.suspects -= 1 }
             account.silent.removeAll { $0.connection == connection }
@@ -169,19 +160,19 @@ struct ProducerBook {
     }
 
     /// An upper bound on the open connections with this key that have sent no message.
-    func silentCount(of name: String, as userID: String) -> Int {
+    public func silentCount(of name: String, as userID: String) -> Int {
         guard let account = accounts[name] else { return 0 }
         let own = account.silent.filter { $0.userID == userID }
         return min(own.count, own.count { $0.at >= seenBefore } + account.open.possible)
     }
 
     /// Notes the end of a connection that had sent a message.
-    mutating func ended(_ name: String) { with(name) { $0.connections = max(0, $0.connections - 1) } }
+    public mutating func ended(_ name: String) { with(name) { $0.connections = max(0, $0.connections - 1) } }
 
     /// Counts an HTTP request, and returns the limit that its caller exceeds with these connections and request bytes
     /// in progress, if any.
-    mutating func limitReached(by name: String, connections: Int, bytes: Int, now: Int64) -> String? {
-        let limit: Limit? = with(name) { account in
+    public mutating func limitReached(by name: String, connections: Int, bytes: Int, now: Int64) -> String? {
+        let limit: CallerLimit? = with(name) { account in
             if connections > account.limits.httpRequests { return .httpRequests }
             if bytes > account.limits.waitingBytes { return .waitingBytes }
             return account.httpRequests.take(now: now) ? nil : .requestsPerSecond
@@ -191,13 +182,13 @@ struct ProducerBook {
     }
 
     /// Counts a refusal that was decided elsewhere, such as by the request rate limit.
-    mutating func refused(_ name: String, _ limit: Limit) { _ = with(name) { $0.refuse(limit) } }
+    public mutating func refused(_ name: String, _ limit: CallerLimit) { _ = with(name) { $0.refuse(limit) } }
 
     // MARK: What libzmq does not bound
 
     /// The descriptors of connections to cut for buffering too much. libzmq puts no bound on the parts of an unfinished
     /// message, nor on data from a connection whose identity is already in use.
-    mutating func excess(_ connections: [Connection], now: Int64) -> [Int32] {
+    public mutating func excess(_ connections: [Connection], now: Int64) -> [Int32] {
         forgetEnded(silentSince: connections.filter { $0.name == nil }.map(\.acceptedAt), now: now)
         var cut: [Int32] = []
         var waiting: [String: [(descriptor: Int32, bytes: Int)]] = [:]
@@ -227,25 +218,13 @@ struct ProducerBook {
         return cut
     }
 
-    /// Tracks connections between nodes, whose buffers `MeshPort` bounds itself. `silentSince` holds the accept times
-    /// of the open connections that have sent no message.
-    mutating func follow(_ changes: [ProducerPort.Change], silentSince: [Int64], now: Int64) {
-        for change in changes {
-            switch change {
-            case .heard(let connection): heard(connection.number, of: Certificate.name(ofUserID: connection.userID))
-            case .ended(let connection): ended(Certificate.name(ofUserID: connection.userID))
-            case .claimed, .hidden, .wasHidden: break
-            }
-        }
-        forgetEnded(silentSince: silentSince, now: now)
-    }
-
     /// Connections allowed before this time were either listed by the port at the last check or had closed.
     private var seenBefore: Int64 { lookedAt - Self.noticeMilliseconds }
 
     /// Drops silent entries that match no open connection, and estimates how many remain open per name. Only bounds are
-    /// known: after a restart all clients connect at once, so accept times do not tell them apart.
-    private mutating func forgetEnded(silentSince: [Int64], now: Int64) {
+    /// known: after a restart all clients connect at once, so accept times do not tell them apart. `silentSince` holds
+    /// the accept times of the open connections that have sent no message.
+    public mutating func forgetEnded(silentSince: [Int64], now: Int64) {
         guard now >= lookedAt + Self.noticeMilliseconds / 2 else { return }
         lookedAt = now
         let open = silentSince.sorted()
@@ -287,7 +266,7 @@ struct ProducerBook {
     }
 
     /// Refuses a name's new connections for a while. Suspensions grow until a day passes without one.
-    mutating func suspend(_ name: String, now: Int64) {
+    public mutating func suspend(_ name: String, now: Int64) {
         with(name) { account in
             _ = account.refuse(.hostile)
             guard now >= account.suspendedUntil else { return }
@@ -302,37 +281,35 @@ struct ProducerBook {
     // MARK: Reports
 
     /// The number of floods and the names suspected of the last; nil if there was none in the past day.
-    func recentFloods(now: Int64) -> (count: Int, names: [String])? {
+    public func recentFloods(now: Int64) -> (count: Int, names: [String])? {
         guard floods.count > 0, now - floods.at < Self.suspensionMillisecondsMax else { return nil }
         return (floods.count, floods.names)
     }
 
-    /// The keys with too many hidden connections, as `Certificate.userID`.
-    var shutOut: [String] { hidden.keys.filter(isShutOut).sorted() }
+    /// The user IDs of the keys with too many hidden connections.
+    public var shutOut: [String] { keyNames.filter { isShutOut($0.key, of: $0.value) }.keys.sorted() }
 
     /// One name's connections and its refusals by limit.
-    struct Report {
-        let name: String
-        let connections: Int
-        let refused: [(limit: Limit, count: UInt64)]
+    public struct Report: Sendable {
+        /// The certificate's name.
+        public let name: String
+        /// The open connections that have sent a message.
+        public let connections: Int
+        /// How often each limit was exceeded. Limits that were never exceeded are left out.
+        public let refused: [(limit: CallerLimit, count: UInt64)]
     }
 
-    var reports: [Report] {
+    /// A report for each name, sorted by name.
+    public var reports: [Report] {
         accounts.sorted { $0.key < $1.key }.map { name, account in
             Report(
                 name: name, connections: account.connections,
-                refused: Limit.allCases.map { ($0, account.refused[$0.index]) }.filter { $0.1 > 0 })
+                refused: CallerLimit.allCases.map { ($0, account.refused[$0.index]) }.filter { $0.1 > 0 })
         }
     }
 }
 
-extension ProducerBook.Limit {
-    /// The limit that a refusal names; nil when it is about something else.
-    init?(of fault: Fault) {
-        guard fault.code == .producerLimit || fault.code == .nodeLimit else { return nil }
-        self.init(rawValue: fault.place)
-    }
-
+extension CallerLimit {
     fileprivate var index: Int { Self.allCases.firstIndex(of: self) ?? 0 }
 }
 

@@ -1,0 +1,26 @@
+public import Codes
+
+/// A limit that a caller can exceed, named as in `[producer.NAME]` and in the metrics.
+public enum CallerLimit: String, CaseIterable, Sendable {
+    /// Connections, and the sessions on them.
+    case connections
+    case connectionsPerMinute = "connections_per_minute"
+    case httpRequests = "http_requests"
+    case requestsPerSecond = "requests_per_second"
+    case waitingBytes = "waiting_bytes"
+    case names
+    case deviceTokens = "device_tokens"
+    case updateTokens = "update_tokens"
+    case channels
+    /// Commands that the audit log records. There is no setting for it.
+    case commands
+    /// Deliberate abuse: flooding a connection with bytes that form no message, or claiming a ZeroMQ identity that the
+    /// client may not use. There is no setting for it.
+    case hostile
+
+    /// The limit that a refusal names; nil when it is about something else.
+    public init?(of fault: Fault) {
+        guard fault.code == .producerLimit || fault.code == .nodeLimit else { return nil }
+        self.init(rawValue: fault.place)
+    }
+}

@@ -1,0 +1,22 @@
+import Configuration
+import Gateway
+import Testing
+
+@testable import Messaging
+@testable import Node
+
+@Suite struct MeshBookTests {
+    /// The connections of other nodes are told by the mesh: those that say nothing, and those that do.
+    @Test func connectionsOfNodesCountToo() {
+        var book = ProducerBook([])
+        func heard(_ number: UInt64) -> ProducerPort.Change { .heard(.init(number: number, userID: "n1")) }
+        let name = Certificate.name(ofUserID: "n1")
+        for number in 1...64 as ClosedRange<UInt64> { #expect(book.allows(number, of: name, now: 1) == true) }
+        #expect(book.allows(65, of: name, now: 1) == false, "none of them has said anything")
+        book.follow((1...64).map(heard), silentSince: [], now: 10_000)
+        #expect(book.reports.first?.connections == 64)
+        #expect(book.allows(66, of: name, now: 60_000) == true)
+        book.follow([.ended(.init(number: 1, userID: "n1"))], silentSince: [60_000], now: 60_001)
+        #expect(book.reports.first?.connections == 63)
+    }
+}
