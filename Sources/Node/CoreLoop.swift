@@ -83,7 +83,7 @@ actor CoreLoop {
     var judgedGeneration: UInt64 = 0
     var connectionsLookedAt: Int64 = 0
     var outbox = MeshOutbox()
-    var peers: MeshPeers
+    var peers = MeshPeers()
     var pingTimes = PingTimes()
     var meshSweepAt: Int64 = 0
     var counters = LoopCounters()
@@ -148,9 +148,6 @@ actor CoreLoop {
         port = parts.port
         web = parts.web
         mesh = parts.mesh
-        peers = MeshPeers(
-            seeds: Dictionary(
-                parts.core.settings.seeds.map { ($0.name, $0.control) }, uniquingKeysWith: { first, _ in first }))
         allowList = parts.allowList
         identity = parts.identity
         book = parts.book

@@ -97,21 +97,9 @@ extension CoreLoop {
 
     // MARK: Checking the sender
 
-    /// Whether the connection's certificate belongs to the node that the message claims to be from. This keeps a stolen
-    /// key of one node from impersonating another.
+    /// Asks the core whether a connection's name fits its message. On an insecure mesh no certificate proves the name.
     private func isSender(_ name: String, _ header: MeshHeader, _ message: ControlMessage?) -> Bool {
-        if settings.cluster.insecure { return true }
-        let known = core.knownName(of: header.sender)
-        if let known, known != name { return false }
-        switch message {
-        case .membership(let message): return message.introduction(of: header.sender).map { $0.name == name } ?? true
-        case .coordination(.leaseRequest(_, let member, _, _)): return member.id == header.sender && member.name == name
-        case _ where known != nil: return true
-        // A founder may still be unknown here when its charter arrives, so check against the charter's voters.
-        case .coordination(.charter(let charter)):
-            return charter.voters.first { $0.id == header.sender }.map { $0.name == name } ?? true
-        case .coordination, .consensus, nil: return false
-        }
+        core.isSender(settings.cluster.insecure ? nil : name, of: message, header)
     }
 
     private func noteImpostor(_ name: String, _ header: MeshHeader, now: Moment) {
@@ -141,23 +129,5 @@ extension CoreLoop {
         log.warning(
             "message not readable",
             ["member": .string(name), "code": .string(fault.code.id), "text": .string(text)])
-    }
-}
-
-extension MembershipMessage {
-    /// How the sender describes itself in the message, if it does.
-    fileprivate func introduction(of sender: NodeID) -> Member? {
-        func own(_ gossip: Gossip) -> Member? {
-            for case .alive(let member) in gossip.updates where member.id == sender { return member }
-            return nil
-        }
-        switch self {
-        case .ping(_, let gossip), .ack(_, let gossip), .pingRequest(_, _, let gossip), .gossip(let gossip):
-            return own(gossip)
-        case .exchange(let rows, _, let gossip):
-            return rows.first { $0.member.id == sender }?.member ?? own(gossip)
-        case .join(_, let member), .wrongGeneration(let member): return member.id == sender ? member : nil
-        case .nack, .refused, .leave: return nil
-        }
     }
 }

@@ -70,30 +70,23 @@ extension CoreLoop {
     /// Ensures that the mesh knows a member's address; returns false if its name now belongs to another node.
     private func connect(_ member: Member, now: Moment) -> Bool {
         guard peers.isNew(member) else { return true }
-        // If no member has the name, connect anyway: a removed node must be told that it was removed.
-        guard core.member(named: member.name)?.id ?? member.id == member.id else {
+        switch core.dial(member) {
+        case .namesake:
             counters.namesakes += 1
             return false
+        case .seed(let control): connect(member.name, control: control, data: nil, now: now)
+        case .own:
+            connect(member.name, control: member.control, data: member.data, now: now)
+            if peers.connected(member) { mesh?.dialAgain(member.name, now: now.bootMilliseconds) }
         }
-        let state = core.member(member.id)?.state
-        let isGone = state == .dead || state == .left
-        if isGone, let seed = peers.seeds[member.name], seed != member.control {
-            // A dead or departed member may restart at its configured address rather than its last known one.
-            connect(member.name, control: seed, data: nil, now: now)
-            return true
-        }
-        connect(member.name, control: member.control, data: member.data, now: now)
-        if peers.connected(member) { mesh?.dialAgain(member.name, now: now.bootMilliseconds) }
         return true
     }
 
-    /// Connects to a seed's configured address, unless it is an alive or suspect member with an address of its own.
+    /// Connects to a seed's configured address, if the core wants it dialled there.
     private func connect(seed name: String, control: String, now: Moment) {
-        let known = core.member(named: name)
-        let state = known.flatMap { core.member($0.id)?.state }
-        guard state != .alive, state != .suspect else { return }
+        guard let address = core.dial(seed: name, control: control) else { return }
         peers.forget(name)
-        connect(name, control: control, data: known?.control == control ? known?.data : nil, now: now)
+        connect(name, control: address.control, data: address.data, now: now)
     }
 
     /// Connects separately to a twin, a second process using a member's name. Returns the connection's name, which
@@ -122,9 +115,7 @@ extension CoreLoop {
 
     private func lookForGaps(_ mesh: MeshPort, now: Moment) {
         let names = peers.names.filter { name in
-            guard let member = core.member(named: name), core.member(member.id)?.state == .alive else { return false }
-            return !mesh.isReachable(name, .control) || !mesh.isReachable(name, .data)
-                || core.linkTrouble(with: member.id) != nil
+            core.isOutOfReach(name) { mesh.isReachable(name, .control) && mesh.isReachable(name, .data) }
         }
         gateway.gaps.look(names, now: now.bootMilliseconds)
     }

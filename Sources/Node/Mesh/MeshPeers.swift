@@ -3,8 +3,6 @@ internal import Wire
 /// The nodes that the mesh is connected to, by name, each as it was known when the connection was made.
 struct MeshPeers {
     private var members: [String: Member] = [:]
-    /// The configured control endpoints by node name, used when a member is unknown, dead or has left.
-    let seeds: [String: String]
     private var complainedAt: [String: Int64] = [:]
     static let twinsMax = 16
     /// How long a connection to a twin may be unused before it is closed, in milliseconds.
@@ -15,8 +13,6 @@ struct MeshPeers {
     private var generations: [String: UInt64] = [:]
     /// The header of the last control message of each member that is connected to.
     private var headers: [String: MeshHeader] = [:]
-
-    init(seeds: [String: String]) { self.seeds = seeds }
 
     var names: [String] { members.keys.sorted() }
 

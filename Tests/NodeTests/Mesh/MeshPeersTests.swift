@@ -11,7 +11,7 @@ import Wire
     }
 
     @Test func anAddressIsNewOnceAndSoIsANewRun() {
-        var peers = MeshPeers(seeds: [:])
+        var peers = MeshPeers()
         #expect(peers.isNew(member(1, "n1")))
         let isRestart = peers.connected(member(1, "n1"))
         #expect(!isRestart && !peers.isNew(member(1, "n1")))
@@ -22,7 +22,7 @@ import Wire
     }
 
     @Test func aNewRunIsDialledAgainEvenWhenTheOldOneWasForgottenMeanwhile() {
-        var peers = MeshPeers(seeds: [:])
+        var peers = MeshPeers()
         let runs: [UInt64] = [1, 2, 2, 1, 3]
         let restarts = runs.map { generation in
             peers.forget("n1")
@@ -35,7 +35,7 @@ import Wire
     }
 
     @Test func complaintsComeOnceAMinuteForEach() {
-        var peers = MeshPeers(seeds: [:])
+        var peers = MeshPeers()
         let times: [(String, Int64)] = [
             ("n1", 0), ("n1", 59_999), ("n2", 10), ("n1", 60_000), ("n2", 60_009), ("n2", 60_010),
         ]
