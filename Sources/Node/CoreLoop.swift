@@ -116,8 +116,8 @@ actor CoreLoop {
     var commitBatch: [Commit] = []
     var reportBatch: [[LaneReport]] = []
     var channelBatch: [ChannelResult] = []
-    /// Whether the loop has begun to read callers' requests; see `opens(now:)`.
-    var isOpen = false
+    /// Decides when the loop begins to read callers' requests.
+    var startGate: StartGate
     /// Whether the last wait has left the producers' messages to gather.
     private(set) var isGathering = false
     var phase = Phase.running
@@ -160,6 +160,7 @@ actor CoreLoop {
         rules = parts.rules
         let callers = parts.rules.withLock { $0 }
         gateway = Gateway(callers)
+        startGate = StartGate(startedAtMilliseconds: startedAtMilliseconds)
         woken = poll.add(parts.thread.wakeup)
         produced = parts.port.add(to: poll)
         meshed = parts.mesh?.add(to: poll)

@@ -46,7 +46,7 @@ extension CoreLoop {
     func watchConnections(now: Moment) {
         guard now.bootMilliseconds >= connectionsLookedAt + connectionLook else { return }
         connectionsLookedAt = now.bootMilliseconds
-        guard isOpen else { return }
+        guard startGate.isOpen else { return }
         if book.withLock({ $0.hidden.isCountDue(now: now.bootMilliseconds) }) { port.countHidden() }
         let allowed = allowList?.snapshot
         var connections: [ProducerBook.Connection] = []

@@ -17,15 +17,13 @@ extension CoreLoop {
     static let ingestStep = 16
     /// Messages after which the control plane is looked at again.
     static let ingestMuch = 64
-    /// How long after starting a node accepts requests even if it cannot serve yet.
-    static let openWithinMilliseconds: Int64 = 3_000
 
     /// Takes messages from the producers' socket; returns true if there were enough to check the control plane again.
     func ingest(now: Moment) -> Bool {
         let isLookDue = now.bootMilliseconds >= connectionsLookedAt + connectionLook
         // Connections are judged, and their sessions ended, only after their messages have been read.
         if isGathering, now.bootMilliseconds < gateway.gathering.until, !isLookDue, port.isCalm { return false }
-        guard opens(now: now), producersWait || isGathering else {
+        guard startGate.opens(core, now: now), producersWait || isGathering else {
             followConnections(now: now)
             return false
         }
@@ -50,14 +48,6 @@ extension CoreLoop {
         if !waitsMore || isLookDue { followConnections(now: now) }
         gateway.gathering.took(taken, isAll: !waitsMore, now: now.bootMilliseconds)
         return taken >= Self.ingestMuch
-    }
-
-    /// Whether the node accepts requests. After a start it leaves them queued until it can serve, which spares callers
-    /// a retry. The wait is limited, so that a node that cannot join can be asked why.
-    func opens(now: Moment) -> Bool {
-        if isOpen { return true }
-        isOpen = core.isServing(now: now) || now.bootMilliseconds - startedAtMilliseconds > Self.openWithinMilliseconds
-        return isOpen
     }
 
     /// Makes the gateway recheck its sessions' roles when the allow list has changed.

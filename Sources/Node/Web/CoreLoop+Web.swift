@@ -20,7 +20,7 @@ extension CoreLoop {
             case .pulse(let number):
                 // While the node shuts down, stopped sending loops are not a liveness failure.
                 let isLive = phase != .running || apns.loopsTurn(nowMilliseconds: now.bootMilliseconds)
-                // Readiness must not depend on peers. Requests that come before `opens` are kept until then.
+                // Readiness must not depend on peers. Requests that come before the start gate opens are kept.
                 let isReady = phase == .running && !core.isRemoved && !core.isKeptWaiting
                 web.answers.post(.pulse(number: number, isReady: isReady, isLive: isLive))
             case .endingTokens(let tokens): web.endingTokens = tokens
@@ -31,7 +31,7 @@ extension CoreLoop {
                 web.answers.post(.status(number: number, document: bytes))
             }
         }
-        if opens(now: now), !web.waiting.isEmpty { takeWaiting(web, now: now) }
+        if startGate.opens(core, now: now), !web.waiting.isEmpty { takeWaiting(web, now: now) }
     }
 
     /// Takes HTTP requests within the same budget as `ingest`. If some remain, the next turn starts at once.
