@@ -13,6 +13,8 @@ public final class Store: Sendable {
     private let figures = Lock(StoreStatistics())
     private let directory: String
     private let phase = Lock(Phase.opened)
+    /// Whether `submit` has refused a batch and has taken no retry since.
+    private let isBehind = Lock(false)
 
     /// The interval between checks of the free space and of whether the database file is still in place.
     private static let lookMilliseconds: Int32 = 3_000
@@ -91,9 +93,13 @@ public final class Store: Sendable {
     }
 
     /// Gives a batch to the writer. False when too many wait already or the store is stopping: nothing of it will be
-    /// kept.
+    /// kept. After a refusal all batches are refused until a retry is taken, so that the stored data has no gap.
     public func submit(_ batch: StoreBatch) -> Bool {
-        if mailbox.post(batch) { return true }
+        let isTaken = isBehind.withLock { isBehind in
+            if !isBehind || batch.isRetry { isBehind = !mailbox.post(batch) }
+            return !isBehind
+        }
+        if isTaken { return true }
         figures.withLock { $0.refusedBatches += 1 }
         return false
     }

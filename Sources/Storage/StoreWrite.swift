@@ -18,7 +18,7 @@ public struct StoreWrite: Sendable, Hashable {
 /// Changes that are kept together or not at all.
 ///
 /// Each batch depends on the earlier ones. After a failed write the store refuses all batches, including queued ones,
-/// until a retry batch arrives with the lost changes.
+/// until a retry batch arrives with the lost changes. After a batch that found no room it refuses the later ones.
 public struct StoreBatch: Sendable, Hashable {
     /// The submitter's number, by which it is reported; must grow from batch to batch.
     public var number: UInt64

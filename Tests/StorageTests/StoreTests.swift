@@ -132,7 +132,7 @@ import Testing
         }
     }
 
-    @Test func refusesMoreThanMayWait() throws {
+    @Test func refusesMoreThanMayWaitAndThenAllButARetry() throws {
         let scratch = Scratch()
         let store = try Store.open(directory: scratch.data, settings: StoreSettings(waitingBatchesMax: 3))
         for number in 1...3 as ClosedRange<UInt64> {
@@ -143,10 +143,13 @@ import Testing
         let reports = Reports()
         store.start { reports.add($0, $1) }
         #expect(reports.wait(for: 3))
-        #expect(store.submit(StoreBatch(number: 5, writes: [StoreWrite("5", "x")])))
+        #expect(!store.submit(StoreBatch(number: 5, writes: [StoreWrite("5", "x")])), "it would leave a gap")
+        #expect(store.submit(StoreBatch(number: 6, writes: [StoreWrite("6", "x")], isRetry: true)))
+        #expect(store.submit(StoreBatch(number: 7, writes: [StoreWrite("7", "x")])))
         store.stop()
-        #expect(reports.all.map(\.upTo).last == 5)
-        #expect(Set(try contents(scratch.data).keys.map(\.key)) == Set(["1", "2", "3", "5"].map { Array($0.utf8) }))
+        #expect(reports.all.map(\.upTo).last == 7)
+        let kept = Set(try contents(scratch.data).keys.map(\.key))
+        #expect(kept == Set(["1", "2", "3", "6", "7"].map { Array($0.utf8) }))
     }
 
     @Test func sweepsAndChecksPointsBehindABusyWriter() throws {

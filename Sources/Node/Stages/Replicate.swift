@@ -13,10 +13,7 @@ extension CoreLoop {
     func write(_ batch: UInt64, _ writes: [Cluster.StoreWrite], isRetry: Bool) {
         let rows = writes.map { Storage.StoreWrite(kind: $0.kind.rawValue, key: $0.key, value: $0.value) }
         lastBatch = batch
-        if isRetry { storeIsBehind = false }
-        // After a refused batch, refuse later ones until the retry, so that the stored data has no gap.
-        if storeIsBehind || !store.submit(StoreBatch(number: batch, writes: rows, isRetry: isRetry)) {
-            storeIsBehind = true
+        if !store.submit(StoreBatch(number: batch, writes: rows, isRetry: isRetry)) {
             counters.storeFull += 1
             commits.post(.refused(batch: batch))
         }
