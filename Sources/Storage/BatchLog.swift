@@ -90,7 +90,7 @@ final class BatchLog {
     }
 
     /// Call this inside a transaction, and call `closeBatch` before committing.
-    private func append(_ write: StoreWrite) throws(Fault) {
+    private func append(_ write: RawWrite) throws(Fault) {
         Entry.append(write, to: &open)
         if open.count >= sliceBytes { try closeBatch() }
     }

@@ -46,7 +46,7 @@ struct Entry {
     }
 
     /// Writes a change behind the others of a batch.
-    static func append(_ write: StoreWrite, to batch: inout [UInt8]) {
+    static func append(_ write: RawWrite, to batch: inout [UInt8]) {
         let start = batch.count
         let head: (UInt32, UInt32, UInt32, UInt32) = (
             0, (write.value?.withUnsafeBytes(checksum) ?? 0).littleEndian, UInt32(write.key.count).littleEndian,

@@ -25,7 +25,7 @@ import Testing
             case 1..<12: try log.sweepSlice()
             default:
                 let writes = (0...random(3)).map { _ in
-                    StoreWrite(kind: 1, key: [random(16)], value: random(3) == 0 ? nil : [random(256)])
+                    RawWrite(kind: 1, key: [random(16)], value: random(3) == 0 ? nil : [random(256)])
                 }
                 for write in writes { expected[write.key[0]] = write.value }
                 try log.commit([StoreBatch(number: 1, writes: writes)])
@@ -38,7 +38,7 @@ import Testing
 
     @Test func nothingIsLeftOfARemovedKeyAfterTwoSweeps() throws {
         let log = try BatchLog(database(), sliceBytes: 1)
-        try log.commit([StoreBatch(number: 1, writes: [StoreWrite("a", "1"), StoreWrite("a", nil)])])
+        try log.commit([StoreBatch(number: 1, writes: [RawWrite("a", "1"), RawWrite("a", nil)])])
         for _ in 0..<2 {
             #expect(log.bytes > 0)
             repeat { try log.sweepSlice() } while log.isSweeping
@@ -49,7 +49,7 @@ import Testing
     @Test(arguments: [false, true]) func aBatchThatIsMissingFromTheMiddleIsNoticed(afterSweep: Bool) throws {
         let database = try database()
         let log = try BatchLog(database, sliceBytes: 1)
-        for key in ["a", "a", "b", "c"] { try log.commit([StoreBatch(number: 1, writes: [StoreWrite(key, "1")])]) }
+        for key in ["a", "a", "b", "c"] { try log.commit([StoreBatch(number: 1, writes: [RawWrite(key, "1")])]) }
         if afterSweep { repeat { try log.sweepSlice() } while log.isSweeping }
         try database.execute("DELETE FROM batches WHERE number = 3")
         #expect(throws: Fault.self) { try BatchLog(database, sliceBytes: 1) }
@@ -57,7 +57,7 @@ import Testing
 
     @Test func everyBitOfAnEntryIsCovered() {
         var batch: [UInt8] = []
-        Entry.append(StoreWrite("match/7", "home 1, away 0"), to: &batch)
+        Entry.append(RawWrite("match/7", "home 1, away 0"), to: &batch)
         for bit in 0..<batch.count * 8 {
             var spoilt = batch
             spoilt[bit / 8] ^= 1 << (bit % 8)

@@ -16,7 +16,7 @@ import Testing
         let (running, copy, reports) = (Scratch(), Scratch(), Reports())
         let store = try Store.open(directory: running.data, settings: settings(layout...layout))
         store.start { reports.add($0, $1) }
-        #expect(store.submit(StoreBatch(number: 1, writes: [StoreWrite("key", "value")])) && reports.wait(for: 1))
+        #expect(store.submit(StoreBatch(number: 1, writes: [RawWrite("key", "value")])) && reports.wait(for: 1))
         running.copyFiles(to: copy)
         store.stop()
         return copy

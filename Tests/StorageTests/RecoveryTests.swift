@@ -12,8 +12,8 @@ import Testing
         StoreBatch(
             number: number,
             writes: [
-                StoreWrite("own/\(number)", "\(number)"), StoreWrite("shared/\(number % 10)", "\(number)"),
-                StoreWrite("own/\(number &- 100)", nil),
+                RawWrite("own/\(number)", "\(number)"), RawWrite("shared/\(number % 10)", "\(number)"),
+                RawWrite("own/\(number &- 100)", nil),
             ])
     }
 
@@ -41,7 +41,7 @@ import Testing
         let scratch = Scratch()
         let first = try Store.open(directory: scratch.data)
         first.start { _, _ in }
-        #expect(first.submit(StoreBatch(number: 1, writes: [StoreWrite("the key", "the value")])))
+        #expect(first.submit(StoreBatch(number: 1, writes: [RawWrite("the key", "the value")])))
         first.stop()
         var bytes = Scratch.read(scratch.data + "/node.sqlite")
         let found = try #require(bytes.firstRange(of: Array(place.utf8)))
@@ -167,21 +167,21 @@ import Testing
             #expect(
                 store.submit(
                     StoreBatch(
-                        number: number, writes: [StoreWrite("k\(number % 10)", "\(number) \(value)")], isRetry: true)))
+                        number: number, writes: [RawWrite("k\(number % 10)", "\(number) \(value)")], isRetry: true)))
             #expect(reports.wait(for: number))
             if reports.all.last?.failure == nil { durable.append(number) }
         }
         // A value that can never fit is refused, and the store goes on.
         let tooMuch = String(repeating: "v", count: 500_000)
         #expect(
-            store.submit(StoreBatch(number: 2_000, writes: [StoreWrite("k0", "lost"), StoreWrite("big", tooMuch)])))
+            store.submit(StoreBatch(number: 2_000, writes: [RawWrite("k0", "lost"), RawWrite("big", tooMuch)])))
         #expect(reports.wait(for: 2_000))
         #expect(reports.all.last == Reports.Report(upTo: 2_000, failure: .storageFull))
-        #expect(store.submit(StoreBatch(number: 2_001, writes: [StoreWrite("k0", "lost too")])))
+        #expect(store.submit(StoreBatch(number: 2_001, writes: [RawWrite("k0", "lost too")])))
         #expect(reports.wait(for: 2_001))
         // What stands on a lost batch is refused until a retry brings the lost changes again.
         #expect(reports.all.last == Reports.Report(upTo: 2_001, failure: .storageFull))
-        #expect(store.submit(StoreBatch(number: 2_002, writes: [StoreWrite("after", "kept")], isRetry: true)))
+        #expect(store.submit(StoreBatch(number: 2_002, writes: [RawWrite("after", "kept")], isRetry: true)))
         store.stop()
         #expect(reports.all.last == Reports.Report(upTo: 2_002, failure: nil))
         let failures = reports.all.filter { $0.failure != nil }
@@ -267,7 +267,7 @@ import Testing
         let store = try Store.open(directory: scratch.data)
         store.start { _, _ in }
         let value = String(repeating: "v", count: 500)
-        let writes = (0..<500).map { StoreWrite("key \($0)", value) }
+        let writes = (0..<500).map { RawWrite("key \($0)", value) }
         #expect(store.submit(StoreBatch(number: 1, writes: writes)))
         store.stop()
         var bytes = Scratch.read(scratch.data + "/node.sqlite")

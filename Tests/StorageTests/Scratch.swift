@@ -116,7 +116,7 @@ extension Store {
     }
 }
 
-extension StoreWrite {
+extension RawWrite {
     /// A write of kind 1 in text.
     init(_ key: String, _ value: String?) {
         self.init(kind: 1, key: Array(key.utf8), value: value.map { Array($0.utf8) })

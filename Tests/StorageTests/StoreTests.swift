@@ -27,12 +27,12 @@ import Testing
         #expect(try store.contents().isEmpty)
         store.start { reports.add($0, $1) }
         let huge = [UInt8](repeating: 7, count: 100_000)
-        #expect(store.submit(StoreBatch(number: 1, writes: [StoreWrite("a", "1"), StoreWrite("b", "1")])))
-        #expect(store.submit(StoreBatch(number: 2, writes: [StoreWrite("a", "2"), StoreWrite("b", nil)])))
-        #expect(store.submit(StoreBatch(number: 3, writes: [StoreWrite(kind: 2, key: Array("a".utf8), value: huge)])))
+        #expect(store.submit(StoreBatch(number: 1, writes: [RawWrite("a", "1"), RawWrite("b", "1")])))
+        #expect(store.submit(StoreBatch(number: 2, writes: [RawWrite("a", "2"), RawWrite("b", nil)])))
+        #expect(store.submit(StoreBatch(number: 3, writes: [RawWrite(kind: 2, key: Array("a".utf8), value: huge)])))
         #expect(store.submit(StoreBatch(number: 4, writes: [])))
-        #expect(store.submit(StoreBatch(number: 5, writes: [StoreWrite(kind: 0, key: [], value: [])])))
-        #expect(store.submit(StoreBatch(number: 6, writes: [StoreWrite(kind: 255, key: [0, 255], value: [0])])))
+        #expect(store.submit(StoreBatch(number: 5, writes: [RawWrite(kind: 0, key: [], value: [])])))
+        #expect(store.submit(StoreBatch(number: 6, writes: [RawWrite(kind: 255, key: [0, 255], value: [0])])))
         #expect(reports.wait(for: 6))
         store.stop()
         #expect(reports.all.allSatisfy { $0.failure == nil })
@@ -49,10 +49,10 @@ import Testing
         let reports = Reports()
         let store = try Store.open(directory: scratch.data)
         store.start { reports.add($0, $1) }
-        #expect(store.submit(StoreBatch(number: 1, writes: [StoreWrite("a", "1")])))
+        #expect(store.submit(StoreBatch(number: 1, writes: [RawWrite("a", "1")])))
         #expect(reports.wait(for: 1))
         #expect(unlink(scratch.data + "/node.sqlite" + suffix) == 0)
-        #expect(store.submit(StoreBatch(number: 2, writes: [StoreWrite("a", "2")])))
+        #expect(store.submit(StoreBatch(number: 2, writes: [RawWrite("a", "2")])))
         store.stop()
         #expect(reports.all.map(\.failure) == [nil, .storageIO])
     }
@@ -74,7 +74,7 @@ import Testing
         let store = try Store.open(directory: scratch.data)
         store.start { reports.add($0, $1) }
         for number in 1...500 as ClosedRange<UInt64> {
-            #expect(store.submit(StoreBatch(number: number, writes: [StoreWrite("k\(number % 50)", "\(number)")])))
+            #expect(store.submit(StoreBatch(number: number, writes: [RawWrite("k\(number % 50)", "\(number)")])))
         }
         store.stop()
         store.stop()
@@ -110,7 +110,7 @@ import Testing
                     let accepted = next.withLock { next in
                         next += 1
                         return store.submit(
-                            StoreBatch(number: next, writes: [StoreWrite("\(index)/\(count % 20)", "\(count)")]))
+                            StoreBatch(number: next, writes: [RawWrite("\(index)/\(count % 20)", "\(count)")]))
                     }
                     #expect(accepted)
                 }
@@ -136,16 +136,16 @@ import Testing
         let scratch = Scratch()
         let store = try Store.open(directory: scratch.data, settings: StoreSettings(waitingBatchesMax: 3))
         for number in 1...3 as ClosedRange<UInt64> {
-            #expect(store.submit(StoreBatch(number: number, writes: [StoreWrite("\(number)", "x")])))
+            #expect(store.submit(StoreBatch(number: number, writes: [RawWrite("\(number)", "x")])))
         }
-        #expect(!store.submit(StoreBatch(number: 4, writes: [StoreWrite("4", "x")])))
+        #expect(!store.submit(StoreBatch(number: 4, writes: [RawWrite("4", "x")])))
         #expect(store.statistics().refusedBatches == 1)
         let reports = Reports()
         store.start { reports.add($0, $1) }
         #expect(reports.wait(for: 3))
-        #expect(!store.submit(StoreBatch(number: 5, writes: [StoreWrite("5", "x")])), "it would leave a gap")
-        #expect(store.submit(StoreBatch(number: 6, writes: [StoreWrite("6", "x")], isRetry: true)))
-        #expect(store.submit(StoreBatch(number: 7, writes: [StoreWrite("7", "x")])))
+        #expect(!store.submit(StoreBatch(number: 5, writes: [RawWrite("5", "x")])), "it would leave a gap")
+        #expect(store.submit(StoreBatch(number: 6, writes: [RawWrite("6", "x")], isRetry: true)))
+        #expect(store.submit(StoreBatch(number: 7, writes: [RawWrite("7", "x")])))
         store.stop()
         #expect(reports.all.map(\.upTo).last == 7)
         let kept = Set(try contents(scratch.data).keys.map(\.key))
@@ -161,7 +161,7 @@ import Testing
         store.start { reports.add($0, $1) }
         let filler = String(repeating: "x", count: 300)
         for number in 1...300 as ClosedRange<UInt64> {
-            let writes = (0..<10).map { StoreWrite("\(($0 * 7 + Int(number)) % 90)", "\(number) \(filler)") }
+            let writes = (0..<10).map { RawWrite("\(($0 * 7 + Int(number)) % 90)", "\(number) \(filler)") }
             #expect(store.submit(StoreBatch(number: number, writes: writes)))
             if number % 20 == 0 {
                 #expect(reports.wait(for: number))
@@ -197,7 +197,7 @@ import Testing
             for _ in 0..<60 {
                 number += 1
                 let writes = (0..<random(8)).map { _ in
-                    StoreWrite(
+                    RawWrite(
                         kind: UInt8(random(3)), key: [UInt8](repeating: UInt8(random(4)), count: random(4)),
                         value: random(4) == 0 ? nil : [UInt8(random(256))])
                 }

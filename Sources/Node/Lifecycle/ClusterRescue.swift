@@ -44,12 +44,12 @@ public enum ClusterRescue {
             copies: plan.copies)
     }
 
-    private static func write(_ writes: [Cluster.StoreWrite], to store: Store) throws(Fault) {
+    private static func write(_ writes: [StoreWrite], to store: Store) throws(Fault) {
         let failure = Lock<Fault?>(nil)
         store.start { _, fault in
             if let fault { failure.withLock { $0 = fault } }
         }
-        let rows = writes.map { Storage.StoreWrite(kind: $0.kind.rawValue, key: $0.key, value: $0.value) }
+        let rows = writes.map { RawWrite($0) }
         let isTaken = store.submit(StoreBatch(number: 1, writes: rows, isRetry: false))
         store.stop()
         if let fault = failure.withLock({ $0 }) { throw fault }

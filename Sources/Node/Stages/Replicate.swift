@@ -10,8 +10,8 @@ internal import Wire
 /// the store writes all waiting batches in one transaction (group commit).
 extension CoreLoop {
     /// Hands a turn's rows to the store. A full store is a failed batch: its events are refused, never half accepted.
-    func write(_ batch: UInt64, _ writes: [Cluster.StoreWrite], isRetry: Bool) {
-        let rows = writes.map { Storage.StoreWrite(kind: $0.kind.rawValue, key: $0.key, value: $0.value) }
+    func write(_ batch: UInt64, _ writes: [StoreWrite], isRetry: Bool) {
+        let rows = writes.map { RawWrite($0) }
         lastBatch = batch
         if !store.submit(StoreBatch(number: batch, writes: rows, isRetry: isRetry)) {
             counters.storeFull += 1
@@ -40,6 +40,11 @@ extension CoreLoop {
             }
         }
     }
+}
+
+extension RawWrite {
+    /// A write of the core as the store takes it, which knows a kind only as a byte.
+    init(_ write: StoreWrite) { self.init(kind: write.kind.rawValue, key: write.key, value: write.value) }
 }
 
 extension DiskState {

@@ -39,7 +39,7 @@ enum StorageBenchmark {
         let start = Clock.monotonicNanoseconds()
         for number in 1...UInt64(commits) {
             let writes = (0..<batch).map { _ in
-                StoreWrite(kind: 1, key: key(Int(random.next() % UInt64(keys))), value: value)
+                RawWrite(kind: 1, key: key(Int(random.next() % UInt64(keys))), value: value)
             }
             let submitted = Clock.monotonicNanoseconds()
             _ = store.submit(StoreBatch(number: number, writes: writes))

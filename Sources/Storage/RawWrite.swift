@@ -1,5 +1,5 @@
 /// One change: the newest value of a key, or its removal. The store knows nothing of what either means.
-public struct StoreWrite: Sendable, Hashable {
+public struct RawWrite: Sendable, Hashable {
     /// What kind of thing the key names; kinds do not share keys.
     public var kind: UInt8
     /// The key's bytes; may be empty.
@@ -23,12 +23,12 @@ public struct StoreBatch: Sendable, Hashable {
     /// The submitter's number, by which it is reported; must grow from batch to batch.
     public var number: UInt64
     /// The changes in order: the last one of a key wins.
-    public var writes: [StoreWrite]
+    public var writes: [RawWrite]
     /// The batch repeats all refused changes, so writing may resume with it.
     public var isRetry: Bool
 
     /// Makes a batch.
-    public init(number: UInt64, writes: [StoreWrite], isRetry: Bool = false) {
+    public init(number: UInt64, writes: [RawWrite], isRetry: Bool = false) {
         self.number = number
         self.writes = writes
         self.isRetry = isRetry
