@@ -8,6 +8,9 @@ extension NodeCore {
     var takesPart: Bool { isConfirmed && !isOver && !isLeftBehind }
     /// Whether the node is kept out because its directory belongs to another history, or to another process.
     public var isKeptWaiting: Bool { !isConfirmed && record?.kept.generation == 0 }
+    /// Whether callers should be sent to this node. The answer does not depend on whether peers are up, so that their
+    /// failure does not take this node out of service too.
+    public var isReadyForCallers: Bool { !isRemoved && !isKeptWaiting }
     private var isConfirmed: Bool { directory.isDone }
 
     /// Starts the check once the charter is known, from disk or from a peer. A directory of an earlier run is checked

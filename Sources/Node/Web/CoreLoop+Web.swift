@@ -20,8 +20,8 @@ extension CoreLoop {
             case .pulse(let number):
                 // While the node shuts down, stopped sending loops are not a liveness failure.
                 let isLive = phase != .running || apns.loopsTurn(nowMilliseconds: now.bootMilliseconds)
-                // Readiness must not depend on peers. Requests that come before the start gate opens are kept.
-                let isReady = phase == .running && !core.isRemoved && !core.isKeptWaiting
+                // Requests that come before the start gate opens are kept until then.
+                let isReady = phase == .running && core.isReadyForCallers
                 web.answers.post(.pulse(number: number, isReady: isReady, isLive: isLive))
             case .endingTokens(let tokens): web.endingTokens = tokens
             case .identityFault(let fault): web.identityFault = fault.map { $0.detail }
