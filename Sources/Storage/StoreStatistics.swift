@@ -16,7 +16,7 @@ public struct StoreStatistics: Sendable, Hashable {
     public var failedCommits: UInt64 = 0
     /// Rows of the transactions that were kept.
     public var rows: UInt64 = 0
-    /// Batches refused because too many were waiting.
+    /// Batches refused because too many were waiting, or because they followed such a batch.
     public var refusedBatches: UInt64 = 0
     /// Duration of the last commit, from the first row to the durable end, in microseconds.
     public var lastCommitMicroseconds: Int64 = 0
