@@ -83,7 +83,7 @@ actor CoreLoop {
     var judgedGeneration: UInt64 = 0
     var connectionsLookedAt: Int64 = 0
     var outbox = MeshOutbox()
-    var peers: MeshPeers
+    var peers = MeshPeers()
     var pingTimes = PingTimes()
     var meshSweepAt: Int64 = 0
     var counters = LoopCounters()
@@ -116,15 +116,13 @@ actor CoreLoop {
     var commitBatch: [Commit] = []
     var reportBatch: [[LaneReport]] = []
     var channelBatch: [ChannelResult] = []
-    /// Whether the loop has begun to read callers' requests; see `opens(now:)`.
-    var isOpen = false
+    /// Decides when the loop begins to read callers' requests.
+    var startGate: StartGate
     /// Whether the last wait has left the producers' messages to gather.
     private(set) var isGathering = false
     var phase = Phase.running
     var lastBatch: UInt64 = 0
     var durableBatch: UInt64 = 0
-    /// The store turned a batch away, and the core has not written it again yet.
-    var storeIsBehind = false
     /// The newest batch that the store has reported on, durable or not.
     var reportedBatch: UInt64 = 0
     private var finishBy: Int64 = 0
@@ -148,9 +146,6 @@ actor CoreLoop {
         port = parts.port
         web = parts.web
         mesh = parts.mesh
-        peers = MeshPeers(
-            seeds: Dictionary(
-                parts.core.settings.seeds.map { ($0.name, $0.control) }, uniquingKeysWith: { first, _ in first }))
         allowList = parts.allowList
         identity = parts.identity
         book = parts.book
@@ -163,6 +158,7 @@ actor CoreLoop {
         rules = parts.rules
         let callers = parts.rules.withLock { $0 }
         gateway = Gateway(callers)
+        startGate = StartGate(startedAtMilliseconds: startedAtMilliseconds)
         woken = poll.add(parts.thread.wakeup)
         produced = parts.port.add(to: poll)
         meshed = parts.mesh?.add(to: poll)
@@ -205,7 +201,7 @@ actor CoreLoop {
         rules.withLock { $0 = new }
         gateway.use(new)
         core.use(new.access, now: moment())
-        book.withLock { $0.use(settings.producers) }
+        book.withLock { $0.use(DoorLimits.byName(settings.producers)) }
         apns.use(keys)
         core.useApps(of: CoreSettings(settings), now: moment())
         // The next turn carries out what the core wants.
