@@ -27,7 +27,7 @@ extension Gateway {
         case .success(let request) where session.mustGreet:
             answer(.nack(Nack(.helloRequired, sequence: request.sequence)), to: connection)
         case .success(let request):
-            guard isStillKnown(session, now: now) else {
+            guard confirmRole(session, now: now) else {
                 return answer(.nack(Nack(.notAllowed, sequence: request.sequence)), to: connection)
             }
             take(request, from: session, core, now: now)
@@ -136,7 +136,7 @@ extension Gateway {
 
     /// Whether the caller's credential is still valid; closes the session if not. Revoking a credential does not close
     /// its connections, so every request is checked.
-    private mutating func isStillKnown(_ session: Session, now: Moment) -> Bool {
+    private mutating func confirmRole(_ session: Session, now: Moment) -> Bool {
         session.heardAtMilliseconds = now.bootMilliseconds
         if let role = session.role, role.has(.speak) { return true }
         counters.revoked += 1

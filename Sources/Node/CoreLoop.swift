@@ -203,7 +203,7 @@ actor CoreLoop {
         core.use(new.access, now: moment())
         book.withLock { $0.use(DoorLimits.byName(settings.producers)) }
         apns.use(keys)
-        core.useApps(of: CoreSettings(settings), now: moment())
+        core.useApps(of: OwnerSettings(settings), now: moment())
         // The next turn carries out what the core wants.
         thread.wakeup.signal()
     }

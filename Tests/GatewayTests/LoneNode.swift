@@ -23,7 +23,7 @@ final class LoneNode {
 
     init(_ change: (inout GatewaySettings) -> Void = { _ in }) {
         core = NodeCore(
-            settings: NodeCoreSettings(core: CoreSettings(apps: ["shop"]), clusterName: "test", voters: ["n1"]),
+            settings: NodeCoreSettings(core: OwnerSettings(apps: ["shop"]), clusterName: "test", voters: ["n1"]),
             description: NodeDescription(name: "n1", control: "", data: "", producers: ""), random: 1)
         let scores = AccessControl.Grant(apps: ["shop"], prefixes: ["match/"], devices: [], starts: ["fan-"])
         var settings = GatewaySettings(

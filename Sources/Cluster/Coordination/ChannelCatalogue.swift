@@ -72,7 +72,7 @@ final class ChannelCatalogue {
     /// does not know which IDs its predecessor has handed out.
     private static let unknowingMilliseconds: Int64 = 8 * 3_600_000
 
-    private(set) var settings: CoreSettings
+    private(set) var settings: OwnerSettings
     /// When the catalogue was first advanced, in milliseconds since boot.
     var begunAt: Int64?
     var entries: [Key: ChannelEntry] = [:]
@@ -90,7 +90,7 @@ final class ChannelCatalogue {
 
     /// `lastIntent` is the last intent number that an earlier catalogue of this process used. Counting on from it keeps
     /// late answers from matching new operations.
-    init(settings: CoreSettings, lastIntent: UInt64 = 0) {
+    init(settings: OwnerSettings, lastIntent: UInt64 = 0) {
         self.settings = settings
         self.lastIntent = lastIntent
     }
@@ -102,7 +102,7 @@ final class ChannelCatalogue {
     }
 
     /// Apps were added or changed. Where a wrong bundle ID was put right, APNs may know a name's former channels again.
-    func use(_ new: CoreSettings) {
+    func use(_ new: OwnerSettings) {
         let changed = settings.appsWithOtherChecksum(in: new)
         settings = new
         for key in formers.keys {

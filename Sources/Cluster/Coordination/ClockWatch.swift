@@ -4,7 +4,7 @@ import Wire
 /// clock, which cannot be set. A delayed request makes its sender's clock look slow, but a delay beyond the clock
 /// tolerance would not yield a useful lease anyway.
 struct ClockWatch: Sendable {
-    enum Verdict: Hashable {
+    enum Judgement: Hashable {
         /// Too few clocks are known to say what is right.
         case unknown
         case right
@@ -50,7 +50,7 @@ struct ClockWatch: Sendable {
     /// the wrong one.
     mutating func judge(
         _ node: NodeID, wallMilliseconds: Int64, isProven: Bool, voters: [NodeID], now: Int64
-    ) -> Verdict {
+    ) -> Judgement {
         let shown = min(max(wallMilliseconds, -Self.wallMost), Self.wallMost) - now
         firstSeenAt = firstSeenAt ?? now
         clocks = clocks.filter { now - $0.value.seenAt <= Self.memoryMilliseconds }

@@ -10,7 +10,7 @@ extension Coordinator {
 
     /// Answers a node's lease request.
     func requested(
-        _ request: UInt64, _ member: Member, _ state: ClusterState, lastIndex: UInt64, _ clock: ClockWatch.Verdict,
+        _ request: UInt64, _ member: Member, _ state: ClusterState, lastIndex: UInt64, _ clock: ClockWatch.Judgement,
         _ now: Int64
     ) {
         guard let known = state.members[member.id] else {

@@ -10,7 +10,7 @@ struct ChannelDesk {
         var effect: NodeEffect
     }
 
-    private var settings: CoreSettings
+    private var settings: OwnerSettings
     private var catalogue: ChannelCatalogue?
     private var held = FIFO<Held>()
     private var lastIndex: UInt64 = 0
@@ -19,10 +19,10 @@ struct ChannelDesk {
     /// Set when the log rejected a row: the catalogue is rebuilt once this index is applied.
     private var resumesAt: UInt64?
 
-    init(settings: CoreSettings) { self.settings = settings }
+    init(settings: OwnerSettings) { self.settings = settings }
 
     /// Apps were added or changed.
-    mutating func use(_ new: CoreSettings) {
+    mutating func use(_ new: OwnerSettings) {
         settings = new
         catalogue?.use(new)
     }

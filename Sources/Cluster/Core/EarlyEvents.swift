@@ -11,7 +11,7 @@ struct EarlyEvents: Sendable {
     private struct Early: Sendable {
         let names: [Key]
         let until: Int64
-        let event: CoreInput
+        let event: OwnerInput
     }
 
     /// In the order in which they came.
@@ -23,10 +23,10 @@ struct EarlyEvents: Sendable {
     var nextDeadline: Int64? { waiting.first?.until }
 
     /// Whether an event has a name in common with one that waits, which it must not overtake.
-    func holdsUp(_ event: CoreInput) -> Bool { !names.isEmpty && !names.isDisjoint(with: event.publishedNames) }
+    func holdsUp(_ event: OwnerInput) -> Bool { !names.isEmpty && !names.isDisjoint(with: event.publishedNames) }
 
     /// Lets an event wait; false when too many do.
-    mutating func add(_ event: CoreInput, now: Int64) -> Bool {
+    mutating func add(_ event: OwnerInput, now: Int64) -> Bool {
         guard waiting.count < Self.countMax else { return false }
         waiting.append(Early(names: event.publishedNames, until: now + Self.patienceMilliseconds, event: event))
         names.formUnion(event.publishedNames)
@@ -35,8 +35,8 @@ struct EarlyEvents: Sendable {
 
     /// Removes and returns the events that have waited long enough, and those that wait neither for their channel nor
     /// behind another event.
-    mutating func takeDue(now: Int64, lacksChannel: (CoreInput) -> Bool) -> [CoreInput] {
-        var due: [CoreInput] = []
+    mutating func takeDue(now: Int64, lacksChannel: (OwnerInput) -> Bool) -> [OwnerInput] {
+        var due: [OwnerInput] = []
         names = []
         waiting.removeAll { early in
             let isDue = early.until <= now || !lacksChannel(early.event) && names.isDisjoint(with: early.names)
@@ -47,7 +47,7 @@ struct EarlyEvents: Sendable {
     }
 }
 
-extension CoreInput {
+extension OwnerInput {
     /// The event of a publish, or its channel's half; nil for other inputs.
     var firstEvent: PublishInput? {
         switch self {

@@ -72,7 +72,7 @@ extension NodeCore {
 
     /// Holds an event whose channel may yet appear in the log, or refuses it if too many wait. Returns false if the
     /// request should be handled now. The coordinator never waits: it knows every channel whose creation was confirmed.
-    func waitsForChannel(_ request: CoreInput, now: Moment) -> Bool {
+    func waitsForChannel(_ request: OwnerInput, now: Moment) -> Bool {
         guard lacksChannel(request) && coordinatesTerm == nil || earlyEvents.holdsUp(request),
             let origin = request.firstEvent?.origin
         else { return false }
@@ -96,7 +96,7 @@ extension NodeCore {
         }
     }
 
-    private func lacksChannel(_ request: CoreInput) -> Bool {
+    private func lacksChannel(_ request: OwnerInput) -> Bool {
         guard let key = request.firstEvent?.key, key.kind == .channel else { return false }
         return owner.channels[key.base]?.takesEvents != true
     }

@@ -230,7 +230,7 @@ extension NodeCore {
         guard !activated.isEmpty else { return }
         var adoptions: [Adoption] = []
         var formers: [NodeID: [Progress.ShardEpoch]] = [:]
-        var waiting: [CoreInput] = []
+        var waiting: [OwnerInput] = []
         var rowCount = 0
         while rowCount + waiting.count < settings.adoptedRowsPerTurn, let step = activated.next() {
             if let request = step.request { waiting.append(request) }
@@ -263,7 +263,7 @@ extension NodeCore {
     }
 
     /// Serves a request that has waited for its shard, unless the node has lost the right to meanwhile.
-    private func resume(_ request: CoreInput, now: Moment) {
+    private func resume(_ request: OwnerInput, now: Moment) {
         guard let (origin, keys) = request.subject else { return }
         let isHere = keys.allSatisfy { ($0.map { route($0, now: now) } ?? routeRegistry(now: now)) == .here }
         if isHere { serve(request, now: now) } else { refuseMoved(origin, now: now) }
@@ -295,7 +295,7 @@ extension NodeCore {
     /// Carries out the effects of `OwnerCore`. Its writes go to `ShardSet`, which versions, stores and replicates them.
     func translateOwner(now: Moment) {
         guard !owner.effects.isEmpty else { return }
-        var wanted: [CoreEffect] = []
+        var wanted: [OwnerEffect] = []
         swap(&wanted, &ownerEffects)
         owner.takeEffects(into: &wanted)
         defer {

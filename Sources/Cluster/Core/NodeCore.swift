@@ -95,7 +95,7 @@ public final class NodeCore {
     /// What the caller has not taken yet.
     var effects: [NodeEffect] = []
     /// A reused buffer for the owner's effects.
-    var ownerEffects: [CoreEffect] = []
+    var ownerEffects: [OwnerEffect] = []
 
     /// Makes an empty core. `restore` is allowed until `finishRestore`, which must be called before anything else.
     public init(settings: NodeCoreSettings, description: NodeDescription, random: UInt64) {
@@ -218,7 +218,7 @@ public final class NodeCore {
 
     // MARK: Inputs of this node's own callers
 
-    func request(_ request: CoreInput, now: Moment) {
+    func request(_ request: OwnerInput, now: Moment) {
         guard !activated.isEmpty, let (origin, keys) = request.subject else { return serve(request, now: now) }
         let shards = keys.map { $0.map(owner.shard) ?? Shard.registry }
         guard shards.contains(where: activated.holdsUp) else { return serve(request, now: now) }
@@ -231,12 +231,12 @@ public final class NodeCore {
         translateOwner(now: now)
     }
 
-    func serve(_ request: CoreInput, now: Moment) {
+    func serve(_ request: OwnerInput, now: Moment) {
         if !waitsForChannel(request, now: now) { handOver(request, now: now) }
     }
 
     /// Gives the owner an input and carries out what it wants.
-    func handOver(_ input: CoreInput, now: Moment) {
+    func handOver(_ input: OwnerInput, now: Moment) {
         owner.handle(input, now: now)
         translateOwner(now: now)
     }

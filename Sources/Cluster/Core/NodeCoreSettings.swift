@@ -4,7 +4,7 @@ import Wire
 /// The settings of a node's core, fixed at startup.
 public struct NodeCoreSettings: Sendable {
     /// How keys are served.
-    public var core: CoreSettings
+    public var core: OwnerSettings
     /// Budgets and pacing.
     public var admission = AdmissionSettings()
     /// The cluster's configured name. Nodes configured with another cluster name are refused.
@@ -53,7 +53,7 @@ public struct NodeCoreSettings: Sendable {
     public var mutant: Mutant?
 
     /// Makes settings with the defaults above.
-    public init(core: CoreSettings, clusterName: String, voters: [String], seeds: [Seed] = []) {
+    public init(core: OwnerSettings, clusterName: String, voters: [String], seeds: [Seed] = []) {
         self.core = core
         self.clusterName = clusterName
         self.voters = voters

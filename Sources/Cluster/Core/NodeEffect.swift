@@ -14,7 +14,7 @@ public enum MeshTarget: Hashable, Sendable {
 
 /// What a node's core wants done. The order of effects is the order in which they are to be carried out.
 public enum NodeEffect: Hashable, Sendable {
-    /// Write these rows in one transaction and report `stored` or `storeFailed`; see `CoreEffect.store` for the rule
+    /// Write these rows in one transaction and report `stored` or `storeFailed`; see `OwnerEffect.store` for the rule
     /// about retries.
     case store(batch: UInt64, writes: [StoreWrite], isRetry: Bool)
     /// Send on the control plane, now or not at all.

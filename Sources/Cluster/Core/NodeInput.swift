@@ -4,7 +4,7 @@ public import Wire
 /// What happens to a node's core.
 public enum NodeInput: Sendable {
     /// A request of a producer or admin that `route` said is to be answered here.
-    case request(CoreInput)
+    case request(OwnerInput)
     /// A message on the control plane, whose sender has been authenticated.
     case control(ControlMessage, MeshHeader)
     /// A message on the data plane about copies, whose sender has been authenticated.

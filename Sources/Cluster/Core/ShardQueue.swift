@@ -8,7 +8,7 @@ struct ShardQueue {
     /// One piece of work: shards to read, and the request that can be served then.
     struct Step {
         var shards: [UInt16]
-        var request: CoreInput?
+        var request: OwnerInput?
     }
 
     /// Most requests that wait.
@@ -33,7 +33,7 @@ struct ShardQueue {
     /// Whether a request about this shard has to wait.
     func holdsUp(_ shard: UInt16) -> Bool { unread.contains(shard) || requestCounts[shard] != nil }
 
-    mutating func hold(_ request: CoreInput, for shards: [UInt16]) {
+    mutating func hold(_ request: OwnerInput, for shards: [UInt16]) {
         requests.append(Step(shards: shards, request: request))
         for shard in shards { requestCounts[shard, default: 0] += 1 }
     }
@@ -53,7 +53,7 @@ struct ShardQueue {
     }
 }
 
-extension CoreInput {
+extension OwnerInput {
     /// The caller of a request, and the names that it is about. A request about a device has nil for its name.
     var subject: (origin: UInt64, keys: [Key?])? {
         switch self {

@@ -7,7 +7,7 @@ struct TokenDoubt: Hashable, Sendable {
     private static let layoutVersion: UInt8 = 2
 
     var fault: TokenFault
-    /// The app's value in `CoreSettings.appChecksums` when APNs refused the token.
+    /// The app's value in `OwnerSettings.appChecksums` when APNs refused the token.
     var appChecksum: UInt32
     /// The time of the last refusal, or of the first for a dead token, in milliseconds since 1970.
     var sinceMilliseconds: Int64

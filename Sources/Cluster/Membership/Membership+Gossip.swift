@@ -93,7 +93,7 @@ extension Membership {
             case .alive(let member):
                 takeAlive(member, cluster: header.cluster, from: header.sender, now: now)
             case .verdict(let state, let node, let incarnation, let by):
-                let verdict = Verdict(state: state, node: node, incarnation: incarnation, accuser: by)
+                let verdict = Accusation(state: state, node: node, incarnation: incarnation, accuser: by)
                 if take(verdict, now: now) { hasRefuted = true }
             }
         }

@@ -89,7 +89,7 @@ extension Membership {
         counters.failures += 1
         // Relays that did not even send a nack suggest a fault at this node rather than at the target.
         changeHealth(by: probe.relays.count - probe.nacks.count)
-        let verdict = Verdict(state: .suspect, node: probe.node, incarnation: probe.incarnation, accuser: me.id)
+        let verdict = Accusation(state: .suspect, node: probe.node, incarnation: probe.incarnation, accuser: me.id)
         _ = take(verdict, now: now)
     }
 

@@ -101,7 +101,7 @@ extension Membership {
             // The new run answered at the earlier run's address, so the earlier run has ended.
             takeAlive(member, cluster: header.cluster, from: .none, now: now)
         case .leave(let incarnation) where incarnation.generation == header.generation:
-            let verdict = Verdict(
+            let verdict = Accusation(
                 state: .left, node: header.sender, incarnation: incarnation, accuser: header.sender)
             _ = take(verdict, now: now)
         case .leave, .nack, .join, .refused: break

@@ -2,7 +2,7 @@ import Delivery
 import Wire
 
 /// A statement that an incarnation of a node is suspect, dead or has left.
-struct Verdict: Hashable, Sendable {
+struct Accusation: Hashable, Sendable {
     var state: MemberState
     var node: NodeID
     var incarnation: Incarnation
@@ -40,7 +40,7 @@ extension Membership {
     }
 
     /// Applies a verdict. Returns true when it was about this node and has to be refuted.
-    func take(_ verdict: Verdict, now: Moment) -> Bool {
+    func take(_ verdict: Accusation, now: Moment) -> Bool {
         guard verdict.state != .alive, verdict.incarnation.counter != .max else {
             counters.malformed += 1
             return false
@@ -87,7 +87,7 @@ extension Membership {
             if state == .dead { state = .suspect }
         }
         // A row does not name the accuser, so it can start a suspicion but not confirm one.
-        let verdict = Verdict(state: state, node: member.id, incarnation: member.incarnation, accuser: .none)
+        let verdict = Accusation(state: state, node: member.id, incarnation: member.incarnation, accuser: .none)
         return take(verdict, now: now)
     }
 
@@ -113,7 +113,7 @@ extension Membership {
     private func isMember(_ id: NodeID) -> Bool { id == me.id || table.index(of: id) != nil }
 
     /// Refutes a verdict about this run of this node. Verdicts about other runs are ignored.
-    private func refute(_ verdict: Verdict) -> Bool {
+    private func refute(_ verdict: Accusation) -> Bool {
         guard verdict.incarnation.generation == me.incarnation.generation else {
             counters.wrongGenerations += 1
             return false

@@ -2,7 +2,7 @@ import Delivery
 public import LiveActivity
 
 /// Whether an instance still takes events.
-public enum RecordState: UInt8, Sendable, CaseIterable {
+public enum InstanceState: UInt8, Sendable, CaseIterable {
     /// The instance takes events.
     case live = 1
     /// The instance's `end` was accepted; this state is final.
@@ -76,7 +76,7 @@ public struct Record: Hashable, Sendable {
     }
 
     /// Ended by its `end`, else live.
-    public var state: RecordState { event == .end ? .ended : .live }
+    public var state: InstanceState { event == .end ? .ended : .live }
 
     /// Whether a newer record may not simply take its waiting place: important ones, and start and end of an instance.
     var keepsPlace: Bool { important || event != .update }

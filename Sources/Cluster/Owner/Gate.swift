@@ -15,7 +15,7 @@ struct Gate: Sendable {
         var batch: UInt64
         var next: Int32
         /// Nil in an unused place.
-        var effect: CoreEffect?
+        var effect: OwnerEffect?
         var second: Second?
     }
 
@@ -40,7 +40,7 @@ struct Gate: Sendable {
 
     /// Holds an effect back. Batches never go down along a queue, so an effect may wait for a later batch than it
     /// needs.
-    mutating func hold(_ effect: CoreEffect, _ shard: UInt16, until batch: UInt64, second: Second? = nil) {
+    mutating func hold(_ effect: OwnerEffect, _ shard: UInt16, until batch: UInt64, second: Second? = nil) {
         let number = Int(shard)
         let last = queues[number].last
         let batch = last < 0 ? batch : max(batch, items[Int(last)].batch)
@@ -83,8 +83,8 @@ struct Gate: Sendable {
     /// Emits the effects that wait for the shard's batches up to `batch`. Those that also wait for a second shard go to
     /// `seconds`.
     mutating func open(
-        _ shard: UInt16, upTo batch: UInt64, into effects: inout [CoreEffect],
-        seconds: inout [(effect: CoreEffect, second: Second)]
+        _ shard: UInt16, upTo batch: UInt64, into effects: inout [OwnerEffect],
+        seconds: inout [(effect: OwnerEffect, second: Second)]
     ) {
         let number = Int(shard)
         while queues[number].first >= 0 {
@@ -92,7 +92,7 @@ struct Gate: Sendable {
             guard items[Int(place)].batch <= batch else { return }
             let next = items[Int(place)].next
             // Moved out and not copied.
-            var effect: CoreEffect?
+            var effect: OwnerEffect?
             swap(&effect, &items[Int(place)].effect)
             if let effect {
                 if let second = items[Int(place)].second {
@@ -109,16 +109,16 @@ struct Gate: Sendable {
     }
 
     /// Takes everything out of a shard's queue.
-    mutating func takeAll(_ shard: UInt16) -> [CoreEffect] {
-        var taken: [CoreEffect] = []
-        var seconds: [(effect: CoreEffect, second: Second)] = []
+    mutating func takeAll(_ shard: UInt16) -> [OwnerEffect] {
+        var taken: [OwnerEffect] = []
+        var seconds: [(effect: OwnerEffect, second: Second)] = []
         open(shard, upTo: .max, into: &taken, seconds: &seconds)
         return taken + seconds.map(\.effect)
     }
 
     /// Removes and returns the effects that wait for `batch` or a later one and satisfy `isChosen`.
-    mutating func take(from batch: UInt64, where isChosen: (CoreEffect) -> Bool) -> [CoreEffect] {
-        var taken: [CoreEffect] = []
+    mutating func take(from batch: UInt64, where isChosen: (OwnerEffect) -> Bool) -> [OwnerEffect] {
+        var taken: [OwnerEffect] = []
         for shard in waiting {
             let number = Int(shard)
             var former: Int32 = -1

@@ -6,7 +6,7 @@ import Wire
 /// hold rows that others have written for it.
 extension OwnerCore {
     /// Takes what `new` says of apps. The apps known so far must come first in it, in their order.
-    func useApps(of new: CoreSettings, now: Moment) {
+    func useApps(of new: OwnerSettings, now: Moment) {
         precondition(new.apps.starts(with: settings.apps), "apps keep their numbers")
         self.now = now
         let changed = settings.appsWithOtherChecksum(in: new)
@@ -70,9 +70,9 @@ extension OwnerCore {
     }
 }
 
-extension CoreSettings {
+extension OwnerSettings {
     /// The apps whose tokens and channels APNs may judge differently under `new`.
-    func appsWithOtherChecksum(in new: CoreSettings) -> Set<UInt16> {
+    func appsWithOtherChecksum(in new: OwnerSettings) -> Set<UInt16> {
         Set(appChecksums.keys.filter { appChecksums[$0] != new.appChecksums[$0] })
     }
 }

@@ -41,7 +41,7 @@ public struct NameView: Sendable {
     /// Apple's ID of its channel.
     public var channelID: [UInt8]?
     /// What is left of the name's own budget.
-    public var allowance: Allowance?
+    public var allowance: BudgetLeft?
 }
 
 /// Queries for operators. The cost of each is bounded, however many names there are.

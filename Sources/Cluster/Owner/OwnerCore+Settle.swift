@@ -147,7 +147,7 @@ extension OwnerCore {
         touchSettlement(name)
         if sending.wantsReceipts, mutant != .receiptWithheld || outcome != .superseded {
             let told = mutant == .receiptUntrue && sending !== name.newest ? .superseded : outcome
-            let receipt = CoreEffect.receipt(name.receipt(for: sending, told))
+            let receipt = OwnerEffect.receipt(name.receipt(for: sending, told))
             if afterWrites { self.afterWrites(of: name, receipt) } else { effects.append(receipt) }
         }
         if settings.traces { effects.append(.stage(eventID: sending.record.eventID, .settled(outcome))) }

@@ -22,7 +22,7 @@ extension OwnerCore {
     func isCommitted(_ shard: UInt16) -> Bool { shards[Int(shard)].written <= shards[Int(shard)].committed }
 
     /// Emits an effect once all of the shard's writes so far are committed.
-    func afterWrites(_ shard: UInt16, _ effect: CoreEffect) {
+    func afterWrites(_ shard: UInt16, _ effect: OwnerEffect) {
         if isCommitted(shard) || isLetOutEarly(effect) {
             effects.append(effect)
         } else {
@@ -32,7 +32,7 @@ extension OwnerCore {
 
     /// The same for everything written of two shards.
     func afterWrites(
-        _ first: UInt16, and second: UInt16, _ effect: CoreEffect
+        _ first: UInt16, and second: UInt16, _ effect: OwnerEffect
     ) {
         if isCommitted(second) || first == second { return afterWrites(first, effect) }
         if isCommitted(first) { return afterWrites(second, effect) }
@@ -44,7 +44,7 @@ extension OwnerCore {
     }
 
     /// Emits an effect once the shard's rows up to `batch` are committed.
-    func after(_ shard: UInt16, _ batch: UInt64, _ effect: CoreEffect) {
+    func after(_ shard: UInt16, _ batch: UInt64, _ effect: OwnerEffect) {
         // There is no need to wait beyond the last batch that has rows of this shard.
         let batch = min(batch, shards[Int(shard)].written)
         if batch <= shards[Int(shard)].committed || isLetOutEarly(effect) {
@@ -55,7 +55,7 @@ extension OwnerCore {
         }
     }
 
-    private func isLetOutEarly(_ effect: CoreEffect) -> Bool {
+    private func isLetOutEarly(_ effect: OwnerEffect) -> Bool {
         guard let mutant else { return false }
         switch effect {
         case .reply: return mutant == .ackBeforeCommit
@@ -102,7 +102,7 @@ extension OwnerCore {
     }
 
     /// Emits an effect once everything that is known of a name is committed, its outcomes too.
-    func afterWrites(of name: Name, _ effect: CoreEffect) {
+    func afterWrites(of name: Name, _ effect: OwnerEffect) {
         awaitSettlement(of: name)
         afterWrites(name.shard, effect)
     }
@@ -156,7 +156,7 @@ extension OwnerCore {
     func committed(_ shard: UInt16, upTo batch: UInt64) {
         guard owns(shard), batch > shards[Int(shard)].committed else { return }
         shards[Int(shard)].committed = batch
-        var seconds: [(effect: CoreEffect, second: Gate.Second)] = []
+        var seconds: [(effect: OwnerEffect, second: Gate.Second)] = []
         gate.open(shard, upTo: batch, into: &effects, seconds: &seconds)
         for item in seconds { holdFurther(item.effect, item.second) }
     }
@@ -164,7 +164,7 @@ extension OwnerCore {
     /// Continues an effect whose first shard has committed. The second may still be uncommitted, or may have moved
     /// away.
     private func holdFurther(
-        _ effect: CoreEffect, _ second: Gate.Second
+        _ effect: OwnerEffect, _ second: Gate.Second
     ) {
         guard owns(second.shard), shards[Int(second.shard)].adoption == second.adoption else {
             return drop(effect)
@@ -178,7 +178,7 @@ extension OwnerCore {
 
     /// Drops an effect that waited for a relinquished shard. A waiting caller is told to retry, and this node's lanes
     /// still hear what is withdrawn; other effects are left to the next owner.
-    func drop(_ effect: CoreEffect) {
+    func drop(_ effect: OwnerEffect) {
         if case .reply(let origin, _) = effect { refuseMoved(origin) }
         if case .withdraw = effect { effects.append(effect) }
     }

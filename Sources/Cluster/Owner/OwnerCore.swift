@@ -12,9 +12,9 @@ public import Wire
 /// its rows, and the same rules decide what is sent again.
 public final class OwnerCore {
     /// The settings at startup, with the apps as last reloaded.
-    public internal(set) var settings: CoreSettings
+    public internal(set) var settings: OwnerSettings
     /// Counts since the start.
-    public internal(set) var counters = CoreCounters()
+    public internal(set) var counters = OwnerCounters()
     /// Whether names may be released to lanes: false while the node has no lease. The lanes themselves hold back
     /// records that were released earlier.
     public var maySend = true
@@ -47,7 +47,7 @@ public final class OwnerCore {
     /// The time of the input that is being handled.
     var now = Moment(wallMilliseconds: 0, bootMilliseconds: 0)
     /// What the caller has not taken yet.
-    var effects: [CoreEffect] = []
+    var effects: [OwnerEffect] = []
     /// `settings.mutant`, which is read on the way of every event.
     let mutant: Mutant?
 
@@ -143,7 +143,8 @@ public final class OwnerCore {
 
     /// Makes a core that owns nothing. `shardSeed` is the cluster's.
     public init(
-        settings: CoreSettings, admission: AdmissionSettings = AdmissionSettings(), shardSeed: (UInt64, UInt64) = (0, 0)
+        settings: OwnerSettings, admission: AdmissionSettings = AdmissionSettings(),
+        shardSeed: (UInt64, UInt64) = (0, 0)
     ) {
         self.settings = settings
         self.shardSeed = shardSeed
@@ -173,7 +174,7 @@ public final class OwnerCore {
     // MARK: Turns
 
     /// Takes one input.
-    public func handle(_ input: CoreInput, now: Moment) {
+    public func handle(_ input: OwnerInput, now: Moment) {
         self.now = now
         switch input {
         case .publish(let publish): self.publish(publish)
@@ -216,7 +217,7 @@ public final class OwnerCore {
     }
 
     /// Appends what is to be done, in order, and forgets it.
-    public func takeEffects(into taken: inout [CoreEffect]) {
+    public func takeEffects(into taken: inout [OwnerEffect]) {
         if taken.isEmpty { swap(&taken, &effects) } else { taken += effects }
         effects.removeAll(keepingCapacity: true)
     }

@@ -53,14 +53,14 @@ public struct Admission: Sendable {
     public func lastDeferral(of ticket: UInt64) -> Deferral? { index[ticket].flatMap { entries[Int($0)].cause } }
 
     /// What is left of the budget that a key has of its own; nil when its kind has none.
-    public func allowance(of ticket: UInt64, _ account: Account, now: Moment) -> Allowance? {
+    public func allowance(of ticket: UInt64, _ account: Account, now: Moment) -> BudgetLeft? {
         guard let budget = settings.key(account.scope) else { return nil }
         var left = Int64(budget.capacity)
         if let slot = index[ticket], var bucket = entries[Int(slot)].bucket {
             bucket.refill(bootMilliseconds: now.bootMilliseconds)
             left = (bucket.shared.level + bucket.reserve.level) / TokenBucket.unit
         }
-        return Allowance(left: max(0, left), budget: budget)
+        return BudgetLeft(left: max(0, left), budget: budget)
     }
 
     /// When `release` is due, in milliseconds since boot.

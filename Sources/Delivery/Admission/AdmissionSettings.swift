@@ -65,7 +65,7 @@ public struct AdmissionSettings: Hashable, Sendable {
 }
 
 /// What is left of a budget.
-public struct Allowance: Hashable, Sendable {
+public struct BudgetLeft: Hashable, Sendable {
     /// Requests that may be sent immediately.
     public let left: Int64
     /// The full capacity and the refill rate.

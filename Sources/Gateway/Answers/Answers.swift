@@ -44,7 +44,7 @@ extension NodeMessage {
         let record = state.record
         guard let id = EventID(bytes: record.eventID) else { return gone(sequence) }
         return .state(
-            Wire.RecordState(
+            RecordState(
                 sequence: sequence, key: state.key, id: id, epoch: Int64(clamping: record.version.epoch),
                 version: Int64(clamping: record.version.sequence), stampSeconds: record.stampSeconds,
                 event: record.event, important: record.important, revision: record.revision,

@@ -45,7 +45,7 @@ public struct HiddenConnections: Sendable {
 
     /// Charges a connection that spoke after it was counted. It lowers the next count, and so could otherwise cover
     /// for a hidden connection of another key again and again.
-    public mutating func wasHidden(with key: String) { accounts[key]?.proven += 1 }
+    public mutating func noteHidden(with key: String) { accounts[key]?.proven += 1 }
 
     /// Whether the port should count its hidden connections now.
     public func isCountDue(now: Int64) -> Bool {

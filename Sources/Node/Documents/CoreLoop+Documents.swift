@@ -12,7 +12,7 @@ extension CoreLoop {
     ) -> [UInt8]? {
         let start = Clock.monotonicNanoseconds()
         if let recent = shelf.recent(subject, now: start) { return recent }
-        guard shelf.mayWrite(subject, now: start) else { return nil }
+        guard shelf.claimTurn(subject, now: start) else { return nil }
         let document = write(subject, asker: asker, showsPayloads: showsPayloads, now: now)
         shelf.wrote(subject, document, from: start, to: Clock.monotonicNanoseconds())
         return document

@@ -20,7 +20,7 @@ struct DocumentShelf {
     }
 
     /// Whether the budget allows writing a document. The status document is always allowed.
-    mutating func mayWrite(_ subject: DocumentQuery.Subject, now nanoseconds: Int64) -> Bool {
+    mutating func claimTurn(_ subject: DocumentQuery.Subject, now nanoseconds: Int64) -> Bool {
         if refilledAt < nanoseconds {
             let passed = refilledAt == .min ? 0 : min(nanoseconds - refilledAt, Self.reserveMax * Self.share)
             reserve = min(reserve + passed / Self.share, Self.reserveMax)

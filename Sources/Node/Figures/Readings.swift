@@ -28,7 +28,7 @@ struct Readings {
     let gateway: GatewayCounters
     let sessions, credit, requests, forwards: Int
     let port: ProducerPort.Statistics
-    let owner: CoreCounters
+    let owner: OwnerCounters
     let held: Held
     let heldBack: Int
     let admission: AdmissionCounters

@@ -80,7 +80,7 @@ public final class CarillonNode: Sendable {
         let apns = try APNsService(settings: APNsSettings(settings)) { log.note($0, apps: rules.withLock(\.apps)) }
         let store = try Store.open(
             directory: node.dataDirectory, settings: StoreSettings(settings, acceptsLoss: isRestored), name: name)
-        let door = try Door(settings, node, log: log)
+        let door = try ProducerDoor(settings, node, log: log)
         var coreSettings = NodeCoreSettings(settings, node)
         coreSettings.isRestored = isRestored
         let description = NodeDescription(node, producers: door.endpoint, speaks: settings.cluster.meshProtocol)

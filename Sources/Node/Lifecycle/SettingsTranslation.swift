@@ -10,7 +10,7 @@ internal import Telemetry
 internal import Wire
 
 /// Translates the configuration for the modules that do the work, which do not know cluster.toml.
-extension CoreSettings {
+extension OwnerSettings {
     init(_ settings: Settings) {
         self.init(apps: settings.apps.map(\.name))
         keysMax = settings.limits.keys
@@ -38,7 +38,7 @@ extension NodeCoreSettings {
     /// Derives the settings of one node's core.
     init(_ settings: Settings, _ node: NodeSettings) {
         self.init(
-            core: CoreSettings(settings), clusterName: settings.cluster.name, voters: settings.voters,
+            core: OwnerSettings(settings), clusterName: settings.cluster.name, voters: settings.voters,
             seeds: Self.seeds(settings, besides: node))
         admission = AdmissionSettings(settings)
         membership = Cluster.MembershipSettings(settings.membership)
@@ -127,7 +127,7 @@ extension GatewaySettings {
         credit = settings.limits.credit
         gatherMilliseconds = Int64(settings.delivery.gatherMilliseconds)
         sessionsMax = settings.limits.producers
-        waitingMax = CoreSettings(settings).pendingRepliesMax
+        waitingMax = OwnerSettings(settings).pendingRepliesMax
     }
 }
 

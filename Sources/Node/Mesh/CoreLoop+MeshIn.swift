@@ -104,26 +104,26 @@ extension CoreLoop {
 
     private func noteImpostor(_ name: String, _ header: MeshHeader, now: Moment) {
         counters.impostors += 1
-        guard peers.mayComplain(about: name, now: now.bootMilliseconds) else { return }
+        guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
         log.warning(
             "message of another node's certificate dropped",
             ["member": .string(name), "claimed": .string(core.knownName(of: header.sender) ?? "\(header.sender)")])
     }
 
     private func noteLeap(_ name: String, now: Moment) {
-        guard peers.mayComplain(about: name, now: now.bootMilliseconds) else { return }
+        guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
         log.warning("message with a number that nobody can have counted to dropped", ["member": .string(name)])
     }
 
     private func noteUnheard(_ name: String, now: Moment) {
-        guard peers.mayComplain(about: name, now: now.bootMilliseconds) else { return }
+        guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
         log.warning(
             "message about the coordinator's log dropped: its sender does not vote", ["member": .string(name)])
     }
 
     private func complain(_ fault: WireFault, about name: String, now: Moment) {
         counters.meshUndecodable += 1
-        guard peers.mayComplain(about: name, now: now.bootMilliseconds) else { return }
+        guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
         // The advice of the other codes is meant for producers.
         let text = fault.code == .peerTooOld ? "\(fault.code.meaning) \(fault.code.action)" : fault.detail
         log.warning(

@@ -107,7 +107,7 @@ extension CoreLoop {
             try mesh?.connect(
                 name, certificate: certificate, control: control, data: data, now: now.bootMilliseconds)
         } catch {
-            guard peers.mayComplain(about: name, now: now.bootMilliseconds) else { return }
+            guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
             log.warning(
                 "node not reachable", ["member": .string(name), "code": .string(error.code.id), "error": .text(error)])
         }

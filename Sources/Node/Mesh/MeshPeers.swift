@@ -63,7 +63,7 @@ struct MeshPeers {
     }
 
     /// Whether it is time to complain about a node again: once a minute for each. Bounded; a full table is emptied.
-    mutating func mayComplain(about name: String, now: Int64) -> Bool {
+    mutating func claimComplaint(about name: String, now: Int64) -> Bool {
         if let at = complainedAt[name], now - at < 60_000 { return false }
         if complainedAt.count >= 1024 { complainedAt.removeAll() }
         complainedAt[name] = now

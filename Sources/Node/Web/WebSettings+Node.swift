@@ -36,7 +36,7 @@ extension WebSettings.Place {
     }
 }
 
-extension Door {
+extension ProducerDoor {
     /// Opens the ports for HTTP; nil when the node has none.
     func openWeb(
         _ settings: Settings, _ node: NodeSettings, _ rules: Lock<GatewaySettings>, thread: LoopThread, log: Logger

@@ -10,7 +10,7 @@ struct NowPage {
     /// The names that wait, the worst first.
     private let waiting: [NameRow]
     private let stages: [String: Times]
-    let verdict: Verdict
+    let verdict: Headline
 
     init(_ known: Knowledge) {
         self.known = known
@@ -24,7 +24,7 @@ struct NowPage {
             stages[stage.name, default: Times()].add(stage.value)
         }
         self.stages = stages
-        verdict = Verdict(known, waiting, health)
+        verdict = Headline(known, waiting, health)
     }
 
     var body: HTML {
@@ -142,7 +142,7 @@ struct NowPage {
 }
 
 /// The answer to "Does every phone show the truth?", in words.
-struct Verdict {
+struct Headline {
     enum Mood: String {
         case good, late, bad
     }

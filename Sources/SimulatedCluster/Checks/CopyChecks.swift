@@ -79,7 +79,7 @@ struct CopyChecks: Sendable {
         let watermark = core.watermark(of: shard)
         if watermark != places[node][at].watermark {
             places[node][at].watermark = watermark
-            if core.isValid(shard), let problem = isSame(core, shard) { return problem }
+            if core.isValid(shard), let problem = compareRows(core, shard) { return problem }
         }
         let opened = core.opened(shard)
         if places[node][at].isActive, opened?.epoch != places[node][at].openedEpoch {
@@ -99,7 +99,7 @@ struct CopyChecks: Sendable {
     }
 
     /// Checks that copies with the same watermark have the same rows.
-    private mutating func isSame(_ core: NodeCore, _ shard: UInt16) -> Checks.Problem? {
+    private mutating func compareRows(_ core: NodeCore, _ shard: UInt16) -> Checks.Problem? {
         guard let digest = core.digest(of: shard), digest.watermark != .zero else { return nil }
         let content = Content(count: digest.count, hash: digest.hash)
         let moment = Moment(shard: shard, version: digest.watermark)

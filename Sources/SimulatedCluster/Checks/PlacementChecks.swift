@@ -27,6 +27,8 @@ struct PlacementChecks: Sendable {
     /// How many copies may move because members joined. `moved` counts those that did.
     private var granted = 0
     private(set) var moved = 0
+    /// The fewest replicas that shards were ever to have: members that leave do not count.
+    private(set) var fewestReplicas = Int.max
 
     init(shards: [UInt16], replicas: Int, rebalanceAfterMilliseconds: Int64) {
         self.shards = shards
@@ -96,6 +98,7 @@ struct PlacementChecks: Sendable {
         guard state.placement.version != version else { return nil }
         version = state.placement.version
         let wanted = min(replicas, state.present.count { $0.takesShards })
+        fewestReplicas = min(fewestReplicas, wanted)
         let zones = state.zones(of: candidates)
         for (at, shard) in shards.enumerated() {
             let (before, now) = (entries[at], state.placement[shard])

@@ -13,7 +13,7 @@ extension World {
         // A shard that lost too many copies restarts with a single one. The placement in the log may already have a
         // later epoch than the one that the owner still serves.
         let entry = nodes[node].core.state.placement[shard]
-        let least = isLost ? 1 : min(2, nodes.count)
+        let least = isLost ? 1 : min(2, nodes.count, checks.placement.fewestReplicas)
         let needed = entry.epoch > epoch ? least : max(least, entry.copiesNeeded)
         let newest = nodes.map { $0.disk.newest(producers[mark.producer]) }
         // A recently lost disk still counts as a copy, because the owner cannot know of the loss yet. A repeated

@@ -47,7 +47,7 @@ struct Seat: Sendable {
     }
 
     private var settings: NodeCoreSettings {
-        var core = CoreSettings(apps: apps)
+        var core = OwnerSettings(apps: apps)
         core.mutant = mutant
         var settings = NodeCoreSettings(
             core: core, clusterName: "world", voters: (0..<Self.voters(of: nodes)).map(Self.name),

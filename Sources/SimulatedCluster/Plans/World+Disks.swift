@@ -14,7 +14,7 @@ extension World {
             checkRelieved(sickness, .sickNodesAreRelieved, "its disk has taken no writes")
         }
         keepBackups()
-        guard mayBegin(restMilliseconds: scheme.dice.between(1_000, 4_000)) else { return }
+        guard claimTurn(restMilliseconds: scheme.dice.between(1_000, 4_000)) else { return }
         let node = scheme.dice.below(nodes.count)
         if scheme.dice.chance(perMille: 400) { restoreBackup(node) } else { sicken(node) }
     }

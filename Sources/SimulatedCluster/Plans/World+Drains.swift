@@ -5,7 +5,7 @@ internal import Wire
 /// The plan `drains`, in which nodes shut down gracefully or leave the cluster.
 extension World {
     mutating func plotDrains() {
-        guard !isGentle, mayBegin(restMilliseconds: scheme.dice.between(4_000, 9_000)) else { return }
+        guard !isGentle, claimTurn(restMilliseconds: scheme.dice.between(4_000, 9_000)) else { return }
         let node = scheme.dice.below(nodes.count)
         guard !nodes[node].leaves else { return }
         nodes[node].leaves = nodes.count > 3 && scheme.dice.chance(perMille: 300)
@@ -26,7 +26,7 @@ extension World {
         let owner = nodes[0].core.state.placement.owner(of: shardNumber(ofProducer: mark.producer))
         guard isGentle, hasPlan, !placesEveryShard, let node = owner.flatMap(nodeIndex),
             startDevices.contains(where: { $0.producer == mark.producer && $0.registeredAt ?? time < time - 1_000 }),
-            mayBegin(restMilliseconds: 12_000)
+            claimTurn(restMilliseconds: 12_000)
         else { return }
         scheme.startsPutOffUntil = time + scheme.dice.between(1_500, 4_000)
         producers[mark.producer].endsNotBefore = time + 20_000

@@ -7,7 +7,7 @@ extension World {
 
     /// Forces an election by restarting the coordinator or cutting it off for a while.
     mutating func plotVotes() {
-        guard mayBegin(restMilliseconds: 2_500), let leader else { return }
+        guard claimTurn(restMilliseconds: 2_500), let leader else { return }
         if scheme.dice.chance(perMille: 700) {
             inject(.crash(leader, downMilliseconds: scheme.dice.between(0, 60)))
         } else {
@@ -44,7 +44,7 @@ extension World {
         for node in nodes.indices where nodes[node].isUp && nodes[node].core.isLeader {
             churnChannels(node, scheme.dice.below(3))
         }
-        guard mayBegin(restMilliseconds: scheme.dice.between(4_000, 7_000)), let leader else { return }
+        guard claimTurn(restMilliseconds: scheme.dice.between(4_000, 7_000)), let leader else { return }
         if scheme.dice.chance(perMille: 300) {
             scheme.restsUntil = time + 12_000
             scheme.chain = 2
@@ -84,7 +84,7 @@ extension World {
     // MARK: Voters
 
     mutating func plotVoters() {
-        guard mayBegin(restMilliseconds: 9_000) else { return }
+        guard claimTurn(restMilliseconds: 9_000) else { return }
         nemesis.disksToLose = max(nemesis.disksToLose, 1)
         plan(.fault(.loseDisk(scheme.dice.below(nodes.count))), after: 0)
     }

@@ -38,7 +38,7 @@ extension World {
 
 extension Seat {
     /// Makes the node's tables about as large as its share of the names and tokens.
-    func tightenLimits(_ core: inout CoreSettings) {
+    func tightenLimits(_ core: inout OwnerSettings) {
         core.keysMax = max(2, 14 / nodes)
         core.tokensMax = max(3, 24 / nodes)
         core.deviceTokensMax = 3

@@ -12,7 +12,7 @@ extension World {
             scheme.sickness = nil
             checkRelieved(sickness, .strandedNodesAreRelieved, "its data port has been in trouble")
         }
-        guard mayBegin(restMilliseconds: scheme.dice.between(1_000, 10_000)) else { return }
+        guard claimTurn(restMilliseconds: scheme.dice.between(1_000, 10_000)) else { return }
         let node = scheme.dice.below(nodes.count)
         let length = scheme.dice.between(14_000, 18_000)
         guard time + length < options.chaosMilliseconds else { return }

@@ -14,7 +14,7 @@ extension World {
     /// Once per run, destroys the disks of two of the three replicas of a non-empty shard at the same moment.
     mutating func plotLosses() {
         guard scheme.lostShards.isEmpty, time < options.chaosMilliseconds - 8_000, isWhole, let leader,
-            mayBegin(restMilliseconds: scheme.dice.between(3_000, 12_000))
+            claimTurn(restMilliseconds: scheme.dice.between(3_000, 12_000))
         else { return }
         let placement = nodes[leader].core.state.placement
         let shard = shardNumber(ofProducer: scheme.dice.below(producers.count))

@@ -79,7 +79,7 @@ extension World {
     }
 
     /// Whether the plan may start a new fault. If so, further ones are blocked for `restMilliseconds`.
-    mutating func mayBegin(restMilliseconds: Int64) -> Bool {
+    mutating func claimTurn(restMilliseconds: Int64) -> Bool {
         guard time >= scheme.restsUntil, nodes.allSatisfy(\.isUp), leader != nil else { return false }
         scheme.restsUntil = time + restMilliseconds
         return true

@@ -8,7 +8,7 @@ extension World {
     /// Isolates an owner other than the coordinator, and picks a replica that will receive its buffered copies later.
     mutating func plotFence() {
         if let siege = scheme.siege, time > siege.until { scheme.siege = nil }
-        guard scheme.siege == nil, mayBegin(restMilliseconds: 9_000), let leader else { return }
+        guard scheme.siege == nil, claimTurn(restMilliseconds: 9_000), let leader else { return }
         let state = nodes[leader].core.state
         let busy = producers.filter { $0.periodMilliseconds <= 50 }.map { shardNumber(ofProducer: $0.index) }
         let start = scheme.dice.below(max(busy.count, 1))
@@ -48,7 +48,7 @@ extension World {
 
     /// Keeps a node down long enough for its copies to be rebuilt elsewhere.
     mutating func plotMoves() {
-        guard mayBegin(restMilliseconds: scheme.dice.between(12_000, 15_000)) else { return }
+        guard claimTurn(restMilliseconds: scheme.dice.between(12_000, 15_000)) else { return }
         inject(.crash(scheme.dice.below(nodes.count), downMilliseconds: scheme.dice.between(6_500, 8_500)))
     }
 
@@ -88,7 +88,7 @@ extension World {
     // MARK: Gaps
 
     mutating func plotGaps() {
-        guard mayBegin(restMilliseconds: scheme.dice.between(3_000, 5_000)) else { return }
+        guard claimTurn(restMilliseconds: scheme.dice.between(3_000, 5_000)) else { return }
         inject(.crash(scheme.dice.below(nodes.count), downMilliseconds: scheme.dice.between(200, 2_000)))
     }
 

@@ -182,6 +182,8 @@ extension World {
         hash.mix(parcel.from * 16 + parcel.to)
         let to = parcel.to
         guard nodes[to].isUp, nodes[to].run == parcel.toRun, network.arrives(parcel, dice: &dice) else { return }
+        let control: ControlMessage? = if case .control(let message) = parcel.content { message } else { nil }
+        guard nodes[to].core.isSender(Seat.name(parcel.from), of: control, parcel.header) else { return }
         checks.arrived(parcel, at: time)
         switch parcel.content {
         case .control(let message): post(.input(.control(message, parcel.header)), to: to)

@@ -9,7 +9,7 @@ import Wire
 /// The catalogue by itself: a coordinator begins with the rows of the one before and ends with nothing.
 @Suite struct CatalogueTests {
     private let key = CoreDriver.channel()
-    private let settings = CoreSettings(apps: ["shop"])
+    private let settings = OwnerSettings(apps: ["shop"])
 
     private func handle(_ catalogue: ChannelCatalogue, _ input: ChannelInput) -> [ChannelCatalogue.Effect] {
         var out: [ChannelCatalogue.Effect] = []

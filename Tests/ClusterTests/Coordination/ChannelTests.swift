@@ -120,7 +120,7 @@ import Wire
     }
 
     @Test func whereAllChannelsAreOursALostOneIsAdopted() {
-        var settings = CoreSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.exclusiveApps = [0]
         var driver = NodeDriver(settings: settings)
         driver.makeChannel(CoreDriver.channel("known"), id: "KNOWN", policy: .none)
@@ -141,7 +141,7 @@ import Wire
     /// After a restore, phones follow the channels that were made since the backup.
     @Test(arguments: [ChannelAnswer.listed([Array("A".utf8), Array("B".utf8)]), .refused(reason: "TopicMismatch")])
     func nothingIsAdoptedWhereTheLostChannelCannotBeTold(list: ChannelAnswer) {
-        var settings = CoreSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.exclusiveApps = [0]
         var driver = NodeDriver(settings: settings)
         let listing = answer(&driver, create(&driver).operations[0].intent, .lost).operations
@@ -213,7 +213,7 @@ import Wire
     }
 
     @Test func fullAppIsRefused() {
-        var settings = CoreSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.channelsPerAppMax = 1
         var driver = NodeDriver(settings: settings)
         driver.makeChannel(CoreDriver.channel("1"))

@@ -6,9 +6,9 @@ import Wire
 @Suite struct EarlyEventsTests {
     @Test func nothingOvertakesAnEventThatWaitsOnEitherOfItsNames() {
         var early = EarlyEvents()
-        let both = CoreInput.publishToBoth(
+        let both = OwnerInput.publishToBoth(
             channel: CoreDriver.event("1", CoreDriver.channel()), activity: CoreDriver.event("1"))
-        let later = CoreInput.publish(CoreDriver.event("2"))
+        let later = OwnerInput.publish(CoreDriver.event("2"))
         _ = early.add(both, now: 0)
         #expect(early.holdsUp(later) && !early.holdsUp(.publish(CoreDriver.event("3", CoreDriver.activity("other")))))
         _ = early.add(later, now: 1)

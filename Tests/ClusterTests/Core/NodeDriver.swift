@@ -10,20 +10,20 @@ import Wire
 /// returned.
 struct NodeDriver {
     private(set) var core: NodeCore
-    let settings: CoreSettings
+    let settings: OwnerSettings
     private(set) var now = Moment(wallMilliseconds: CoreDriver.start, bootMilliseconds: 1_000)
     private var disk: [ConsensusNode.Row: [UInt8]] = [:]
     var uncommitted: [(batch: UInt64, writes: [StoreWrite])] = []
     /// Everything that came out of the last call.
     private(set) var effects: [NodeEffect] = []
 
-    init(settings: CoreSettings = CoreSettings(apps: ["shop"])) {
+    init(settings: OwnerSettings = OwnerSettings(apps: ["shop"])) {
         self.settings = settings
         core = Self.makeCore(settings)
         open()
     }
 
-    private static func makeCore(_ settings: CoreSettings) -> NodeCore {
+    private static func makeCore(_ settings: OwnerSettings) -> NodeCore {
         NodeCore(
             settings: NodeCoreSettings(core: settings, clusterName: "test", voters: ["n1"]),
             description: NodeDescription(name: "n1", control: "", data: "", producers: ""), random: 1)
@@ -111,7 +111,7 @@ struct NodeDriver {
 
 extension [NodeEffect] {
     /// The effects that an owner has too, so that tests read them in the same words.
-    private var ofOwner: [CoreEffect] {
+    private var ofOwner: [OwnerEffect] {
         compactMap {
             switch $0 {
             case .reply(let origin, let reply): .reply(origin: origin, reply)

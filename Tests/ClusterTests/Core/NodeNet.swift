@@ -86,7 +86,7 @@ struct NodeNet {
 
     func settings(_ name: String) -> NodeCoreSettings {
         var settings = NodeCoreSettings(
-            core: CoreSettings(apps: ["cricket"]), clusterName: "test", voters: voters,
+            core: OwnerSettings(apps: ["cricket"]), clusterName: "test", voters: voters,
             seeds: seeds.filter { $0 != names[name] ?? name }.map { Seed(name: $0, control: Self.control($0)) })
         if let handedNamesMax { settings.handedNamesMax = handedNamesMax }
         settings.markMilliseconds = markMilliseconds

@@ -13,7 +13,7 @@ import Wire
     /// writes anything.
     private func start(_ rows: [StoreWrite]) -> (refusal: Fault?, leftOut: [Fault], writes: Bool) {
         let core = NodeCore(
-            settings: NodeCoreSettings(core: CoreSettings(apps: ["cricket"]), clusterName: "test", voters: ["n1"]),
+            settings: NodeCoreSettings(core: OwnerSettings(apps: ["cricket"]), clusterName: "test", voters: ["n1"]),
             description: NodeDescription(name: "n1", control: "tcp://n1:1", data: "tcp://n1:2", producers: ""),
             random: 1)
         for row in rows { core.restore(kind: row.kind.rawValue, key: row.key, value: row.value ?? []) }
@@ -128,7 +128,7 @@ import Wire
 
     @Test func aKindThatNobodyKnowsHereKeepsTheNodeFromStarting() {
         let core = NodeCore(
-            settings: NodeCoreSettings(core: CoreSettings(apps: []), clusterName: "test", voters: ["n1"]),
+            settings: NodeCoreSettings(core: OwnerSettings(apps: []), clusterName: "test", voters: ["n1"]),
             description: NodeDescription(name: "n1", control: "tcp://n1:1", data: "tcp://n1:2", producers: ""),
             random: 1)
         core.restore(kind: 200, key: [1], value: [2])

@@ -55,11 +55,11 @@ import Testing
     }
 
     @Test(arguments: [true, false]) func nothingIsForgottenWithoutALeaseOrBeforeItsAck(hasLease: Bool) {
-        let owner = OwnerCore(settings: CoreSettings(apps: ["shop"]))
+        let owner = OwnerCore(settings: OwnerSettings(apps: ["shop"]))
         var now = Moment(wallMilliseconds: CoreDriver.start, bootMilliseconds: 1_000)
         _ = owner.adopt((0..<4096).map { Adoption(shard: $0, epoch: 1, rows: []) }, now: now)
         owner.handle(.publish(CoreDriver.event("e", .end)), now: now)
-        let committed = CoreInput.committed(shard: owner.shard(of: CoreDriver.activity()), upTo: 1_000)
+        let committed = OwnerInput.committed(shard: owner.shard(of: CoreDriver.activity()), upTo: 1_000)
         owner.endTurn(now: now)
         if !hasLease { owner.handle(committed, now: now) }
         now = now.advanced(byMilliseconds: 25 * Self.hour)

@@ -96,7 +96,7 @@ import Wire
 
     @Test func getServesTheMostRecentMessage() {
         var driver = CoreDriver()
-        let get = CoreInput.get(origin: 1, key: CoreDriver.activity(), instance: nil)
+        let get = OwnerInput.get(origin: 1, key: CoreDriver.activity(), instance: nil)
         #expect(driver.send(get).refusals == ["unknown-key"])
         driver.publish(CoreDriver.event("a"))
         #expect(driver.send(get).replies.isEmpty)

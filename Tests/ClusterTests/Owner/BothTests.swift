@@ -6,7 +6,7 @@ import Wire
 
 /// One event for a channel and an activity.
 @Suite struct BothTests {
-    private func publish(_ driver: inout CoreDriver, _ id: String) -> [CoreEffect] {
+    private func publish(_ driver: inout CoreDriver, _ id: String) -> [OwnerEffect] {
         var channel = CoreDriver.event(id, CoreDriver.channel())
         var activity = CoreDriver.event(id)
         channel.origin = driver.origin()
@@ -14,7 +14,7 @@ import Wire
         return driver.send(.publishToBoth(channel: channel, activity: activity))
     }
 
-    private func halves(_ effects: [CoreEffect]) -> [(Acknowledgement, Acknowledgement)] {
+    private func halves(_ effects: [OwnerEffect]) -> [(Acknowledgement, Acknowledgement)] {
         effects.replies.compactMap {
             if case .acknowledgedBoth(let channel, let activity) = $0 { (channel, activity) } else { nil }
         }

@@ -158,7 +158,7 @@ import Wire
     }
 
     @Test func fullNodeRefusesNewNamesOnly() {
-        var settings = CoreSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.keysMax = 2
         var driver = CoreDriver(settings: settings)
         driver.publishDurably(CoreDriver.event("a", CoreDriver.activity("1")))
@@ -174,7 +174,7 @@ import Wire
     }
 
     @Test func tooManyAnswersThatWaitForTheDiskRefuse() {
-        var settings = CoreSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.pendingRepliesMax = 3
         var driver = CoreDriver(settings: settings)
         driver.commit()

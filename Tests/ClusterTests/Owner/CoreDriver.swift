@@ -16,19 +16,19 @@ struct CoreDriver {
     }
 
     var core: OwnerCore
-    var settings: CoreSettings
+    var settings: OwnerSettings
     var now = Moment(wallMilliseconds: start, bootMilliseconds: 1_000)
     var disk: [Row: [UInt8]] = [:]
     var uncommitted: [(batch: UInt64, writes: [ShardWrite])] = []
     var summary = RecoverySummary()
     /// Everything that came out of the last call.
-    var effects: [CoreEffect] = []
+    var effects: [OwnerEffect] = []
     /// What the coordinator's catalogue says.
     private var channels: [Key: ChannelEntry] = [:]
     private var lastOrigin: UInt64 = 0
 
     /// Outcomes are written at once unless a test asks otherwise, so that `commit` makes everything durable.
-    init(settings: CoreSettings = CoreSettings(apps: ["shop"]), settlementMilliseconds: Int64 = 0) {
+    init(settings: OwnerSettings = OwnerSettings(apps: ["shop"]), settlementMilliseconds: Int64 = 0) {
         self.settings = settings
         self.settings.settlementMilliseconds = settlementMilliseconds
         core = OwnerCore(settings: self.settings)
@@ -53,7 +53,7 @@ struct CoreDriver {
         open()
     }
 
-    @discardableResult mutating func endTurn() -> [CoreEffect] {
+    @discardableResult mutating func endTurn() -> [OwnerEffect] {
         core.endTurn(now: now)
         effects = []
         core.takeEffects(into: &effects)
@@ -61,14 +61,14 @@ struct CoreDriver {
         return effects
     }
 
-    @discardableResult mutating func send(_ input: CoreInput) -> [CoreEffect] {
+    @discardableResult mutating func send(_ input: OwnerInput) -> [OwnerEffect] {
         core.handle(input, now: now)
         return endTurn()
     }
 
     /// Makes everything durable, the batches that this makes the core write among them.
-    @discardableResult mutating func commit() -> [CoreEffect] {
-        var all: [CoreEffect] = []
+    @discardableResult mutating func commit() -> [OwnerEffect] {
+        var all: [OwnerEffect] = []
         while let last = uncommitted.last?.batch {
             for write in uncommitted.flatMap(\.writes) {
                 disk[Row(shard: write.shard, kind: write.kind, key: write.key)] = write.value
@@ -82,7 +82,7 @@ struct CoreDriver {
     }
 
     /// Lets time pass and commits what comes of it.
-    @discardableResult mutating func wait(milliseconds: Int64) -> [CoreEffect] {
+    @discardableResult mutating func wait(milliseconds: Int64) -> [OwnerEffect] {
         now = now.advanced(byMilliseconds: milliseconds)
         let first = send(.tick)
         effects = first + commit()
@@ -90,7 +90,7 @@ struct CoreDriver {
     }
 
     /// Lets APNs accept the offers in `effects` and all that follow within some seconds, and returns their items.
-    mutating func deliver(_ effects: [CoreEffect] = [], seconds: Int) -> [PushItem] {
+    mutating func deliver(_ effects: [OwnerEffect] = [], seconds: Int) -> [PushItem] {
         var items: [PushItem] = []
         var offers = effects.offers
         for _ in 0...seconds {
@@ -143,20 +143,20 @@ struct CoreDriver {
         event(id, .update, instance: instance)
     }
 
-    @discardableResult mutating func publish(_ input: PublishInput) -> [CoreEffect] {
+    @discardableResult mutating func publish(_ input: PublishInput) -> [OwnerEffect] {
         var input = input
         input.origin = origin()
         return send(.publish(input))
     }
 
     /// Publishes and commits; everything that came out.
-    @discardableResult mutating func publishDurably(_ input: PublishInput) -> [CoreEffect] {
+    @discardableResult mutating func publishDurably(_ input: PublishInput) -> [OwnerEffect] {
         let first = publish(input)
         effects = first + commit()
         return effects
     }
 
-    @discardableResult mutating func register(_ token: String, _ key: Key = activity()) -> [CoreEffect] {
+    @discardableResult mutating func register(_ token: String, _ key: Key = activity()) -> [OwnerEffect] {
         let first = send(
             .register(RegisterInput(origin: origin(), key: key, destination: CoreDriver.token(token))))
         effects = first + commit()
@@ -178,7 +178,7 @@ struct CoreDriver {
 
     @discardableResult mutating func report(
         _ item: PushItem, _ destination: Destination, _ outcome: LaneReport.Outcome, mayHaveArrived: Bool = false
-    ) -> [CoreEffect] {
+    ) -> [OwnerEffect] {
         let first = send(
             .report([
                 LaneReport(

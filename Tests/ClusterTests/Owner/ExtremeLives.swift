@@ -39,8 +39,8 @@ struct ExtremeLife {
 
     /// What is asked in the order of its life. Between two chapters time passes, a node restarts or another takes
     /// over.
-    func chapters(_ key: Key, channel: Key) -> [[CoreInput]] {
-        let registrations = [instance, nil, 1, 2, 7, .max].map { CoreInput.register(token(key, $0)) }
+    func chapters(_ key: Key, channel: Key) -> [[OwnerInput]] {
+        let registrations = [instance, nil, 1, 2, 7, .max].map { OwnerInput.register(token(key, $0)) }
         var nextStart = event("next", key, .start)
         nextStart.instance = nil
         return [
@@ -64,9 +64,9 @@ struct ExtremeLife {
     }
 }
 
-extension CoreInput {
+extension OwnerInput {
     /// The same question of another caller.
-    func asked(by origin: UInt64) -> CoreInput {
+    func asked(by origin: UInt64) -> OwnerInput {
         switch self {
         case .publish(var event):
             event.origin = origin

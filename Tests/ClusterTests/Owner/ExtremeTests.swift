@@ -86,7 +86,7 @@ import Wire
         }
         for (number, name) in names.enumerated() { driver.makeChannel(name.channel, id: "CH\(number)") }
         for chapter in 0..<5 {
-            var offered: [CoreEffect] = []
+            var offered: [OwnerEffect] = []
             for (life, name) in zip(ExtremeLife.all, names) {
                 for input in life.chapters(name.activity, channel: name.channel)[chapter] {
                     offered += driver.send(input.asked(by: driver.origin())) + driver.commit()

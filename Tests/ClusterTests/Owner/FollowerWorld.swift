@@ -128,7 +128,7 @@ struct FollowerWorld {
         if !reports.isEmpty { take(driver.send(.report(reports)) + driver.commit()) }
     }
 
-    private mutating func take(_ effects: [CoreEffect]) {
+    private mutating func take(_ effects: [OwnerEffect]) {
         for receipt in effects.receipts where receipt.outcome.isFinal { check(receipt) }
         var out: [LaneEffect] = []
         for (item, destinations) in effects.offers {

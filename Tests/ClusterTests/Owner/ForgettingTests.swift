@@ -56,7 +56,7 @@ import Wire
     }
 
     @Test func anAppMayHaveItsEndedChannelsDeleted() {
-        var settings = CoreSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.endedChannelMilliseconds = [0: 9 * Self.hour]
         var driver = CoreDriver(settings: settings)
         let (over, live) = (CoreDriver.channel("over"), CoreDriver.channel("live"))
@@ -70,7 +70,7 @@ import Wire
 
     /// The next match begins while the coordinator is about to delete the channel of the last one.
     @Test func whatBeginsAnewIsNotDeletedWithItsChannel() {
-        var settings = CoreSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.endedChannelMilliseconds = [0: Self.hour]
         var driver = OwnerDriver(settings: settings)
         let key = CoreDriver.channel()
@@ -90,7 +90,7 @@ import Wire
     }
 
     @Test func aNameCanBeForgottenByHand() {
-        var settings = CoreSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.keysMax = 1
         var driver = CoreDriver(settings: settings)
         driver.register("t1")

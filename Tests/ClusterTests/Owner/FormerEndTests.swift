@@ -35,7 +35,7 @@ import Wire
 
     /// The offers of the next seconds, by name of the event.
     private func offers(
-        _ driver: inout CoreDriver, _ first: [CoreEffect] = []
+        _ driver: inout CoreDriver, _ first: [OwnerEffect] = []
     ) -> [(item: PushItem, destinations: [Destination])] {
         var all = first.offers + driver.commit().offers
         for _ in 0..<3 { all += driver.wait(milliseconds: 1_000).offers }

@@ -65,7 +65,7 @@ import Wire
     }
 
     private static func driver(strangers: Int) -> CoreDriver {
-        var settings = CoreSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.unknownDeviceDismissalsMax = strangers
         return CoreDriver(settings: settings)
     }
@@ -74,7 +74,7 @@ import Wire
         driver.disk.keys.count { $0.kind == kind.rawValue }
     }
 
-    private static func writes(_ effects: [CoreEffect]) -> Int {
+    private static func writes(_ effects: [OwnerEffect]) -> Int {
         effects.writes.count
     }
 
@@ -169,7 +169,7 @@ import Wire
     }
 
     @Test func aFallbackCountsAsAStart() {
-        var settings = CoreSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.startsPerDeviceHourMax = 2
         var driver = CoreDriver(settings: settings)
         let ordinary = Destination(kind: .ordinaryToken, app: 0, address: [1])

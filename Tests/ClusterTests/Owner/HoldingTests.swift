@@ -57,7 +57,7 @@ import Wire
     /// Made-up tokens cost nothing, and the table is everybody's.
     @Test func updateTokensAreCountedForWhoeverBroughtThem() throws {
         var driver = CoreDriver()
-        func input(_ token: String, by producer: String, device: String = "") -> CoreInput {
+        func input(_ token: String, by producer: String, device: String = "") -> OwnerInput {
             var input = RegisterInput(
                 origin: 1, key: CoreDriver.activity(), destination: CoreDriver.token(token), user: CoreDriver.user,
                 device: Array(device.utf8))

@@ -16,29 +16,29 @@ struct OwnerDriver {
     var summary = RecoverySummary()
     private var lastOrigin: UInt64 = 0
 
-    init(settings: CoreSettings = CoreSettings(apps: ["shop"])) {
+    init(settings: OwnerSettings = OwnerSettings(apps: ["shop"])) {
         var settings = settings
         settings.settlementMilliseconds = 0
         core = OwnerCore(settings: settings, shardSeed: (1, 2))
     }
 
     /// Ends the turn and notes what is to be written.
-    @discardableResult mutating func endTurn() -> [CoreEffect] {
+    @discardableResult mutating func endTurn() -> [OwnerEffect] {
         core.endTurn(now: now)
-        var out: [CoreEffect] = []
+        var out: [OwnerEffect] = []
         core.takeEffects(into: &out)
         for case .write(let writes, let batch) in out { uncommitted.append((batch, writes)) }
         return out
     }
 
-    @discardableResult mutating func send(_ input: CoreInput) -> [CoreEffect] {
+    @discardableResult mutating func send(_ input: OwnerInput) -> [OwnerEffect] {
         core.handle(input, now: now)
         return endTurn()
     }
 
     @discardableResult mutating func adopt(
         _ shards: [UInt16], epoch: UInt64 = 1, copies: Int = 1, isReassertion: Bool = false, isPartial: Bool = false
-    ) -> [CoreEffect] {
+    ) -> [OwnerEffect] {
         let adoptions = shards.map {
             Adoption(
                 shard: $0, epoch: epoch, copies: copies, rows: rows(of: $0), isReassertion: isReassertion,
@@ -54,15 +54,15 @@ struct OwnerDriver {
             .map { ($0.kind, $0.key, table[$0]!) }
     }
 
-    @discardableResult mutating func relinquish(_ shards: [UInt16]) -> [CoreEffect] {
+    @discardableResult mutating func relinquish(_ shards: [UInt16]) -> [OwnerEffect] {
         core.relinquish(shards)
         for index in uncommitted.indices { uncommitted[index].writes.removeAll { shards.contains($0.shard) } }
         return endTurn()
     }
 
     /// Commits the rows of one shard, until nothing of it is left.
-    @discardableResult mutating func commit(_ shard: UInt16) -> [CoreEffect] {
-        var all: [CoreEffect] = []
+    @discardableResult mutating func commit(_ shard: UInt16) -> [OwnerEffect] {
+        var all: [OwnerEffect] = []
         while let last = uncommitted.last(where: { $0.writes.contains { $0.shard == shard } })?.batch {
             for index in uncommitted.indices {
                 for write in uncommitted[index].writes where write.shard == shard {
@@ -76,13 +76,13 @@ struct OwnerDriver {
         return all
     }
 
-    @discardableResult mutating func commitAll() -> [CoreEffect] {
-        var all: [CoreEffect] = []
+    @discardableResult mutating func commitAll() -> [OwnerEffect] {
+        var all: [OwnerEffect] = []
         while let shard = uncommitted.lazy.compactMap({ $0.writes.first?.shard }).first { all += commit(shard) }
         return all
     }
 
-    @discardableResult mutating func wait(milliseconds: Int64) -> [CoreEffect] {
+    @discardableResult mutating func wait(milliseconds: Int64) -> [OwnerEffect] {
         now = now.advanced(byMilliseconds: milliseconds)
         return send(.tick)
     }
@@ -94,17 +94,17 @@ struct OwnerDriver {
 
     func shard(_ key: Key) -> UInt16 { core.shard(of: key) }
 
-    @discardableResult mutating func publish(_ event: PublishInput) -> [CoreEffect] {
+    @discardableResult mutating func publish(_ event: PublishInput) -> [OwnerEffect] {
         var event = event
         event.origin = origin()
         return send(.publish(event))
     }
 
-    @discardableResult mutating func register(_ token: String, _ key: Key) -> [CoreEffect] {
+    @discardableResult mutating func register(_ token: String, _ key: Key) -> [OwnerEffect] {
         send(.register(RegisterInput(origin: origin(), key: key, destination: CoreDriver.token(token))))
     }
 
-    @discardableResult mutating func makeChannel(_ key: Key, id: String = "CH") -> [CoreEffect] {
+    @discardableResult mutating func makeChannel(_ key: Key, id: String = "CH") -> [OwnerEffect] {
         var entry = ChannelEntry(app: 0, policy: .none, state: .live)
         entry.channelID = Array(id.utf8)
         return send(.channelChanged(key: key, entry))
@@ -112,7 +112,7 @@ struct OwnerDriver {
 
     @discardableResult mutating func report(
         _ offer: (item: PushItem, destinations: [Destination]), _ outcome: LaneReport.Outcome
-    ) -> [CoreEffect] {
+    ) -> [OwnerEffect] {
         send(
             .report(
                 offer.destinations.map {
@@ -121,7 +121,7 @@ struct OwnerDriver {
     }
 }
 
-extension [CoreEffect] {
+extension [OwnerEffect] {
     var offers: [(item: PushItem, destinations: [Destination])] {
         compactMap { if case .offer(let item, let destinations) = $0 { (item, destinations) } else { nil } }
     }

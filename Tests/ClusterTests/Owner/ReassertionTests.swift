@@ -12,7 +12,7 @@ import Wire
     private func moved(
         _ event: PublishInput, after milliseconds: Int64, isReassertion: Bool = true, mutant: Mutant? = nil
     ) -> (offers: [(item: PushItem, destinations: [Destination])], first: PushItem, driver: OwnerDriver) {
-        var settings = CoreSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.mutant = mutant
         var driver = OwnerDriver(settings: settings)
         driver.adopt([driver.shard(key)])
@@ -51,7 +51,7 @@ import Wire
     /// A settled end goes to all again; before its lane comes to it, the next instance begins and the stamp is too old.
     /// A token that registered late has nothing else to show.
     @Test func anEndThatItsLaneFoundTooOldGoesAgainBesideTheNextInstance() {
-        var driver = OwnerDriver(settings: CoreSettings(apps: ["shop"]))
+        var driver = OwnerDriver(settings: OwnerSettings(apps: ["shop"]))
         driver.adopt([driver.shard(key)])
         driver.register("t1", key)
         driver.commitAll()
@@ -79,7 +79,7 @@ import Wire
     /// Devices may show what was lost: nothing that is left goes out, not even to a token that registers or from a
     /// later owner, until there is a new event.
     @Test func whatIsLeftOfALostShardIsNotSentAgain() {
-        var driver = OwnerDriver(settings: CoreSettings(apps: ["shop"]))
+        var driver = OwnerDriver(settings: OwnerSettings(apps: ["shop"]))
         driver.adopt([driver.shard(key)])
         driver.register("t1", key)
         driver.commitAll()

@@ -82,7 +82,7 @@ import Wire
     }
 
     @Test func manyRecordsAreReleasedOverSeveralTurns() {
-        var settings = CoreSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.releasesPerTurn = 3
         var driver = CoreDriver(settings: settings)
         for number in 0..<7 {
@@ -160,7 +160,7 @@ import Wire
     }
 
     @Test func unreadableRowsAreLeftOutAndNamed() {
-        let core = OwnerCore(settings: CoreSettings(apps: ["shop"]))
+        let core = OwnerCore(settings: OwnerSettings(apps: ["shop"]))
         let name = Array(CoreDriver.activity().nameBytes)
         let shard = core.shard(of: CoreDriver.activity())
         var rows: [(kind: UInt8, key: [UInt8], value: [UInt8])] = [
@@ -170,7 +170,7 @@ import Wire
         let summary = core.adopt(
             [Adoption(shard: shard, epoch: 1, rows: rows)],
             now: Moment(wallMilliseconds: 1, bootMilliseconds: 1))
-        var out: [CoreEffect] = []
+        var out: [OwnerEffect] = []
         core.takeEffects(into: &out)
         let codes = out.compactMap { effect -> Code? in
             if case .notice(.rowLeftOut(shard, let fault)) = effect { fault.code } else { nil }

@@ -13,7 +13,7 @@ import Wire
             attributesType: CoreDriver.type)
     }
 
-    private func changes(_ effects: [CoreEffect]) -> [(kind: UInt8, key: [UInt8], value: [UInt8]?)] {
+    private func changes(_ effects: [OwnerEffect]) -> [(kind: UInt8, key: [UInt8], value: [UInt8]?)] {
         effects.writes.filter { $0.shard == Shard.registry }.map { ($0.kind, $0.key, $0.value) }
     }
 
@@ -147,7 +147,7 @@ import Wire
     }
 
     @Test func hourlyStartsGoWithTheShardOfTheActivity() {
-        var settings = CoreSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.startsPerDeviceHourMax = 2
         var driver = OwnerDriver(settings: settings)
         let keys = ["x", "y", "z"].map { CoreDriver.activity($0) }

@@ -30,7 +30,7 @@ import Wire
         driver.publishDurably(start)
     }
 
-    private func offers(_ driver: inout CoreDriver, minutes: Int) -> [CoreEffect] {
+    private func offers(_ driver: inout CoreDriver, minutes: Int) -> [OwnerEffect] {
         (0..<minutes * 6).flatMap { _ in driver.wait(milliseconds: 10_000) }
     }
 
@@ -131,7 +131,7 @@ import Wire
     @Test func aTokenIsNotTakenFromAnothersActivity() {
         var driver = CoreDriver()
         driver.core.use(Rights(users: ["p1", "p2"]), now: driver.now)
-        func register(_ name: String, by producer: String) -> [CoreEffect] {
+        func register(_ name: String, by producer: String) -> [OwnerEffect] {
             var input = RegisterInput(
                 origin: 1, key: CoreDriver.activity(name), destination: CoreDriver.token("t"), device: [1])
             input.producer = Array(producer.utf8)

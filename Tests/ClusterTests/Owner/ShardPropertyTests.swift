@@ -20,7 +20,7 @@ import Wire
         var answered: Set<UInt64> = []
         var number = 0
 
-        mutating func note(_ effects: [CoreEffect]) {
+        mutating func note(_ effects: [OwnerEffect]) {
             for effect in effects {
                 switch effect {
                 case .write(let writes, _):

@@ -11,7 +11,7 @@ import Wire
     private let two = CoreDriver.activity("two")
 
     /// An owner of the shards of both activities, each followed by a token.
-    private func owner(settings: CoreSettings = CoreSettings(apps: ["shop"])) -> OwnerDriver {
+    private func owner(settings: OwnerSettings = OwnerSettings(apps: ["shop"])) -> OwnerDriver {
         var driver = OwnerDriver(settings: settings)
         driver.adopt([driver.shard(one), driver.shard(two)])
         driver.register("t1", one)
@@ -154,7 +154,7 @@ import Wire
     }
 
     @Test func fullShardLeavesRoomForOthers() {
-        var settings = CoreSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.pendingRepliesPerShardMax = 3
         var driver = owner(settings: settings)
         for number in 0..<4 { driver.publish(CoreDriver.event("a\(number)", one)) }
@@ -216,7 +216,7 @@ import Wire
         return (driver, first, second)
     }
 
-    private func halves(_ effects: [CoreEffect]) -> Int {
+    private func halves(_ effects: [OwnerEffect]) -> Int {
         effects.replies.count { if case .acknowledgedBoth = $0 { true } else { false } }
     }
 
@@ -294,7 +294,7 @@ import Wire
     }
 
     @Test func stagesAreToldWhenTheyAreWanted() {
-        var settings = CoreSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.traces = true
         var driver = owner(settings: settings)
         let first = driver.publish(CoreDriver.event("a", one))
@@ -307,7 +307,7 @@ import Wire
     }
 
     @Test func whatHoldsAnEventUpIsTold() {
-        var settings = CoreSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.traces = true
         var driver = owner(settings: settings)
         let out = driver.publish(CoreDriver.event("a", one)) + driver.commitAll()

@@ -6,7 +6,7 @@ import Testing
 
 /// A shard is handed over while APNs puts a start off. A restart of the driver stands for the next owner.
 @Suite struct StartHandOverTests {
-    private func pause(_ driver: inout CoreDriver) -> [CoreEffect] {
+    private func pause(_ driver: inout CoreDriver) -> [OwnerEffect] {
         driver.core.pause(driver.core.shard(of: CoreDriver.activity()))
         return driver.endTurn() + driver.commit()
     }

@@ -176,11 +176,11 @@ import Wire
     }
 
     @Test func deviceIsStartedOnlySoOftenAnHourAlsoOverARestart() {
-        var settings = CoreSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.startsPerDeviceHourMax = 2
         var driver = CoreDriver(settings: settings)
         driver.registerStart("phone", "s1")
-        func start(_ driver: inout CoreDriver, _ name: String) -> [CoreEffect] {
+        func start(_ driver: inout CoreDriver, _ name: String) -> [OwnerEffect] {
             driver.wait(milliseconds: 2_000)
             return driver.publishDurably(CoreDriver.start(name, key: CoreDriver.activity(name)))
         }
@@ -196,7 +196,7 @@ import Wire
     }
 
     @Test func whatOneProducerStartsLeavesOthersTheirs() {
-        var settings = CoreSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.startsPerDeviceHourMax = 1
         var driver = CoreDriver(settings: settings)
         driver.registerStart("phone", "s1")

@@ -138,7 +138,7 @@ import Wire
     }
 
     @Test func boundsAreKept() {
-        var settings = CoreSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.tokensPerActivityMax = 2
         settings.tokensMax = 3
         settings.deviceTokensMax = 1
@@ -162,7 +162,7 @@ import Wire
         driver.publishDurably(CoreDriver.event("a"))
         driver.publishDurably(CoreDriver.event("e", .end))
         driver.wait(milliseconds: 2_000)
-        func register(_ driver: inout CoreDriver, _ token: String, _ instance: UInt32) -> [CoreEffect] {
+        func register(_ driver: inout CoreDriver, _ token: String, _ instance: UInt32) -> [OwnerEffect] {
             let input = RegisterInput(
                 origin: 1, key: CoreDriver.activity(), instance: instance, destination: CoreDriver.token(token))
             return driver.send(.register(input)) + driver.commit()

@@ -16,7 +16,7 @@ import Wire
 
     /// Ten phones that follow an activity.
     private func phones() -> CoreDriver {
-        var settings = CoreSettings(apps: ["shop"])
+        var settings = OwnerSettings(apps: ["shop"])
         settings.appChecksums = [0: 1]
         var driver = CoreDriver(settings: settings)
         for name in Self.names { driver.register(name) }

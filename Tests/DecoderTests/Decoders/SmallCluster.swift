@@ -33,7 +33,7 @@ final class SmallCluster {
 
     private func start(_ name: String, _ number: UInt8) {
         var settings = NodeCoreSettings(
-            core: CoreSettings(apps: ["cricket"]), clusterName: "test", voters: names,
+            core: OwnerSettings(apps: ["cricket"]), clusterName: "test", voters: names,
             seeds: names.filter { $0 != name }.map { Seed(name: $0, control: "tcp://\($0):1") })
         settings.core.traces = true
         if names.count == 1 { settings.mutant = .sendWithoutLease }

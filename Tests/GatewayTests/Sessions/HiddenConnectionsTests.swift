@@ -39,7 +39,7 @@ import Testing
             for _ in 0..<20 { port.open("decoy", choosesIdentity: true) }
             for number in before..<port.last {
                 port.hidden.heard(number + 1, with: "decoy")
-                port.hidden.wasHidden(with: "decoy")
+                port.hidden.noteHidden(with: "decoy")
             }
             port.count = lost
             for _ in 0..<20 { port.open("hostile", choosesIdentity: true) }

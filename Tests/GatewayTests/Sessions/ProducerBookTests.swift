@@ -108,7 +108,7 @@ import Testing
         var book = book { $0.caller.sessions = 100 }
         for name in ["scores", "other"] {
             #expect(book.allowsCaller(1, of: name, as: "\(name) key", now: 0) == true)
-            for _ in 0..<70 { book.hidden.wasHidden(with: "\(name) key") }
+            for _ in 0..<70 { book.hidden.noteHidden(with: "\(name) key") }
         }
         #expect(book.shutOut == ["other key"])
         #expect(book.allowsCaller(2, of: "other", as: "other key", now: 1) == false)

@@ -6,7 +6,7 @@ import Testing
 @Suite struct StartGateTests {
     @Test func aNodeThatCannotJoinReadsRequestsAfterThreeSeconds() {
         let core = NodeCore(
-            settings: NodeCoreSettings(core: CoreSettings(apps: ["shop"]), clusterName: "test", voters: ["n2"]),
+            settings: NodeCoreSettings(core: OwnerSettings(apps: ["shop"]), clusterName: "test", voters: ["n2"]),
             description: NodeDescription(name: "n1", control: "", data: "", producers: ""), random: 1)
         var gate = StartGate(startedAtMilliseconds: 1_000)
         let times: [Int64] = [1_000, 4_000, 4_001]

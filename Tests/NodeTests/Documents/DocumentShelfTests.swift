@@ -18,7 +18,7 @@ import Wire
         var (now, spent) = (Int64(0), Int64(0))
         for place in 0..<10_000 {
             let subject = DocumentQuery.Subject.names(holding: "a", after: Int64(place))
-            if shelf.mayWrite(subject, now: now) {
+            if shelf.claimTurn(subject, now: now) {
                 shelf.wrote(subject, [], from: now, to: now + 10_000_000)
                 spent += 10_000_000
                 now += 10_000_000
@@ -26,7 +26,7 @@ import Wire
             now += 1_000_000
         }
         #expect(spent < now / 4 && spent > now / 6)
-        let mayTellItsStatus = shelf.mayWrite(.status, now: now)
+        let mayTellItsStatus = shelf.claimTurn(.status, now: now)
         #expect(mayTellItsStatus)
     }
 }

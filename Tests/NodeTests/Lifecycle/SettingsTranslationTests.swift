@@ -18,7 +18,7 @@ import Testing
             "CARILLON_DELIVERY_CONNECT_TIMEOUT_MS": "4321", "CARILLON_DELIVERY_TOKEN_RENEW_MS": "1300000",
             "CARILLON_DELIVERY_KEY_INTERVAL_MS": "1500", "CARILLON_DELIVERY_STREAMS_MAX": "99",
         ])
-        let core = CoreSettings(settings)
+        let core = OwnerSettings(settings)
         #expect(core.apps == ["cricket"] && core.keysMax == 77 && core.tokensPerActivityMax == 5)
         #expect(core.tokensMax == 6 && core.deviceTokensMax == 7)
         #expect(core.activityKeepMilliseconds == 61_000 && core.endedChannelMilliseconds.isEmpty)

@@ -39,10 +39,10 @@ import Wire
         let times: [(String, Int64)] = [
             ("n1", 0), ("n1", 59_999), ("n2", 10), ("n1", 60_000), ("n2", 60_009), ("n2", 60_010),
         ]
-        let told = times.map { name, now in peers.mayComplain(about: name, now: now) }
+        let told = times.map { name, now in peers.claimComplaint(about: name, now: now) }
         #expect(told == [true, false, true, true, false, true])
         var strangers = 0
-        for number in 0..<5000 where peers.mayComplain(about: "x\(number)", now: 0) { strangers += 1 }
+        for number in 0..<5000 where peers.claimComplaint(about: "x\(number)", now: 0) { strangers += 1 }
         #expect(strangers == 5000, "bounded: old complaints are forgotten")
     }
 }

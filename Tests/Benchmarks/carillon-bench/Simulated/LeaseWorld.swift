@@ -75,7 +75,7 @@ struct LeaseWorld {
     private mutating func core(_ index: Int) -> NodeCore {
         let names = (1...settings.nodes).map { "n\($0)" }
         var core = NodeCoreSettings(
-            core: CoreSettings(apps: ["cricket"]), clusterName: "bench", voters: names,
+            core: OwnerSettings(apps: ["cricket"]), clusterName: "bench", voters: names,
             seeds: names.filter { $0 != names[index] }.map { Seed(name: $0, control: "tcp://\($0):1") })
         core.coordinator.leaseMilliseconds = settings.leaseMilliseconds
         core.coordinator.flapMilliseconds = settings.flapMilliseconds

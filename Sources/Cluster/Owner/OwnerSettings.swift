@@ -1,5 +1,5 @@
 /// The fixed settings of a node's core. Each limit says what happens when it is reached.
-public struct CoreSettings: Hashable, Sendable {
+public struct OwnerSettings: Hashable, Sendable {
     /// Names of the apps; the position is the app's index everywhere else.
     public var apps: [String]
     /// Most channel and activity names; a new one beyond is refused as overloaded.

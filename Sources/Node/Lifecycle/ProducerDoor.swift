@@ -9,7 +9,7 @@ internal import Wire
 
 /// The parts between the network and the core: the ZeroMQ context, the allow-list with its ZAP handler, and the
 /// producers' port.
-struct Door {
+struct ProducerDoor {
     /// ZAP domain of producers and admins; nodes of a cluster have another.
     static let domain = "producers"
 

@@ -2,7 +2,7 @@ public import Delivery
 public import Wire
 
 /// An input to `OwnerCore`. `origin` identifies the caller's connection and request, and is returned with every reply.
-public enum CoreInput: Sendable {
+public enum OwnerInput: Sendable {
     /// An event that has been authenticated, allowed, decoded and inspected.
     case publish(PublishInput)
     /// One event for a channel and an activity: both take it or neither does, and one answer names both.

@@ -1,5 +1,5 @@
 /// Counts since the node started, for metrics.
-public struct CoreCounters: Hashable, Sendable {
+public struct OwnerCounters: Hashable, Sendable {
     /// Events accepted into memory.
     public var accepted: UInt64 = 0
     /// Events whose ID was seen before.

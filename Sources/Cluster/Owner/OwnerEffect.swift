@@ -2,7 +2,7 @@ public import Delivery
 public import Wire
 
 /// An action that `OwnerCore` asks its caller to perform. The core does no I/O itself.
-public enum CoreEffect: Hashable, Sendable {
+public enum OwnerEffect: Hashable, Sendable {
     /// Store and replicate the rows of one turn, those of a shard together. Batch numbers rise by one. Effects that
     /// depend on the rows are emitted after `committed`.
     case write([ShardWrite], batch: UInt64)
@@ -24,6 +24,6 @@ public enum CoreEffect: Hashable, Sendable {
     case deviceTokenUsed(Destination)
     /// Worth a line in the log.
     case notice(Notice)
-    /// Where an event is on its way; only with `CoreSettings.traces`.
+    /// Where an event is on its way; only with `OwnerSettings.traces`.
     case stage(eventID: [UInt8], TraceStage)
 }
