@@ -9,8 +9,11 @@ public enum Suggestion {
         var best: (name: String, slips: Int)?
         for candidate in candidates {
             let name = Array(candidate.lowercased().utf8)
+            let allowed = max(1, max(typed.count, name.count) / 3)
+            // Callers can send thousands of wrong names in one request, so the hopeless ones must cost nothing.
+            guard typed.count - name.count <= allowed else { continue }
             let slips = typed.count >= 3 && name.starts(with: typed) ? 1 : distance(typed, name)
-            guard slips <= max(1, max(typed.count, name.count) / 3), slips < best?.slips ?? .max else { continue }
+            guard slips <= allowed, slips < best?.slips ?? .max else { continue }
             best = (candidate, slips)
         }
         return best?.name
@@ -25,15 +28,17 @@ public enum Suggestion {
     static func distance(_ left: [UInt8], _ right: [UInt8]) -> Int {
         var beforeLast = [Int](repeating: 0, count: right.count + 1)
         var last = Array(0...right.count)
+        var current = beforeLast
         for (row, byte) in left.enumerated() {
-            var current = [row + 1]
+            current[0] = row + 1
             for (column, other) in right.enumerated() {
                 var cost = min(last[column + 1] + 1, current[column] + 1, last[column] + (byte == other ? 0 : 1))
                 let swapped = row > 0 && column > 0 && byte == right[column - 1] && left[row - 1] == other
                 if swapped { cost = min(cost, beforeLast[column - 1] + 1) }
-                current.append(cost)
+                current[column + 1] = cost
             }
-            (beforeLast, last) = (last, current)
+            swap(&beforeLast, &last)
+            swap(&last, &current)
         }
         return last[right.count]
     }

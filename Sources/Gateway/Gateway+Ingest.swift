@@ -24,14 +24,26 @@ extension Gateway {
         case .success(let request) where session.bye != nil:
             answer(.nack(Nack(.overloaded, sequence: request.sequence, detail: "bye was said")), to: connection)
         case .success(.hello): meet(message, connection, isCounted: true, now: now, who: who)
-        case .success(let request) where session.mustGreet:
-            answer(.nack(Nack(.helloRequired, sequence: request.sequence)), to: connection)
+        case .success(let request) where mayBeOutdated(session, now: now) && request.dependsOnOrder:
+            answer(.nack(refusal(ofOutdated: request.sequence, session)), to: connection)
         case .success(let request):
             guard confirmRole(session, now: now) else {
                 return answer(.nack(Nack(.notAllowed, sequence: request.sequence)), to: connection)
             }
             take(request, from: session, core, now: now)
         }
+    }
+
+    /// Whether a request may have waited through a standstill; `noteTime` says why that matters.
+    private func mayBeOutdated(_ session: Session, now: Moment) -> Bool {
+        session.isGreetedByDoor ? now.bootMilliseconds < doubtsUntil : session.mustGreet
+    }
+
+    private func refusal(ofOutdated sequence: Int64, _ session: Session) -> Nack {
+        guard session.isGreetedByDoor else { return Nack(.helloRequired, sequence: sequence) }
+        return Nack(
+            .overloaded, sequence: sequence, detail: "the node has stood still, and the request may be outdated",
+            retryMilliseconds: Self.doubtMilliseconds)
     }
 
     /// Handles a message from a connection without a session, or a repeated `hello`.
@@ -55,12 +67,13 @@ extension Gateway {
         _ visitor: Visitor, on connection: Connection, client: String, sequence: Int64, now: Moment
     ) -> Bool {
         if let session = sessions.session(of: connection.number) {
-            (session.address, session.role, session.mustGreet) = (visitor.address, visitor.role, false)
+            (session.address, session.role) = (visitor.address, visitor.role)
             return true
         }
         let session = Session(
             visitor, connection: connection, allowance: allowance(of: visitor.user),
             credit: NodeCredit(credit: backpressure.credit), heardAtMilliseconds: now.bootMilliseconds)
+        session.isGreetedByDoor = true
         let isOpen = sessions.open(session, now: now.bootMilliseconds)
         effects.append(.session(session.who, client: client, refusal: isOpen ? nil : .overloaded))
         if !isOpen { answer(.nack(noPlace(sequence)), to: connection) }
@@ -285,5 +298,16 @@ extension Gateway {
         let code: Code = error.code == .bodyTooLarge ? .tooLarge : .lintFailed
         return Nack(
             code, sequence: publish.sequence, detail: "\(error.code.slug) at \(error.path)", findings: findings)
+    }
+}
+
+extension ProducerMessage {
+    /// Whether it would undo a later request of its caller if it were carried out after that one.
+    fileprivate var dependsOnOrder: Bool {
+        switch self {
+        case .publish, .batch, .register, .unregister, .forget: true
+        case .channel(let request): request.action == .create || request.action == .delete
+        case .hello, .get, .status, .activity, .recover, .remove, .reload, .ping, .bye, .nodeStatus: false
+        }
     }
 }

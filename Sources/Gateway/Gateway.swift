@@ -11,9 +11,11 @@ import Wire
 /// All doors are treated alike. A door decodes its input and passes in a `ProducerMessage` for a connection; responses
 /// come out as effects. Effects accumulate in order, so `takeEffects` may follow one call or several.
 public struct Gateway {
-    /// A longer time between two turns means that the node stood still, in milliseconds. It is less than producers
+    /// A longer time between two calls of `noteTime` means that the node stood still, in milliseconds. It is less than producers
     /// wait before they try another node.
     private static let standstillMilliseconds: Int64 = 2000
+    /// How long it takes to read what has waited meanwhile.
+    static let doubtMilliseconds: Int64 = 500
 
     /// The current settings; `use` replaces them.
     var settings: GatewaySettings
@@ -33,7 +35,9 @@ public struct Gateway {
     /// The placement version that forwarded requests were last checked against.
     var forwardPlacement: UInt64 = 0
     var forwardSweepAt: Int64 = 0
-    private var turnedAt: Int64?
+    private var notedAt: Int64?
+    /// Until when requests are taken to have waited through a standstill, in milliseconds since boot.
+    private(set) var doubtsUntil = Int64.min
     var effects: [GatewayEffect] = []
     /// Counts since the start.
     public internal(set) var counters = GatewayCounters()
@@ -131,15 +135,16 @@ public struct Gateway {
 
     // MARK: Time
 
-    /// Call it before the messages of every turn, at least once a second.
+    /// Call it before messages are taken, and at least once a second.
     ///
-    /// What has waited in the sockets during a standstill may come from producers that have gone on at another node
-    /// since, and would be taken for their newest state. So everybody has to greet again; a producer that is still
-    /// there then sends what is unanswered, in its order.
-    public mutating func beginTurn(now: Moment) {
-        defer { turnedAt = now.bootMilliseconds }
-        guard let turnedAt, now.bootMilliseconds - turnedAt > Self.standstillMilliseconds else { return }
+    /// What has waited during a standstill may come from callers that have gone on at another node since, and would be
+    /// taken for their newest state. So producers have to greet again, and those that are still there then send what is
+    /// unanswered, in its order. Doors without `hello` take no changes until what waited in them is gone.
+    public mutating func noteTime(_ now: Moment) {
+        defer { notedAt = now.bootMilliseconds }
+        guard let notedAt, now.bootMilliseconds - notedAt > Self.standstillMilliseconds else { return }
         for serial in sessions.serials { sessions[serial]?.mustGreet = true }
+        doubtsUntil = now.bootMilliseconds + Self.doubtMilliseconds
     }
 
     /// Ends every wait that is over: for a new channel, for another node, and for the copies of this node's own

@@ -11,7 +11,7 @@ extension CoreLoop {
     func turn() {
         wait()
         let now = moment()
-        gateway.beginTurn(now: now)
+        gateway.noteTime(now)
 
         if controlWaits, takeControl(now: now) { carryOut(now: now) }  // others' pings, votes and leases come first
         if ingest(now: now) { lookAtControl() }  // Ingest and Route: the gateway gets messages

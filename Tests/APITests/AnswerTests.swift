@@ -64,6 +64,7 @@ import Wire
         func beginning(_ id: String) -> String { String(decoding: memory.beginning(after: id), as: UTF8.self) }
         #expect(!beginning("r-1").contains("\"e1\"") && beginning("r-1").contains("\"e2\""))
         #expect(beginning("r-3").isEmpty && !beginning("").contains("receipt\n"))
+        #expect(beginning("").hasSuffix("id: r-3\n\n"), "a stream that is cut at once can resume too")
         for other in ["x-1", "r-9", "?"] { #expect(beginning(other).hasPrefix("event: gap\n")) }
         for number in 4...400 {
             _ = memory.add(

@@ -97,6 +97,7 @@ import Wire
         let body = try refusal("POST", "/v1/apps/cricket/activities/a/tokens", #"{"tokn":"abcd"}"#)
         #expect(body["detail"]?.string?.contains("did you mean 'token'?") == true)
         #expect(try refusal("POST", channel + "/events", "{}")["field"]?.string == "Idempotency-Key")
+        #expect(try refusal("POST", channel + "/events", key: "m\u{FFFD}ller", "{}")["status"] == 400)
         #expect(try refusal("POST", channel + "/events?begin=yes", key: "a", "{}")["field"]?.string == "begin")
         #expect(try refusal("GET", channel + "/state?instance=0")["field"]?.string == "instance")
         #expect(try refusal("GET", channel + "/state?instance=1&instance=2")["code"]?.string == "CRL-P100")

@@ -53,6 +53,16 @@ import Wire
         #expect(node.take(try event(2)) == ["1/2 ack"])
     }
 
+    @Test func aDoorWithoutHelloTakesNoEventJustAfterAStandstill() throws {
+        let node = LoneNode()
+        node.standStill(milliseconds: 2_100)
+        _ = node.greet(scores)
+        #expect(node.take(try event(1)) == ["1/1 overloaded"])
+        #expect(node.take(.ping(sequence: 2)) == ["1/2 pong"])
+        node.turn(milliseconds: 500)
+        #expect(node.take(try event(3)) == ["1/3 ack"])
+    }
+
     /// Unanswered requests still count against the session's credit.
     @Test func aSecondHelloKeepsTheSession() {
         let node = LoneNode()

@@ -51,10 +51,10 @@ final class LoneNode {
 
     /// Lets time pass without any turn.
     func standStill(milliseconds: Int64) {
-        gateway.beginTurn(now: now)
+        gateway.noteTime(now)
         now.wallMilliseconds += milliseconds
         now.bootMilliseconds += milliseconds
-        gateway.beginTurn(now: now)
+        gateway.noteTime(now)
         for _ in 0..<1000 where !core.isServing(now: now) { turn() }
     }
 

@@ -23,9 +23,10 @@ public struct ReceiptMemory: Sendable {
         return event
     }
 
-    /// The first bytes of a stream that resumes after event `id`. An empty `id` replays no receipts.
+    /// The first bytes of a stream that resumes after event `id`. An empty `id` replays no receipts, and gets an
+    /// `id` to resume from, since the stream may be cut before its first receipt.
     public func beginning(after id: String) -> [UInt8] {
-        guard !id.isEmpty else { return Array(": receipts\n\n".utf8) }
+        guard !id.isEmpty else { return Array(": receipts\nid: \(run)-\(last)\n\n".utf8) }
         let parts = id.split(separator: "-")
         guard parts.count == 2, parts[0] == run, let number = UInt64(parts[1]), number <= last,
             number + 1 >= receipts.first?.number ?? last + 1

@@ -149,6 +149,10 @@ public struct Call: Sendable {
                 let text = "the header Idempotency-Key is missing: name the event, and send it again with the same name"
                 return .failure(Refused(HTTPAnswer(refusing: .badField, text, field: "Idempotency-Key")))
             }
+            // Bytes that are not UTF-8 have become U+FFFD, so different keys would name one event.
+            guard !id.unicodeScalars.contains("\u{FFFD}") else {
+                return .failure(Refused(HTTPAnswer(refusing: .badField, "is not UTF-8", field: "Idempotency-Key")))
+            }
             json.member("id", id)
         case .members(let known):
             if let refusal = ObjectBody.copy(request.body, known, into: &json) { return .failure(Refused(refusal)) }

@@ -156,10 +156,15 @@ extension ClientSession {
 
     /// Whether the node had a key's last event already, and has just stored an earlier one over it that had been lost.
     private func isDisplaced(_ ack: Ack) -> Bool {
-        guard ack.repeated, let target = pending[ack.sequence]?.publish.target, let track = targets[target],
-            track.newestSent == ack.sequence, let stored = track.stored
-        else { return false }
-        return stored.sequence < ack.sequence && stored.version > ack.version
+        func isDisplaced(_ target: Target?, _ version: Int64) -> Bool {
+            guard let track = target.flatMap({ targets[$0] }), track.newestSent == ack.sequence,
+                let stored = track.stored
+            else { return false }
+            return stored.sequence < ack.sequence && stored.version > version
+        }
+        if ack.repeated, isDisplaced(pending[ack.sequence]?.publish.target, ack.version) { return true }
+        guard let half = ack.activity, half.repeated else { return false }
+        return isDisplaced(pending[ack.sequence]?.publish.activity, half.version)
     }
 
     private static let displaced = Refusal(
@@ -226,19 +231,20 @@ extension ClientSession {
         _ sequence: Int64, _ result: Result<Ack, Refusal>
     ) -> Bool {
         guard let submission = pending.removeValue(forKey: sequence) else { return false }
-        if case .success(let ack) = result, !ack.repeated {
-            targets[submission.publish.target]?.stored = (sequence, ack.version)
+        let ack = try? result.get()
+        untrack(submission.publish.target, sequence, ack.map { ($0.version, $0.repeated) })
+        if let activity = submission.publish.activity {
+            untrack(activity, sequence, ack.map { ($0.activity?.version ?? 0, $0.activity?.repeated ?? true) })
         }
-        untrack(submission.publish.target, sequence, result)
-        if let activity = submission.publish.activity { untrack(activity, sequence, result) }
         settle(submission, result)
         return true
     }
 
-    private func untrack(_ target: Target, _ sequence: Int64, _ result: Result<Ack, Refusal>) {
+    private func untrack(_ target: Target, _ sequence: Int64, _ ack: (version: Int64, isRepeat: Bool)?) {
         guard let index = targets.index(forKey: target) else { return }
         targets.values[index].unanswered -= 1
-        if case .success = result, targets.values[index].newestAcknowledged < sequence {
+        if let ack, !ack.isRepeat { targets.values[index].stored = (sequence, ack.version) }
+        if ack != nil, targets.values[index].newestAcknowledged < sequence {
             targets.values[index].newestAcknowledged = sequence
         }
         if targets.values[index].unanswered == 0 { targets.remove(at: index) }

@@ -12,7 +12,6 @@ extension ChannelCatalogue {
 
     /// Starts what is due in every app. `now` is in milliseconds since boot.
     func advance(now: Int64) {
-        begunAt = begunAt ?? now
         for app in lines.keys.sorted() { advance(app: app, now: now) }
     }
 
@@ -196,7 +195,7 @@ extension ChannelCatalogue {
         let unknown = ids.filter { (1...ChannelEntry.channelIDBytesMax).contains($0.count) && !known.contains($0) }
         guard let candidate = unknown.first else { return createAnother(key, entry) }
         // One lost answer explains one channel. Of several, any may be followed for another name, as after a restore.
-        guard unknown.count == 1 else {
+        guard unknown.count == 1 || settings.mutant == .foreignChannelAdopted else {
             effects.append(.notice(.channelsUnknown(app: entry.app, count: unknown.count)))
             noteUnansweredCreates(app: entry.app)
             return createAnother(key, entry)

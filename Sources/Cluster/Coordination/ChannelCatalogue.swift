@@ -68,13 +68,9 @@ final class ChannelCatalogue {
         var channelID: [UInt8]
     }
 
-    /// How long a new coordinator deletes no ended channel, in milliseconds, unless the app's own time is shorter. It
-    /// does not know which IDs its predecessor has handed out.
-    private static let unknowingMilliseconds: Int64 = 8 * 3_600_000
-
     private(set) var settings: OwnerSettings
-    /// When the catalogue was first advanced, in milliseconds since boot.
-    var begunAt: Int64?
+    /// The cluster's time at the latest request, in milliseconds since 1970.
+    var wallMilliseconds: Int64 = 0
     var entries: [Key: ChannelEntry] = [:]
     /// Channels that names had before.
     var formers: [Key: FormerChannels] = [:]
@@ -190,7 +186,6 @@ final class ChannelCatalogue {
             guard key.kind == .channel, Int(app) < settings.apps.count else {
                 return refuse(origin, .badField, "not the name of a channel")
             }
-            entries[key.base]?.handedOutAt = now
             create(origin: origin, app: app, key: key.base, policy: policy, producer)
         case .delete(let origin, _, let key): delete(origin: origin, key: key.base)
         case .list(let origin, let app): effects.append(.answer(origin: origin, .channels(list(app: app))))
@@ -202,7 +197,9 @@ final class ChannelCatalogue {
             restoreChannel(Restoration(origin: origin, key: key.base, channelID: channelID), app: app)
         case .answered(let intent, let answer): answered(intent: intent, answer, now: now)
         case .lost(let key): doubt(key.base, now: now)
-        case .over(let key): deleteIfUnwanted(key.base, now: now)
+        case .over(let key):
+            // Nobody waits for an answer.
+            if entries[key.base]?.keptUntil ?? .max <= wallMilliseconds { delete(origin: 0, key: key.base) }
         }
         advance(now: now)
     }
@@ -218,6 +215,7 @@ final class ChannelCatalogue {
         }
         switch entry.state {
         case .live:
+            keep(key)
             effects.append(.answer(origin: origin, .channel(entry.summary(of: key), isNew: false)))
         case .deleting:
             refuse(origin, .channelFailed, "the channel is being deleted", retry: true)
@@ -290,15 +288,15 @@ final class ChannelCatalogue {
         }
     }
 
-    /// Deletes an ended channel, unless its ID was asked for lately: devices may follow it for the name's next
-    /// instance, of which the owner knows nothing yet.
-    private func deleteIfUnwanted(_ key: Key, now: Int64) {
-        guard let entry = entries[key], let keep = settings.endedChannelMilliseconds[entry.app],
-            now - (begunAt ?? now) >= min(keep, Self.unknowingMilliseconds),
-            entry.handedOutAt.map({ now - $0 >= keep }) ?? true
+    /// Puts off the deletion of an ended channel whose ID is handed out: devices may follow it for the name's next
+    /// instance, of which the owner knows nothing yet. A margin spares most calls the write.
+    private func keep(_ key: Key) {
+        guard var entry = entries[key], let time = settings.endedChannelMilliseconds[entry.app],
+            entry.keptUntil < wallMilliseconds + time
         else { return }
-        // Nobody waits for an answer.
-        delete(origin: 0, key: key)
+        entry.keptUntil = wallMilliseconds + time + time / 16
+        entries[key] = entry
+        effects.append(.write(key, entry.row))
     }
 
     // MARK: Shared helpers

@@ -3,7 +3,7 @@ import Wire
 
 /// One channel of the catalogue.
 public struct ChannelEntry: Hashable, Sendable {
-    /// Version of the stored form.
+    /// Version of the stored form. A row with `keptUntil` has the next one.
     static let layoutVersion: UInt8 = 3
     /// Longest channel ID that is taken from APNs or disk, in bytes.
     static let channelIDBytesMax = ProducerProtocol.channelIDBytesMax
@@ -29,6 +29,9 @@ public struct ChannelEntry: Hashable, Sendable {
     public var replacements: UInt32 = 0
     /// The certificate name of the producer that created the channel; empty without a certificate.
     public var producer: [UInt8] = []
+    /// Until when the channel is not deleted for having ended, because `create` has handed its ID out again. In
+    /// milliseconds since 1970; 0 if that never happened.
+    var keptUntil: Int64 = 0
     /// Apple's IDs of the name's former channels that still exist and also get its events. Stored in a separate row.
     var alsoServed: [[UInt8]] = []
     /// An unanswered create may have succeeded. In an exclusive app, that channel is looked for before another is made.
@@ -40,8 +43,6 @@ public struct ChannelEntry: Hashable, Sendable {
     var vainReplacements = 0
     /// When the channel was last checked or replaced, in milliseconds since boot.
     var lookedAt = Int64.min
-    /// When this coordinator last told a caller of `create` the ID, in milliseconds since boot.
-    var handedOutAt: Int64?
     /// Since when the management host has reported the channel missing, in milliseconds since boot; nil if it has not.
     var missedAt: Int64?
 
@@ -59,7 +60,9 @@ public struct ChannelEntry: Hashable, Sendable {
     }
 
     private mutating func code(_ coder: inout Coder) {
-        coder.version(Self.layoutVersion)
+        var version = keptUntil == 0 ? Self.layoutVersion : Self.layoutVersion + 1
+        coder.field(&version)
+        coder.require(version == Self.layoutVersion || version == Self.layoutVersion + 1)
         coder.choice(&policy)
         coder.choice(&state)
         var id = channelID ?? []
@@ -69,6 +72,9 @@ public struct ChannelEntry: Hashable, Sendable {
         coder.field(&revision)
         coder.field(&replacements)
         coder.bytes(&producer, limit: Self.producerBytesMax)
+        guard version > Self.layoutVersion else { return }
+        coder.field(&keptUntil)
+        coder.require(keptUntil > 0)
     }
 
     /// Makes an entry without ID.

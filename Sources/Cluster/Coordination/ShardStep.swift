@@ -171,6 +171,8 @@ struct ShardJudge {
         _ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row, _ wanted: [NodeID]
     ) -> ShardStep {
         guard let owner = entry.owner else { return .wait }
+        // When all members want to leave, the copies stay where they are.
+        guard !wanted.isEmpty else { return .none }
         let missing = wanted.filter { !entry.replicas.contains($0) }
         let isRegistry = shard == Shard.registry
         if situation.has(owner, .draining), entry.replicas.contains(where: { isWilling($0) }) { return .handOver }

@@ -89,6 +89,7 @@ struct ChannelDesk {
     /// Takes a request; false when this node does not coordinate.
     func handle(_ input: ChannelInput, now: Moment) -> Bool {
         guard catalogue != nil else { return false }
+        catalogue?.wallMilliseconds = now.wallMilliseconds
         catalogue?.handle(input, now: now.bootMilliseconds)
         return true
     }

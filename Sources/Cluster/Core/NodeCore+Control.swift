@@ -109,7 +109,8 @@ extension NodeCore {
             guard let key = Key(bytes: name + Key.firstInstance) else { return }
             channel(.lost(key), now: now)
         case .channelOver(let name):
-            guard let key = Key(bytes: name + Key.firstInstance) else { return }
+            // A name that had ended in a backup may have begun again since.
+            guard !settings.isRestored, let key = Key(bytes: name + Key.firstInstance) else { return }
             channel(.over(key), now: now)
         case .tokenRefused(let kind, let app, let address, let fault):
             guard let kind = Destination.Kind(rawValue: kind), let app = owner.appIndex[app],

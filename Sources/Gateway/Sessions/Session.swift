@@ -25,8 +25,10 @@ final class Session {
     var heardAtMilliseconds: Int64
     /// The `seq` of a `bye` that waits for the answers to earlier requests.
     var bye: Int64?
-    /// Whether its requests are refused until its caller says `hello` again.
+    /// Whether its changes are refused until its caller says `hello` again.
     var mustGreet = false
+    /// Whether its door greets for it with every request.
+    var isGreetedByDoor = false
 
     init(
         _ visitor: Visitor, connection: Connection, allowance: Allowance, credit: NodeCredit, heardAtMilliseconds: Int64

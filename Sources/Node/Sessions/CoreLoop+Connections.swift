@@ -29,7 +29,7 @@ extension CoreLoop {
                     $0.heard(connection.number, of: Certificate.name(ofUserID: connection.userID))
                     $0.hidden.heard(connection.number, with: connection.userID)
                 }
-            case .noteHidden(let connection): book.withLock { $0.hidden.noteHidden(with: connection.userID) }
+            case .wasHidden(let connection): book.withLock { $0.hidden.noteHidden(with: connection.userID) }
             case .hidden(let count): book.withLock { $0.hidden.counted(count, now: now.bootMilliseconds) }
             case .ended(let connection):
                 book.withLock { $0.ended(Certificate.name(ofUserID: connection.userID)) }

@@ -9,7 +9,7 @@ extension ProducerBook {
             switch change {
             case .heard(let connection): heard(connection.number, of: Certificate.name(ofUserID: connection.userID))
             case .ended(let connection): ended(Certificate.name(ofUserID: connection.userID))
-            case .claimed, .hidden, .noteHidden: break
+            case .claimed, .hidden, .wasHidden: break
             }
         }
         forgetEnded(silentSince: silentSince, now: now)

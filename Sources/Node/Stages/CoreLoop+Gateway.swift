@@ -33,6 +33,8 @@ extension CoreLoop {
         var taken = 0
         var waitsMore = true
         while waitsMore, taken < Self.ingestBudget, Clock.monotonicNanoseconds() < end {
+            // The process may have been stopped in the middle of this turn.
+            gateway.noteTime(moment())
             let count = port.receive(budget: Self.ingestStep) { message in
                 gateway.nanoseconds = Clock.monotonicNanoseconds()
                 let connection = Connection(number: message.connection, route: message.identity)

@@ -30,6 +30,9 @@ struct ReceiptChecks: Sendable {
         var id: SendID
     }
 
+    /// The reasons for a failure that do not come from APNs: there was nobody to send the event to.
+    private static let ownReasons: Set = ["followers-left", "no-start-token", "refused", "limited"]
+
     private var owners: [EventMark: Owner] = [:]
     private var outcomes: [EventMark: Outcome] = [:]
     /// What APNs has accepted.
@@ -40,8 +43,10 @@ struct ReceiptChecks: Sendable {
     private var answering: [Request: EventMark] = [:]
     /// The part of `counted` whose answers have reached that owner.
     private var confirmed: Set<EventMark> = []
-    /// What any node has written to APNs, and the reasons with which APNs has refused it.
-    private var sent: [EventMark: Set<String>] = [:]
+    /// What any node has written to APNs.
+    private var sent: Set<EventMark> = []
+    /// The reasons with which APNs has refused events, by producer. A dead token fails the events that wait for it too.
+    private var refusals: [Int: Set<String>] = [:]
     private(set) var owed: [Owed] = []
     /// Events that no node has answered yet, and how many of them went over each connection.
     private var asked: Set<Int64> = []
@@ -78,10 +83,10 @@ struct ReceiptChecks: Sendable {
     }
 
     mutating func written(_ mark: EventMark) {
-        if Self.areWanted(mark), sent[mark] == nil { sent[mark] = [] }
+        if Self.areWanted(mark) { sent.insert(mark) }
     }
 
-    mutating func refused(_ mark: EventMark, _ reason: String) { sent[mark]?.insert(reason) }
+    mutating func refused(_ mark: EventMark, _ reason: String) { refusals[mark.producer, default: []].insert(reason) }
 
     /// Who has acknowledged an event that asks for receipts.
     func owner(of mark: EventMark) -> Owner? { owners[mark] }
@@ -119,8 +124,10 @@ struct ReceiptChecks: Sendable {
             case .apnsAccepted: taken.contains(mark)
             case .superseded: newest > mark && !confirmed.contains(mark)
             case .expired: mayHaveExpired && !counted.contains(mark)
-            case .failed: report.reason == "followers-left" || sent[mark]?.contains(report.reason) == true
-            case .unknown: sent[mark] != nil
+            case .failed:
+                !confirmed.contains(mark)
+                    && Self.ownReasons.union(refusals[mark.producer] ?? []).contains(report.reason)
+            case .unknown: sent.contains(mark)
             case .accepted, .deferred: true
             }
         guard !isTrue else { return nil }

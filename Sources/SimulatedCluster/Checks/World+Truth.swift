@@ -179,9 +179,10 @@ extension World {
     private mutating func checkPurge(_ node: Int, _ shard: UInt16) {
         let purge = nodes[node].core.purged(of: shard)
         for replica in nodes[node].core.state.placement[shard].replicas {
-            // A replica that came back from a backup had applied the deletion before, and gets the whole shard.
+            // A replica that came back from a backup had applied the deletion before, and gets the whole shard. So does
+            // one that has stored nothing for minutes, once deletions outnumber the rows.
             guard let home = nodeIndex(of: replica), !mayCountOn(diskLostAt: nodes[home].lostAt, node),
-                nodes[home].outdated != replica,
+                nodes[home].outdated != replica, scheme.longSickness == 0,
                 nodes[home].core.watermark(of: shard) < purge, nodes[home].core.watermark(of: shard) != .zero
             else { continue }
             return fail(
@@ -267,9 +268,11 @@ extension World {
         let others = nodes.indices.filter { $0 != node && nodes[$0].isUp }
         // The clock of a node that is not yet a member in the log does not count.
         let members = nodes[coordinator].core.state.members
+        // A request that comes before the new leader has applied its first entry is turned away unread.
+        let since = max(time - Self.clockMemoryMilliseconds, nodes[coordinator].turnedAwayAt + 1)
         let heard = others.filter { other in
             other == coordinator
-                || checks.leases.asked(coordinator, by: other, since: time - Self.clockMemoryMilliseconds)
+                || checks.leases.asked(coordinator, by: other, since: since)
                     && nodes[other].core.record.flatMap { members[$0.id] }?.isRemoved == false
         }
         let walls = heard.map { nodes[$0].now(time).wallMilliseconds }

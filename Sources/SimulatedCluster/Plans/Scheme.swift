@@ -35,8 +35,9 @@ struct Scheme: Sendable {
     var candidacy: Candidacy?
     var siege: Siege?
     var sickness: Sickness?
-    /// How much longer than usual the next disk takes no writes, in milliseconds.
+    /// How much longer than usual the first sick disk takes no writes, in milliseconds.
     var longSickness: Int64 = 0
+    var hadSickness = false
     /// Until this time APNs answers 503 to starts.
     var startsPutOffUntil: Int64 = 0
     /// The log indices of the voter changes and placement changes that the plan has already seen.

@@ -22,8 +22,8 @@ extension World {
     private mutating func sicken(_ node: Int) {
         let length =
             scheme.dice.between(Self.sickMilliseconds.lowerBound, Self.sickMilliseconds.upperBound)
-            + scheme.longSickness
-        scheme.longSickness = 0
+            + (scheme.hadSickness ? 0 : scheme.longSickness)
+        scheme.hadSickness = true
         guard time + length < options.chaosMilliseconds else { return }
         let states = DiskState.allCases.filter { $0 != .well }
         // If an earlier fault has left copies missing, this disk may hold a copy that a take-over needs.

@@ -23,7 +23,7 @@ extension World {
         nodes[node].turnAt = .max
         guard nodes[node].coreStillUntil <= time else { return wakeCore(node, at: nodes[node].coreStillUntil) }
         let now = nodes[node].now(time)
-        nodes[node].gateway.beginTurn(now: now)
+        nodes[node].gateway.noteTime(now)
         if let due = nodes[node].core.nextDeadline, due <= now.bootMilliseconds { apply(.tick, node, now) }
         let inbox = nodes[node].inbox
         nodes[node].inbox.removeAll(keepingCapacity: true)
@@ -150,6 +150,7 @@ extension World {
         trace(node, "-> \(address) \(message)")
         if let index = places[address], index != node {
             if case .coordination(.lease(let request, _, _, _)) = message { checkGrant(request, to: index, by: node) }
+            if case .coordination(.notCoordinator) = message { nodes[node].turnedAwayAt = time }
             if case .consensus(.append(_, _, _, let entries, _, _)) = message { checkPlacing(entries, by: node) }
             overhear(message, from: node, to: index)
         }

@@ -27,12 +27,17 @@ final class ChangesSite {
         var newest: StateChange?
         /// When the outstanding poll was sent; nil if there is none.
         var askedAt: Int64?
+        /// When the owner last said what the name's state is, or when the name began to be followed.
+        var heardAt = Clock.bootMilliseconds()
     }
 
     /// The sequence numbers of polls. The console uses higher ones, and API requests use lower ones.
     private static let numbers: Range<Int64> = 1 << 51..<1 << 52
     /// How long an answer may take, in milliseconds. Then the owner is asked again.
     private static let patienceMilliseconds: Int64 = 10_000
+    /// How long streams stay open without word from the owner, in milliseconds. Then they end, so that their clients
+    /// try another node instead of showing an old state.
+    private static let silenceMilliseconds: Int64 = 20_000
 
     private let node: DoorNode
     private var all: [Subject: Followed] = [:]
@@ -89,6 +94,7 @@ final class ChangesSite {
         guard var followed = all[subject] else { return }
         let isNew = newest != nil && newest?.id != followed.newest?.id
         followed.newest = newest ?? followed.newest
+        followed.heardAt = Clock.bootMilliseconds()
         for index in followed.followers.indices {
             let follower = followed.followers[index]
             if let stream = follower.stream {
@@ -111,10 +117,11 @@ final class ChangesSite {
     /// keep-alive so that both sides notice a lost connection.
     func look(now: Int64, isPulse: Bool, _ isStill: (TokenTable.Owner, HTTPExchange) -> Bool) {
         if isPulse { questions = questions.filter { all[$0.value] != nil } }
-        for (subject, followed) in all {
+        // Where a caller's limits let only some polls through, the names take turns.
+        for (subject, followed) in all.sorted(by: { $0.value.heardAt < $1.value.heardAt }) {
             for follower in followed.followers {
                 guard let stream = follower.stream else { continue }
-                if !isStill(subject.owner, follower.exchange) {
+                if !isStill(subject.owner, follower.exchange) || now - followed.heardAt > Self.silenceMilliseconds {
                     stream.end()
                 } else if isPulse {
                     stream.write(ReceiptMemory.pulse)

@@ -37,7 +37,7 @@ import Wire
     /// it needs many more seeds.
     @Test(arguments: [
         (Mutant.voteNotPersisted, UInt64(22)), (.ignoreLogFreshness, 12), (.majorityTooSmall, 1),
-        (.staleTailAcknowledged, 21), (.truncateNotSaved, 82), (.ackBeforeSave, 5), (.doubleVote, 3),
+        (.staleTailAcknowledged, 21), (.truncateNotSaved, 82), (.ackBeforeSave, 35), (.doubleVote, 3),
         (.snapshotKeepsConflictingTail, 114), (.singleStepRuleDropped, 164),
     ])
     func knownFaultsAreFound(mutant: Mutant, seed: UInt64) {

@@ -169,7 +169,7 @@ import Wire
         }
     }
 
-    /// After a restart a member does not know how far its log was confirmed, so its hint may lie before that.
+    /// After a restart a member may have lost entries that it had confirmed.
     @Test func aHintBelowWhatWasConfirmedCountsUnlessItIsStale() {
         var node = ConsensusDriver()
         node.win()
@@ -185,7 +185,7 @@ import Wire
             }
         }
         let (stale, fresh) = (sentAgain(round: round - 1), sentAgain(round: round))
-        #expect(stale == [] && fresh == [3, 4])
+        #expect(stale == [] && fresh == [1, 2, 3, 4])
     }
 }
 

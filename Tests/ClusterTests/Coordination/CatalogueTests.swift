@@ -63,23 +63,25 @@ import Wire
     }
 
     /// A daily show: its backend asks for the ID of yesterday's channel, and phones subscribe before the first event.
-    @Test func anEndedChannelWhoseIDWasJustHandedOutIsNotDeleted() {
+    @Test func anEndedChannelWhoseIDWasJustHandedOutIsNotDeleted() throws {
         let day: Int64 = 86_400_000
         var settings = settings
         settings.endedChannelMilliseconds = [0: day]
-        let catalogue = ChannelCatalogue(settings: settings)
         var entry = ChannelEntry(app: 0, policy: .none, state: .live)
         entry.channelID = [65]
-        catalogue.restore(key, entry)
-        catalogue.advance(now: 0)
-        func state(after input: ChannelInput, at now: Int64) -> ChannelState? {
-            catalogue.handle(input, now: now)
-            return catalogue.entries[key]?.state
+        /// Every input meets a new coordinator, which knows only the row.
+        func state(after input: ChannelInput, at time: Int64) throws -> ChannelState {
+            let catalogue = ChannelCatalogue(settings: settings)
+            catalogue.restore(key, entry)
+            catalogue.wallMilliseconds = time
+            for case .write(_, let row?) in handle(catalogue, input) {
+                entry = try #require(ChannelEntry(row: row, app: 0))
+            }
+            return entry.state
         }
-        #expect(state(after: .over(key), at: 1_000) == .live, "the coordinator before may have handed it out")
-        #expect(state(after: .create(origin: 1, app: 0, key: key, policy: .none), at: day) == .live)
-        #expect(state(after: .over(key), at: day + 60_000) == .live)
-        #expect(state(after: .over(key), at: 2 * day) == .deleting)
+        #expect(try state(after: .create(origin: 1, app: 0, key: key, policy: .none), at: day) == .live)
+        #expect(try state(after: .over(key), at: 2 * day - 1) == .live)
+        #expect(try state(after: .over(key), at: 3 * day) == .deleting)
     }
 
     @Test func nothingWaitsForRowsThatWereCutFromTheLog() {

@@ -1,5 +1,6 @@
 import Codes
 import Delivery
+import LiveActivity
 import Testing
 import Wire
 

@@ -37,6 +37,16 @@ import Testing
         try leave(&net, lead == "n3" ? "n2" : "n3")
     }
 
+    @Test func shardsStayWhereTheyAreWhenAllWantToLeave() {
+        var net = cluster()
+        for name in net.up { net.give(name, .drain(isFinal: true)) }
+        net.advance(3_000)
+        let before = net.nodes["n1"]?.core.state.placement.version
+        net.advance(2_000)
+        let after = net.nodes["n1"]?.core.state.placement.version
+        #expect(before == after)
+    }
+
     @Test func aRemovedNodeSendsCallersElsewhere() throws {
         var net = cluster()
         let name = try coordinator(net) == "n3" ? "n2" : "n3"
