@@ -111,6 +111,8 @@ actor CoreLoop {
     nonisolated let handedOver = Wakeup()
     /// Whether the cluster had removed this node by then.
     nonisolated let hasLeft = Lock(false)
+    /// The settings of the latest reload that was taken.
+    nonisolated let reloaded = Lock<Settings?>(nil)
     /// Signalled when the loop has ended.
     nonisolated let ended = Wakeup()
     var commitBatch: [Commit] = []
@@ -197,6 +199,7 @@ actor CoreLoop {
     /// Applies reloaded settings, schemas and provider keys.
     func use(_ settings: Settings, _ schemas: AppSchemas, _ keys: APNsService.Keys) {
         self.settings = settings
+        reloaded.withLock { $0 = settings }
         let new = GatewaySettings(settings, node: nodeName, schemas)
         rules.withLock { $0 = new }
         gateway.use(new)

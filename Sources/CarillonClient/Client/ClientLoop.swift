@@ -41,7 +41,7 @@ final class ClientLoop {
             patience: ClientSession.Patience(
                 answerMilliseconds: settings.answerMilliseconds, resendMilliseconds: settings.resendMilliseconds,
                 connectMilliseconds: settings.connectMilliseconds,
-                silenceMilliseconds: settings.silenceMilliseconds),
+                silenceMilliseconds: settings.silenceMilliseconds, absentMilliseconds: settings.absentMilliseconds),
             now: Clock.bootMilliseconds())
     }
 
@@ -104,7 +104,7 @@ final class ClientLoop {
         do throws(Fault) {
             let address = settings.nodes[node]
             let socket = try Socket(.dealer, context: context, options: try Self.options(settings, address))
-            let monitor = try SocketMonitor(socket, context: context)
+            let monitor = try SocketMonitor(socket, context: context, tellsRedials: settings.absentMilliseconds != nil)
             try socket.connect(address.endpoint)
             let poll = SocketPoll()
             _ = poll.add(socket)
@@ -149,7 +149,9 @@ final class ClientLoop {
             case .disconnected: session.disconnected(now: now)
             case .handshakeFailed: session.handshakeFailed(refused: false)
             case .handshakeRefused: session.handshakeFailed(refused: true)
-            case .listening, .accepted, .connected: break
+            case .redialling: session.noteDial(isAnswered: false, now: now)
+            case .connected: session.noteDial(isAnswered: true, now: now)
+            case .listening, .accepted: break
             }
         }
         return isBusy

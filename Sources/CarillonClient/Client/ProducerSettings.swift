@@ -31,6 +31,9 @@ public struct ProducerSettings: Sendable {
     /// How long a node may say nothing, not even to a ping, while something is unanswered, before the next one is
     /// tried.
     public var silenceMilliseconds: Int64 = 3000
+    /// How long nothing may listen at the nodes' ports before what waits fails with `no-answer`; nil: until
+    /// `answerMilliseconds` are over. For a client that asks one node and would rather hear that it is stopped.
+    public var absentMilliseconds: Int64?
     /// Most publishes that wait for credit; twice as many may be in the client in all.
     public var queueCapacity = 65_536
     /// Most batches of receipts that wait to be read; then the newest are dropped and counted.

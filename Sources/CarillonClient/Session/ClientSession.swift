@@ -12,6 +12,7 @@ final class ClientSession {
         var resendMilliseconds: Int64
         var connectMilliseconds: Int64
         var silenceMilliseconds: Int64 = 3000
+        var absentMilliseconds: Int64?
     }
 
     enum Phase: Equatable {
@@ -76,6 +77,8 @@ final class ClientSession {
     var failuresInARow = 0
     /// When to leave a node that has sent `goaway`.
     var leaveAt: Int64?
+    /// Since when no TCP connection can be made.
+    private var absentSince: Int64?
     /// When the node last sent a message, or when no answer was outstanding.
     private var heardAt: Int64 = 0
     /// When a publish was last acknowledged, or when none was pending.
@@ -133,6 +136,9 @@ final class ClientSession {
         loseSession()
         phase = .connecting(since: now)
     }
+
+    /// An attempt to make a TCP connection has ended.
+    func noteDial(isAnswered: Bool, now: Int64) { absentSince = isAnswered ? nil : absentSince ?? now }
 
     /// A handshake failed; `refused` when the node said that the key is not allowed.
     func handshakeFailed(refused: Bool) {
@@ -257,6 +263,9 @@ final class ClientSession {
         if let leaveAt, now >= leaveAt || pending.isEmpty {
             self.leaveAt = nil
             effects.append(.changeNode)
+        }
+        if let absentSince, let patience = patience.absentMilliseconds, now - absentSince >= patience {
+            failAll(Fault(.noAnswer, "nothing listens at its port"))
         }
         watchSilence(now)
         watchMoves(now)

@@ -57,7 +57,7 @@ public struct MeshStatistics: Sendable, Equatable {
         case .handshakeFailed: handshakesFailed += 1
         case .handshakeRefused: handshakesRefused += 1
         case .disconnected: disconnected += 1
-        case .listening, .connected: break
+        case .listening, .connected, .redialling: break
         }
     }
 }

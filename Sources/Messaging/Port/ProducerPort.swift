@@ -222,7 +222,7 @@ public final class ProducerPort {
             case .disconnected(let descriptor):
                 counters.disconnected += 1
                 connections.closed(descriptor)
-            case .listening, .connected: break
+            case .listening, .connected, .redialling: break
             }
         }
     }

@@ -45,7 +45,7 @@ struct HandshakeWatch {
             guard let guest = guests.removeValue(forKey: descriptor) else { return nil }
             if let reason { return refused(guest, reason) }
             if guest.verdictsBefore == verdicts { return refused(guest, .notZeroMQ) }
-        case .listening, .connected: break
+        case .listening, .connected, .redialling: break
         }
         return nil
     }

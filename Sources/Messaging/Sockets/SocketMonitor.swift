@@ -11,6 +11,8 @@ public final class SocketMonitor {
         case accepted(descriptor: Int32)
         /// Our TCP connection is made; the handshake follows.
         case connected
+        /// There is no TCP connection, and another attempt follows.
+        case redialling
         /// The peer is authenticated and may send.
         case handshakeSucceeded
         /// The handshake broke off.
@@ -39,14 +41,14 @@ public final class SocketMonitor {
     private var buffer = Multipart()
     private var stopped = false
 
-    /// Watches `socket` from now on.
-    public init(_ socket: Socket, context: MessagingContext) throws(Fault) {
+    /// Watches `socket` from now on. `redialling` is reported only if `tellsRedials` is set.
+    public init(_ socket: Socket, context: MessagingContext, tellsRedials: Bool = false) throws(Fault) {
         let endpoint = "inproc://monitor-\(UInt(bitPattern: socket.pointer))"
         let events =
             ZMQ_EVENT_LISTENING | ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_CONNECTED | ZMQ_EVENT_HANDSHAKE_SUCCEEDED
             | ZMQ_EVENT_DISCONNECTED
             | ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL
-            | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH
+            | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH | (tellsRedials ? ZMQ_EVENT_CONNECT_RETRIED : 0)
         guard zmq_socket_monitor(socket.pointer, endpoint, events) == 0 else {
             throw Fault(.badEndpoint, "zmq_socket_monitor: \(ZMQError.last.text)")
         }
@@ -85,6 +87,7 @@ public final class SocketMonitor {
         case ZMQ_EVENT_LISTENING: .listening(descriptor: Int32(truncatingIfNeeded: value))
         case ZMQ_EVENT_ACCEPTED: .accepted(descriptor: Int32(truncatingIfNeeded: value))
         case ZMQ_EVENT_CONNECTED: .connected
+        case ZMQ_EVENT_CONNECT_RETRIED: .redialling
         case ZMQ_EVENT_HANDSHAKE_SUCCEEDED: .handshakeSucceeded
         case ZMQ_EVENT_DISCONNECTED: .disconnected(descriptor: Int32(truncatingIfNeeded: value))
         case ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL: .handshakeFailed(.brokenOff)

@@ -38,6 +38,8 @@ public final class CarillonNode: Sendable {
     private let log: Logger
     /// Where producers connect, with the port that was chosen.
     public let endpoint: String
+    /// The settings of the latest reload that was taken; nil if there was none.
+    public var reloadedSettings: Settings? { loop.reloaded.withLock { $0 } }
 
     private init(
         loop: CoreLoop, store: Store, apns: APNsService, web: WebService?, context: MessagingContext,

@@ -79,8 +79,17 @@ enum ClusterRecoverCommand {
         }
         let circle = NodeCircle(members)
         defer { circle.close() }
-        if let answer = circle.ask(.status).first(where: { $0.document != nil }) {
-            throw Fault(.clusterLives, "\(answer.name) answers")
+        for answer in circle.ask(.status) {
+            switch answer.result {
+            case .success: throw Fault(.clusterLives, "\(answer.name) answers")
+            // A proxy in front of a stopped node breaks handshakes off too, so that must not make recovery impossible.
+            case .failure(let fault) where fault.code == .refusedConnection && !fault.detail.isEmpty:
+                program.console.say(
+                    Printable.text("\(answer.name) fails the handshake: make sure that it is stopped."))
+            case .failure(let fault) where fault.code != .noAnswer:
+                throw Fault(.clusterLives, "\(answer.name) runs, although it refuses to be asked: \(fault.code.slug)")
+            case .failure: break
+            }
         }
     }
 }

@@ -11,10 +11,13 @@ final class NodeCircle: Sendable {
     /// A node and how it is reached.
     typealias Member = (name: String, connection: CarillonClient.ProducerSettings)
 
+    /// How long a node's port may refuse connections before the node counts as stopped, in milliseconds.
+    private static let absentMilliseconds: Int64 = 500
+
     private let members: [(name: String, client: Result<CarillonProducer, Fault>)]
 
     /// Connects to every node that the command line or the configuration names. `patience` caps `--timeout`, in
-    /// milliseconds. With `asksAll`, every configured node is asked even if `--node` names one.
+    /// milliseconds. With `asksAll`, every configured node is asked even if `--node` or `--endpoint` names one.
     convenience init(
         _ program: Program, _ invocation: Invocation, patience: Int64 = .max, asksAll: Bool = false
     ) throws(Fault) {
@@ -22,8 +25,16 @@ final class NodeCircle: Sendable {
         var reach = Reach(invocation)
         reach.timeoutMilliseconds = min(reach.timeoutMilliseconds, patience)
         var members: [(name: String, connection: Result<CarillonClient.ProducerSettings, Fault>)] = []
-        for node in asksAll ? settings.nodes : try program.nodes(settings, invocation) {
-            let connection = Result { [reach] () throws(Fault) in try program.connection(settings, reach, [node]) }
+        let named = try program.nodes(settings, invocation)
+        for node in asksAll ? settings.nodes : named {
+            var reach = reach
+            if !named.contains(where: { $0.name == node.name }) { reach.endpoint = nil }
+            let connection = Result { [reach] () throws(Fault) in
+                var connection = try program.connection(settings, reach, [node])
+                // Where others are asked too, a stopped node must not hold their answers up.
+                if asksAll || named.count > 1 { connection.absentMilliseconds = Self.absentMilliseconds }
+                return connection
+            }
             members.append((node.name, connection))
         }
         self.init(connections: members)

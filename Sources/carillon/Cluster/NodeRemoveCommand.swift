@@ -29,7 +29,7 @@ enum NodeRemoveCommand {
         _ = try program.ask(invocation) { client throws(Refusal) in
             try await client.removeMember(named: name, acceptsLoss: acceptsLoss)
         }
-        let circle = try NodeCircle(program, invocation, patience: 1000)
+        let circle = try NodeCircle(program, invocation, patience: 1000, asksAll: true)
         defer { circle.close() }
         while Clock.bootMilliseconds() < deadline {
             let documents = circle.ask(.status).compactMap(\.document)

@@ -28,7 +28,10 @@ enum ReloadCommand {
         var answers = circle.ask { client throws(Refusal) in try await client.reload(isTrial: true) }
         let documents = try answers.documents()
         if !invocation.flag("check"), documents.allSatisfy({ $0["taken"]?.bool == true }) {
-            answers = circle.ask { client throws(Refusal) in try await client.reload() }
+            // A node that has missed the trial might refuse its file after the others have taken theirs.
+            let silent = answers.filter { $0.document == nil }.map(\.name)
+            let taken = circle.ask(except: silent) { client throws(Refusal) in try await client.reload() }
+            answers = answers.map { trial in taken.first { $0.name == trial.name } ?? trial }
         }
         program.console.show(ReloadText.table(answers), json: ReloadText.json(answers))
         let faults = ReloadText.faults(answers)

@@ -59,7 +59,7 @@ enum KeysRotateCommand {
             name: invocation.argument("NAME") ?? "", role: role.rawValue, former: former.description,
             next: keys[1].description, publicFile: files.nextPublicPath, secretFile: files.nextSecretPath)
         // Use a short timeout, so that a silent node does not use up the time the others have to read the new file.
-        let circle = try NodeCircle(program, invocation, patience: isNew ? 1000 : .max)
+        let circle = try NodeCircle(program, invocation, patience: isNew ? 1000 : .max, asksAll: true)
         look(&change, circle, until: isNew ? \.isKnownEverywhere : ends ? \.isDone : nil)
         if ends { return try finish(change, files, program, isForced: invocation.flag("force")) }
         if takesBack { return try takeBack(change, files, program, isForced: invocation.flag("force")) }

@@ -141,7 +141,8 @@ enum NodeCommand {
                 try CarillonNode.putAside(settings, name: name)
                 hasBegunAnew = true
             }
-            if case .success(let loaded) = program.load() { settings = loaded.settings }
+            // A file that has become unusable must not undo the reloads since the first start.
+            settings = (try? program.load().get().settings) ?? node.reloadedSettings ?? settings
         }
     }
 }

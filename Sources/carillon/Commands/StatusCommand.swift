@@ -33,11 +33,11 @@ enum StatusCommand {
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         // `--watch` uses a short timeout, so that a dead node shows within a second.
         let patience = invocation.flag("watch") ? StatusWatch.patienceMilliseconds : .max
-        let circle = try NodeCircle(program, invocation, patience: patience)
+        // One node's answer cannot tell whether the cluster is healthy.
+        let judgesCluster = invocation.flag("watch") || invocation.flag("exit-when-healthy")
+        let circle = try NodeCircle(program, invocation, patience: patience, asksAll: judgesCluster)
         defer { circle.close() }
-        if invocation.flag("watch") || invocation.flag("exit-when-healthy") {
-            return try StatusWatch(program, invocation, circle).run()
-        }
+        if judgesCluster { return try StatusWatch(program, invocation, circle).run() }
         let answers = circle.ask(.status)
         let documents = try answers.documents()
         if invocation.text("node") != nil || invocation.text("endpoint") != nil {

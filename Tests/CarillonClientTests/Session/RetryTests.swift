@@ -68,6 +68,16 @@ import Wire
         #expect(driver.sent().isEmpty && driver.results() == ["1 too-large"])
     }
 
+    @Test func aCallerMayAskToHearSoonThatNothingListens() throws {
+        var driver = SessionDriver(absentMilliseconds: 500)
+        driver.submit(try event(1), tag: 1)
+        driver.session.noteDial(isAnswered: false, now: driver.now)
+        driver.pass(400)
+        #expect(driver.results().isEmpty)
+        driver.pass(100)
+        #expect(driver.results() == ["1 no-answer"])
+    }
+
     @Test func aNodeThatIsFullOrDoesNotAnswerHelloIsLeft() throws {
         var driver = SessionDriver(nodes: 3)
         driver.submit(try event(1), tag: 1)

@@ -17,11 +17,12 @@ struct SessionDriver {
     }
     var now: Int64 = 1000
 
-    init(nodes: Int = 1) {
+    init(nodes: Int = 1, absentMilliseconds: Int64? = nil) {
         session = ClientSession(
             name: "t", nodes: nodes,
             patience: ClientSession.Patience(
-                answerMilliseconds: 10_000, resendMilliseconds: 3000, connectMilliseconds: 3000),
+                answerMilliseconds: 10_000, resendMilliseconds: 3000, connectMilliseconds: 3000,
+                absentMilliseconds: absentMilliseconds),
             now: 1000)
     }
 
