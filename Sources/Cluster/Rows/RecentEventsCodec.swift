@@ -9,8 +9,8 @@ import Wire
 extension RecentEvents {
     private static let hasReason: UInt8 = 0x80
     private static let hasInstance: UInt8 = 0x40
-    /// The approximate size of the list without reasons.
-    var usualBytes: Int { 1 + 12 + count * 13 }
+    /// The approximate size of the list without reasons. Events of earlier instances take more.
+    var usualBytes: Int { 1 + 12 + count * (items.first?.instance == items.last?.instance ? 13 : 16) }
 
     /// The two directions are separate, because flags and distances are derived from the whole list.
     mutating func code(_ coder: inout Coder) {

@@ -15,6 +15,8 @@ enum RecordCodec {
     static let payloadBytesMax = 32_768
     /// Longest event ID and producer name that are read back, in bytes.
     static let nameBytesMax = 255
+    /// What the fields of a fixed size and the lengths of the others take in every row.
+    private static let fixedBytes = 67
 
     /// Writes a record with its recent events.
     static func encode(_ record: Record, recent: RecentEvents) -> [UInt8] {
@@ -27,12 +29,18 @@ enum RecordCodec {
         var recent = recent
         var place = 0..<0
         // The row stays in memory, so the guess is tight. One that is too small only costs a second pass.
-        let capacity =
-            record.payload.count + record.eventID.count + record.producer.count + record.audience.count + 88
-            + recent.usualBytes
+        let capacity = size(of: record) + recent.usualBytes
         let bytes = Coder.encode(capacity: capacity) { place = code(&record, &recent, &$0) }
         record.payload = bytes[place]
         return bytes
+    }
+
+    /// How many bytes a record takes without its recent events.
+    private static func size(of record: Record) -> Int {
+        func size(_ number: Int64?) -> Int { number == nil ? 0 : 8 }
+        let numbers = size(record.revision) + size(record.notBeforeMilliseconds) + size(record.expiresAtMilliseconds)
+        let audience = record.audience.isEmpty ? 0 : 2 + record.audience.count
+        return fixedBytes + numbers + audience + record.payload.count + record.eventID.count + record.producer.count
     }
 
     /// Reads a record; nil when the bytes are no record of this version.
