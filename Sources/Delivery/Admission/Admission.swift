@@ -5,6 +5,9 @@
 /// none starves; urgent keys may use the reserve out of turn. Nothing is ever dropped: a key that asked is released,
 /// however late. Each operation is O(log n).
 public struct Admission: Sendable {
+    /// The size up to which an empty table keeps its memory.
+    private static let slotsKept = 16_384
+
     /// The knobs.
     public let settings: AdmissionSettings
     /// What happened so far.
@@ -292,10 +295,17 @@ public struct Admission: Sendable {
         guard until > clock else {
             index[entries[slot].ticket] = nil
             free.append(Int32(slot))
+            if index.isEmpty, entries.count > Self.slotsKept { giveBackMemory() }
             return
         }
         entries[slot].place = .due
         due.insert(slot, key: until, order: entries[slot].order, positions: &positions)
+    }
+
+    /// Replaces the empty table and heaps, which would otherwise keep the size of their peak for ever.
+    private mutating func giveBackMemory() {
+        (entries, free, index, positions, due) = ([], [], [:], [], SlotHeap())
+        for app in apps.indices { (apps[app].normal, apps[app].urgent) = (SlotHeap(), SlotHeap()) }
     }
 
     private mutating func appIndex(_ app: UInt16) -> Int {
