@@ -30,7 +30,7 @@ extension OwnerCore {
     /// Notes that a name's devices lack its newest state.
     func noteUnsent(_ name: Name, since milliseconds: Int64) {
         guard name.markUnsent(since: milliseconds) else { return }
-        if unsent.count > 2 * index.count + 1024 { unsent.keep { $0.name.unsentSinceMilliseconds == $0.milliseconds } }
+        if unsent.hasDoubled { unsent.keep { $0.name.unsentSinceMilliseconds == $0.milliseconds } }
         unsent.append(TimeLine.Entry(name: name, milliseconds: milliseconds))
     }
 

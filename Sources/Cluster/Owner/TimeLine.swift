@@ -8,9 +8,13 @@ struct TimeLine {
 
     /// A binary min-heap.
     private var entries: [Entry] = []
+    /// The lowest count since `keep` last ran.
+    private var lowestCount = 0
 
     var first: Entry? { entries.first }
     var count: Int { entries.count }
+    /// Whether so many entries were added that they pay for a call of `keep`.
+    var hasDoubled: Bool { count > 2 * lowestCount + 1024 }
 
     /// Costs one comparison when the entry is the latest, which is the usual case.
     mutating func append(_ entry: Entry) {
@@ -41,6 +45,7 @@ struct TimeLine {
     }
 
     mutating func removeFirst() {
+        defer { lowestCount = min(lowestCount, count) }
         guard let last = entries.popLast(), !entries.isEmpty else { return }
         entries[0] = last
         var place = 0
@@ -60,5 +65,6 @@ struct TimeLine {
     /// Drops the entries that do not satisfy `holds`.
     mutating func keep(where holds: (Entry) -> Bool) {
         entries = entries.filter(holds).sorted { $0.milliseconds < $1.milliseconds }
+        lowestCount = count
     }
 }
