@@ -2,19 +2,30 @@ import Delivery
 import LiveActivity
 
 /// One event on its way to a name's followers: its record, and what has become of it so far.
+///
+/// Every name keeps one, so the fields are ordered to leave little padding (`InstanceSizeTests`).
 final class Sending {
+    /// What only starts and troubled events have. It is kept apart so that the others do not pay for it.
+    private final class Rare {
+        var devices: [Follower] = []
+        var startsMax: Int?
+        var deferral = ""
+        var refusal = ""
+    }
+
     var record: Record
     /// Identifies the record's instance to the lanes.
     var ticket: UInt64
     /// The batch that makes the record's present version durable.
     var batch: UInt64 = 0
+    /// When it may be released, in milliseconds since 1970.
+    var dueAtMilliseconds: Int64
+    private var rare: Rare?
     /// The name's `offerCount` when Admit released the record; nil while it waits for that. Followers that joined
     /// later get it without its alert, and do not count for its receipt.
     var release: UInt64?
     /// Whether the stamp may have reached a device, so that no other record may reuse it (rule S1).
     private(set) var mayHaveLeft: Bool
-    /// When it may be released, in milliseconds since 1970.
-    var dueAtMilliseconds: Int64
     /// When it was accepted, in milliseconds since boot; nil if that was before the name was served here.
     let acceptedHereAt: Int64?
     /// Whether a lane found the present version too old, whatever the clock of this thread says.
@@ -23,25 +34,18 @@ final class Sending {
     var stands = false
     /// Whether it has a row of its own beside the newest record's.
     var isStored = false
-    /// The devices of a start, which goes to them and not to the name's followers.
-    var devices: [Follower] = []
-    /// `PublishInput.startsMax`; nil if the record was loaded from a row.
-    private(set) var startsMax: Int?
 
     /// The request that published it, if that came to this run of the node.
     let origin: UInt64?
     let wantsReceipts: Bool
     var isSettled = false
-    var tally = Tally()
     /// Whether the answer to one of its requests was lost.
     var mayHaveArrived = false
+    var tally = Tally()
     /// How many offers that count for the receipt are in lanes.
     var inLanes: UInt32 = 0
     /// How many followers have it under way and may get nothing newer meanwhile.
     var heldFollowers: UInt32 = 0
-    /// The reason for the latest deferral by a lane; empty if there was none.
-    var deferral = ""
-    private(set) var refusal = ""
 
     /// An event that a producer has just published.
     init(_ record: Record, of event: PublishInput, ticket: UInt64, now: Moment) {
@@ -51,8 +55,8 @@ final class Sending {
         dueAtMilliseconds = record.notBeforeMilliseconds ?? .min
         acceptedHereAt = now.bootMilliseconds
         origin = event.origin
-        startsMax = event.startsMax
         wantsReceipts = event.wantsReceipts
+        if isStart { madeRare().startsMax = event.startsMax }
     }
 
     /// A record that was loaded from a row. A former owner may have sent it.
@@ -95,6 +99,34 @@ final class Sending {
     /// Expires the record, so that it is sent neither now, nor to new tokens, nor by later owners.
     func expire() {
         record.expiresAtMilliseconds = min(record.expiresAtMilliseconds ?? .max, record.acceptedAtMilliseconds)
+    }
+
+    // MARK: What few events have
+
+    /// The devices of a start, which goes to them and not to the name's followers.
+    var devices: [Follower] {
+        get { rare?.devices ?? [] }
+        set { (newValue.isEmpty ? rare : madeRare())?.devices = newValue }
+    }
+
+    /// `PublishInput.startsMax` of a start; nil if the record was loaded from a row.
+    var startsMax: Int? { rare?.startsMax }
+
+    /// The reason for the latest deferral by a lane; empty if there was none.
+    var deferral: String {
+        get { rare?.deferral ?? "" }
+        set { (newValue.isEmpty ? rare : madeRare())?.deferral = newValue }
+    }
+
+    private(set) var refusal: String {
+        get { rare?.refusal ?? "" }
+        set { (newValue.isEmpty ? rare : madeRare())?.refusal = newValue }
+    }
+
+    private func madeRare() -> Rare {
+        let made = rare ?? Rare()
+        rare = made
+        return made
     }
 
     // MARK: The outcome
