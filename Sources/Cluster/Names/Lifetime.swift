@@ -2,18 +2,10 @@ import Delivery
 
 /// When a name was last used, which decides when it is forgotten.
 struct Lifetime: Sendable {
-    /// The least time between two requests to delete a channel, in milliseconds. Events are refused while one is
-    /// under way, and the coordinator may turn it down.
-    private static let deletionIntervalMilliseconds: Int64 = 3_600_000
-    /// How long such a request may be under way.
-    private static let deletionUnderWayMilliseconds: Int64 = 10_000
-
-    /// The last event or registration, in milliseconds since boot; nil if that was before the name was served here.
-    private var usedHereAt: Int64?
-    /// When the coordinator was last asked to delete the name's channel, in milliseconds since boot.
-    private var deletionRequestedAt: Int64?
     /// The last event or registration according to the stored rows, in milliseconds since 1970.
     private var storedUseAt = Int64.min
+    /// The last event or registration, in milliseconds since boot; nil if that was before the name was served here.
+    private var usedHereAt: Int64?
     /// Whether an age check is scheduled in `OwnerCore.aging`.
     var isWatched = false
 
@@ -33,18 +25,28 @@ struct Lifetime: Sendable {
 
     /// Records a time of use that was loaded from a row.
     mutating func noteUse(stored milliseconds: Int64) { storedUseAt = max(storedUseAt, milliseconds) }
+}
 
-    /// Records a request to delete the name's channel. Returns false if it is too early for another one.
-    mutating func requestDeletion(now: Moment) -> Bool {
-        if let last = deletionRequestedAt, now.bootMilliseconds - last < Self.deletionIntervalMilliseconds {
-            return false
-        }
-        deletionRequestedAt = now.bootMilliseconds
+/// The requests to the coordinator to delete a name's channel.
+struct ChannelDeletion: Sendable {
+    /// The least time between two requests, in milliseconds. Events are refused while one is under way, and the
+    /// coordinator may turn it down.
+    private static let intervalMilliseconds: Int64 = 3_600_000
+    /// How long a request may be under way.
+    private static let underWayMilliseconds: Int64 = 10_000
+
+    /// When the coordinator was last asked, in milliseconds since boot.
+    private var requestedAt: Int64?
+
+    /// Records a request. Returns false if it is too early for another one.
+    mutating func request(now: Moment) -> Bool {
+        if let last = requestedAt, now.bootMilliseconds - last < Self.intervalMilliseconds { return false }
+        requestedAt = now.bootMilliseconds
         return true
     }
 
     /// Whether the coordinator may be about to delete the name's channel. A new instance would be deleted with it.
-    func isBeingDeleted(now: Moment) -> Bool {
-        deletionRequestedAt.map { now.bootMilliseconds - $0 < Self.deletionUnderWayMilliseconds } ?? false
+    func isUnderWay(now: Moment) -> Bool {
+        requestedAt.map { now.bootMilliseconds - $0 < Self.underWayMilliseconds } ?? false
     }
 }

@@ -100,14 +100,14 @@ extension Name {
 
     /// What a name asks Admit for.
     struct Turn: Hashable {
+        /// How many requests to APNs it causes.
+        var cost: Int
+        /// In milliseconds since 1970.
+        var notBefore: Int64?
         /// Whether a record is released to all followers, besides what single ones are owed.
         var releases: Bool
         /// Whether it may use the reserve of the budgets.
         var isUrgent: Bool
-        /// In milliseconds since 1970.
-        var notBefore: Int64?
-        /// How many requests to APNs it causes.
-        var cost: Int
     }
 
     /// The record that is to be released next; nil if both are released. The newest is not released while every
@@ -138,15 +138,15 @@ extension Name {
         guard let waiting, owed.isEmpty || waiting === beside || waiting.isDue(now: now) else {
             guard !owed.isEmpty else { return nil }
             let isUrgent = [beside, newest].contains { $0.map { $0.record.keepsPlace && $0.waitingCount > 0 } ?? false }
-            return Turn(releases: false, isUrgent: isUrgent, notBefore: nil, cost: owedCount)
+            return Turn(cost: owedCount, notBefore: nil, releases: false, isUrgent: isUrgent)
         }
         let takers = takerCount(of: waiting)
         let isNewest = waiting === newest
         return Turn(
-            releases: true,
-            isUrgent: !isNewest && waiting.record.keepsPlace || newestIsUrgent,
+            cost: isNewest && !isChannel ? takers + owedCount : takers,
             notBefore: isNewest && waiting.dueAtMilliseconds > .min ? waiting.dueAtMilliseconds : nil,
-            cost: isNewest && !isChannel ? takers + owedCount : takers)
+            releases: true,
+            isUrgent: !isNewest && waiting.record.keepsPlace || newestIsUrgent)
     }
 
     /// Releases a record to its audience, and returns the followers that can take it now. The others are held by the

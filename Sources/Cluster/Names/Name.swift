@@ -10,25 +10,23 @@ import Wire
 /// A name holds the rules that need nothing else; Name+Delivery.swift has the central one, who lacks what. `OwnerCore`
 /// adds rows, budgets and answers.
 final class Name {
+    /// What few names have. It is kept apart so that the others do not pay for it.
+    private final class Rare {
+        var formerRepeatsUntil = Int64.min
+        var dismissedCount = 0
+        var deletion = ChannelDeletion()
+    }
+
     /// App, kind and name, with instance 1.
     let key: Key
     /// The key of the name's rows. The shard's table shares its memory.
     let rowKey: [UInt8]
-    let shard: UInt16
-    let isChannel: Bool
-    var account: Account
     /// The name's index in `ShardPlace.names`.
     var position = 0
-    /// False once the name is forgotten or its shard has moved away.
-    private(set) var isUsed = true
     /// The producer that created the name; empty if a restart found only tokens.
     private(set) var creator: [UInt8] = []
-    /// A hash of `creator`, by which Admit shares turns among producers.
-    private(set) var payer: UInt32 = 0
-    /// The newest instance.
-    var instance: UInt32 = 1
     var tickets: Tickets
-    var lifetime = Lifetime()
+    private var rare: Rare?
 
     /// The most recent event; nil while only tokens are registered.
     var newest: Sending?
@@ -42,25 +40,36 @@ final class Name {
     var lastStamp: Int64 = 0
     /// Alerts of events up to this one may have been handed to a lane.
     var intended: UInt64 = 0
-    /// Until when event IDs of ended instances count as repeats, in milliseconds since boot.
-    var formerRepeatsUntil = Int64.min
 
     var followers = Followers()
     /// The followers that may have a `next`, so that a turn need not look at all of them.
     var owed: [Follower] = []
-    /// How many of them have left.
-    var dismissedCount = 0
     /// How many offers and releases the name has numbered.
     var offerCount: UInt64 = 0
-    /// The turn that Admit was asked for, so that a fast producer does not ask again with every event.
-    var asked: Turn?
     /// When the newest record was last released, in milliseconds since 1970.
     var releasedAtMilliseconds = Int64.min
     /// The batch that the last offer waited for.
     private(set) var offeredBatch: UInt64 = 0
+
+    // The fields of odd sizes come last, in groups that fill whole words, so that a name fits into 256 bytes
+    // (`InstanceSizeTests`).
+
+    var lifetime = Lifetime()
+    let shard: UInt16
+    /// A hash of `creator`, by which Admit shares turns among producers.
+    private(set) var payer: UInt32 = 0
+
+    /// The turn that Admit was asked for, so that a fast producer does not ask again with every event.
+    var asked: Turn?
+    let isChannel: Bool
+    /// The newest instance.
+    var instance: UInt32 = 1
+
     /// Since when the devices lack the newest state, in milliseconds since boot.
     var unsentSinceMilliseconds: Int64?
-
+    /// False once the name is forgotten or its shard has moved away.
+    private(set) var isUsed = true
+    var account: Account
     var recordIsDirty = false
     var settlementIsDirty = false
 
@@ -105,6 +114,31 @@ final class Name {
         (newest, beside, unsettled, owed, asked) = (nil, nil, [], [], nil)
         recent = RecentEvents()
         unsentSinceMilliseconds = nil
+    }
+
+    // MARK: What few names have
+
+    /// Until when event IDs of ended instances count as repeats, in milliseconds since boot.
+    var formerRepeatsUntil: Int64 {
+        get { rare?.formerRepeatsUntil ?? .min }
+        set { madeRare().formerRepeatsUntil = newValue }
+    }
+
+    /// How many of the followers in `owed` have left.
+    var dismissedCount: Int {
+        get { rare?.dismissedCount ?? 0 }
+        set { (newValue == 0 ? rare : madeRare())?.dismissedCount = newValue }
+    }
+
+    var deletion: ChannelDeletion {
+        get { rare?.deletion ?? ChannelDeletion() }
+        set { madeRare().deletion = newValue }
+    }
+
+    private func madeRare() -> Rare {
+        let made = rare ?? Rare()
+        rare = made
+        return made
     }
 }
 

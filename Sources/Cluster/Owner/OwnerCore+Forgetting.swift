@@ -53,7 +53,7 @@ extension OwnerCore {
                     forget(name)
                     continue
                 }
-                if name.lifetime.requestDeletion(now: now) { effects.append(.channelOver(name.key)) }
+                if name.deletion.request(now: now) { effects.append(.channelOver(name.key)) }
             }
             watchAge(name)
         }

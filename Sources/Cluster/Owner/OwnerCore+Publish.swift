@@ -88,7 +88,7 @@ extension OwnerCore {
         guard Int(event.app) < settings.apps.count else { return .failure(Fault(.unknownApp)) }
         if name == nil, let fault = refusalToBegin(event.producer, event.namesMax) { return .failure(fault) }
         if key.kind == .channel, channels[key]?.takesEvents != true { return .failure(Fault(.unknownChannel)) }
-        if let name, name.lifetime.isBeingDeleted(now: now) {
+        if let name, name.deletion.isUnderWay(now: now) {
             return .failure(Fault(.overloaded, "its channel is being deleted"))
         }
         if let fault = EventTimes.fault(event, now: now.wallMilliseconds) { return .failure(fault) }
