@@ -2,6 +2,8 @@ import Delivery
 
 /// One destination of a name, and how far it has come: a channel, an update token, or a device that a start goes to.
 /// Events are named by `Sending.born`, which grows within a name.
+///
+/// Every token has one, so the fields are ordered to leave no padding (`InstanceSizeTests`).
 final class Follower {
     /// The latest offer that the follower's lane has not finished.
     private struct Flight {
@@ -9,13 +11,9 @@ final class Follower {
         let number: UInt64
         /// What `sent` returns to if the offer certainly did not arrive.
         let sentBefore: UInt64
-        /// Whether it counts in `Sending.heldFollowers`.
-        var holds = true
     }
 
     let destination: Destination
-    /// The instance whose records it gets; nil for a channel, which gets those of every instance, and for a device.
-    let instance: UInt32?
     /// The name's `offerCount` when it joined.
     let since: UInt64
     /// The follower needs no event up to this one: APNs has given a final answer, or a newer event has overtaken it.
@@ -23,15 +21,19 @@ final class Follower {
     /// Events up to this one may have arrived, so they never ring here again, and no older one may follow.
     var sent: UInt64 = 0
     private var flight: Flight?
+    /// The caller that registered the token (`PushItem.registrant`); 0 once APNs has accepted a push for it.
+    var registrant: UInt32 = 0
+    /// The follower's index among the tokens of its instance.
+    var position: Int32 = 0
+    /// The instance whose records it gets; nil for a channel, which gets those of every instance, and for a device.
+    let instance: UInt32?
+    /// Whether `flight` counts in `Sending.heldFollowers`.
+    private var holds = false
     /// Whether it is in `Name.owed`.
     var isOwed = false
     /// Whether a row says that the token has had no state since it registered. A settled record means that all other
     /// followers have it.
     var isBehind = false
-    /// The caller that registered the token (`PushItem.registrant`); 0 once APNs has accepted a push for it.
-    var registrant: UInt32 = 0
-    /// The follower's index among the tokens of its instance.
-    var position: Int32 = 0
 
     init(_ destination: Destination, instance: UInt32?, since: UInt64) {
         self.destination = destination
@@ -59,7 +61,7 @@ final class Follower {
     func hasUnderWay(_ sending: Sending) -> Bool { flight?.sending === sending }
 
     /// Whether it has the record under way, and its lane would lose that if it were offered a newer one.
-    func isHeld(by sending: Sending) -> Bool { hasUnderWay(sending) && flight?.holds == true }
+    func isHeld(by sending: Sending) -> Bool { hasUnderWay(sending) && holds }
 
     /// Whether a report is about the latest offer.
     func awaits(_ offer: Offer) -> Bool { flight?.number == offer.number }
@@ -67,14 +69,15 @@ final class Follower {
     func noteOffer(of sending: Sending, number: UInt64) {
         giveWay()
         flight = Flight(sending: sending, number: number, sentBefore: sent)
+        holds = true
         sending.heldFollowers += 1
         sent = sending.born
     }
 
     /// Lets newer records be offered although the lane still has this one.
     func giveWay() {
-        guard flight?.holds == true else { return }
-        flight?.holds = false
+        guard holds else { return }
+        holds = false
         flight?.sending.heldFollowers -= 1
     }
 

@@ -2,32 +2,36 @@ import Delivery
 
 /// A registered update token.
 final class TokenEntry {
+    /// What only tokens have that APNs has refused. It is kept apart so that the others do not pay for it.
+    private final class Rare {
+        var disputedSequence: UInt64 = 0
+        var doubt: TokenDoubt?
+    }
+
     let name: Name
     let follower: Follower
-    let instance: UInt32
     /// When the token was last registered.
     var registeredAtMilliseconds: Int64
     /// When the token was first registered.
     let followsSinceMilliseconds: Int64
-    /// The newest version when APNs first called the token dead as of a time before its registration; 0: it has not.
-    var disputedSequence: UInt64 = 0
     /// The user and device as the caller named them; empty if not given.
     let user: [UInt8]
     let device: [UInt8]
     /// The producer that registered the token; empty after a take-over.
     let producer: [UInt8]
-    /// The earlier refusal, while the token is on trial.
-    var doubt: TokenDoubt?
+    private var rare: Rare?
 
     init(_ row: TokenRow, of name: Name, follower: Follower) {
         self.name = name
         self.follower = follower
-        instance = row.instance
         (registeredAtMilliseconds, followsSinceMilliseconds) = (
             row.registeredAtMilliseconds, row.registeredAtMilliseconds
         )
         (user, device, producer) = (row.user, row.device, row.producer)
     }
+
+    /// The instance that the token follows. Only the followers of channels and starts have none.
+    var instance: UInt32 { follower.instance! }
 
     var owner: TokenOwner { TokenOwner(name: name, instance: instance, user: user, device: device) }
 
@@ -35,6 +39,30 @@ final class TokenEntry {
     var wasServed: Bool { follower.registrant == 0 }
 
     func setServed(_ wasServed: Bool) { follower.registrant = wasServed ? 0 : StartTime.number(of: producer) }
+
+    // MARK: What few tokens have
+
+    /// The newest version when APNs first called the token dead as of a time before its registration; 0: it has not.
+    var disputedSequence: UInt64 {
+        get { rare?.disputedSequence ?? 0 }
+        set { (newValue == 0 ? rare : madeRare())?.disputedSequence = newValue }
+    }
+
+    /// The earlier refusal, while the token is on trial.
+    var doubt: TokenDoubt? {
+        get { rare?.doubt }
+        set {
+            (newValue == nil ? rare : madeRare())?.doubt = newValue
+            // All tokens of an app may be on trial at once, so those that pass give the memory back.
+            if newValue == nil, disputedSequence == 0 { rare = nil }
+        }
+    }
+
+    private func madeRare() -> Rare {
+        let made = rare ?? Rare()
+        rare = made
+        return made
+    }
 }
 
 /// The device that a token of an instance belongs to: a new token of the same device replaces it.
