@@ -1,0 +1,21 @@
+import Testing
+
+@testable import Cluster
+
+/// A node holds these objects once for each name or token. The allocator rounds their sizes up to its size classes, so
+/// one byte more than these limits costs 16 to 64.
+@Suite struct InstanceSizeTests {
+    /// What the runtime allocates for an object. Without Objective-C, the metadata of a class has that number behind
+    /// its kind, its superclass, its flags and its address point.
+    private func size(of type: AnyClass) -> Int {
+        let offset = 2 * MemoryLayout<Int>.size + 2 * MemoryLayout<UInt32>.size
+        return Int(unsafeBitCast(type, to: UnsafeRawPointer.self).load(fromByteOffset: offset, as: UInt32.self))
+    }
+
+    @Test func theObjectsOfNamesAndTokensStayInTheirSizeClasses() {
+        #expect((225...256).contains(size(of: Name.self)))
+        #expect((257...320).contains(size(of: Sending.self)))
+        #expect((81...96).contains(size(of: Follower.self)))
+        #expect((65...80).contains(size(of: TokenEntry.self)))
+    }
+}
