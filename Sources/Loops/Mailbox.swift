@@ -11,6 +11,9 @@ public final class Mailbox<Element: Sendable>: Sendable {
         var posted: UInt64 = 0
     }
 
+    /// The capacity up to which an array is kept while nothing waits.
+    private static var capacityKept: Int { 8_192 }
+
     private let state = Lock(State())
     /// Wakes the reader; several mailboxes of one loop may share it.
     public let wakeup: Wakeup
@@ -49,13 +52,15 @@ public final class Mailbox<Element: Sendable>: Sendable {
     }
 
     /// Hands everything that waits to the reader by swapping arrays: `batch` is emptied and its storage kept for
-    /// senders.
+    /// senders. When nothing waits, large arrays are freed, so that one burst does not hold their memory for ever.
     public func take(into batch: inout [Element]) {
         batch.removeAll(keepingCapacity: true)
         state.withLock { state in
             swap(&state.elements, &batch)
             state.signalled = false
+            if batch.isEmpty, state.elements.capacity > Self.capacityKept { state.elements = [] }
         }
+        if batch.isEmpty, batch.capacity > Self.capacityKept { batch = [] }
     }
 
     /// Refuses everything from now on; what waits can still be taken.
