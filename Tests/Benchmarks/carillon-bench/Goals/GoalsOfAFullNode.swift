@@ -49,7 +49,7 @@ extension GoalsBenchmark {
         // The first names also pay for buffers and caches, so they are not counted.
         let first = 10_000
         report.notes.append("growth of one node's resident memory by \(nameCount) names of 300 bytes, after \(first)")
-        let load = try AckLoad([bench.settings], keys: first + nameCount)
+        let load = try AckLoad([bench.settings], keys: first + nameCount, noteBytes: 50)
         try fill(load, first)
         try bench.rest()
         let before = bench.residentKilobytes

@@ -25,7 +25,7 @@ final class AckLoad: Sendable {
     private let producers = Lock<[CarillonProducer]>([])
 
     /// Makes a client of each settings, and waits until the nodes answer. `from`: event IDs are numbers above this one.
-    /// `noteBytes`: length of the payloads' notes; all else takes some 280 bytes. `choose`: the client for a name; nil:
+    /// `noteBytes`: length of the payloads' notes; all else takes some 250 bytes. `choose`: the client for a name; nil:
     /// the clients take turns.
     init(
         _ settings: [ProducerSettings], keys: Int, from: Int = 0, noteBytes: Int = 24, choose: ((Target) -> Int)? = nil
