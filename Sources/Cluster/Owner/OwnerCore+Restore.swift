@@ -113,7 +113,7 @@ extension OwnerCore {
                 resumeMiss(name)
                 watchAge(name)
                 // The time of the previous instance's end is unknown, and producers resend unanswered events.
-                name.formerRepeatsUntil = now.bootMilliseconds + Name.repetitionMilliseconds
+                if name.instance > 1 { name.formerRepeatsUntil = now.bootMilliseconds + Name.repetitionMilliseconds }
             }
         }
         let isWhole = summary.rowsUnreadable == 0 && !adoptions.contains(where: \.isPartial)
