@@ -194,16 +194,19 @@ final class Lane {
         waiting = item
     }
 
-    /// Gives back the items that a recall names. A request in flight is left to end by itself.
+    /// Gives back the waiting item if a recall names it, and marks the current one for `finishRecalled`.
     func recall(_ recall: PushItem, _ reports: inout [LaneReport]) {
         func isMeant(_ item: PushItem?) -> Bool {
             item.map { $0.ticket == recall.ticket && $0.offer.number <= recall.offer.number } ?? false
         }
         if isMeant(waiting?.item) { finishWaiting(.superseded, &reports) }
-        guard isMeant(current?.item) else { return }
-        current?.isRecalled = true
-        if case .flying = phase { return }
-        finish(current?.mayHaveArrived == true ? .unknown : .superseded, &reports)
+        if isMeant(current?.item) { current?.isRecalled = true }
+    }
+
+    /// Ends the current item if it was recalled and no request of it is out.
+    func finishRecalled(_ reports: inout [LaneReport]) {
+        guard let held = current, held.isRecalled, !isFlying(flight) else { return }
+        finish(held.mayHaveArrived ? .unknown : .superseded, &reports)
     }
 
     /// Ends the item that waits.
@@ -231,7 +234,6 @@ final class Lane {
     /// Why the current item ends without another request; nil if it is to be sent.
     private func reasonNotToSend(now: Moment, _ stampAgeMax: Int64) -> LaneReport.Outcome? {
         guard let held = current else { return nil }
-        if held.isRecalled { return held.mayHaveArrived ? .unknown : .superseded }
         // If the item may have arrived, `unknown` is more informative than `expired`.
         if held.item.isExpired(now) { return held.mayHaveArrived ? .unknown : .expired }
         if let waiting, let outcome = held.outcome(before: waiting.item) { return outcome }

@@ -148,8 +148,7 @@ public final class LaneTable {
         case .unclear: doubt(lane, verdict, now)
         case .signAgain, .reconnect, .configuration, .later: postpone(lane, verdict, now)
         }
-        if lane.isIdle { retire(lane, now) }
-        flush()
+        finishRequest(lane, now)
     }
 
     /// A request ended without an answer.
@@ -166,8 +165,7 @@ public final class LaneTable {
         case .unprocessed: sendAgain(lane, now)
         case .unknown, .silenced: replay(lane, now)
         }
-        if lane.isIdle { retire(lane, now) }
-        flush()
+        finishRequest(lane, now)
     }
 
     /// Drops, without reports, the items of keys that this node no longer owns. A request in flight still blocks its
@@ -186,12 +184,27 @@ public final class LaneTable {
     private func recall(_ item: PushItem, from destination: Destination, _ now: Moment) {
         guard let lane = index[Lane.Key(destination, ticket: item.ticket)] else { return }
         lane.recall(item, &reports)
+        giveBackRecalled(lane, now)
+        flush()
+    }
+
+    private func finishRequest(_ lane: Lane, _ now: Moment) {
+        if lane.isIdle {
+            retire(lane, now)
+        } else if lane.current?.isRecalled == true {
+            // A hand-over waits for the item, and not as long as a back-off lasts.
+            giveBackRecalled(lane, now)
+        }
+        flush()
+    }
+
+    private func giveBackRecalled(_ lane: Lane, _ now: Moment) {
+        lane.finishRecalled(&reports)
         // The token may register again, which must not get it past a wait that APNs has asked for.
         switch lane.phase {
         case .resting(.asked), .resting(.silence): break
         default: endRestIfEmpty(lane, now)
         }
-        flush()
     }
 
     /// Ends the rest of a lane that has lost its work. One in a ready queue is found empty by `dispatch`.

@@ -32,6 +32,10 @@ extension World {
     }
 
     private mutating func suffer(_ push: PushUnderWay, _ sickness: AppleLink.Sickness) {
+        // A start is not sent again once it may have arrived, and one that is put off may be ended first.
+        if push.destination.kind == .startToken || push.destination.kind == .ordinaryToken {
+            scheme.startsSufferedAt.append(time)
+        }
         switch sickness {
         case .swallows: lose(push)
         case .answers500: refuse(push, 500, "InternalServerError")

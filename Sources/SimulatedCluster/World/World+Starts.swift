@@ -92,6 +92,7 @@ extension World {
                 else { continue }
                 // An activity that ends before its start is sent is never started.
                 if let end = producer.endedAt[instance], end < at + Self.startMilliseconds { continue }
+                if scheme.startsSufferedAt.contains(where: (at..<at + Self.startMilliseconds).contains) { continue }
                 checkFallbacks(producer.index, instance, startedAt: at)
                 for device in startDevices where device.producer == producer.index && !device.isDead {
                     guard let since = device.registeredAt, since + Self.startMilliseconds <= at else { continue }

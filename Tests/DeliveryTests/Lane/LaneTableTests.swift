@@ -438,6 +438,17 @@ struct LaneBench {
         #expect(bench.send() == nil && bench.reports() == ["3: superseded"])
     }
 
+    /// A hand-over waits for its starts less long than a back-off may last.
+    @Test(arguments: [(UInt16(503), "ServiceUnavailable"), (429, "TooManyRequests")])
+    func whatIsRecalledInFlightComesBackWithItsRefusal(status: UInt16, reason: String) throws {
+        var bench = LaneBench()
+        bench.offer(item(1))
+        let flying = try bench.sent()
+        bench.offer(PushItem(recalling: item(1).ticket, upTo: 0))
+        bench.answer(flying.id, status, reason)
+        #expect(bench.reports().last == "1: superseded")
+    }
+
     @Test func aRecallDoesNotEndTheWaitThatAPNsAskedFor() throws {
         var bench = LaneBench()
         bench.offer(item(1))
