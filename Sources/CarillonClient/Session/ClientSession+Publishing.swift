@@ -91,10 +91,18 @@ extension ClientSession {
                 settlePending(sequence, .failure(Refusal(Fault(.noAnswer))))
             } else {
                 statistics.repeated += 1
+                noteResent(submission.publish)
                 send(submission, now)
             }
         }
         resends.removeFirst(done)
+    }
+
+    private func noteResent(_ publish: Publish) {
+        guard publish.revision == nil else { return }
+        for case let target? in [publish.target, publish.activity] {
+            targets[target]?.resent.updateValue(nil, forKey: publish.sequence)
+        }
     }
 
     /// Ends the retries that a later event of their key has followed. The node may have that one already.
@@ -147,28 +155,26 @@ extension ClientSession {
         // An ack may arrive for an event that is waiting to be resent. Its credit was already returned.
         let isOut = pending[ack.sequence]?.isOut ?? false
         if !unserved.isEmpty, let target = pending[ack.sequence]?.publish.target { unserved[target] = nil }
-        guard settlePending(ack.sequence, isDisplaced(ack) ? .failure(Self.displaced) : .success(ack)) else {
+        guard settlePending(ack.sequence, mayBeDisplaced(ack) ? .failure(Self.displaced) : .success(ack)) else {
             statistics.unexpected += 1
             return
         }
         if isOut { credit.answer() }
     }
 
-    /// Whether the node had a key's last event already, and has just stored an earlier one over it that had been lost.
-    private func isDisplaced(_ ack: Ack) -> Bool {
-        func isDisplaced(_ target: Target?, _ version: Int64) -> Bool {
-            guard let track = target.flatMap({ targets[$0] }), track.newestSent == ack.sequence,
-                let stored = track.stored
-            else { return false }
-            return stored.sequence < ack.sequence && stored.version > version
+    private func mayBeDisplaced(_ ack: Ack) -> Bool {
+        guard ack.repeated || ack.activity?.repeated == true, let publish = pending[ack.sequence]?.publish else {
+            return false
         }
-        if ack.repeated, isDisplaced(pending[ack.sequence]?.publish.target, ack.version) { return true }
-        guard let half = ack.activity, half.repeated else { return false }
-        return isDisplaced(pending[ack.sequence]?.publish.activity, half.version)
+        if ack.repeated, targets[publish.target]?.mayBeDisplaced(ack.sequence, version: ack.version) == true {
+            return true
+        }
+        guard let half = ack.activity, half.repeated, let activity = publish.activity else { return false }
+        return targets[activity]?.mayBeDisplaced(ack.sequence, version: half.version) == true
     }
 
     private static let displaced = Refusal(
-        Fault(.reusedID, "an earlier event was stored after this one; publish its state again under a new ID"))
+        Fault(.reusedID, "an earlier event may have been stored after this one; publish its state under a new ID"))
 
     func refusePublish(_ nack: Nack, _ sequence: Int64, _ now: Int64) {
         guard let submission = pending[sequence] else {
@@ -232,19 +238,27 @@ extension ClientSession {
     ) -> Bool {
         guard let submission = pending.removeValue(forKey: sequence) else { return false }
         let ack = try? result.get()
-        untrack(submission.publish.target, sequence, ack.map { ($0.version, $0.repeated) })
+        untrack(submission.publish.target, sequence, version: ack?.version, isNew: ack?.repeated == false)
         if let activity = submission.publish.activity {
-            untrack(activity, sequence, ack.map { ($0.activity?.version ?? 0, $0.activity?.repeated ?? true) })
+            untrack(
+                activity, sequence, version: ack.map { $0.activity?.version ?? 0 },
+                isNew: ack?.activity?.repeated == false)
         }
         settle(submission, result)
         return true
     }
 
-    private func untrack(_ target: Target, _ sequence: Int64, _ ack: (version: Int64, isRepeat: Bool)?) {
+    private func untrack(_ target: Target, _ sequence: Int64, version: Int64?, isNew: Bool) {
         guard let index = targets.index(forKey: target) else { return }
         targets.values[index].unanswered -= 1
-        if let ack, !ack.isRepeat { targets.values[index].stored = (sequence, ack.version) }
-        if ack != nil, targets.values[index].newestAcknowledged < sequence {
+        if let version, targets.values[index].resent[sequence] != nil {
+            targets.values[index].resent[sequence] = version
+        }
+        // An event that is stored for the first time is newer than all before it.
+        if isNew, !targets.values[index].resent.isEmpty {
+            targets.values[index].resent = targets.values[index].resent.filter { $0.key >= sequence }
+        }
+        if version != nil, targets.values[index].newestAcknowledged < sequence {
             targets.values[index].newestAcknowledged = sequence
         }
         if targets.values[index].unanswered == 0 { targets.remove(at: index) }

@@ -34,10 +34,17 @@ final class ClientSession {
         var newestSent: Int64
         /// The highest number acknowledged.
         var newestAcknowledged: Int64 = -1
-        /// The number and version of the event that was stored last, as far as acks that were no repeats say.
-        var stored: (sequence: Int64, version: Int64)?
+        /// The events without a revision that were sent again after a lost session, with the version of each that was
+        /// acknowledged.
+        var resent: [Int64: Int64?] = [:]
         /// How many are unanswered.
         var unanswered: Int
+
+        /// Whether the last event, which the node already had as `version`, may have been overwritten by an earlier one
+        /// that had been lost and was sent again.
+        func mayBeDisplaced(_ sequence: Int64, version: Int64) -> Bool {
+            sequence == newestSent && resent.contains { $0.key < sequence && $0.value ?? .max > version }
+        }
     }
 
     /// A publish to be sent again.
