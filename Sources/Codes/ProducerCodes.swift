@@ -91,7 +91,8 @@ extension Code {
     /// The owner of the key's shard changes.
     public static let shardMoves = Code(
         "CRL-P122", "shard-moves", "The key's shard is on its way to another node.",
-        "Send it again after the retry time; the same event ID is not accepted twice.", retryable: true,
+        "Send it again after the retry time; the same event ID is not accepted twice. If it lasts: carillon status.",
+        retryable: true,
         exit: .temporary)
     /// A limit that holds for each producer's name.
     public static let producerLimit = Code(

@@ -132,7 +132,7 @@ extension Code {
     /// Too few voters are alive, or a new voter is still catching up.
     public static let votersMissing = trouble(
         114, "voters-missing", "Not every voter is there, so the next loss may leave the cluster without coordinator.",
-        "Wait until the new voter has the log; one that does not come back is replaced in [cluster] voters.")
+        "Wait until the new voter has the log; it takes three, named in [cluster] voters when the coordinator starts.")
     /// This is only a warning, because a single voter may be intended.
     public static let voterAlone = trouble(
         115, "voter-alone", "One node alone votes: without it there is no coordinator.",

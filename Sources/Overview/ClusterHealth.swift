@@ -50,6 +50,7 @@ public struct ClusterHealth: Sendable {
         checkConfigurations(answers)
         leaveOutConsequences(silent)
         checkShards(answers, silent)
+        leaveOutWaits()
         checkNextLoss(answers)
     }
 
@@ -197,6 +198,14 @@ public struct ClusterHealth: Sendable {
         }
     }
 
+    /// Leaves out the troubles whose advice is to wait or to look at a clock, where neither can help.
+    private mutating func leaveOutWaits() {
+        let codes = troubles.map(\.code)
+        if codes.contains(.coordinatorMissing) { troubles.removeAll { $0.code == .leaseMissing } }
+        guard codes.contains(.coordinatorMissing) || codes.contains(.shardsStuck) else { return }
+        troubles.removeAll { $0.code == .shardsUnserved }
+    }
+
     /// The node names in the trouble's `about`, such as "n1 and n2".
     private static func ends(of trouble: Trouble) -> [String] {
         trouble.about.split(separator: " ").map(String.init).filter { $0 != "and" }
@@ -248,8 +257,8 @@ public struct ClusterHealth: Sendable {
         return living.subtracting(answers.map(\.name)).sorted()
     }
 
-    /// Checks that a cluster of three or more nodes survives the loss of any one. Votes are checked only when there are
-    /// at least three voters.
+    /// Checks that a cluster of three or more nodes survives the loss of any one. A single voter is taken to be a
+    /// choice; two tolerate no loss either, and mostly come from a third that was not added.
     private mutating func checkNextLoss(_ answers: [NodeAnswer]) {
         guard isHealthy, answers.count > 2 else { return }
         let wanted = answers.compactMap { $0.document?["copies"]?["wanted"]?.integer }.max() ?? 0
@@ -263,7 +272,7 @@ public struct ClusterHealth: Sendable {
             case .copies(let shards):
                 let text = "without \(stop.node) \(shards) shards would have too few copies"
                 add(Trouble(.copiesMissing, about: stop.node, text))
-            case .votes(let voters) where voters > 2:
+            case .votes(let voters) where voters > 1:
                 add(Trouble(.votersMissing, about: stop.node, "without \(stop.node) there would be no coordinator"))
             case .votes, .unknown: break
             }

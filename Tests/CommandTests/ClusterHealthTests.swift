@@ -42,6 +42,22 @@ import Testing
         #expect(health.stops.text.hasPrefix("safe to stop: none; not n1, n2: "))
     }
 
+    @Test func nobodyIsToldToWaitOrToLookAtAClockWithoutACoordinator() {
+        let health = health { name, document in
+            let troubles = [Code.coordinatorMissing, .leaseMissing, .shardsUnserved].map {
+                SampleAnswers.trouble($0, about: $0 == .coordinatorMissing ? "" : name, "text")
+            }
+            return document.with("cluster", "troubles", value: .array(troubles)).with(
+                "cluster", "coordinator", value: .null)
+        }
+        #expect(health.troubles.map(\.code) == [.coordinatorMissing])
+    }
+
+    @Test func twoVotersAmongThreeNodesAreNotHealthy() {
+        let health = health { $1.with("cluster", "voters", value: ["n1", "n2"]) }
+        #expect(health.troubles.map(\.code) == [.votersMissing, .votersMissing])
+    }
+
     @Test func aNodeThatRunsIsNotToBeReplaced() {
         let blind = SampleAnswers.status(of: "n1").with(
             "cluster", "troubles", value: [SampleAnswers.trouble(.nodeSilent, about: "n2", "n2 does not answer")])

@@ -38,6 +38,9 @@ struct Handing: Sendable {
     /// A drain releases no shard until the coordinator knows of the drain or this time has passed.
     private(set) var announceUntil: Int64 = .min
 
+    /// The shards with unfinished starts that are still here when the drain is over, and how long they are waited for.
+    var kept: (shards: [UInt16], until: Int64)?
+
     var nextDeadline: Int64? {
         let isIdle = wanted.isEmpty && count == 0 && (!isDraining || isDone)
         return isIdle ? nil : lookAt

@@ -39,8 +39,7 @@ extension NodeCore {
                 return counters.leaps += 1
             }
             guard hears(message, from: header.sender, now: now.bootMilliseconds) else { return counters.unheard += 1 }
-            // Backups that were taken at different moments can make a majority that lacks entries of this snapshot.
-            if settings.isRestored, consensus?.isContradicted(by: message) == true { return giveUpDirectory(now: now) }
+            guard consensus?.isContradicted(by: message) != true else { return leaveOtherHistory() }
             consensus?.handle(message, from: header.sender, now: now.bootMilliseconds)
         case .coordination(let message): hear(message, header, now: now)
         }

@@ -4,8 +4,8 @@ import Wire
 /// Runs the `DirectoryCheck`, which keeps a node from running on an old copy of its data directory.
 extension NodeCore {
     /// Whether the node takes part in the cluster: its data directory is confirmed, its run is not over, and it can
-    /// decode the cluster state.
-    var takesPart: Bool { isConfirmed && !isOver && !isLeftBehind }
+    /// decode the cluster state and agrees with it.
+    var takesPart: Bool { isConfirmed && !isOver && !isLeftBehind && !isContradicted }
     /// Whether the node is kept out because its directory belongs to another history, or to another process.
     public var isKeptWaiting: Bool { !isConfirmed && record?.kept.generation == 0 }
     /// Whether callers should be sent to this node. The answer does not depend on whether peers are up, so that their
@@ -69,6 +69,15 @@ extension NodeCore {
         guard record?.kept.generation != 0 else { return }
         record?.distrust()
         writeRecord()
+    }
+
+    /// Ends the run of a node whose committed entries the coordinator lacks. The others have gone on from old copies of
+    /// their directories while this node was frozen or cut off, or from earlier backups. Its rows must not be mixed with
+    /// theirs, and its next start learns from them whether it is to wait with its data.
+    func leaveOtherHistory() {
+        isContradicted = true
+        distrustDirectory()
+        disk.after(.runIsOver, into: &effects)
     }
 
     func writeRecord() {
@@ -135,11 +144,7 @@ extension NodeCore {
         let isOld = directory.hear(known, standing, from: node)
         if isOld, settings.mutant == .oldDirectoryTrusted { directory = DirectoryCheck() }
         if directory.isDone { return keepDirectory(now: now.bootMilliseconds) }
-        if isOld { giveUpDirectory(now: now) }
-    }
-
-    /// Ends the run, so that the node restarts with an empty directory.
-    func giveUpDirectory(now: Moment) {
+        guard isOld else { return }
         membership?.leave(now: now)
         settle(now: now)
         isOver = true

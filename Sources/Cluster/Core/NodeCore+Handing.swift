@@ -139,8 +139,20 @@ extension NodeCore {
         state.present.contains { $0.member.id != record?.id && membership?.row($0.member.id)?.state == .alive }
     }
 
+    /// Pauses the shards that nobody has taken over and whose starts APNs has put off, so that the next run sends those
+    /// starts. Returns whether that is done or has taken too long.
+    private func putStartsBack(now: Moment) -> Bool {
+        let kept = handing.kept ?? (owner.shardsWithStarts, now.bootMilliseconds + settings.drainMilliseconds)
+        if handing.kept == nil {
+            handing.kept = kept
+            for shard in kept.shards { owner.pause(shard) }
+            translateOwner(now: now)
+        }
+        return now.bootMilliseconds >= kept.until || kept.shards.allSatisfy(owner.isQuiet)
+    }
+
     private func endDrain(now: Moment) {
-        guard !handing.isDone else { return }
+        guard !handing.isDone, putStartsBack(now: now) else { return }
         handing.finish()
         consensus?.transfer(to: nil, now: now.bootMilliseconds)
         settle(now: now)

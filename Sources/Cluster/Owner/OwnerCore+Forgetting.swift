@@ -27,12 +27,14 @@ extension OwnerCore {
     /// corrected or has cost the node its lease.
     private var secondLookMilliseconds: Int64 { min(600_000, settings.activityKeepMilliseconds / 4) }
 
-    /// Schedules the name's next age check: when it could expire, or in an hour for a channel, which may end meanwhile.
+    /// Schedules the name's next age check: when it could expire, or within an hour for a channel, which may end.
     func watchAge(_ name: Name) {
         name.lifetime.isWatched = true
         // Drop obsolete entries, left by names that were handed over and adopted again.
         if aging.count > 2 * index.count + 1024 { aging.keep { $0.name.isUsed } }
-        var wait = keepMilliseconds(name).map { $0 - name.lifetime.idleMilliseconds(now: now) } ?? 3_600_000
+        var wait =
+            keepMilliseconds(name).map { $0 - name.lifetime.idleMilliseconds(now: now) }
+            ?? min(3_600_000, settings.endedChannelMilliseconds[name.account.app] ?? .max)
         wait = max(wait, name.lifetime.wasUsedHere ? 1_000 : secondLookMilliseconds)
         aging.append(TimeLine.Entry(name: name, milliseconds: now.bootMilliseconds + wait))
     }

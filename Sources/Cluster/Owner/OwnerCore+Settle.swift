@@ -72,7 +72,12 @@ extension OwnerCore {
     private func noteAnswer(_ report: LaneReport, of follower: Follower, _ name: Name) {
         let isNewest = report.offer.event == name.newest?.born
         switch report.outcome {
-        case .accepted: clearMiss(name, upTo: report.sequence)
+        case .accepted:
+            clearMiss(name, upTo: report.sequence)
+            // An event that failed because APNs did not know its channel is sent again when there is one.
+            guard name.isChannel, name.recent.outcome(ofSequence: report.sequence)?.isFailure == true else { break }
+            name.recent.settle(report.sequence, .apnsAccepted)
+            touchSettlement(name)
         case .failed(_, let reason) where !report.offer.counts:
             noteOutcome(name, report.sequence, .failed(reason: reason))
         // The answer was lost, so the report on the newer record decides.

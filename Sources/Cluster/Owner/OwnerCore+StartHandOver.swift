@@ -3,6 +3,9 @@ import Delivery
 /// What becomes of starts when their shard is handed over. The next owner sends no start that may have left, so those
 /// that certainly have not arrived are put back as if they had never been released.
 extension OwnerCore {
+    /// The shards whose starts are being sent.
+    var shardsWithStarts: [UInt16] { Set(startingNames.values.joined().map(\.shard)).sorted() }
+
     /// Asks the lanes for the shard's starts. Returns whether there were any.
     func recallStarts(of shard: UInt16) -> Bool {
         guard !startingNames.isEmpty else { return false }

@@ -6,7 +6,7 @@ struct ReceiptChecks: Sendable {
     /// An event whose producer waits for a receipt.
     struct Owed: Sendable {
         var mark: EventMark
-        /// When its acknowledgement arrived.
+        /// When the request that was acknowledged was sent.
         var at: Int64
         /// The node that the producer sent the event to, and the connection it used.
         var entry: Int

@@ -21,7 +21,7 @@ extension World {
 
     func isPutOff(_ place: Destination) -> Bool { place.kind == .startToken && time < scheme.startsPutOffUntil }
 
-    /// Where nothing else goes wrong, APNs puts a new start off, and its owner is told to stop meanwhile.
+    /// Where nothing else goes wrong, APNs puts a new start off, and its owner or every node is told to stop meanwhile.
     mutating func drainOwner(ofStart mark: EventMark) {
         let owner = nodes[0].core.state.placement.owner(of: shardNumber(ofProducer: mark.producer))
         guard isGentle, hasPlan, !placesEveryShard, let node = owner.flatMap(nodeIndex),
@@ -30,7 +30,10 @@ extension World {
         else { return }
         scheme.startsPutOffUntil = time + scheme.dice.between(1_500, 4_000)
         producers[mark.producer].endsNotBefore = time + 20_000
-        plan(.drain(node, run: nodes[node].run), after: scheme.dice.between(20, 1_200))
+        let wait = scheme.dice.between(20, 1_200)
+        for node in scheme.dice.chance(perMille: 300) ? Array(nodes.indices) : [node] {
+            plan(.drain(node, run: nodes[node].run), after: wait + scheme.dice.below(5))
+        }
         plan(.begun(producer: mark.producer, instance: mark.instance), after: 20_000)
     }
 

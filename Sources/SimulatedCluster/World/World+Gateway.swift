@@ -224,7 +224,7 @@ extension World {
             guard !checks.receipts.isTold(owed.mark) else { continue }
             return fail(
                 .answersAreTrue, owed.owner,
-                "\(owed.mark) was acknowledged at \(owed.at) ms, and no receipt says what became of it")
+                "\(owed.mark) was sent at \(owed.at) ms and acknowledged, and no receipt says what became of it")
         }
     }
 

@@ -121,7 +121,7 @@ extension World {
         switch (attempt.wish, answer) {
         case (.publish(let mark), .acknowledged(_, let isRepeated)):
             for half in halves(mark) where !isRepeated {
-                checks.receipts.heard(half, entry: attempt.entry, line: attempt.line, at: time)
+                checks.receipts.heard(half, entry: attempt.entry, line: attempt.line, at: attempt.sentAt)
                 noteUse(half.producer, attempt)
             }
             acknowledged(mark)

@@ -108,7 +108,10 @@ extension [NodeAnswer] {
     /// The documents received; throws the first node's fault when there are none.
     func documents() throws(Fault) -> [JSONValue] {
         let documents = compactMap(\.document)
-        if documents.isEmpty, case .failure(let fault)? = first?.result { throw fault }
+        if documents.isEmpty, case .failure(let fault)? = first?.result {
+            guard fault.code == .noAnswer else { throw fault }
+            throw Fault(.noAnswer, fault.detail, at: map(\.name).joined(separator: ", "))
+        }
         return documents
     }
 }

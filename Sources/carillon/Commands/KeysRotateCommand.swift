@@ -84,7 +84,7 @@ enum KeysRotateCommand {
             (wanted == nil || wanted == role.rawValue) && CertificateFiles(settings, role, name).exists
         }
         guard let role = found.first else {
-            throw Fault(.certificateMissing, "nobody is called \(name)", at: settings.keys.directory)
+            throw Fault(.certificateMissing, "\(name) has no key; for a token, see --http", at: settings.keys.directory)
         }
         guard found.count == 1 else {
             let roles = found.map(\.rawValue).joined(separator: ", ")

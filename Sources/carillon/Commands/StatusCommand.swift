@@ -1,5 +1,6 @@
 internal import CLinux
 internal import Codes
+internal import Configuration
 internal import LiveActivity
 internal import Loops
 internal import Overview
@@ -17,24 +18,30 @@ enum StatusCommand {
             says what is wrong and what to do, and which nodes are safe to stop. Ends with 0 when it is healthy, also \
             with warnings, with 5 when it is not, and with 69 when nobody answers; so does --exit-when-healthy when \
             its time is over. A node that is named with --node or --endpoint shows what it finds wrong and its six \
-            stages, and ends with 5 when it does not run or that is unhealthy.
+            stages, and ends with 5 when it is starting or stopping or that is unhealthy.
             """,
         options: [
             .flag("watch", "Show every change until Ctrl-C; with -o json one object a line."),
             .flag("exit-when-healthy", "Wait until the cluster is healthy."),
+            .text("may-stop", "NAME", "Wait until the cluster is healthy and that node is safe to stop."),
             .duration("within", "How long to wait for that.").fallback("60s"),
         ] + Program.askingOptions,
         examples: [
             CommandExample("carillon status", "Says whether the cluster is healthy, and why not."),
             CommandExample("carillon status --exit-when-healthy", "Waits up to a minute for a healthy cluster."),
+            CommandExample("carillon status --may-stop n1", "Ends with 0 as soon as n1 can be spared."),
             CommandExample("carillon status --node n1", "Prints the six stages of n1 and what they did."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        let toStop = invocation.text("may-stop")
+        if let toStop, try program.settingsToAsk().node(toStop) == nil {
+            throw Fault(.unknownNode, "no section [node.\(Printable.text(toStop))]", at: "--may-stop")
+        }
         // `--watch` uses a short timeout, so that a dead node shows within a second.
         let patience = invocation.flag("watch") ? StatusWatch.patienceMilliseconds : .max
         // One node's answer cannot tell whether the cluster is healthy.
-        let judgesCluster = invocation.flag("watch") || invocation.flag("exit-when-healthy")
+        let judgesCluster = invocation.flag("watch") || invocation.flag("exit-when-healthy") || toStop != nil
         let circle = try NodeCircle(program, invocation, patience: patience, asksAll: judgesCluster)
         defer { circle.close() }
         if judgesCluster { return try StatusWatch(program, invocation, circle).run() }
@@ -100,6 +107,7 @@ private final class StatusWatch {
     private let circle: NodeCircle
     private let watches: Bool
     private let endsWhenHealthy: Bool
+    private let toStop: String?
     private let withinMilliseconds: Int64
     private let screen: Screen
     private var shown = ""
@@ -111,7 +119,8 @@ private final class StatusWatch {
         console = program.console
         self.circle = circle
         watches = invocation.flag("watch")
-        endsWhenHealthy = invocation.flag("exit-when-healthy")
+        toStop = invocation.text("may-stop")
+        endsWhenHealthy = invocation.flag("exit-when-healthy") || toStop != nil
         withinMilliseconds = invocation.milliseconds("within") ?? 60_000
         screen = Screen(plain: console.format == .json, environment: program.environment)
     }
@@ -122,12 +131,13 @@ private final class StatusWatch {
         while true {
             let answers = circle.ask(.status)
             let text = ClusterText(answers)
-            looks = text.health.isHealthy ? looks + 1 : 0
+            let isWell = text.health.isHealthy && toStop.map(text.health.stops.safe.contains) ?? true
+            looks = isWell ? looks + 1 : 0
             let isOver = endsWhenHealthy && (looks >= Self.looksMin || Clock.bootMilliseconds() >= deadline)
             if watches || isOver { show(text) }
             if isOver {
                 _ = try answers.documents()
-                return text.health.isHealthy ? .success : .unhealthy
+                return isWell ? .success : .unhealthy
             }
             Waiting.pause(milliseconds: Self.pauseMilliseconds)
         }

@@ -1,4 +1,5 @@
 import Cluster
+import Codes
 import Delivery
 import LiveActivity
 import Testing
@@ -49,6 +50,19 @@ import Wire
         #expect(driver.wait(milliseconds: 30_000).contains(.channelLost(key)))
         driver.makeChannel(key, id: "CH2")
         #expect(!driver.wait(milliseconds: 60_000).contains(.channelLost(key)))
+    }
+
+    @Test func anEventThatReachesTheNewChannelHasNotFailedAnyMore() throws {
+        var driver = CoreDriver()
+        driver.makeChannel(key)
+        let (item, places) = driver.publishDurably(CoreDriver.event("a", key)).offers[0]
+        driver.report(item, places[0], .gone(status: 400, reason: "ChannelNotRegistered", sinceMilliseconds: nil))
+        driver.makeChannel(key, id: "CH2")
+        let again = try #require((driver.effects + driver.wait(milliseconds: 2_000)).offers.first)
+        driver.report(again.item, again.destinations[0], .accepted)
+        let asked = driver.send(.status(origin: 9, eventID: Array("a".utf8), key: key)) + driver.commit()
+        guard case .status(let status)? = asked.replies.first else { throw Fault(.internalTrouble) }
+        #expect(status.outcome == .apnsAccepted)
     }
 
     @Test func lostChannelIsReplacedAndItsNameGoesOn() {

@@ -123,6 +123,20 @@ import Wire
         #expect(net.until(10_000) { $0.begunAnew == 1 }, "its history is put aside, and never mixed into theirs")
     }
 
+    @Test func aFrozenNodeThatKnowsBetterIsNamedAndKeepsItsDataToo() throws {
+        var net = whole()
+        let old = ["n1", "n2"].map { ($0, net.nodes[$0]!.disk) }
+        net.advance(3_000)
+        net.freeze("n3", true)
+        for (name, disk) in old { net.start(name, from: disk) }
+        #expect(net.until(30_000) { $0.maySend("n1") && $0.maySend("n2") })
+        net.freeze("n3", false)
+        net.advance(8_000)
+        let witnesses = net.nodes["n1"]!.core.witnessesOfOldDirectory(now: net.now)
+        let (id, isKeptWaiting) = (net.nodes["n3"]!.core.id, net.nodes["n3"]!.core.isKeptWaiting)
+        #expect(witnesses.first == id && isKeptWaiting && net.begunAnew == 0)
+    }
+
     /// Either peer may be the first to answer the late node.
     @Test(arguments: [("n1", "n2"), ("n2", "n1")])
     func aPeerThatIsMerelyBehindDoesNotOverruleOneThatKnowsOfTwoHistories(restored: String, behind: String) throws {

@@ -68,6 +68,17 @@ import Wire
         #expect(due.contains(.channelOver(over)) && !due.contains(.channelOver(live)))
     }
 
+    @Test func aShortTimeForEndedChannelsIsKept() {
+        var settings = OwnerSettings(apps: ["shop"])
+        settings.endedChannelMilliseconds = [0: 5_000]
+        var driver = CoreDriver(settings: settings)
+        let key = CoreDriver.channel()
+        driver.makeChannel(key)
+        driver.publishDurably(CoreDriver.event("a", key))
+        driver.publishDurably(CoreDriver.event("e", key, .end))
+        #expect((0..<3).contains { _ in driver.wait(milliseconds: 4_000).contains(.channelOver(key)) })
+    }
+
     /// The next match begins while the coordinator is about to delete the channel of the last one.
     @Test func whatBeginsAnewIsNotDeletedWithItsChannel() {
         var settings = OwnerSettings(apps: ["shop"])

@@ -32,6 +32,7 @@ extension EndToEnd {
             _ = try cluster.startSimulator()
             try cluster.startNodes()
             #expect(try isHealthy(cluster))
+            #expect(try run(cluster, ["status", "--may-stop", "n2"]).status == .success)
             let refused = try run(cluster, ["cluster", "recover", "--name", "n1", "--accept-loss"])
             #expect(refused.status == .temporary && refused.errors.contains("cluster-lives"), "\(refused.errors)")
 
