@@ -11,8 +11,8 @@ import Wire
 /// All doors are treated alike. A door decodes its input and passes in a `ProducerMessage` for a connection; responses
 /// come out as effects. Effects accumulate in order, so `takeEffects` may follow one call or several.
 public struct Gateway {
-    /// A longer time between two calls of `noteTime` means that the node stood still, in milliseconds. It is less than producers
-    /// wait before they try another node.
+    /// A longer time between two calls of `noteTime` means that the node stood still, in milliseconds. It is less
+    /// than producers wait before they try another node.
     private static let standstillMilliseconds: Int64 = 2000
     /// How long it takes to read what has waited meanwhile.
     static let doubtMilliseconds: Int64 = 500

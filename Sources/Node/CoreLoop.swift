@@ -269,14 +269,14 @@ actor CoreLoop {
         whenOver(false)
     }
 
-    /// Restarts the node with its directory, after another process has run under its identity or the other nodes have
-    /// gone on from older directories.
+    /// Restarts the node after another process has run under its identity, so that peers accept it again.
     func beginNextRun() {
-        let (code, text): (Code, String) =
-            core.isContradicted
-            ? (.historiesDiffer, "the others have gone on with older data directories than \(nodeName) knows of")
-            : (.nodeDoubled, "another process was \(nodeName) meanwhile; this one begins anew to be heard again")
-        log.error("overtaken", ["code": .string(code.id), "text": .string(text)])
+        log.error(
+            "overtaken",
+            [
+                "code": .string(Code.nodeDoubled.id),
+                "text": .string("another process was \(nodeName) meanwhile; this one begins anew to be heard again"),
+            ])
         whenOver(true)
     }
 

@@ -53,11 +53,6 @@ import Testing
         #expect(health.troubles.map(\.code) == [.coordinatorMissing])
     }
 
-    @Test func twoVotersAmongThreeNodesAreNotHealthy() {
-        let health = health { $1.with("cluster", "voters", value: ["n1", "n2"]) }
-        #expect(health.troubles.map(\.code) == [.votersMissing, .votersMissing])
-    }
-
     @Test func aNodeThatRunsIsNotToBeReplaced() {
         let blind = SampleAnswers.status(of: "n1").with(
             "cluster", "troubles", value: [SampleAnswers.trouble(.nodeSilent, about: "n2", "n2 does not answer")])
@@ -227,7 +222,7 @@ import Testing
 
     @Test func theNextLossMustLeaveACoordinator() {
         let two = health { $1.with("cluster", "voters", value: ["n1", "n2"]) }
-        #expect(two.isHealthy, "who names two voters wants it so")
+        #expect(two.troubles.map(\.code) == [.votersMissing, .votersMissing])
         #expect(two.stops.text == "safe to stop: n3; not n1, n2: no coordinator could be elected")
         let lost = health { $1.with("cluster", "voters", value: ["n1", "n2", "n9"]) }
         #expect(lost.troubles.map(\.code) == [.votersMissing, .votersMissing])

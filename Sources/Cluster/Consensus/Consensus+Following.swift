@@ -17,6 +17,11 @@ extension Consensus {
             return
         }
         guard hear(term: append.term, from, round: append.round, now) else { return }
+        guard !contradicts(append) else {
+            counters.illegal += 1
+            isContradicted = true
+            return
+        }
         guard agrees(append) else { return reject(append, from) }
         let verified = append.previousIndex + UInt64(append.entries.count)
         guard verified - min(verified, append.committed) <= 2 * UInt64(settings.logEntriesMax) else {
@@ -55,16 +60,13 @@ extension Consensus {
         append.previousIndex <= committed || log.term(at: append.previousIndex) == append.previousTerm
     }
 
-    /// Whether a current leader has another entry than one that this node holds as committed. That cannot happen unless
-    /// a majority has lost entries.
-    func isContradicted(by message: ConsensusMessage) -> Bool {
-        guard case .append(let term, let previousIndex, let previousTerm, let entries, _, _) = message,
-            term >= ballot.term
-        else { return false }
+    /// Whether the leader has another entry than one that this node holds as committed.
+    private func contradicts(_ append: Append) -> Bool {
         func differs(_ index: UInt64, _ term: UInt64) -> Bool {
             index <= committed && log.term(at: index).map { $0 != term } ?? (term > log.baseTerm)
         }
-        return differs(previousIndex, previousTerm) || entries.contains { differs($0.index, $0.term) }
+        return differs(append.previousIndex, append.previousTerm)
+            || append.entries.contains { differs($0.index, $0.term) }
     }
 
     /// Rejects an append with a hint where the logs may match: this log's end, or just before the conflicting term.
@@ -78,12 +80,11 @@ extension Consensus {
         sendInTerm(answer, to: from)
     }
 
-    /// Stores the new entries. Stops and returns false at one that conflicts with a committed entry or lowers the term.
+    /// Stores the new entries. Stops and returns false at one that lowers the term.
     private func store(_ entries: [LogEntry]) -> Bool {
         for entry in entries {
             if let term = log.term(at: entry.index) {
                 if term == entry.term { continue }
-                guard entry.index > committed else { return false }
                 cut(from: entry.index)
             } else if entry.index <= committed {
                 continue

@@ -32,6 +32,9 @@ public final class Consensus {
     public internal(set) var committed: UInt64
     /// Event counts since the process started.
     public internal(set) var counters = ConsensusCounters()
+    /// Whether a leader has sent another entry than one that is committed here. That cannot happen unless a majority
+    /// has lost entries.
+    var isContradicted = false
     /// What was wrong with the stored log; a node with a damaged log gives no vote until it is whole again.
     public let fault: Fault?
 

@@ -39,7 +39,6 @@ extension NodeCore {
                 return counters.leaps += 1
             }
             guard hears(message, from: header.sender, now: now.bootMilliseconds) else { return counters.unheard += 1 }
-            guard consensus?.isContradicted(by: message) != true else { return leaveOtherHistory() }
             consensus?.handle(message, from: header.sender, now: now.bootMilliseconds)
         case .coordination(let message): hear(message, header, now: now)
         }

@@ -6,8 +6,12 @@ extension NodeCore {
     /// Whether the node takes part in the cluster: its data directory is confirmed, its run is not over, and it can
     /// decode the cluster state and agrees with it.
     var takesPart: Bool { isConfirmed && !isOver && !isLeftBehind && !isContradicted }
+    /// Whether a coordinator lacks entries that this node holds as committed. The others have then gone on from old
+    /// copies of their directories. This node's rows must not be mixed with theirs, and may be the only good ones, so
+    /// it stays out for the rest of its run and an operator chooses.
+    public var isContradicted: Bool { consensus?.isContradicted == true }
     /// Whether the node is kept out because its directory belongs to another history, or to another process.
-    public var isKeptWaiting: Bool { !isConfirmed && record?.kept.generation == 0 }
+    public var isKeptWaiting: Bool { isContradicted || !isConfirmed && record?.kept.generation == 0 }
     /// Whether callers should be sent to this node. The answer does not depend on whether peers are up, so that their
     /// failure does not take this node out of service too.
     public var isReadyForCallers: Bool { !isRemoved && !isKeptWaiting }
@@ -69,15 +73,6 @@ extension NodeCore {
         guard record?.kept.generation != 0 else { return }
         record?.distrust()
         writeRecord()
-    }
-
-    /// Ends the run of a node whose committed entries the coordinator lacks. The others have gone on from old copies of
-    /// their directories while this node was frozen or cut off, or from earlier backups. Its rows must not be mixed with
-    /// theirs, and its next start learns from them whether it is to wait with its data.
-    func leaveOtherHistory() {
-        isContradicted = true
-        distrustDirectory()
-        disk.after(.runIsOver, into: &effects)
     }
 
     func writeRecord() {

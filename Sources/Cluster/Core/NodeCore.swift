@@ -49,8 +49,6 @@ public final class NodeCore {
     var isOver = false
     /// A coordinator with newer software sent a snapshot that this version cannot decode.
     var isLeftBehind = false
-    /// The coordinator's log contradicts this node's, so the run is about to end.
-    public internal(set) var isContradicted = false
     var handing = Handing()
     var reachWatch: ReachWatch
     var diskWatch: DiskWatch

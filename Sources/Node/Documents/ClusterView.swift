@@ -97,6 +97,7 @@ struct ClusterView {
             facts.loneVoter = core.knownName(of: core.voters[0])
         }
         facts.roundTripMax = core.settings.consensus.roundTripMax
+        facts.isContradicted = core.isContradicted
         facts.witnesses = core.witnessesOfOldDirectory(now: now).map { core.knownName(of: $0) ?? "\($0)" }
         if core.isVoteDamaged, let id = core.id { facts.isVoteDamaged = core.voters.contains(id) }
         facts.spoiltRows = core.counters.spoiltRows

@@ -82,6 +82,8 @@ struct NodeFacts {
     var awaitedVoters: [String] = []
     /// Nodes that have seen a newer data directory of this node than the one it is using.
     var witnesses: [String] = []
+    /// Whether the coordinator lacks entries that this node holds as committed.
+    var isContradicted = false
     /// Whether this node is a voter whose stored vote or log is corrupt.
     var isVoteDamaged = false
     /// The longest round trip that the settings tolerate, in milliseconds.

@@ -121,6 +121,7 @@ struct NodeHealth {
         Rule(.historiesDiffer) { facts in
             facts.witnesses.map { ($0, "\(facts.name) went on with an older data directory than \($0) knows of it") }
         },
+        Rule(.historiesDiffer, if: \.isContradicted) { "\($0) has data that the coordinator lacks, and stays out" },
         Rule(.voteDamaged, if: \.isVoteDamaged) { "\($0) does not vote: its disk has spoilt its vote or its log" },
         Rule(.nodeStranded) { facts in
             facts.members.filter { $0.isHeard && $0.isStranded }.map { member in

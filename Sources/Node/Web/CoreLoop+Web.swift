@@ -42,6 +42,8 @@ extension CoreLoop {
             guard taken < Self.ingestBudget, taken % Self.ingestStep > 0 || Clock.monotonicNanoseconds() < end else {
                 return thread.wakeup.signal()
             }
+            // The process may have been stopped in the middle of this turn.
+            if taken % Self.ingestStep == 0 { gateway.noteTime(moment()) }
             web.waiting.removeFirst()
             taken += 1
             take(message, caller, web, now: now)

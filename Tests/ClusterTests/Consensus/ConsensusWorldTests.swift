@@ -36,7 +36,7 @@ import Wire
     /// Each known fault is found, in a seed that was seen to find it. `commitEarlierTermWithoutNoOp` is not among them:
     /// it needs many more seeds.
     @Test(arguments: [
-        (Mutant.voteNotPersisted, UInt64(22)), (.ignoreLogFreshness, 12), (.majorityTooSmall, 1),
+        (Mutant.voteNotPersisted, UInt64(22)), (.ignoreLogFreshness, 5), (.majorityTooSmall, 1),
         (.staleTailAcknowledged, 21), (.truncateNotSaved, 82), (.ackBeforeSave, 35), (.doubleVote, 3),
         (.snapshotKeepsConflictingTail, 114), (.singleStepRuleDropped, 164),
     ])

@@ -132,9 +132,8 @@ import Wire
         #expect(net.until(30_000) { $0.maySend("n1") && $0.maySend("n2") })
         net.freeze("n3", false)
         net.advance(8_000)
-        let witnesses = net.nodes["n1"]!.core.witnessesOfOldDirectory(now: net.now)
-        let (id, isKeptWaiting) = (net.nodes["n3"]!.core.id, net.nodes["n3"]!.core.isKeptWaiting)
-        #expect(witnesses.first == id && isKeptWaiting && net.begunAnew == 0)
+        let isKeptWaiting = net.nodes["n3"]!.core.isKeptWaiting
+        #expect(isKeptWaiting && net.begunAnew == 0 && !net.maySend("n3") && net.maySend("n1"))
     }
 
     /// Either peer may be the first to answer the late node.

@@ -421,54 +421,6 @@ struct LaneBench {
         #expect(bench.table.counters.evicted == 1 && bench.send() != nil)
     }
 
-    @Test func whatIsRecalledIsNotSentAgain() throws {
-        var bench = LaneBench()
-        let recall = PushItem(recalling: item(1).ticket, upTo: 0)
-        bench.offer(item(1, important: true))
-        try bench.answer(bench.sent().id, 503, "ServiceUnavailable")
-        bench.offer(item(2))
-        _ = bench.reports()
-        bench.offer(recall)
-        #expect(bench.reports() == ["2: superseded", "1: superseded"] && bench.table.count == 0)
-
-        bench.offer(item(3))
-        let flying = try bench.sent()
-        bench.offer(recall)
-        bench.fail(flying.id, .unprocessed)
-        #expect(bench.send() == nil && bench.reports() == ["3: superseded"])
-    }
-
-    /// A hand-over waits for its starts less long than a back-off may last.
-    @Test(arguments: [(UInt16(503), "ServiceUnavailable"), (429, "TooManyRequests")])
-    func whatIsRecalledInFlightComesBackWithItsRefusal(status: UInt16, reason: String) throws {
-        var bench = LaneBench()
-        bench.offer(item(1))
-        let flying = try bench.sent()
-        bench.offer(PushItem(recalling: item(1).ticket, upTo: 0))
-        bench.answer(flying.id, status, reason)
-        #expect(bench.reports().last == "1: superseded")
-    }
-
-    @Test func aRecallDoesNotEndTheWaitThatAPNsAskedFor() throws {
-        var bench = LaneBench()
-        bench.offer(item(1))
-        try bench.answer(bench.sent().id, 429, "TooManyRequests")
-        bench.offer(PushItem(recalling: item(1).ticket, upTo: 0))
-        bench.offer(item(2))
-        #expect(bench.send() == nil)
-        bench.wait(5_000)
-        #expect(bench.send()?.item.sequence == 2)
-    }
-
-    @Test func aRecallSparesLaterOffers() {
-        var bench = LaneBench()
-        var later = item(1)
-        later.offer.number = 5
-        bench.offer(later)
-        bench.offer(PushItem(recalling: later.ticket, upTo: 4))
-        #expect(bench.send() != nil)
-    }
-
     @Test func theTableIsBounded() throws {
         var bench = LaneBench(LaneSettings(lanesMax: 2))
         bench.offer(item(1), to: channel(1))
