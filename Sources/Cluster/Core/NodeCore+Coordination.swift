@@ -135,6 +135,7 @@ extension NodeCore {
             switch effect {
             case .send(let message, let node): send(.coordination(message), to: node)
             case .refused(.removed): noteOwnRemoval()
+            case .refused(.clockOff): clock.disprove()
             case .refused, .renewed: break
             }
         }

@@ -40,8 +40,10 @@ struct LeaseChecks: Sendable {
     /// Whether the node's current run sent this lease request.
     func hasAsked(_ node: Int, _ request: UInt64) -> Bool { asked[node][request] != nil }
 
-    /// Whether a lease request from `other` has reached `node` since `time`.
-    func asked(_ node: Int, by other: Int, since time: Int64) -> Bool { askedBy[node][other] >= time }
+    /// Whether the latest lease request from `other` has reached `node` within this time.
+    func asked(_ node: Int, by other: Int, from start: Int64, until end: Int64) -> Bool {
+        askedBy[node][other] >= start && askedBy[node][other] < end
+    }
 
     mutating func arrived(_ message: ControlMessage, from: Int, to node: Int, at time: Int64) {
         switch message {

@@ -268,11 +268,12 @@ extension World {
         let others = nodes.indices.filter { $0 != node && nodes[$0].isUp }
         // The clock of a node that is not yet a member in the log does not count.
         let members = nodes[coordinator].core.state.members
-        // A request that comes before the new leader has applied its first entry is turned away unread.
+        // A request that comes before the new leader has applied its first entry is turned away unread, and
+        // one that has only just come may lie behind the request that is being answered.
         let since = max(time - Self.clockMemoryMilliseconds, nodes[coordinator].turnedAwayAt + 1)
         let heard = others.filter { other in
             other == coordinator
-                || checks.leases.asked(coordinator, by: other, since: since)
+                || checks.leases.asked(coordinator, by: other, from: since, until: time - 3)
                     && nodes[other].core.record.flatMap { members[$0.id] }?.isRemoved == false
         }
         let walls = heard.map { nodes[$0].now(time).wallMilliseconds }
