@@ -237,30 +237,23 @@ extension ClientSession {
         _ sequence: Int64, _ result: Result<Ack, Refusal>
     ) -> Bool {
         guard let submission = pending.removeValue(forKey: sequence) else { return false }
-        let ack = try? result.get()
-        untrack(submission.publish.target, sequence, version: ack?.version, isNew: ack?.repeated == false)
-        if let activity = submission.publish.activity {
-            untrack(
-                activity, sequence, version: ack.map { $0.activity?.version ?? 0 },
-                isNew: ack?.activity?.repeated == false)
+        let publish = submission.publish
+        if case .success(let ack) = result {
+            targets[publish.target]?.noteAck(sequence, version: ack.version, isRepeat: ack.repeated)
+            if let activity = publish.activity {
+                let half = ack.activity
+                targets[activity]?.noteAck(sequence, version: half?.version ?? 0, isRepeat: half?.repeated ?? true)
+            }
         }
+        untrack(publish.target)
+        if let activity = publish.activity { untrack(activity) }
         settle(submission, result)
         return true
     }
 
-    private func untrack(_ target: Target, _ sequence: Int64, version: Int64?, isNew: Bool) {
+    private func untrack(_ target: Target) {
         guard let index = targets.index(forKey: target) else { return }
         targets.values[index].unanswered -= 1
-        if let version, targets.values[index].resent[sequence] != nil {
-            targets.values[index].resent[sequence] = version
-        }
-        // An event that is stored for the first time is newer than all before it.
-        if isNew, !targets.values[index].resent.isEmpty {
-            targets.values[index].resent = targets.values[index].resent.filter { $0.key >= sequence }
-        }
-        if version != nil, targets.values[index].newestAcknowledged < sequence {
-            targets.values[index].newestAcknowledged = sequence
-        }
         if targets.values[index].unanswered == 0 { targets.remove(at: index) }
         held.answered(target)
     }

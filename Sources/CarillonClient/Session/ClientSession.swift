@@ -40,6 +40,14 @@ final class ClientSession {
         /// How many are unanswered.
         var unanswered: Int
 
+        mutating func noteAck(_ sequence: Int64, version: Int64, isRepeat: Bool) {
+            newestAcknowledged = max(newestAcknowledged, sequence)
+            guard !resent.isEmpty else { return }
+            if resent[sequence] != nil { resent[sequence] = version }
+            // An event that is stored for the first time is newer than all before it.
+            if !isRepeat { resent = resent.filter { $0.key >= sequence } }
+        }
+
         /// Whether the last event, which the node already had as `version`, may have been overwritten by an earlier one
         /// that had been lost and was sent again.
         func mayBeDisplaced(_ sequence: Int64, version: Int64) -> Bool {
