@@ -97,6 +97,8 @@ extension World {
     mutating func expectServed(_ mark: EventMark) {
         guard scheme.plan == .followers, isCalm, !placesEveryShard, producers[mark.producer].key.kind == .activity
         else { return }
+        // A connection that fell sick among the faults is only found out by the requests that it fails.
+        guard !links.values.contains(where: { $0.sickness != nil && isCurrent($0.node, $0.run) }) else { return }
         for (index, phone) in phones.enumerated() where phone.producer == mark.producer {
             guard phone.instance == mark.instance, phone.isRegistered, !phone.isSlow, !phone.isDead else { continue }
             plan(.served(phone: index, number: mark.number), after: 4_000)

@@ -62,7 +62,7 @@ import Wire
         }
     }
 
-    /// True when two different entries were applied at one place.
+    /// True when two different entries were applied at one place, or a leader contradicts a committed one.
     private func isLost(_ mutant: Mutant?) -> Bool {
         var five = Five(mutant)
         let first = five.elect(1, by: [1, 2, 3, 4, 5])
@@ -82,7 +82,7 @@ import Wire
         five.carry([1, 2, 3])
         five.restart(1)
         if five.elect(5, by: [2, 3, 4, 5]) { five.carry([2, 3, 4, 5]) }
-        return five.isBroken
+        return five.isBroken || five.nodes.contains { $0.consensus.isContradicted }
     }
 
     @Test func whatIsCommittedStays() { #expect(!isLost(nil)) }
