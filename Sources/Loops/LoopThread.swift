@@ -63,6 +63,8 @@ public final class LoopThread: SerialExecutor {
     /// Called by the Swift runtime.
     public func enqueue(_ job: consuming ExecutorJob) {
         let unowned = UnownedJob(job)
+        // Once the job is listed it may run, and end the loop's life, before this thread goes on.
+        let wakeup = wakeup
         state.withLock { $0.jobs.append(unowned) }
         wakeup.signal()
     }

@@ -33,6 +33,28 @@ import Testing
         #expect(headers.contains { $0.hasPrefix(#"{"command":"ack""#) }, "\(headers)")
     }
 
+    /// Tests run side by side, so an object that two twins share would be changed by two threads at once.
+    @Test(arguments: ["n1", "n2", "n3"]) func twinsShareNoObject(name: String) {
+        func collect(_ value: Any, into found: inout [ObjectIdentifier: String]) {
+            let mirror = Mirror(reflecting: value)
+            if mirror.displayStyle == .class {
+                let id = ObjectIdentifier(value as AnyObject)
+                guard found.updateValue("\(type(of: value))", forKey: id) == nil else { return }
+            }
+            // The elements of a collection are alike, and some collections have thousands.
+            for child in mirror.children.prefix(mirror.displayStyle == .collection ? 8 : .max) {
+                collect(child.value, into: &found)
+            }
+        }
+        let twins = [SmallCluster.three.twin(of: name), SmallCluster.three.twin(of: name)]
+        var (first, second): ([ObjectIdentifier: String], [ObjectIdentifier: String]) = ([:], [:])
+        collect(twins[0].core, into: &first)
+        collect(twins[1].core, into: &second)
+        #expect(first.values.contains("Consensus"))
+        #expect(first.filter { second[$0.key] != nil }.values.sorted() == [])
+        withExtendedLifetime(twins) {}
+    }
+
     /// Another seed with every run, so that many runs look at many inputs. To repeat one: CARILLON_FUZZ_SEED.
     @Test(arguments: Decoder.all) func changedInputsAreTaken(decoder: Decoder) throws {
         let wanted = ProcessInfo.processInfo.environment["CARILLON_FUZZ_SEED"].flatMap { UInt64($0) }

@@ -87,17 +87,16 @@ import Wire
         #expect(network.mend(0, 1, now: 300, dice: &dice).count == 1)
     }
 
-    private static var parcel: Parcel { parcel(.data(.replication(.copied(stream: 1, refused: [])))) }
+    private static var parcel: Parcel { parcel(.data) }
 
-    private static func parcel(_ content: Parcel.Content) -> Parcel {
-        Parcel(
-            from: 0, to: 1, toRun: 1, header: .init(cluster: .none, sender: .none, generation: 1), content: content)
+    private static func parcel(_ plane: Parcel.Plane, bytes: Int = 100) -> Parcel {
+        Parcel(from: 0, to: 1, toRun: 1, plane: plane, frame: [UInt8](repeating: 0, count: bytes))
     }
 
     @Test func aLargeMessageHoldsUpSmallOnesUntilItsConnectionBreaks() {
         var network = SimulatedNetwork(nodes: 2)
         var dice = Dice(seed: 1)
-        let large = Self.parcel(.data(.replication(.linkAsked(number: 1, padding: [UInt8](repeating: 0, count: 900)))))
+        let large = Self.parcel(.data, bytes: 900)
         func arrives(_ parcel: Parcel, _ now: Int64) -> Bool {
             var parcel = parcel
             var arrivals: [Int64] = []
@@ -117,10 +116,8 @@ import Wire
         var network = SimulatedNetwork(nodes: 2)
         var dice = Dice(seed: 1)
         network.cutData(0, 1, now: 0)
-        for (content, count) in [
-            (.control(.membership(.nack(sequence: 1))), 1), (.data(.replication(.digests([]))), 0),
-        ] as [(Parcel.Content, Int)] {
-            var parcel = Self.parcel(content)
+        for (plane, count) in [(Parcel.Plane.control, 1), (.data, 0)] {
+            var parcel = Self.parcel(plane)
             var arrivals: [Int64] = []
             network.send(&parcel, now: 1, dice: &dice, arrivals: &arrivals)
             #expect(arrivals.count == count)

@@ -1,4 +1,5 @@
 public import Codes
+internal import Delivery
 
 /// The APNs environment of an app. Tokens, channels and keys are valid in only one (Docs/APNs.md 1.1).
 public enum APNsEnvironment: String, Sendable, Hashable, CaseIterable {
@@ -115,7 +116,7 @@ public struct APNsSettings: Sendable, Hashable {
     /// Threads for sending. 1 to 64.
     public var loops: Int = 1
     /// How long an answer may take before the stream is cancelled, in milliseconds. 100 to 600,000.
-    public var requestTimeoutMilliseconds: Int64 = 10_000
+    public var requestTimeoutMilliseconds: Int64 = Sender.usualTimeoutMilliseconds
     /// How long name, connection and handshake may take together, in milliseconds. 100 to 600,000.
     public var connectTimeoutMilliseconds: Int64 = 10_000
     /// The same for the first attempt, in milliseconds; it doubles with each that fails. 100 to 600,000.

@@ -2,16 +2,14 @@ internal import Codes
 internal import Delivery
 internal import HTTP2
 
-/// A sending loop's record of one connection: the HTTP/2 connection, its ID in the pool, and its unhandled events.
+/// A sending loop's record of one connection: the HTTP/2 connection, its ID in the sender, and its unhandled events.
 ///
 /// Threads: one, the loop that owns it.
 final class Link {
     /// The tag of its descriptor, unique on the loop.
     let tag: UInt64
-    /// Which origin of the loop it belongs to.
-    let origin: Int
-    /// What the pool calls it.
-    let id: ConnectionID
+    /// What the sender calls it. Its route is the index of its origin too.
+    let id: LinkID
     let address: SocketAddress
     let connection: ClientConnection
     var events: [ClientEvent]
@@ -19,20 +17,14 @@ final class Link {
     var isOpen = false
     /// We closed it.
     var isAsked = false
-    /// We closed it because it stopped answering.
-    var isSilenced = false
     var waitsForWrite = true
     /// Something may have to be flushed.
     var isDirty = false
     /// Waits in the loop's list of links with events.
     var isPending = false
 
-    init(
-        tag: UInt64, origin: Int, id: ConnectionID, address: SocketAddress, connection: ClientConnection,
-        events: [ClientEvent]
-    ) {
+    init(tag: UInt64, id: LinkID, address: SocketAddress, connection: ClientConnection, events: [ClientEvent]) {
         self.tag = tag
-        self.origin = origin
         self.id = id
         self.address = address
         self.connection = connection

@@ -3,19 +3,17 @@ internal import HTTP2
 internal import Loops
 internal import Telemetry
 
-/// One app's connections to one host on one loop: Delivery's pool together with the actual sockets.
+/// One app's connections to one host on one loop: a `Route` of the sender together with the actual sockets.
 ///
 /// Threads: one, the loop that owns it.
 final class Origin {
     let context: AppContext
     let endpoint: APNsEndpoint
-    /// The lanes that are sent from here.
-    let outlets: [Outlet]
-    let pool: ConnectionPool
+    let route: Route
     /// There are only a few, so a linear search is faster than a dictionary.
     var links: [Link] = []
     /// Requests with the present token.
-    private(set) var requests = SendRequests()
+    var requests = SendRequests()
     /// The source of the current provider token.
     private var signer: ProviderTokenSource?
     /// The bundle ID that the requests name.
@@ -26,24 +24,16 @@ final class Origin {
     var believedGeneration: UInt32 = 0
     /// Whether APNs accepted a request in this turn.
     var hasAccepted = false
-    /// When APNs last accepted a request, in milliseconds since boot.
-    private(set) var acceptedAt = Int64.min
-    /// Which outlet goes first; changes from turn to turn.
-    var turn = 0
     var figures = AppFigures()
     /// The last connection that was replaced because it was sick.
     var lastReplaced: APNsStatistics.Replacement?
 
-    /// Whether this origin's own requests may be what breaks its connections, so that failures are not blamed on APNs.
-    var isDoubtful: Bool { trust == .doubtful || trust == .stuck }
-    /// The trust class of this origin's lanes.
-    var trust: Outlet.Trust { outlets.first?.trust ?? .proven }
+    var pool: ConnectionPool { route.pool }
 
-    init(context: AppContext, endpoint: APNsEndpoint, outlets: [Outlet], pool: ConnectionPool) {
+    init(context: AppContext, route: Route) {
         self.context = context
-        self.endpoint = endpoint
-        self.outlets = outlets
-        self.pool = pool
+        self.route = route
+        endpoint = route.isBroadcastHost ? context.app.broadcastEndpoint : context.app.send
     }
 
     /// Gets the present token; false when nothing may be sent now.
@@ -72,43 +62,20 @@ final class Origin {
 
     /// The open connection that the pool calls `id`.
     func link(_ id: ConnectionID) -> Link? {
-        for link in links where link.id == id { return link }
+        for link in links where link.id.connection == id { return link }
         return nil
     }
 
-    /// The connection for the next request; nil when none has room.
-    func choose() -> Link? {
-        guard let id = pool.choose() else { return nil }
-        return link(id)
-    }
-
-    /// Submits the request that brings `item` to `destination` on the chosen connection; false when it does not take
-    /// it.
-    func submit(
-        _ item: PushItem, to destination: Destination, identifier: (UInt64, UInt64), body: [UInt8], on link: Link,
-        tag: UInt64, _ now: Moment
-    ) -> Bool {
-        let taken = requests.submit(
-            item, to: destination, identifier: identifier, body: body, on: link.connection, tag: tag)
-        guard taken else { return false }
-        pool.requestStarted(link.id, now: now)
-        figures.requests += 1
-        return true
-    }
-
-    /// Counts an answer and tells the pool.
-    func answered(
-        _ verdict: Verdict, on link: Link, tokenGeneration: UInt32, nanoseconds: Int64, _ now: Moment
-    ) {
+    /// Counts an answer, and draws from it what concerns the app's provider token.
+    func note(_ verdict: Verdict, tokenGeneration: UInt32, nanoseconds: Int64, _ now: Moment) {
         figures.latency.record(nanoseconds)
         if verdict.isAccepted {
             figures.accepted += 1
             hasAccepted = true
-            acceptedAt = now.bootMilliseconds
         } else {
             figures.countRefusal(verdict.answer)
+            context.judge(verdict, tokenGeneration: tokenGeneration, now)
         }
         if verdict.provesCredentials { believedGeneration = tokenGeneration }
-        pool.requestFinished(link.id, .answered(verdict), now: now)
     }
 }

@@ -3,25 +3,10 @@ internal import Delivery
 internal import HTTP2
 internal import Loops
 
-/// Carries out the pools' effects on connections, and handles the connections' events.
+/// Carries out the sender's effects on connections, and handles the connections' events.
 extension SendWorker {
-    /// Makes an app's origins: one for channels and proven tokens (two if broadcasts have their own host), and others
-    /// that connect on demand for new tokens, doubtful tokens and stuck lanes.
+    /// Gives the sender an app's routes, and makes an origin for each.
     func addOrigins(_ context: AppContext) {
-        let device = Outlet(app: context.index, broadcast: false)
-        let broadcast = Outlet(app: context.index, broadcast: true)
-        let apart = context.app.broadcastEndpoint != context.app.send
-        addOrigin(context, context.app.send, apart ? [device] : [device, broadcast])
-        if apart { addOrigin(context, context.app.broadcastEndpoint, [broadcast]) }
-        for trust in [Outlet.Trust.new, .doubtful] where settings.provesTokens {
-            addOrigin(context, context.app.send, [Outlet(app: context.index, broadcast: false, trust: trust)])
-        }
-        let stuck = [false, true].map { Outlet(app: context.index, broadcast: $0, trust: .stuck) }
-        addOrigin(context, context.app.send, apart ? [stuck[0]] : stuck)
-        if apart { addOrigin(context, context.app.broadcastEndpoint, [stuck[1]]) }
-    }
-
-    private func addOrigin(_ context: AppContext, _ endpoint: APNsEndpoint, _ outlets: [Outlet]) {
         let app = context.app
         var pool = PoolSettings()
         let share = app.connections / settings.loops + (loop.number < app.connections % settings.loops ? 1 : 0)
@@ -38,40 +23,32 @@ extension SendWorker {
         pool.drainTimeoutMilliseconds = settings.requestTimeoutMilliseconds + 5000
         pool.churn = Budget(
             capacity: app.connectionBurst, refillMillitokensPerSecond: max(1, app.connectionsPerMinute * 1000 / 60))
-        pool.narrow(for: outlets.first?.trust ?? .proven)
-        origins.append(
-            Origin(
-                context: context, endpoint: endpoint, outlets: outlets,
-                pool: ConnectionPool(settings: pool, seed: identifiers.nextHalves().0, now: now)))
+        let added = sender.addApp(
+            context.index, pool: pool, broadcastsApart: app.broadcastEndpoint != app.send, now: now)
+        origins += sender.routes[added].map { Origin(context: context, route: $0) }
     }
 
-    func runPoolEffects(_ index: Int) {
-        isUnpublished = true
-        for effect in origins[index].pool.takeEffects() {
-            switch effect {
-            case .connect(let id): connect(index, id)
-            case .close(let id, let reason): close(index, id, reason)
-            case .ping(let id):
-                guard let link = origins[index].link(id) else { continue }
-                link.connection.ping()
-                markForFlush(link)
-            case .drain: break
-            case .report(.replaced(let id, let sickness, let answer)): noteReplaced(index, id, sickness, answer)
-            case .report(let report): say(report, origins[index])
-            }
+    func carryOut(_ effect: SenderEffect) {
+        switch effect {
+        case .request(let request): submit(request)
+        case .cancel(let flight, let id): cancel(flight, id)
+        case .connect(let id): connect(id)
+        case .close(let id, let reason):
+            if !endOpening(id, reason), let link = origins[id.route].link(id.connection) { end(link) }
+        case .ping(let id):
+            guard let link = origins[id.route].link(id.connection) else { return }
+            link.connection.ping()
+            markForFlush(link)
+        case .tell(let route, .replaced(let id, let sickness, let answer)): noteReplaced(route, id, sickness, answer)
+        case .tell(let route, let report): say(report, origins[route])
+        case .sizesLost(let id, let finding): noteSizesLost(id, finding)
+        case .sizesArrive(let route):
+            origins[route].context.reporter.clear(.size, saying: nil, app: origins[route].context.index)
         }
-    }
-
-    private func close(_ index: Int, _ id: ConnectionID, _ reason: CloseReason) {
-        guard !endOpening(index, id, reason), let link = origins[index].link(id) else { return }
-        link.isSilenced = reason.isSilence
-        end(link)
     }
 
     /// Reports the replacement of a sick connection, and makes the next one prefer another address.
     private func noteReplaced(_ index: Int, _ id: ConnectionID, _ sickness: Sickness, _ answer: String?) {
-        // On a connection for stuck lanes, the request is to blame rather than the address.
-        guard origins[index].trust != .stuck else { return }
         if let address = origins[index].link(id)?.address {
             resolver.memory.note(origins[index].endpoint) { $0.noteNotServing(address, now: now) }
         }
@@ -85,7 +62,6 @@ extension SendWorker {
     }
 
     private func say(_ report: PoolReport, _ origin: Origin) {
-        if case .churnLimited = report, origin.isDoubtful { return }
         let (reporter, app) = (origin.context.reporter, origin.context.index)
         switch report {
         case .credentialsRefused(let reason, _):
@@ -104,7 +80,7 @@ extension SendWorker {
     func read(_ readiness: Poller.Readiness) {
         guard let link = links[readiness.tag] else { return readOpening(readiness) }
         link.connection.ready(readable: readiness.readable, writable: readiness.writable, into: &link.events)
-        if readiness.readable, link.isOpen { origins[link.origin].pool.heard(link.id, now: now) }
+        if readiness.readable, link.isOpen { origins[link.id.route].pool.heard(link.id.connection, now: now) }
         note(link)
         markForFlush(link)
     }
@@ -115,7 +91,7 @@ extension SendWorker {
         guard let link, !loop.fence.isOpen,
             link.connection.hasUnsentRequests || link.connection.hasUndeliveredRequests
         else { return }
-        origins[link.origin].figures.heldBack += 1
+        origins[link.id.route].figures.heldBack += 1
         link.isAsked = true
         link.connection.abandon(into: &link.events)
         note(link)
@@ -161,7 +137,7 @@ extension SendWorker {
     func handle(_ link: Link) {
         var events: [ClientEvent] = []
         swap(&events, &link.events)
-        for event in events { handle(event, link, link.origin) }
+        for event in events { handle(event, link, link.id.route) }
         if link.events.isEmpty {
             events.removeAll(keepingCapacity: true)
             swap(&events, &link.events)
@@ -170,21 +146,21 @@ extension SendWorker {
 
     private func handle(_ event: ClientEvent, _ link: Link, _ at: Int) {
         switch event {
-        case .response(let response): answered(response, link, at)
-        case .streamFailed(let tag, let failure): failed(tag, failure, link, at)
+        case .response(let response): answered(response, origins[at])
+        case .streamFailed(let tag, let failure): failed(tag, failure, link)
         case .connected:
             link.isOpen = true
             isUnpublished = true
             markForFlush(link)
             // Without SETTINGS there is no limit, but until the first answer there is one stream anyway.
-            origins[at].pool.opened(link.id, limit: nil, now: now)
-            guard !origins[at].isDoubtful else { return }
+            origins[at].pool.opened(link.id.connection, limit: nil, now: now)
+            guard !origins[at].route.isDoubtful else { return }
             let context = origins[at].context
             context.reporter.clear(
                 .connection, saying: Fault(.apnsReachable, at: origins[at].endpoint.authority), app: context.index)
         case .peerLimit(let limit):
-            origins[at].pool.peerLimit(link.id, limit, now: now)
-        case .pong: origins[at].pool.pong(link.id, now: now)
+            origins[at].pool.peerLimit(link.id.connection, limit, now: now)
+        case .pong: origins[at].pool.pong(link.id.connection, now: now)
         case .goAway(_, let code, let debugData): leave(code, debugData, link, at)
         case .closed(let fault): closed(fault, link, at)
         }
@@ -192,12 +168,12 @@ extension SendWorker {
 
     private func leave(_ code: ErrorCode, _ debugData: [UInt8], _ link: Link, _ at: Int) {
         let reason = AnswerBody.reason(in: debugData).reason.map { Reason($0) }
-        if code != .noError || reason != nil, !origins[at].isDoubtful {
+        if code != .noError || reason != nil, !origins[at].route.isDoubtful {
             let fault = Fault(.apnsGoAway, reason?.text ?? code.description, at: origins[at].endpoint.authority)
             let context = origins[at].context
             context.reporter.raise(.connection, .warning, fault, app: context.index)
         }
-        origins[at].pool.goAway(link.id, reason: reason, calm: code == .enhanceYourCalm, now: now)
+        origins[at].pool.goAway(link.id.connection, reason: reason, calm: code == .enhanceYourCalm, now: now)
     }
 
     private func closed(_ fault: Fault?, _ link: Link, _ at: Int) {
@@ -207,6 +183,6 @@ extension SendWorker {
         origins[at].links.removeAll { $0 === link }
         let refused = fault?.code == .clientCertificateRefused
         let cause: CloseCause = link.isAsked ? .asked : refused ? .credentialsRefused : .transient
-        origins[at].pool.closed(link.id, cause, now: now)
+        sender.closed(link.id, cause, now: now)
     }
 }

@@ -5,17 +5,16 @@ internal import Loops
 
 /// A connection that a pool wants and that is not ready yet.
 struct PendingLink {
-    let origin: Int
-    let id: ConnectionID
+    let id: LinkID
     let opening: Opening
 }
 
 /// Opens the connections that pools request, and turns each into a `Link` or reports its failure.
 extension SendWorker {
-    func connect(_ index: Int, _ id: ConnectionID) {
+    func connect(_ id: LinkID) {
         lastTag += 1
-        let (tag, context, endpoint) = (lastTag, origins[index].context, origins[index].endpoint)
-        let isStuck = origins[index].trust == .stuck
+        let (tag, context, endpoint) = (lastTag, origins[id.route].context, origins[id.route].endpoint)
+        let isStuck = origins[id.route].route.trust == .stuck
         let opening = Opening(tag: tag, endpoint: endpoint, memory: resolver.memory, poller: poller) {
             address throws(Fault) in
             var options = ClientOptions()
@@ -27,9 +26,9 @@ extension SendWorker {
         }
         let commands = loop.commands
         guard resolver.resolve(endpoint, { commands.post(.resolved(opening: tag, $0)) }) else {
-            return origins[index].pool.closed(id, .transient, now: now)
+            return sender.closed(id, .transient, now: now)
         }
-        openings[tag] = PendingLink(origin: index, id: id, opening: opening)
+        openings[tag] = PendingLink(id: id, opening: opening)
     }
 
     func resolved(_ tag: UInt64, _ result: Result<[SocketAddress], Fault>) {
@@ -43,20 +42,20 @@ extension SendWorker {
     }
 
     func advance(_ tag: UInt64, _ pending: PendingLink) {
-        let mayOpenBeside = origins[pending.origin].pool.mayTryBeside(now: now)
+        let mayOpenBeside = origins[pending.id.route].pool.mayTryBeside(now: now)
         guard let fault = pending.opening.advance(now, mayOpenBeside: mayOpenBeside) else { return }
         giveUp(tag, pending, fault)
     }
 
     private func giveUp(_ tag: UInt64, _ pending: PendingLink, _ fault: Fault) {
         openings[tag] = nil
-        say(fault, origins[pending.origin])
+        say(fault, origins[pending.id.route])
         let cause: CloseCause = fault.code == .clientCertificateRefused ? .credentialsRefused : .transient
-        origins[pending.origin].pool.closed(pending.id, cause, now: now)
+        sender.closed(pending.id, cause, now: now)
     }
 
     private func say(_ fault: Fault, _ origin: Origin) {
-        guard !origin.isDoubtful else { return }
+        guard !origin.route.isDoubtful else { return }
         origin.context.reporter.raise(.connection, .warning, fault, app: origin.context.index)
     }
 
@@ -65,11 +64,11 @@ extension SendWorker {
         guard let pending = openings[tag] else { return }
         guard let winner = pending.opening.ready(readiness, now) else { return advance(tag, pending) }
         openings[tag] = nil
-        for _ in 0..<winner.spared { origins[pending.origin].pool.spared(now: now) }
+        for _ in 0..<winner.spared { origins[pending.id.route].pool.spared(now: now) }
         let link = Link(
-            tag: tag, origin: pending.origin, id: pending.id, address: winner.address, connection: winner.connection,
+            tag: tag, id: pending.id, address: winner.address, connection: winner.connection,
             events: winner.events)
-        origins[pending.origin].links.append(link)
+        origins[pending.id.route].links.append(link)
         links[tag] = link
         poller.add(link.connection.descriptor, tag: tag, writable: link.waitsForWrite)
         note(link)
@@ -77,18 +76,20 @@ extension SendWorker {
     }
 
     /// Cancels a connection that is being opened; returns false if `id` is not being opened.
-    func endOpening(_ index: Int, _ id: ConnectionID, _ reason: CloseReason) -> Bool {
-        guard let (tag, pending) = openings.first(where: { $0.value.origin == index && $0.value.id == id }) else {
+    func endOpening(_ id: LinkID, _ reason: CloseReason) -> Bool {
+        guard let (tag, pending) = openings.first(where: { $0.value.id == id }) else {
             return false
         }
         openings[tag] = nil
         if reason == .connectTimeout {
-            say(Fault(.apnsUnreachable, "no connection in time", at: origins[index].endpoint.authority), origins[index])
+            say(
+                Fault(.apnsUnreachable, "no connection in time", at: origins[id.route].endpoint.authority),
+                origins[id.route])
             pending.opening.timeOut(now)
         } else {
             pending.opening.end()
         }
-        origins[index].pool.closed(id, .asked, now: now)
+        sender.closed(id, .asked, now: now)
         return true
     }
 }

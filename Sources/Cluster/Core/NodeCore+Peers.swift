@@ -12,6 +12,14 @@ public enum MemberDial: Hashable, Sendable {
 
 /// The rules for connections to other nodes: whose messages are believed, and who is dialled at which address.
 extension NodeCore {
+    /// The header of this node's frames to a member; to a seed, whose identity is unknown, if `target` is nil.
+    public func header(to target: Member?, minor: UInt8 = MeshHeader.minor) -> MeshHeader {
+        MeshHeader(
+            minor: minor, cluster: charter?.cluster ?? .none, sender: record?.id ?? .none,
+            generation: record?.generation ?? 0, target: target?.id ?? .none,
+            targetGeneration: target?.incarnation.generation ?? 0)
+    }
+
     /// Whether a connection's certificate belongs to the node that a message claims to be from. This keeps a stolen key
     /// of one node from impersonating another.
     ///

@@ -108,7 +108,7 @@ public struct PoolSettings: Hashable, Sendable {
 
 extension PoolSettings {
     /// Turns the settings of an app's pool for proven lanes into those for another class of lanes.
-    public mutating func narrow(for trust: Outlet.Trust) {
+    mutating func narrow(for trust: Outlet.Trust) {
         if trust != .proven { connectionsMin = 0 }
         // APNs closes a connection after some tens of bad tokens. Reconnect slowly, so as not to look like an attack.
         if trust == .doubtful {
@@ -126,5 +126,5 @@ extension PoolSettings {
 
 extension CloseReason {
     /// Whether the connection is closed because it stopped answering, for which a request on it may be to blame.
-    public var isSilence: Bool { self == .silent || self == .sick || self == .drainTimeout }
+    var isSilence: Bool { self == .silent || self == .sick || self == .drainTimeout }
 }

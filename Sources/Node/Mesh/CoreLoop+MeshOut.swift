@@ -18,25 +18,19 @@ extension CoreLoop {
 
     /// Sends a control message, now or not at all.
     func send(_ message: ControlMessage, to target: MeshTarget, now: Moment) {
-        guard let mesh, let record = core.record else { return }
-        var header = MeshHeader(
-            minor: meshMinor, cluster: core.charter?.cluster ?? .none, sender: record.id, generation: record.generation)
-        let name: String
+        guard let mesh, core.record != nil else { return }
+        let (name, addressee): (String, Member?)
         switch target {
         case .member(let member):
             guard connect(member, now: now) else { return }
-            header.target = member.id
-            header.targetGeneration = member.incarnation.generation
-            name = member.name
+            (name, addressee) = (member.name, member)
             notePing(message, to: member.id)
         case .seed(let seed, let control):
             connect(seed: seed, control: control, now: now)
-            name = seed
-        case .twin(let twin):
-            header.target = twin.id
-            header.targetGeneration = twin.incarnation.generation
-            name = connect(twin: twin, now: now)
+            (name, addressee) = (seed, nil)
+        case .twin(let twin): (name, addressee) = (connect(twin: twin, now: now), twin)
         }
+        let header = core.header(to: addressee, minor: meshMinor)
         if mesh.sendControl(MeshFrame.encode(message, header), to: name) != .sent { counters.controlUnsent += 1 }
     }
 
@@ -50,11 +44,8 @@ extension CoreLoop {
 
     /// Adds a message to the turn's frame for a member.
     func send(_ message: DataMessage, to member: Member, now: Moment) {
-        guard let mesh, let record = core.record, let charter = core.charter, connect(member, now: now) else { return }
-        let header = MeshHeader(
-            minor: meshMinor, cluster: charter.cluster, sender: record.id, generation: record.generation,
-            target: member.id, targetGeneration: member.incarnation.generation)
-        outbox.add(message, to: member, header: header) { member, bytes in
+        guard let mesh, core.charter != nil, connect(member, now: now) else { return }
+        outbox.add(message, to: member, header: core.header(to: member, minor: meshMinor)) { member, bytes in
             mesh.sendData(bytes, to: member.name) == .sent
         }
     }

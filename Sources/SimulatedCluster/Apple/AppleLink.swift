@@ -12,8 +12,8 @@ struct AppleLink: Sendable {
 
     var node: Int
     var run: Int
-    /// The connection's ID in the node's pool.
-    var connection: ConnectionID
+    /// The connection's ID in the node's sender.
+    var connection: LinkID
     /// Whether the node has closed its end of the connection.
     var isClosed = false
     /// A sickness lasts as long as the connection, also after the world has healed.
@@ -22,21 +22,21 @@ struct AppleLink: Sendable {
     /// Arrival time of the latest request. As on TCP, later requests cannot overtake it.
     var lastArrival: Int64 = 0
     /// Requests by stream, oldest first.
-    private(set) var flights: [(stream: Int32, id: SendID)] = []
+    private(set) var flights: [(stream: Int32, id: FlightID)] = []
 
-    init(node: Int, run: Int, connection: ConnectionID) {
+    init(node: Int, run: Int, connection: LinkID) {
         self.node = node
         self.run = run
         self.connection = connection
     }
 
     /// A new stream for a request.
-    mutating func take(_ id: SendID) -> Int32 {
+    mutating func take(_ id: FlightID) -> Int32 {
         lastStream += 2
         flights.append((lastStream, id))
         if flights.count > 64 { flights.removeFirst() }
         return lastStream
     }
 
-    func above(_ stream: Int32) -> [SendID] { flights.filter { $0.stream > stream }.map(\.id) }
+    func above(_ stream: Int32) -> [FlightID] { flights.filter { $0.stream > stream }.map(\.id) }
 }

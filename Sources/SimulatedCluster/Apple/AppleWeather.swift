@@ -1,8 +1,5 @@
 /// The delays and faults of APNs and of the network path to it.
 struct AppleWeather: Sendable {
-    /// How long a node waits for an answer, in milliseconds.
-    static let timeOutMilliseconds: Int64 = 10_000
-
     /// Usual time of a request and of an answer.
     var latencyMilliseconds: ClosedRange<Int64> = 3...40
     /// Requests and answers that take up to `lateMilliseconds`, so that they overtake each other.

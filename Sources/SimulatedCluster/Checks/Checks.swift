@@ -62,8 +62,7 @@ struct Checks: Sendable {
     }
 
     /// A message reached its receiver's mailbox.
-    mutating func arrived(_ parcel: Parcel, at time: Int64) {
-        guard case .control(let message) = parcel.content else { return }
+    mutating func arrived(_ message: ControlMessage, in parcel: Parcel, at time: Int64) {
         leases.arrived(message, from: parcel.from, to: parcel.to, at: time)
     }
 

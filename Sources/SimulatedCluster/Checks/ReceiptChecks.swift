@@ -27,7 +27,7 @@ struct ReceiptChecks: Sendable {
     private struct Request: Hashable, Sendable {
         var node: Int
         var run: Int
-        var id: SendID
+        var id: FlightID
     }
 
     /// The reasons for a failure that do not come from APNs: there was nobody to send the event to.
@@ -78,7 +78,7 @@ struct ReceiptChecks: Sendable {
     }
 
     /// A node has read the answer to a request that it still waited for.
-    mutating func read(_ id: SendID, node: Int, run: Int) {
+    mutating func read(_ id: FlightID, node: Int, run: Int) {
         if let mark = answering.removeValue(forKey: Request(node: node, run: run, id: id)) { confirmed.insert(mark) }
     }
 

@@ -53,6 +53,9 @@ struct SimulatedNetwork: Sendable {
         return direction.isDataCut || direction.bytesMax != nil
     }
 
+    /// Whether the sender's socket knows that it has no data connection, and so refuses frames.
+    func isDisconnected(_ from: Int, _ to: Int, now: Int64) -> Bool { now < directions[at(from, to)].connectsAt }
+
     // MARK: Sending
 
     /// Sends a message and appends its arrival times to `arrivals`: none, one or two.
@@ -94,7 +97,7 @@ struct SimulatedNetwork: Sendable {
         }
         parcel.connection = directions[direction].connection
         if let bytesMax = directions[direction].bytesMax, directions[direction].stuckSince == nil,
-            parcel.byteCount > bytesMax
+            parcel.frame.count > bytesMax
         {
             directions[direction].stuckSince = now
         }

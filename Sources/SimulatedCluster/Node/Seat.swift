@@ -117,13 +117,6 @@ struct Seat: Sendable {
 }
 
 extension NodeCore {
-    /// The header of a frame to a member. `target` is nil if only the receiver's address is known.
-    func header(to target: Member?) -> MeshHeader {
-        MeshHeader(
-            cluster: charter?.cluster ?? .none, sender: record?.id ?? .none, generation: record?.generation ?? 0,
-            target: target?.id ?? .none, targetGeneration: target?.incarnation.generation ?? 0)
-    }
-
     /// The node as it describes itself at its start.
     var member: Member {
         Member(

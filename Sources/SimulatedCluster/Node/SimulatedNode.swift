@@ -24,6 +24,7 @@ final class SimulatedNode {
     var isUp = false
     var core: NodeCore
     var gateway: Gateway
+    var outbox = MeshOutbox()
     /// The connections of producers to this run, by producer.
     var lines: [Int: UInt64] = [:]
     /// The connections whose producers say `hello` before their next request.
@@ -65,8 +66,8 @@ final class SimulatedNode {
     /// When the disk was last lost for good, and the newest events that it held.
     var lostAt = Int64.min / 2
     var lostEvents: [Int: EventMark] = [:]
-    /// Maps the pool's connection IDs to APNs' connection numbers, for this run.
-    var connections: [UInt64: UInt64] = [:]
+    /// Maps the sender's connections to APNs' connection numbers, for this run.
+    var connections: [LinkID: UInt64] = [:]
     /// Whether APNs is reachable, as last reported to the core.
     var reach = Reach.idle
     /// The connection for managing channels.

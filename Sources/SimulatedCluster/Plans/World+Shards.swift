@@ -95,6 +95,7 @@ extension World {
     /// Sometimes drops a catch-up message by breaking its connection, which reconnects at once. Returns false if so.
     mutating func overhearGaps(_ message: ReplicationMessage, from node: Int, to target: Int) -> Bool {
         guard case .rows = message, scheme.dice.chance(perMille: 400) else { return true }
+        flushMesh(node)
         network.sever(node, target)
         return false
     }

@@ -1,278 +1,176 @@
 internal import Cluster
 internal import Delivery
 
-/// One apns loop of one node: lanes and connection pools with a view of the lease of their own, which may lag behind
-/// the core's. The lease is checked when items are chosen and once more before their bytes are flushed.
+/// The simulated shell around a node's `Sender`: it stands for the HTTP/2 connections, and has a view of the lease of
+/// its own, which may lag behind the core's. The lease is checked when items are chosen and again before their bytes
+/// are flushed.
 final class SendingLoop {
-    private struct Flight: Sendable {
-        var connection: ConnectionID
-        var destination: Destination
-        var item: PushItem
+    private struct Stream {
+        var request: PushRequest
         var isWritten = false
     }
 
-    private struct Version: Hashable, Sendable {
+    private struct Version: Hashable {
         var destination: Destination
         var sequence: UInt64
     }
 
-    let lanes: LaneTable
-    let pools: SendingPools
-    /// The place of the pool that lanes are dispatched to.
-    private var departure = 0
-    /// Connections that were closed because they stopped answering, until they have ended.
-    private var silenced: Set<ConnectionID> = []
+    let sender: Sender
     /// The last lease received from the core.
     private var lease = SendingLease(untilBootMilliseconds: .min)
-    private var flights: [UInt64: Flight] = [:]
+    private var streams: [FlightID: Stream] = [:]
     /// Chosen, not yet flushed, in order.
-    private var outbox: [UInt64] = []
+    private var outbox: [FlightID] = []
     /// Set for the mutant `sendWithoutLease`.
     private let ignoresLease: Bool
-    /// Set for the mutant `sickConnectionKept`.
-    private let hidesSickness: Bool
     /// Counts lost answers by version for the mutant `lostAnswersGivenUp`; otherwise nil.
     private var losses: [Version: Int]?
-    /// What the caller has not taken yet.
-    var effects: [SendingEffect] = []
+    private var effects: [SendingEffect] = []
 
     init(seed: UInt64, now: Moment, mutant: Mutant?) {
-        var settings = LaneSettings(lanesMax: 4_096)
-        if mutant == .staleStampSent { settings.stampAgeMaxMilliseconds = .max / 2 }
-        settings.provesTokens = true
-        lanes = LaneTable(settings: settings, seed: seed)
-        pools = SendingPools(seed: seed, now: now)
-        hidesSickness = mutant == .sickConnectionKept
+        var lanes = LaneSettings(lanesMax: 4_096)
+        if mutant == .staleStampSent { lanes.stampAgeMaxMilliseconds = .max / 2 }
+        lanes.provesTokens = true
+        var pool = PoolSettings()
+        pool.connectionsMax = 2
+        if mutant == .sickConnectionKept {
+            (pool.failuresMax, pool.failingMilliseconds, pool.lateAfterMilliseconds) = (1 << 40, 1 << 40, 1 << 40)
+        }
+        sender = Sender(lanes: lanes, timeoutMilliseconds: Sender.usualTimeoutMilliseconds, seed: seed)
+        for app in Seat.apps.indices { sender.addApp(UInt16(app), pool: pool, broadcastsApart: false, now: now) }
         ignoresLease = mutant == .sendWithoutLease
         losses = mutant == .lostAnswersGivenUp ? [:] : nil
     }
 
-    /// Returns what is to be done, in order, and forgets it.
-    func takeEffects() -> [SendingEffect] {
-        defer { effects = [] }
-        return effects
-    }
-
     private func mayWrite(_ now: Moment) -> Bool { ignoresLease || lease.isHeld(at: now) }
 
-    /// The moment with the time that the cluster has agreed on.
-    func corrected(_ now: Moment) -> Moment { lease.corrected(now) }
-
     /// Whether a lane waits for the end of its back-off, or has only just done so.
-    var isResting: Bool { lanes.nextDeadline != nil }
+    var isResting: Bool { sender.lanes.nextDeadline != nil }
 
     /// When `run` is due, in milliseconds since boot.
-    var nextDeadline: Int64? {
-        let next = pools.all.reduce(lanes.nextDeadline ?? .max) { min($0, $1.pool.nextDeadline ?? .max) }
-        return next == .max ? nil : next
+    func nextDeadline(now: Moment) -> Int64? {
+        mayWrite(now) && sender.routes.contains(where: sender.canDispatch) ? now.bootMilliseconds : sender.nextDeadline
     }
 
     // MARK: Mail and time
 
     func take(_ mail: SendingMail, now: Moment) {
+        let now = lease.corrected(now)
         switch mail {
         case .offer(let item, let places):
-            for place in places { lanes.offer(item, to: place, now: corrected(now)) }
-        case .withdraw(let tickets): lanes.withdraw(tickets: tickets, now: corrected(now))
+            for place in places { sender.lanes.offer(item, to: place, now: now) }
+        case .withdraw(let tickets): sender.lanes.withdraw(tickets: tickets, now: now)
         case .lease(let lease): self.lease = lease
         }
-        settle(now)
     }
 
     /// Fires the timers that are due, and chooses as many items as the pools have room for.
     func run(now: Moment) {
-        if let due = lanes.nextDeadline, due <= now.bootMilliseconds {
-            lanes.tick(now: corrected(now))
-        }
-        for (pool, _) in pools.all where pool.nextDeadline ?? .max <= now.bootMilliseconds { pool.tick(now: now) }
+        sender.tick(now: lease.corrected(now))
         settle(now)
-        choose(now)
-    }
-
-    private func choose(_ now: Moment) {
         guard mayWrite(now) else { return }
         let before = outbox.count
-        // A lane whose token has gained or lost trust moves to another outlet when its turn comes.
-        if dispatch(now) { _ = dispatch(now) }
+        sender.dispatch(now: lease.corrected(now)) { _ in Departure() }
         settle(now)
         if outbox.count > before { effects.append(.chosen) }
-    }
-
-    /// Lets every pool take what it has room for. Returns whether any lanes were waiting.
-    private func dispatch(_ now: Moment) -> Bool {
-        var isBusy = false
-        for (place, (pool, outlets)) in pools.all.enumerated() {
-            func waiting() -> Int { outlets.reduce(0) { $0 + lanes.readyCount($1) } }
-            if waiting() > 0 {
-                isBusy = true
-                departure = place
-                pool.wake(now: now)
-                for outlet in outlets where pool.room > 0 {
-                    lanes.dispatch(outlet, atMost: pool.room, now: corrected(now))
-                    settle(now)
-                }
-            }
-            pool.need(waiting: waiting(), now: now)
-        }
-        return isBusy
     }
 
     /// Writes what was chosen. When the lease has ended in between, nothing leaves: the connections are given up and
     /// what was not written counts as not processed.
     func flush(now: Moment) {
-        guard !outbox.isEmpty else { return }
-        guard mayWrite(now) else { return giveUp(now) }
-        let ready = outbox
-        outbox.removeAll(keepingCapacity: true)
-        for id in ready {
-            guard var flight = flights[id] else { continue }
-            flight.isWritten = true
-            flights[id] = flight
-            effects.append(
-                .write(SendID(rawValue: id), connection: flight.connection, flight.destination, flight.item))
+        guard mayWrite(now) else {
+            while let link = outbox.first.flatMap({ streams[$0]?.request.link }) { close(link, now) }
+            return settle(now)
         }
-    }
-
-    private func giveUp(_ now: Moment) {
-        var connections: [ConnectionID] = []
         for id in outbox {
-            if let connection = flights[id]?.connection, !connections.contains(connection) {
-                connections.append(connection)
+            guard let request = streams[id]?.request else { continue }
+            streams[id]?.isWritten = true
+            effects.append(.write(request))
+        }
+        outbox.removeAll(keepingCapacity: true)
+    }
+
+    // MARK: News from APNs
+
+    /// Whether the request still waits for its answer.
+    func awaits(_ id: FlightID) -> Bool { streams[id] != nil }
+
+    func hear(_ news: AppleNews, now: Moment) {
+        let agreed = lease.corrected(now)
+        switch news {
+        case .opened(let link): pool(link).opened(link.connection, limit: 100, now: agreed)
+        case .streams(let link, let count): pool(link).peerLimit(link.connection, count, now: agreed)
+        case .pong(let link): pool(link).pong(link.connection, now: agreed)
+        case .answered(let id, let answer):
+            streams[id] = nil
+            sender.answered(id, answer, now: agreed)
+        case .reset(let id, let isRefused): fail(id, isRefused: isRefused, isCutOff: false, now)
+        case .goAway(let link, let reason, let unprocessed):
+            pool(link).goAway(link.connection, reason: reason.map { Reason($0) }, now: agreed)
+            for id in unprocessed + outbox.filter({ streams[$0]?.request.link == link }) {
+                fail(id, isRefused: true, isCutOff: false, now)
             }
+        case .closed(let link): end(link, .transient, now)
         }
-        for connection in connections {
-            effects.append(.close(connection))
-            closed(connection, .transient, now: now)
-        }
-    }
-
-    // MARK: Input from APNs
-
-    func opened(_ id: ConnectionID, limit: Int, now: Moment) {
-        let (pool, id) = pools[id]
-        pool.opened(id, limit: limit, now: now)
         settle(now)
     }
 
-    func limit(_ id: ConnectionID, _ limit: Int, now: Moment) {
-        let (pool, id) = pools[id]
-        pool.peerLimit(id, limit, now: now)
-        settle(now)
-    }
+    private func pool(_ link: LinkID) -> ConnectionPool { sender.routes[link.route].pool }
 
-    func pong(_ id: ConnectionID, now: Moment) { pools[id].pool.pong(pools[id].id, now: now) }
-
-    func awaits(_ id: SendID) -> Bool { flights[id.rawValue] != nil }
-
-    func answered(_ id: SendID, _ answer: Answer, now: Moment) {
-        guard let flight = flights.removeValue(forKey: id.rawValue) else { return }
-        let verdict = AnswerClassifier.classify(Operation(flight.destination.kind), answer)
-        lanes.answered(id, verdict, now: corrected(now))
-        finish(flight, .answered(verdict), now)
-    }
-
-    private func finish(_ flight: Flight, _ end: RequestEnd, _ now: Moment) {
-        let (pool, id) = pools[flight.connection]
-        if end != .timedOut { pool.heard(id, now: now) }
-        let served = RequestEnd.answered(AnswerClassifier.classify(.device, Answer(status: 200)))
-        pool.requestFinished(id, hidesSickness ? served : end, now: now)
-        settle(now)
-    }
-
-    /// How a request ended without an answer.
-    enum Failure: Sendable {
-        /// None came in time.
-        case timedOut
-        /// REFUSED_STREAM: it was certainly not carried out.
-        case refused
-        /// Reset with another code, so APNs may or may not have processed the request.
-        case reset
-    }
-
-    /// A request got no answer.
-    func failed(
-        _ id: SendID, _ failure: Failure, now: Moment
-    ) {
-        guard let flight = flights.removeValue(forKey: id.rawValue) else { return }
-        if failure == .refused {
-            lanes.failed(id, .unprocessed, now: corrected(now))
-        } else if !givesUp(flight) {
-            lanes.failed(id, .unknown, now: corrected(now))
+    private func fail(_ id: FlightID, isRefused: Bool = false, isCutOff: Bool, _ now: Moment) {
+        guard let stream = streams.removeValue(forKey: id) else { return }
+        if !stream.isWritten { outbox.removeAll { $0 == id } }
+        let mayHaveArrived = stream.isWritten && !isRefused
+        if mayHaveArrived, givesUp(stream.request) {
+            sender.answered(id, Answer(status: 413), now: lease.corrected(now))
         } else {
-            let verdict = AnswerClassifier.classify(.device, Answer(status: 413))
-            lanes.answered(id, verdict, now: corrected(now))
+            sender.failed(id, mayHaveArrived: mayHaveArrived, isCutOff: isCutOff, now: lease.corrected(now))
         }
-        finish(flight, failure == .timedOut ? .timedOut : .reset, now)
     }
 
     /// For the mutant `lostAnswersGivenUp`: counts a lost answer, and returns true if the version is to be given up.
-    private func givesUp(_ flight: Flight) -> Bool {
-        guard losses != nil else { return false }
-        let version = Version(destination: flight.destination, sequence: flight.item.sequence)
-        losses![version, default: 0] += 1
-        return losses![version]! > 3
+    private func givesUp(_ request: PushRequest) -> Bool {
+        let version = Version(destination: request.destination, sequence: request.item.sequence)
+        losses?[version, default: 0] += 1
+        return losses?[version] ?? 0 > 3
     }
 
-    func goAway(
-        _ id: ConnectionID, reason: String?, unprocessed: [SendID], now: Moment
-    ) {
-        pools[id].pool.goAway(pools[id].id, reason: reason.map { Reason($0) }, now: now)
-        for flight in unprocessed { failed(flight, .refused, now: now) }
-        settle(now)
+    private func close(_ link: LinkID, _ now: Moment) {
+        effects.append(.close(link))
+        end(link, .asked, now)
     }
 
-    /// A connection has ended, and all requests on it.
-    func closed(_ id: ConnectionID, _ cause: CloseCause, now: Moment) {
-        let ended = flights.filter { $0.value.connection == id }.keys.sorted()
-        let loss: SendFailure = silenced.remove(id) == nil ? .unknown : .silenced
-        for flight in ended {
-            let isWritten = flights.removeValue(forKey: flight)?.isWritten ?? false
-            lanes.failed(
-                SendID(rawValue: flight), isWritten ? loss : .unprocessed, now: corrected(now))
-        }
-        outbox.removeAll { ended.contains($0) }
-        pools[id].pool.closed(pools[id].id, cause, now: now)
-        settle(now)
+    private func end(_ link: LinkID, _ cause: CloseCause, _ now: Moment) {
+        let ended = streams.filter { $0.value.request.link == link }.keys.sorted { $0.rawValue < $1.rawValue }
+        for id in ended { fail(id, isCutOff: true, now) }
+        sender.closed(link, cause, now: lease.corrected(now))
     }
 
     // MARK: Effects
 
-    /// Carries out the effects of the lanes and the pools until none are left.
+    /// Returns what is to be done, in order, and forgets it.
+    func takeEffects() -> [SendingEffect] {
+        let reports = sender.takeReports()
+        if !reports.isEmpty { effects.append(.report(reports)) }
+        defer { effects = [] }
+        return effects
+    }
+
+    /// Carries out the sender's effects until none are left.
     private func settle(_ now: Moment) {
-        var reports: [LaneReport] = []
-        while !lanes.effects.isEmpty {
-            for effect in lanes.takeEffects() {
+        while case let wanted = sender.takeEffects(), !wanted.isEmpty {
+            for effect in wanted {
                 switch effect {
-                case .report(let report): reports.append(report)
-                case .send(let id, let place, let item): depart(id, place, item, now)
+                case .request(let request):
+                    streams[request.id] = Stream(request: request)
+                    outbox.append(request.id)
+                case .cancel(let id, _): fail(id, isCutOff: false, now)
+                case .connect(let link): effects.append(.connect(link))
+                case .close(let link, _): close(link, now)
+                case .ping(let link): effects.append(.ping(link))
+                case .tell, .sizesLost, .sizesArrive: break
                 }
             }
         }
-        if !reports.isEmpty { effects.append(.report(reports)) }
-        for place in pools.all.indices where !pools.all[place].pool.effects.isEmpty {
-            for effect in pools.all[place].pool.takeEffects() { carryOut(effect, of: place) }
-        }
-    }
-
-    private func carryOut(_ effect: PoolEffect, of place: Int) {
-        switch effect {
-        case .connect(let id): effects.append(.connect(pools.id(id, at: place)))
-        case .close(let id, let reason):
-            if reason.isSilence { silenced.insert(pools.id(id, at: place)) }
-            effects.append(.close(pools.id(id, at: place)))
-        case .ping(let id): effects.append(.ping(pools.id(id, at: place)))
-        case .drain, .report: break
-        }
-    }
-
-    private func depart(_ id: SendID, _ place: Destination, _ item: PushItem, _ now: Moment) {
-        let pool = pools.all[departure].pool
-        guard let connection = pool.choose() else {
-            lanes.failed(id, .unprocessed, now: corrected(now))
-            return
-        }
-        pool.requestStarted(connection, now: now)
-        flights[id.rawValue] = Flight(connection: pools.id(connection, at: departure), destination: place, item: item)
-        outbox.append(id.rawValue)
     }
 }

@@ -9,13 +9,12 @@ enum SendingMail: Sendable {
 
 /// What a node's sending loop wants done.
 enum SendingEffect: Sendable {
-    /// These came from one call of the lane table.
     case report([LaneReport])
     /// Requests were chosen: flush soon.
     case chosen
     /// Bytes leave for APNs.
-    case write(SendID, connection: ConnectionID, Destination, PushItem)
-    case connect(ConnectionID)
-    case close(ConnectionID)
-    case ping(ConnectionID)
+    case write(PushRequest)
+    case connect(LinkID)
+    case close(LinkID)
+    case ping(LinkID)
 }

@@ -77,9 +77,9 @@ enum Happening: Sendable {
 struct PushUnderWay: Sendable {
     var node: Int
     var run: Int
-    var id: SendID
+    var id: FlightID
     /// The node's and APNs' number of the connection.
-    var connection: ConnectionID
+    var connection: LinkID
     var appleConnection: UInt64
     var stream: Int32
     var destination: Destination
@@ -111,15 +111,14 @@ struct ManagementUnderWay: Sendable {
 
 /// An event on a connection to APNs, delivered to a node's sending loop.
 enum AppleNews: Sendable {
-    case opened(ConnectionID)
-    case failedToOpen(ConnectionID)
-    case answered(SendID, Delivery.Answer)
-    case timedOut(SendID)
-    case reset(SendID, isRefused: Bool)
-    case streams(ConnectionID, Int)
-    case goAway(ConnectionID, lastStream: Int32, reason: String?)
-    case closed(ConnectionID, asked: Bool)
-    case pong(ConnectionID)
+    case opened(LinkID)
+    case answered(FlightID, Delivery.Answer)
+    case reset(FlightID, isRefused: Bool)
+    case streams(LinkID, Int)
+    case goAway(LinkID, reason: String?, unprocessed: [FlightID])
+    /// The connection has broken, or could not be opened.
+    case closed(LinkID)
+    case pong(LinkID)
 }
 
 /// A fault that was decided and happens at its time.

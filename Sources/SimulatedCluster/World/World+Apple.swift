@@ -9,7 +9,7 @@ extension World {
     // MARK: Requests
 
     mutating func arrive(_ push: PushUnderWay) {
-        guard appleWeather.isReached(by: push.node, at: time) || push.losesAnswer else { return lose(push) }
+        guard appleWeather.isReached(by: push.node, at: time) || push.losesAnswer else { return }
         let isChannel = push.destination.kind == .channel
         guard !isChannel || !checks.channels.isForeign(push.destination.address) else {
             return fail(.channelsAreOwn, push.node, "a broadcast went to a channel of another system")
@@ -37,7 +37,7 @@ extension World {
             scheme.startsSufferedAt.append(time)
         }
         switch sickness {
-        case .swallows: lose(push)
+        case .swallows: break
         case .answers500: refuse(push, 500, "InternalServerError")
         case .resets: reset(push)
         case .refuses: answer(push, .reset(connection: push.appleConnection, stream: push.stream, isRefused: true))
@@ -47,10 +47,6 @@ extension World {
     private mutating func refuse(_ push: PushUnderWay, _ status: Int, _ reason: String) {
         let refusal = AppleAnswer(status: status, reason: reason)
         answer(push, .answer(connection: push.appleConnection, stream: push.stream, refusal))
-    }
-
-    private mutating func lose(_ push: PushUnderWay) {
-        plan(.apple(push.node, run: push.run, .timedOut(push.id)), after: AppleWeather.timeOutMilliseconds)
     }
 
     private mutating func reset(_ push: PushUnderWay) {
@@ -66,7 +62,7 @@ extension World {
             hash.mix(answer.status)
             trace(push.node, "APNs says \(answer.status) \(answer.reason ?? "") to \(push.item.sequence)")
             if answer.status == 200 { noteAccepted(push) } else { noteRefused(push, answer) }
-            guard !push.losesAnswer else { return lose(push) }
+            guard !push.losesAnswer else { return }
             guard !push.isReset else { return reset(push) }
             let read = Answer(
                 status: UInt16(answer.status), reason: answer.reason.map { Reason($0) },
@@ -77,7 +73,8 @@ extension World {
         case .streams(_, let count): plan(.apple(node, run: run, .streams(push.connection, count)), after: back)
         case .cut(let number): cutApple(node, number)
         case .goAway(_, let last, let reason):
-            plan(.apple(node, run: run, .goAway(push.connection, lastStream: last, reason: reason)), after: back)
+            let above = links[push.appleConnection]?.above(last) ?? []
+            plan(.apple(node, run: run, .goAway(push.connection, reason: reason, unprocessed: above)), after: back)
         }
     }
 
@@ -101,11 +98,11 @@ extension World {
     mutating func cutApple(_ node: Int, _ number: UInt64) {
         guard let link = links[number], !link.isClosed, nodes[node].run == link.run else { return }
         close(node, link.connection)
-        plan(.apple(node, run: link.run, .closed(link.connection, asked: false)), after: dice.between(1, 20))
+        plan(.apple(node, run: link.run, .closed(link.connection)), after: dice.between(1, 20))
     }
 
-    mutating func close(_ node: Int, _ id: ConnectionID) {
-        guard let number = nodes[node].connections.removeValue(forKey: id.rawValue) else { return }
+    mutating func close(_ node: Int, _ id: LinkID) {
+        guard let number = nodes[node].connections.removeValue(forKey: id) else { return }
         links[number] = nil
     }
 
@@ -115,34 +112,17 @@ extension World {
         guard nodes[node].loopStillUntil <= time else {
             return agenda.plan(.apple(node, run: nodes[node].run, news), at: nodes[node].loopStillUntil)
         }
+        if case .opened(let id) = news {
+            let number = apple.open(manage: false, now: wall)
+            nodes[node].connections[id] = number
+            links[number] = AppleLink(node: node, run: nodes[node].run, connection: id)
+        } else if case .answered(let id, _) = news, nodes[node].loop.awaits(id) {
+            checks.receipts.read(id, node: node, run: nodes[node].run)
+        }
         let now = nodes[node].now(time)
-        hear(node, news, now)
+        nodes[node].loop.hear(news, now: now)
         nodes[node].loop.run(now: now)
         carryOutSending(node)
-    }
-
-    private mutating func hear(_ node: Int, _ news: AppleNews, _ now: Moment) {
-        switch news {
-        case .opened(let id):
-            let number = apple.open(manage: false, now: wall)
-            nodes[node].connections[id.rawValue] = number
-            links[number] = AppleLink(node: node, run: nodes[node].run, connection: id)
-            nodes[node].loop.opened(id, limit: 100, now: now)
-        case .failedToOpen(let id): nodes[node].loop.closed(id, .transient, now: now)
-        case .answered(let id, let answer):
-            if nodes[node].loop.awaits(id) { checks.receipts.read(id, node: node, run: nodes[node].run) }
-            nodes[node].loop.answered(id, answer, now: now)
-        case .timedOut(let id): nodes[node].loop.failed(id, .timedOut, now: now)
-        case .reset(let id, let isRefused):
-            nodes[node].loop.failed(id, isRefused ? .refused : .reset, now: now)
-        case .streams(let id, let count): nodes[node].loop.limit(id, count, now: now)
-        case .goAway(let id, let last, let reason):
-            let above = nodes[node].connections[id.rawValue].flatMap { links[$0]?.above(last) } ?? []
-            nodes[node].loop.goAway(id, reason: reason, unprocessed: above, now: now)
-        case .closed(let id, let asked):
-            nodes[node].loop.closed(id, asked ? .asked : .transient, now: now)
-        case .pong(let id): nodes[node].loop.pong(id, now: now)
-        }
     }
 
     // MARK: Channels

@@ -57,6 +57,8 @@ extension World {
         noteForgotten(of: forgettable, node, now)
         nodes[node].gateway.adjustCredit(waiting: nodes[node].core.owner.heldBackCount)
         carryOutGateway(node, now)
+        flushMesh(node)
+        carryOutGateway(node, now)
         inspect(node)
         let deadlines = [nodes[node].core.nextDeadline, nodes[node].gateway.nextDeadline]
         guard let next = deadlines.compactMap({ $0 }).min() else { return }
@@ -155,7 +157,7 @@ extension World {
             overhear(message, from: node, to: index)
         }
         if let problem = checks.sent(message, header, by: node, at: time) { return fail(problem.0, node, problem.1) }
-        send(.control(message), header, to: address, node)
+        _ = send(MeshFrame.encode(message, header), .control, to: address, node)
     }
 
     mutating func sendData(_ message: DataMessage, _ member: Member, _ node: Int) {
@@ -165,34 +167,64 @@ extension World {
             if let problem = checks.sent(replication, header, by: node) { return fail(problem.0, node, problem.1) }
             if let index = places[member.data], !overhear(replication, from: node, to: index) { return }
         }
-        send(.data(message), header, to: member.data, node)
+        withOutbox(of: node) { outbox, send in outbox.add(message, to: member, header: header, send: send) }
     }
 
-    private mutating func send(_ content: Parcel.Content, _ header: MeshHeader, to address: String, _ node: Int) {
-        guard let to = places[address], to != node, nodes[to].isUp else { return }
-        guard let (header, content) = content.throughFrame(header) else {
-            return fail(.answersAreTrue, node, "sends what cannot be read: \(content)")
-        }
-        var parcel = Parcel(from: node, to: to, toRun: nodes[to].run, header: header, content: content)
+    /// Sends the turn's data frames, and tells the gateway of requests that could not be sent.
+    mutating func flushMesh(_ node: Int) {
+        withOutbox(of: node) { outbox, send in outbox.flush(send: send) }
+        let unsent = nodes[node].outbox.takeUnsent()
+        if !unsent.isEmpty { nodes[node].gateway.unsent(unsent) }
+    }
+
+    private mutating func withOutbox(of node: Int, _ body: (inout MeshOutbox, (Member, [UInt8]) -> Bool) -> Void) {
+        var outbox = MeshOutbox()
+        swap(&outbox, &nodes[node].outbox)
+        body(&outbox) { member, frame in send(frame, .data, to: member.data, node) }
+        swap(&outbox, &nodes[node].outbox)
+    }
+
+    /// Returns whether the socket takes the frame. It may take one for a node that is dead before it notices that.
+    private mutating func send(_ frame: [UInt8], _ plane: Parcel.Plane, to address: String, _ node: Int) -> Bool {
+        guard let to = places[address], to != node else { return false }
+        guard nodes[to].isUp else { return dice.chance(perMille: 500) }
+        guard plane == .control || !network.isDisconnected(node, to, now: time) else { return false }
+        var parcel = Parcel(from: node, to: to, toRun: nodes[to].run, plane: plane, frame: frame)
         arrivals.removeAll(keepingCapacity: true)
         network.send(&parcel, now: time, dice: &dice, arrivals: &arrivals)
         for arrival in arrivals { agenda.plan(.arrive(parcel), at: arrival) }
+        return true
     }
 
     mutating func arrive(_ parcel: Parcel) {
         hash.mix(parcel.from * 16 + parcel.to)
         let to = parcel.to
         guard nodes[to].isUp, nodes[to].run == parcel.toRun, network.arrives(parcel, dice: &dice) else { return }
-        let control: ControlMessage? = if case .control(let message) = parcel.content { message } else { nil }
-        guard nodes[to].core.isSender(Seat.name(parcel.from), of: control, parcel.header) else { return }
-        checks.arrived(parcel, at: time)
-        switch parcel.content {
-        case .control(let message): post(.input(.control(message, parcel.header)), to: to)
-        case .data(.replication(let message)):
-            trace(to, "<- n\(parcel.from + 1) \(message)")
-            post(.input(.replication(message, parcel.header)), to: to)
-        case .data(.forward(let forward)): post(.forward(forward, parcel.header), to: to)
-        case .data(.forwarded(let answer)): post(.forwarded(answer, parcel.header), to: to)
+        do {
+            if parcel.plane == .control { try takeControl(parcel) } else { try takeData(parcel) }
+        } catch {
+            fail(.answersAreTrue, parcel.from, "has sent a frame that cannot be read: \(error)")
+        }
+    }
+
+    private mutating func takeControl(_ parcel: Parcel) throws {
+        let (header, message) = try MeshFrame.decodeControl(parcel.frame).get()
+        guard nodes[parcel.to].core.isSender(Seat.name(parcel.from), of: message, header) else { return }
+        checks.arrived(message, in: parcel, at: time)
+        post(.input(.control(message, header)), to: parcel.to)
+    }
+
+    private mutating func takeData(_ parcel: Parcel) throws {
+        let (header, messages) = try MeshFrame.decodeData(parcel.frame).get()
+        guard nodes[parcel.to].core.isSender(Seat.name(parcel.from), of: nil, header) else { return }
+        for message in messages {
+            switch message {
+            case .replication(let message):
+                trace(parcel.to, "<- n\(parcel.from + 1) \(message)")
+                post(.input(.replication(message, header)), to: parcel.to)
+            case .forward(let forward): post(.forward(forward, header), to: parcel.to)
+            case .forwarded(let answer): post(.forwarded(answer, header), to: parcel.to)
+            }
         }
     }
 }

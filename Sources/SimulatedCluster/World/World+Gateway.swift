@@ -117,21 +117,12 @@ extension World {
         case .input(let input):
             noteHalf(input, node)
             if scheme.plan == .limits { applyWithinLimits(input, node, now) } else { apply(input, node, now) }
-        case .send(let message, let member): hand(message, to: member, node)
+        case .send(let message, let member): sendData(message, member, node)
         case .tell(let answer, let call):
             guard let member = nodes[node].core.member(of: call) else { return }
-            hand(.forwarded(answer), to: member, node)
+            sendData(.forwarded(answer), member, node)
         case .served, .step, .session, .command, .overLimit, .document, .look, .reload, .decision: break
         }
-    }
-
-    /// Sends a request or an answer to another node.
-    private mutating func hand(_ message: DataMessage, to member: Member, _ node: Int) {
-        let isUp = places[member.data].map { nodes[$0].isUp } ?? false
-        if case .forward(let forward) = message, !isUp, dice.chance(perMille: 500) {
-            return nodes[node].gateway.unsent([forward.request])
-        }
-        sendData(message, member, node)
     }
 
     // MARK: Answers and receipts

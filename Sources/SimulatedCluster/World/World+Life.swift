@@ -15,6 +15,7 @@ extension World {
         let now = nodes[node].now(time)
         nodes[node].core = seat(node, of: nodes.count).makeCore(random: dice.next())
         nodes[node].gateway = seat(node, of: nodes.count).makeGateway(producers: producers)
+        nodes[node].outbox = MeshOutbox()
         nodes[node].lines = [:]
         nodes[node].forgotten = 0
         nodes[node].loop = SendingLoop(

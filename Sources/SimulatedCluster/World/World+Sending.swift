@@ -50,13 +50,13 @@ extension World {
     mutating func carryOutSending(_ node: Int) {
         for effect in nodes[node].loop.takeEffects() { carryOut(effect, node) }
         noteReach(node)
-        guard let next = nodes[node].loop.nextDeadline else { return }
+        guard let next = nodes[node].loop.nextDeadline(now: nodes[node].now(time)) else { return }
         wakeLoop(node, at: max(nodes[node].clock.time(ofBoot: next), time + 1))
     }
 
     /// Tells the core, through its mailbox, when the reachability of APNs changes.
     private mutating func noteReach(_ node: Int) {
-        let reach = nodes[node].loop.pools.reach
+        let reach = nodes[node].loop.sender.reach
         guard reach != nodes[node].reach else { return }
         nodes[node].reach = reach
         post(.input(.reach(reach)), to: node)
@@ -75,23 +75,20 @@ extension World {
             if nemesis.pausesBetweenCheckAndWrite(&dice, aimed: isAimed) {
                 inject(.stallLoop(node, milliseconds: dice.between(200, 8_000)))
             }
-        case .write(let id, let connection, let place, let item): write(node, id, connection, place, item)
+        case .write(let request): write(node, request)
         case .connect(let id):
             let isOpen = appleWeather.isReached(by: node, at: time)
-            let news: AppleNews = isOpen ? .opened(id) : .failedToOpen(id)
+            let news: AppleNews = isOpen ? .opened(id) : .closed(id)
             plan(.apple(node, run: run, news), after: isOpen ? dice.between(3, 40) : dice.between(100, 1_000))
-        case .close(let id):
-            close(node, id)
-            plan(.apple(node, run: run, .closed(id, asked: true)), after: 1)
+        case .close(let id): close(node, id)
         case .ping(let id):
             guard appleWeather.isReached(by: node, at: time) else { return }
             plan(.apple(node, run: run, .pong(id)), after: dice.between(5, 60))
         }
     }
 
-    private mutating func write(
-        _ node: Int, _ id: SendID, _ connection: ConnectionID, _ place: Destination, _ item: PushItem
-    ) {
+    private mutating func write(_ node: Int, _ request: PushRequest) {
+        let (id, connection, place, item) = (request.id, request.link, request.destination, request.item)
         report.sends += 1
         if place.kind == .ordinaryToken {
             trace(node, "writes the fallback \(String(decoding: item.payload, as: UTF8.self))")
@@ -100,17 +97,13 @@ extension World {
             checkWrite(node, place, item)
         }
         guard violation == nil else { return }
-        guard let number = nodes[node].connections[connection.rawValue], var link = links[number] else { return }
-        var body: [UInt8] = []
-        guard
-            item.layout.render(item.payload.span, stampSeconds: item.stampSeconds, quiet: item.quiet, into: &body)
-        else { return fail(.liveness, node, "a payload that does not render") }
+        guard let number = nodes[node].connections[connection], var link = links[number] else { return }
         let stream = link.take(id)
         link.lastArrival = max(link.lastArrival, time + appleWeather.latency(&dice))
         links[number] = link
         let push = PushUnderWay(
             node: node, run: nodes[node].run, id: id, connection: connection, appleConnection: number, stream: stream,
-            destination: place, item: item, body: body,
+            destination: place, item: item, body: request.body,
             losesAnswer: dice.chance(perMille: appleWeather.lostAnswersPerMille))
         agenda.plan(.push(push), at: link.lastArrival)
         if dice.chance(perMille: appleWeather.cutsPerMille) { cutApple(node, number) }

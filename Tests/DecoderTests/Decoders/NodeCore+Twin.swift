@@ -1,3 +1,4 @@
+@_spi(Reflection) import Swift
 import Wire
 
 @testable import Cluster
@@ -9,14 +10,24 @@ extension NodeCore {
         twin.record = record
         twin.charter = charter
         twin.state = state
-        twin.membership = membership
-        twin.consensus = consensus
+        twin.membership = membership.map {
+            Membership(settings: $0.settings, clusterName: $0.clusterName, me: $0.me, seeds: $0.seeds, random: 1)
+                .takingFields(of: $0)
+        }
+        twin.consensus = consensus.map {
+            Consensus(
+                settings: $0.settings, me: $0.me, voters: VoterSet(voters: []), stored: StoredLog(), random: 1, now: 0
+            )
+            .takingFields(of: $0)
+        }
         twin.shards = shards?.twin(generation: generation)
-        twin.lease = lease
+        twin.lease = lease.map { LeaseClient(settings: settings.lease, random: 1).takingFields(of: $0) }
         twin.clock = clock
-        twin.coordinator = coordinator
+        twin.coordinator = coordinator.map {
+            Coordinator(settings: $0.settings, me: $0.me, shardSeed: $0.seed).takingFields(of: $0)
+        }
         twin.coordinatesTerm = coordinatesTerm
-        twin.channels = channels
+        if coordinatesTerm != nil { twin.channels.lead(state.channels, appIndex: owner.appIndex) }
         twin.disk = disk
         twin.directory = directory
         twin.keptBatch = keptBatch
@@ -44,6 +55,30 @@ extension NodeCore {
         return twin
     }
 }
+
+/// A state machine whose fields are all values.
+private protocol Machine: AnyObject {}
+
+extension Machine {
+    /// Overwrites every field with that of `other`, the private ones too, which no test can name.
+    func takingFields(of other: Self) -> Self {
+        let (to, from) = (Unmanaged.passUnretained(self).toOpaque(), Unmanaged.passUnretained(other).toOpaque())
+        func copy<Field>(_: Field.Type, at offset: Int) {
+            (to + offset).assumingMemoryBound(to: Field.self).pointee = from.load(
+                fromByteOffset: offset, as: Field.self)
+        }
+        _forEachField(of: Self.self, options: .classType) { _, offset, type, _ in
+            copy(type, at: offset)
+            return true
+        }
+        return withExtendedLifetime(other) { self }
+    }
+}
+
+extension Membership: Machine {}
+extension Consensus: Machine {}
+extension LeaseClient: Machine {}
+extension Coordinator: Machine {}
 
 extension ShardSet {
     /// The same for shards that are at rest: nothing is under way to or from a peer.

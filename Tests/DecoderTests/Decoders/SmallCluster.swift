@@ -10,7 +10,7 @@ final class SmallCluster {
         init(_ core: NodeCore) { self.core = core }
     }
 
-    // Nothing changes in them after they were made.
+    // Nothing changes in them after they were made, because their twins share no object with them.
 
     /// Alone it owns every name.
     nonisolated(unsafe) static let alone = SmallCluster(["n1"])
@@ -83,13 +83,7 @@ final class SmallCluster {
         }
     }
 
-    private func header(from name: String, to member: Member?) -> MeshHeader {
-        let core = nodes[name]!
-        return MeshHeader(
-            cluster: core.core.charter?.cluster ?? .none, sender: core.core.record!.id,
-            generation: core.core.record!.generation, target: member?.id ?? .none,
-            targetGeneration: member?.incarnation.generation ?? 0)
-    }
+    private func header(from name: String, to member: Member?) -> MeshHeader { nodes[name]!.core.header(to: member) }
 
     private var isWhole: Bool {
         names.allSatisfy { nodes[$0]!.core.maySend(now: now) }

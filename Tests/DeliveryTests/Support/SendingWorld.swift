@@ -1,6 +1,6 @@
 @testable import Delivery
 
-/// Lanes, a pool and a peer in virtual time, joined as a sending loop joins them.
+/// A sender with one app and a scripted peer, in virtual time.
 struct SendingWorld {
     /// What the peer does with a request.
     enum Reply {
@@ -20,41 +20,37 @@ struct SendingWorld {
     }
 
     private enum Event {
-        case opened(ConnectionID)
-        case closed(ConnectionID)
-        case pong(ConnectionID)
-        case reply(SendID, ConnectionID, Reply)
-        case timeOut(SendID, ConnectionID)
+        case opened(LinkID)
+        case pong(LinkID)
+        case reply(FlightID, Reply)
     }
 
     static let roundTrip: Int64 = 30
-    static let timeOut: Int64 = 10_000
 
-    private(set) var lanes = LaneTable(seed: 5)
-    private(set) var pool: ConnectionPool
+    let sender = Sender(lanes: LaneSettings(), timeoutMilliseconds: Sender.usualTimeoutMilliseconds, seed: 5)
     private(set) var now = moment(1_000)
     private(set) var requests = 0
     /// Newest version that arrived, by destination.
     private(set) var arrived: [Destination: UInt64] = [:]
     private(set) var reports: [PoolReport] = []
     private var offered: [Destination: UInt64] = [:]
-    private var counts: [ConnectionID: Int] = [:]
-    private var flights: [SendID: (ConnectionID, PushItem, Destination)] = [:]
+    private var links: [LinkID: (number: Int, requests: Int)] = [:]
+    private var flights: [FlightID: PushRequest] = [:]
     private var agenda: [Int64: [Event]] = [:]
-    private var laneEffects: [LaneEffect] = []
-    private var poolEffects: [PoolEffect] = []
     private let peer: (Arrival) -> Reply
 
     init(connections: Int = 4, _ peer: @escaping (Arrival) -> Reply) {
         var settings = PoolSettings()
         settings.connectionsMax = connections
-        pool = ConnectionPool(settings: settings, seed: 5, now: moment(1_000))
+        sender.addApp(0, pool: settings, broadcastsApart: false, now: moment(1_000))
         self.peer = peer
     }
 
     /// Seconds since the beginning.
     var seconds: Double { Double(now.bootMilliseconds - 1_000) / 1_000 }
-    var connects: Int { pool.counters.connects }
+    var connects: Int { links.count }
+    /// The pool for lanes that are not stuck.
+    var pool: ConnectionPool { sender.routes[0].pool }
 
     /// Whether every destination has the newest version.
     var isDone: Bool { offered.allSatisfy { arrived[$0.key] == $0.value } }
@@ -63,9 +59,7 @@ struct SendingWorld {
         for number in destinations {
             let place = token(number)
             offered[place, default: 0] += 1
-            lanes.offer(
-                item(offered[place] ?? 0, ticket: UInt64(number), at: now), to: place, now: now)
-            laneEffects += lanes.takeEffects()
+            sender.lanes.offer(item(offered[place] ?? 0, ticket: UInt64(number), at: now), to: place, now: now)
         }
     }
 
@@ -80,22 +74,9 @@ struct SendingWorld {
     private mutating func step() {
         now = now.advanced(byMilliseconds: 10)
         for event in agenda.removeValue(forKey: now.bootMilliseconds) ?? [] { happen(event) }
-        if let due = lanes.nextDeadline, due <= now.bootMilliseconds {
-            lanes.tick(now: now)
-            laneEffects += lanes.takeEffects()
-        }
-        if let due = pool.nextDeadline, due <= now.bootMilliseconds {
-            pool.tick(now: now)
-            poolEffects += pool.takeEffects()
-        }
+        sender.tick(now: now)
         settle()
-        let outlet = Outlet(app: 0, broadcast: false)
-        pool.need(waiting: lanes.readyCount(outlet), now: now)
-        poolEffects += pool.takeEffects()
-        if pool.room > 0 {
-            lanes.dispatch(outlet, atMost: pool.room, now: now)
-            laneEffects += lanes.takeEffects()
-        }
+        sender.dispatch(now: now) { _ in Departure() }
         settle()
     }
 
@@ -105,105 +86,68 @@ struct SendingWorld {
 
     private mutating func happen(_ event: Event) {
         switch event {
-        case .opened(let id):
-            pool.opened(id, limit: 100, now: now)
-            poolEffects += pool.takeEffects()
-        case .pong(let id): pool.pong(id, now: now)
-        case .reply(let send, let id, let reply): end(send, id, reply)
-        case .timeOut(let send, let id):
-            guard flights[send] != nil else { return }
-            end(send, id, .nothing)
-        case .closed(let id):
-            for (send, flight) in flights where flight.0 == id {
-                flights[send] = nil
-                pool.requestFinished(id, .cutOff, now: now)
-                poolEffects += pool.takeEffects()
-                lanes.failed(send, .unknown, now: now)
-                laneEffects += lanes.takeEffects()
-            }
-            pool.closed(id, .asked, now: now)
-            poolEffects += pool.takeEffects()
+        case .opened(let link): sender.routes[link.route].pool.opened(link.connection, limit: 100, now: now)
+        case .pong(let link): sender.routes[link.route].pool.pong(link.connection, now: now)
+        case .reply(let id, let reply): end(id, reply)
         }
         settle()
     }
 
-    private mutating func end(_ send: SendID, _ id: ConnectionID, _ reply: Reply) {
-        guard let flight = flights.removeValue(forKey: send) else { return }
+    private mutating func end(_ id: FlightID, _ reply: Reply, isCutOff: Bool = false) {
+        guard let request = flights.removeValue(forKey: id) else { return }
         switch reply {
         case .answer(let status, let reason, let retryAfter):
-            let answer = Answer(
-                status: status, reason: reason.map { Reason($0) }, retryAfterMilliseconds: retryAfter)
-            let verdict = AnswerClassifier.classify(.device, answer)
-            if verdict.isAccepted { arrived[flight.2] = max(arrived[flight.2] ?? 0, flight.1.sequence) }
-            lanes.answered(send, verdict, now: now)
-            laneEffects += lanes.takeEffects()
-            pool.requestFinished(id, .answered(verdict), now: now)
-            poolEffects += pool.takeEffects()
-        case .reset:
-            lanes.failed(send, .unprocessed, now: now)
-            laneEffects += lanes.takeEffects()
-            pool.requestFinished(id, .reset, now: now)
-            poolEffects += pool.takeEffects()
-        case .nothing:
-            lanes.failed(send, .unknown, now: now)
-            laneEffects += lanes.takeEffects()
-            pool.requestFinished(id, .timedOut, now: now)
-            poolEffects += pool.takeEffects()
+            let answer = Answer(status: status, reason: reason.map { Reason($0) }, retryAfterMilliseconds: retryAfter)
+            if status == 200 {
+                arrived[request.destination] = max(arrived[request.destination] ?? 0, request.item.sequence)
+            }
+            sender.answered(id, answer, now: now)
+        case .reset: sender.failed(id, mayHaveArrived: false, isCutOff: false, now: now)
+        case .nothing: sender.failed(id, mayHaveArrived: true, isCutOff: isCutOff, now: now)
         }
     }
 
     private mutating func settle() {
-        while !laneEffects.isEmpty || !poolEffects.isEmpty {
-            let (sends, wishes) = (laneEffects, poolEffects)
-            laneEffects = []
-            poolEffects = []
-            for effect in sends {
-                switch effect {
-                case .send(let id, let place, let item): send(id, place, item)
-                case .report(let report): restamp(report)
-                }
-            }
-            for effect in wishes { obey(effect) }
+        while case let effects = sender.takeEffects(), !effects.isEmpty {
+            for effect in effects { obey(effect) }
         }
+        for report in sender.takeReports() { restamp(report) }
     }
 
     /// The core gives what has grown old a fresh stamp.
     private mutating func restamp(_ report: LaneReport) {
         guard report.outcome == .stale, report.sequence == offered[report.destination] else { return }
         offered[report.destination, default: 0] += 1
-        lanes.offer(
-            item(report.sequence + 1, ticket: report.ticket, at: now), to: report.destination, now: now)
-        laneEffects += lanes.takeEffects()
+        sender.lanes.offer(item(report.sequence + 1, ticket: report.ticket, at: now), to: report.destination, now: now)
     }
 
-    private mutating func send(_ send: SendID, _ place: Destination, _ item: PushItem) {
-        guard let id = pool.choose() else {
-            lanes.failed(send, .unprocessed, now: now)
-            laneEffects += lanes.takeEffects()
-            return
-        }
-        pool.requestStarted(id, now: now)
-        poolEffects += pool.takeEffects()
+    private mutating func send(_ request: PushRequest) {
         requests += 1
-        counts[id, default: 0] += 1
-        flights[send] = (id, item, place)
+        links[request.link]?.requests += 1
+        flights[request.id] = request
+        let link = links[request.link] ?? (0, 0)
         let reply = peer(
             Arrival(
-                connection: Int(id.rawValue), number: counts[id] ?? 0, destination: place, time: now.bootMilliseconds))
-        if case .nothing = reply {
-            plan(.timeOut(send, id), after: Self.timeOut)
-        } else {
-            plan(.reply(send, id, reply), after: Self.roundTrip)
-        }
+                connection: link.number, number: link.requests, destination: request.destination,
+                time: now.bootMilliseconds))
+        if case .nothing = reply { return }
+        plan(.reply(request.id, reply), after: Self.roundTrip)
     }
 
-    private mutating func obey(_ effect: PoolEffect) {
+    private mutating func obey(_ effect: SenderEffect) {
         switch effect {
-        case .connect(let id): plan(.opened(id), after: 3 * Self.roundTrip)
-        case .close(let id, _): plan(.closed(id), after: 10)
-        case .ping(let id): plan(.pong(id), after: Self.roundTrip)
-        case .report(let report): reports.append(report)
-        case .drain: break
+        case .request(let request): send(request)
+        case .cancel(let id, _): end(id, .nothing)
+        case .connect(let link):
+            links[link] = (links.count + 1, 0)
+            plan(.opened(link), after: 3 * Self.roundTrip)
+        case .close(let link, _):
+            let open = flights.values.filter { $0.link == link }.map(\.id).sorted { $0.rawValue < $1.rawValue }
+            for id in open { end(id, .nothing, isCutOff: true) }
+            sender.closed(link, .asked, now: now)
+        case .ping(let link): plan(.pong(link), after: Self.roundTrip)
+        case .tell(_, let report): reports.append(report)
+        case .sizesLost, .sizesArrive: break
         }
     }
 }

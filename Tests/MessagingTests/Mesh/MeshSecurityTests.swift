@@ -127,7 +127,8 @@ import Testing
 
     private func sender(_ node: MeshNode, _ own: Certificate, identity: [UInt8]? = nil) throws -> Socket {
         var options = SocketOptions()
-        options.lingerMilliseconds = 0
+        // As on a node's links: libzmq aborts if a connection is cut while it drops a half-sent message.
+        options.lingerMilliseconds = 100
         options.routingID = identity
         options.security = .client(certificate: own, serverKey: node.certificate.publicKey)
         let socket = try Socket(.dealer, context: MessagingContext(), options: options)

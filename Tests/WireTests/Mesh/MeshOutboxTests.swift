@@ -1,8 +1,6 @@
 import Testing
 import Wire
 
-@testable import Node
-
 @Suite struct MeshOutboxTests {
     private func member(_ number: UInt64, generation: UInt64 = 1) -> Member {
         Member(

@@ -1,22 +1,20 @@
-internal import Delivery
-
 /// Every request under way on a loop: what it belongs to, and since when, in the order of departure.
 ///
 /// The time-out is the same for all, so the oldest is always at the front of a linked list and nothing has to be
-/// sorted or hashed. Threads: one, the loop that owns it.
+/// sorted or hashed.
 struct FlightTable {
     /// A request under way.
     struct Flight {
         var send: SendID
         var operation: Operation
-        var outlet: Int
-        var connection: UInt64
-        var tokenGeneration: UInt32
-        var startedNanoseconds: Int64
+        var link: LinkID
+        var departure: Departure
+        /// In milliseconds since boot.
+        var departedAt: Int64
         /// Size of the payload.
         var bytes = 0
         /// The request timed out and was cancelled, but the connection has not reported the stream's end yet.
-        var cancelled = false
+        var isCancelled = false
     }
 
     private struct Slot {
@@ -33,8 +31,8 @@ struct FlightTable {
     private var newest: Int32 = -1
     private(set) var count = 0
 
-    /// Adds a flight that departs now; its tag is never used twice.
-    mutating func insert(_ flight: Flight) -> UInt64 {
+    /// Adds a flight that departs now; its ID is never used twice.
+    mutating func insert(_ flight: Flight) -> FlightID {
         let index: Int32
         if let reused = free.popLast() {
             index = reused
@@ -46,37 +44,39 @@ struct FlightTable {
         slots[Int(index)].flight = flight
         link(index)
         count += 1
-        return UInt64(slots[Int(index)].serial) << 32 | UInt64(index)
+        return id(at: Int(index))
     }
 
-    /// Takes out the flight of `tag`; nil when it has gone already.
-    mutating func remove(_ tag: UInt64) -> Flight? {
-        guard let index = index(of: tag), let flight = slots[index].flight else { return nil }
+    /// Takes out the flight; nil when it has gone already.
+    mutating func remove(_ id: FlightID) -> Flight? {
+        guard let index = index(of: id), let flight = slots[index].flight else { return nil }
         slots[index].flight = nil
-        if !flight.cancelled { unlink(Int32(index)) }
+        if !flight.isCancelled { unlink(Int32(index)) }
         free.append(Int32(index))
         count -= 1
         return flight
     }
 
-    /// Marks the oldest flight as cancelled and returns it, if it departed by `nanoseconds`. Each is returned once.
-    mutating func expire(departedBefore nanoseconds: Int64) -> (tag: UInt64, flight: Flight)? {
+    /// Marks the oldest flight as cancelled and returns it, if it departed by `time`. Each is returned once.
+    mutating func expire(departedBy time: Int64) -> (id: FlightID, flight: Flight)? {
         guard oldest >= 0 else { return nil }
         let index = Int(oldest)
-        guard let flight = slots[index].flight, flight.startedNanoseconds <= nanoseconds else { return nil }
+        guard let flight = slots[index].flight, flight.departedAt <= time else { return nil }
         unlink(oldest)
-        slots[index].flight?.cancelled = true
-        return (UInt64(slots[index].serial) << 32 | UInt64(index), flight)
+        slots[index].flight?.isCancelled = true
+        return (id(at: index), flight)
     }
 
     /// When the oldest flight that is not cancelled departed.
     var oldestDeparture: Int64? {
-        oldest >= 0 ? slots[Int(oldest)].flight?.startedNanoseconds : nil
+        oldest >= 0 ? slots[Int(oldest)].flight?.departedAt : nil
     }
 
-    private func index(of tag: UInt64) -> Int? {
-        let index = Int(tag & 0xFFFF_FFFF)
-        guard index < slots.count, slots[index].serial == UInt32(tag >> 32) else { return nil }
+    private func id(at index: Int) -> FlightID { FlightID(rawValue: UInt64(slots[index].serial) << 32 | UInt64(index)) }
+
+    private func index(of id: FlightID) -> Int? {
+        let index = Int(id.rawValue & 0xFFFF_FFFF)
+        guard index < slots.count, slots[index].serial == UInt32(id.rawValue >> 32) else { return nil }
         return index
     }
 

@@ -1,7 +1,5 @@
-internal import Wire
-
 /// Collects a turn's data messages into one frame per peer, which is sent when it is full or the turn ends.
-struct MeshOutbox {
+public struct MeshOutbox: Sendable {
     private struct Outgoing {
         var member: Member
         /// The frame's header. A message with a different header starts a new frame.
@@ -15,12 +13,15 @@ struct MeshOutbox {
     private var places: [NodeID: Int] = [:]
     private var dirty: [Int] = []
     /// Messages that no frame can hold.
-    private(set) var tooLarge: UInt64 = 0
+    public private(set) var tooLarge: UInt64 = 0
     /// Requests that could not be sent, to be taken by the owner of the outbox.
-    private(set) var unsent: [UInt64] = []
+    public private(set) var unsent: [UInt64] = []
+
+    /// Makes an empty outbox.
+    public init() {}
 
     /// Adds a message; `send` gets frames that are full and says whether they left. `header` is made for the member.
-    mutating func add(
+    public mutating func add(
         _ message: DataMessage, to member: Member, header: MeshHeader, send: (Member, [UInt8]) -> Bool
     ) {
         let place = place(of: member, header)
@@ -57,19 +58,19 @@ struct MeshOutbox {
     }
 
     /// The requests that could not be sent since the last time.
-    mutating func takeUnsent() -> [UInt64] {
+    public mutating func takeUnsent() -> [UInt64] {
         defer { unsent.removeAll() }
         return unsent
     }
 
     /// Sends what was added since the last time.
-    mutating func flush(send: (Member, [UInt8]) -> Bool) {
+    public mutating func flush(send: (Member, [UInt8]) -> Bool) {
         for place in dirty where !outgoing[place].writer.isEmpty { leave(place, send) }
         dirty.removeAll(keepingCapacity: true)
     }
 
     /// Forgets the memory kept for nodes that are not wanted any more. After `flush`.
-    mutating func keep(only isWanted: (NodeID) -> Bool) {
+    public mutating func keep(only isWanted: (NodeID) -> Bool) {
         guard dirty.isEmpty, outgoing.contains(where: { !isWanted($0.member.id) }) else { return }
         outgoing.removeAll { !isWanted($0.member.id) }
         places = [:]

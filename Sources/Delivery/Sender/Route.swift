@@ -1,0 +1,42 @@
+/// One class of an app's lanes on its way to one host, with a pool of connections of its own.
+///
+/// Bad tokens and stuck requests break connections, so they do not share them with lanes that are known to be good.
+public final class Route {
+    /// The index of the app in the node's configuration.
+    public let app: UInt16
+    /// Whether it leads to a host that the app uses only for broadcasts.
+    public let isBroadcastHost: Bool
+    /// The class of its lanes.
+    public let trust: Outlet.Trust
+    /// The lanes that are sent from here.
+    public let outlets: [Outlet]
+    /// The shell tells the pool directly what happens on a connection, except for the ends of requests and its own end.
+    public let pool: ConnectionPool
+    /// When APNs last accepted a request, in milliseconds since boot.
+    var acceptedAt = Int64.min
+    /// Which outlet goes first; it changes with every dispatch.
+    var turn = 0
+
+    /// Whether its own requests may be what breaks its connections, so that failures are not blamed on APNs.
+    public var isDoubtful: Bool { trust == .doubtful || trust == .stuck }
+
+    init(_ outlets: [Outlet], isBroadcastHost: Bool, settings: PoolSettings, seed: UInt64, now: Moment) {
+        self.outlets = outlets
+        self.isBroadcastHost = isBroadcastHost
+        app = outlets[0].app
+        trust = outlets[0].trust
+        var settings = settings
+        settings.narrow(for: trust)
+        pool = ConnectionPool(settings: settings, seed: seed, now: now)
+    }
+
+    /// Whether a report of the pool would tell an operator something about APNs, rather than about our own requests.
+    func isWorthTelling(_ report: PoolReport) -> Bool {
+        switch report {
+        case .replaced: trust != .stuck
+        case .churnLimited: !isDoubtful
+        case .credentialsRefused, .credentialsAccepted: true
+        case .distrusted, .trusted: false
+        }
+    }
+}

@@ -1,0 +1,240 @@
+internal import LiveActivity
+internal import Randomness
+
+/// The pure state machine of one sending loop: it joins the lanes with the pools of connections, and knows every
+/// request that is under way. A node runs it over HTTP/2, and the simulation runs it in virtual time.
+///
+/// ### Use
+/// Offer items to `lanes`. In each turn pass on what the connections have said, call `tick`, and call `dispatch` while
+/// the node holds its lease. After each of these, carry out `takeEffects` until it is empty. `takeReports` has what
+/// the core must hear. The next turn is due at `nextDeadline`, and at once while a route `canDispatch`.
+public final class Sender {
+    /// How long an answer may take unless the configuration says otherwise, in milliseconds.
+    public static let usualTimeoutMilliseconds: Int64 = 10_000
+    /// Lanes whose rest is over need not be woken to the millisecond.
+    private static let laneTickMilliseconds: Int64 = 10
+    /// The verdict for 200, computed once because nearly all answers are 200.
+    private static let accepted = AnswerClassifier.classify(.device, Answer(status: 200))
+
+    /// What waits for each destination.
+    public let lanes: LaneTable
+    /// The routes of all apps. An index stays valid for ever.
+    public private(set) var routes: [Route] = []
+
+    private let timeoutMilliseconds: Int64
+    private var flights = FlightTable()
+    /// Connections that are being closed because they stopped answering.
+    private var silenced: Set<LinkID> = []
+    /// By app, for those whose large requests may be getting lost.
+    private var sizeLimits: [UInt16: SizeLimit] = [:]
+    private var laneTickedAt = Int64.min
+    private var random: SplitMix64
+    private var effects: [SenderEffect] = []
+    private var reports: [LaneReport] = []
+
+    /// Makes a sender without apps. A request is cancelled when it has had no answer for `timeoutMilliseconds`; `seed`
+    /// decides the jitter of all waits.
+    public init(lanes settings: LaneSettings, timeoutMilliseconds: Int64, seed: UInt64) {
+        random = SplitMix64(seed: seed)
+        lanes = LaneTable(settings: settings, seed: random.next())
+        self.timeoutMilliseconds = timeoutMilliseconds
+    }
+
+    /// Adds an app's routes, and returns their indices. One is for channels and proven tokens, and connects at once.
+    /// The others are for new tokens, doubtful tokens and stuck lanes, and connect on demand. If `broadcastsApart`,
+    /// broadcasts have a host of their own and so routes of their own.
+    @discardableResult
+    public func addApp(_ app: UInt16, pool: PoolSettings, broadcastsApart: Bool, now: Moment) -> Range<Int> {
+        let first = routes.count
+        func add(_ trust: Outlet.Trust, broadcast kinds: [Bool]) {
+            let outlets = kinds.map { Outlet(app: app, broadcast: $0, trust: trust) }
+            routes.append(
+                Route(outlets, isBroadcastHost: kinds == [true], settings: pool, seed: random.next(), now: now))
+        }
+        let hosts = broadcastsApart ? [[false], [true]] : [[false, true]]
+        for kinds in hosts { add(.proven, broadcast: kinds) }
+        for trust in [Outlet.Trust.new, .doubtful] where lanes.settings.provesTokens { add(trust, broadcast: [false]) }
+        for kinds in hosts { add(.stuck, broadcast: kinds) }
+        for route in routes[first...] { route.pool.start(now: now) }
+        return first..<routes.count
+    }
+
+    // MARK: Outputs
+
+    /// Returns what is to be done, in order, and forgets it.
+    public func takeEffects() -> [SenderEffect] {
+        for index in routes.indices where !routes[index].pool.effects.isEmpty {
+            for effect in routes[index].pool.takeEffects() { pass(effect, of: index) }
+        }
+        defer { effects = [] }
+        return effects
+    }
+
+    /// Returns what has become of items, in order, and forgets it.
+    public func takeReports() -> [LaneReport] {
+        // Lanes make requests only in `dispatch`, which has taken them all.
+        for case .report(let report) in lanes.takeEffects() { reports.append(report) }
+        defer { reports = [] }
+        return reports
+    }
+
+    private func pass(_ effect: PoolEffect, of route: Int) {
+        switch effect {
+        case .connect(let id): effects.append(.connect(LinkID(route: route, connection: id)))
+        case .close(let id, let reason):
+            let link = LinkID(route: route, connection: id)
+            if reason.isSilence { silenced.insert(link) }
+            effects.append(.close(link, reason))
+        case .ping(let id): effects.append(.ping(LinkID(route: route, connection: id)))
+        case .report(let report) where routes[route].isWorthTelling(report): effects.append(.tell(route: route, report))
+        case .drain, .report: break
+        }
+    }
+
+    // MARK: State
+
+    /// How many requests are under way.
+    public var inFlight: Int { flights.count }
+
+    /// When `tick` is due, in milliseconds since boot.
+    public var nextDeadline: Int64? {
+        var next = lanes.nextDeadline.map { max($0, laneTickedAt + Self.laneTickMilliseconds) } ?? .max
+        if let departure = flights.oldestDeparture { next = min(next, departure + timeoutMilliseconds) }
+        for route in routes { next = min(next, route.pool.nextDeadline ?? .max) }
+        return next < .max ? next : nil
+    }
+
+    /// How many lanes wait for a connection of the route.
+    public func waiting(for route: Route) -> Int {
+        route.outlets.reduce(0) { $0 + lanes.readyCount($1) }
+    }
+
+    /// Whether `dispatch` would make a request on the route.
+    public func canDispatch(_ route: Route) -> Bool { waiting(for: route) > 0 && route.pool.room > 0 }
+
+    /// Whether APNs is reached. Only proven routes count: the others use the same hosts but connect only on demand.
+    public var reach: Reach {
+        routes.reduce(.idle) { $1.trust == .proven ? $0.merged(with: $1.pool.reach) : $0 }
+    }
+
+    /// A route's trouble, if it concerns the app. That of doubtful and stuck routes never does, and that of the route
+    /// for new tokens does not if its host has accepted a request of the app since.
+    public func trouble(of route: Route) -> PoolTrouble? {
+        guard let trouble = route.pool.trouble, route.trust != .proven else { return route.pool.trouble }
+        let isServed = routes.contains { other in
+            other.app == route.app && other.isBroadcastHost == route.isBroadcastHost
+                && other.acceptedAt > trouble.lastBootMilliseconds
+        }
+        return isServed || route.isDoubtful ? nil : trouble
+    }
+
+    // MARK: Time
+
+    /// Wakes lanes and pools whose time has come, and cancels requests whose time is over.
+    public func tick(now: Moment) {
+        if lanes.nextDeadline ?? .max <= now.bootMilliseconds {
+            lanes.tick(now: now)
+            laneTickedAt = now.bootMilliseconds
+        }
+        for route in routes where route.pool.nextDeadline ?? .max <= now.bootMilliseconds { route.pool.tick(now: now) }
+        while let (id, flight) = flights.expire(departedBy: now.bootMilliseconds - timeoutMilliseconds) {
+            effects.append(.cancel(id, flight.link))
+        }
+    }
+
+    /// Opens no more connections, and lets those that are open finish their requests.
+    public func shutDown(now: Moment) {
+        for route in routes { route.pool.shutDown(now: now) }
+    }
+
+    // MARK: Requests
+
+    /// Makes as many requests as the pools have room for. `prepare` is called with the index of each route for which
+    /// lanes wait, and returns nil if the route has no provider token to send with.
+    public func dispatch(now: Moment, prepare: (Int) -> Departure?) {
+        for (index, route) in routes.enumerated() {
+            guard waiting(for: route) > 0, let departure = prepare(index) else {
+                route.pool.need(waiting: 0, now: now)
+                continue
+            }
+            route.pool.wake(now: now)
+            route.turn += 1
+            for offset in route.outlets.indices where route.pool.room > 0 {
+                let outlet = route.outlets[(route.turn + offset) % route.outlets.count]
+                lanes.dispatch(outlet, atMost: route.pool.room, now: now)
+                for effect in lanes.takeEffects() {
+                    switch effect {
+                    case .report(let report): reports.append(report)
+                    case .send(let id, let destination, let item): send(id, destination, item, index, departure, now)
+                    }
+                }
+            }
+            route.pool.need(waiting: waiting(for: route), now: now)
+        }
+    }
+
+    private func send(
+        _ send: SendID, _ destination: Destination, _ item: PushItem, _ route: Int, _ departure: Departure,
+        _ now: Moment
+    ) {
+        var body: [UInt8] = []
+        guard item.layout.render(item.payload.span, stampSeconds: item.stampSeconds, quiet: item.quiet, into: &body)
+        else {
+            let answer = Answer(status: 400, reason: Reason(AnswerClassifier.layoutMismatch))
+            return lanes.answered(send, AnswerClassifier.classify(.device, answer), now: now)
+        }
+        let pool = routes[route].pool
+        guard let connection = pool.choose() else { return lanes.failed(send, .unprocessed, now: now) }
+        pool.requestStarted(connection, now: now)
+        let link = LinkID(route: route, connection: connection)
+        let id = flights.insert(
+            FlightTable.Flight(
+                send: send, operation: Operation(destination.kind), link: link, departure: departure,
+                departedAt: now.bootMilliseconds, bytes: body.count))
+        effects.append(.request(PushRequest(id: id, link: link, destination: destination, item: item, body: body)))
+    }
+
+    /// APNs has answered a request. Returns what the answer means and how the request left; nil if the request is not
+    /// under way.
+    @discardableResult
+    public func answered(_ id: FlightID, _ answer: Answer, now: Moment) -> (verdict: Verdict, departure: Departure)? {
+        guard let flight = flights.remove(id) else { return nil }
+        let route = routes[flight.link.route]
+        if !sizeLimits.isEmpty, let limit = sizeLimits[route.app] {
+            sizeLimits[route.app] = limit.arrived(flight.bytes)
+            if sizeLimits[route.app] == nil { effects.append(.sizesArrive(route: flight.link.route)) }
+        }
+        let verdict = answer.status == 200 ? Self.accepted : AnswerClassifier.classify(flight.operation, answer)
+        if verdict.isAccepted { route.acceptedAt = now.bootMilliseconds }
+        route.pool.requestFinished(flight.link.connection, .answered(verdict), now: now)
+        lanes.answered(flight.send, verdict, now: now)
+        return (verdict, flight.departure)
+    }
+
+    /// A request has ended without an answer. Returns false if it was not under way.
+    /// - Parameters:
+    ///   - mayHaveArrived: false only if APNs has certainly not processed it.
+    ///   - isCutOff: whether it ended with its connection, rather than by a reset of its stream.
+    @discardableResult
+    public func failed(_ id: FlightID, mayHaveArrived: Bool, isCutOff: Bool, now: Moment) -> Bool {
+        guard let flight = flights.remove(id) else { return false }
+        let route = routes[flight.link.route]
+        let end: RequestEnd = flight.isCancelled ? .timedOut : isCutOff ? .cutOff : .reset
+        route.pool.requestFinished(flight.link.connection, end, now: now)
+        let failure: SendFailure =
+            !mayHaveArrived ? .unprocessed : silenced.contains(flight.link) ? .silenced : .unknown
+        // A stuck request is alone on its connection, so its size may be why the connection fell silent.
+        if failure == .silenced, route.trust == .stuck {
+            sizeLimits[route.app, default: SizeLimit()].lost(flight.bytes)
+            if let finding = sizeLimits[route.app]?.finding { effects.append(.sizesLost(flight.link, finding)) }
+        }
+        lanes.failed(flight.send, failure, now: now)
+        return true
+    }
+
+    /// A connection has ended, after all its requests have; or it could not be opened.
+    public func closed(_ link: LinkID, _ cause: CloseCause, now: Moment) {
+        silenced.remove(link)
+        routes[link.route].pool.closed(link.connection, cause, now: now)
+    }
+}

@@ -1,0 +1,72 @@
+/// Names one connection of a sender; never used twice.
+public struct LinkID: Hashable, Sendable {
+    /// The index of its route in `Sender.routes`.
+    public var route: Int
+    /// What the route's pool calls it.
+    public var connection: ConnectionID
+
+    /// Names the connection of a route.
+    public init(route: Int, connection: ConnectionID) {
+        self.route = route
+        self.connection = connection
+    }
+}
+
+/// Names one request of a sender until it is answered or has failed; never used twice.
+public struct FlightID: RawRepresentable, Hashable, Sendable {
+    /// Opaque.
+    public let rawValue: UInt64
+
+    /// Wraps a value that came from a sender.
+    public init(rawValue: UInt64) {
+        self.rawValue = rawValue
+    }
+}
+
+/// What the shell knows when requests leave, and gets back with the answer of each.
+public struct Departure: Hashable, Sendable {
+    /// The generation of the provider token that the requests carry.
+    public var tokenGeneration: UInt32
+    /// A reading of a fine clock, from which the shell measures latency.
+    public var nanoseconds: Int64
+
+    /// Makes a departure.
+    public init(tokenGeneration: UInt32 = 0, nanoseconds: Int64 = 0) {
+        self.tokenGeneration = tokenGeneration
+        self.nanoseconds = nanoseconds
+    }
+}
+
+/// A request that is ready to be written.
+public struct PushRequest: Hashable, Sendable {
+    /// Exactly one `Sender.answered` or `Sender.failed` must name it.
+    public var id: FlightID
+    /// The connection that is to carry it.
+    public var link: LinkID
+    /// Where it goes.
+    public var destination: Destination
+    /// What its headers are made from.
+    public var item: PushItem
+    /// The payload with its stamp, and without its alert if it is a replay.
+    public var body: [UInt8]
+}
+
+/// What a sender wants done.
+public enum SenderEffect: Hashable, Sendable {
+    /// Write the request.
+    case request(PushRequest)
+    /// The request's time is over: reset its stream. Its answer or failure must still follow.
+    case cancel(FlightID, LinkID)
+    /// Resolve the route's host anew and open a connection; the pool's `opened` or `Sender.closed` must follow.
+    case connect(LinkID)
+    /// Close the connection now; `Sender.failed` for each of its requests and then `Sender.closed` must follow.
+    case close(LinkID, CloseReason)
+    /// Send a PING.
+    case ping(LinkID)
+    /// Something about a route that an operator should know.
+    case tell(route: Int, PoolReport)
+    /// Large requests get lost on this connection's path, while small ones arrive.
+    case sizesLost(LinkID, SizeLimit.Finding)
+    /// A request as large as those that were lost has arrived on the route.
+    case sizesArrive(route: Int)
+}

@@ -1,0 +1,59 @@
+import Testing
+
+@testable import Delivery
+
+@Suite struct SenderTests {
+    private let sender = Sender(lanes: LaneSettings(), timeoutMilliseconds: 1_000, seed: 1)
+    private let link = LinkID(route: 0, connection: ConnectionID(rawValue: 1))
+
+    init() throws {
+        sender.addApp(0, pool: PoolSettings(), broadcastsApart: false, now: moment(0))
+        try #require(sender.takeEffects() == [.connect(link)])
+        sender.routes[0].pool.opened(link.connection, limit: nil, now: moment(0))
+        sender.lanes.offer(item(1), to: channel(), now: moment(0))
+    }
+
+    private func dispatch(at time: Int64, with departure: Departure? = Departure()) -> [PushRequest] {
+        sender.dispatch(now: moment(time)) { _ in departure }
+        return sender.takeEffects().compactMap { if case .request(let request) = $0 { request } else { nil } }
+    }
+
+    @Test func anAnswerEndsItsRequestOnce() throws {
+        let departure = Departure(tokenGeneration: 7, nanoseconds: 9)
+        let request = try #require(dispatch(at: 0, with: departure).first)
+        #expect(sender.answered(request.id, Answer(status: 200), now: moment(5))?.departure == departure)
+        #expect(sender.answered(request.id, Answer(status: 200), now: moment(5)) == nil)
+        #expect(!sender.failed(request.id, mayHaveArrived: true, isCutOff: false, now: moment(5)))
+        #expect(sender.takeReports().map(\.outcome) == [.accepted])
+        #expect(sender.inFlight == 0 && sender.routes[0].pool.inUse == 0)
+    }
+
+    @Test func nothingLeavesWithoutAProviderToken() {
+        #expect(dispatch(at: 0, with: nil).isEmpty)
+        #expect(sender.canDispatch(sender.routes[0]))
+        #expect(dispatch(at: 1).count == 1)
+    }
+
+    @Test func aRequestIsCancelledOnceAndMayStillBeAnswered() throws {
+        let request = try #require(dispatch(at: 10).first)
+        #expect(sender.nextDeadline == 1_010)
+        for (time, effects) in [(1_009, []), (1_010, [.cancel(request.id, link)]), (1_011, [])]
+            as [(Int64, [SenderEffect])]
+        {
+            sender.tick(now: moment(time))
+            #expect(sender.takeEffects() == effects)
+        }
+        sender.answered(request.id, Answer(status: 200), now: moment(1_012))
+        #expect(sender.takeReports().map(\.outcome) == [.accepted])
+    }
+
+    @Test(arguments: [false, true]) func everyOutletHasExactlyOneRoute(broadcastsApart: Bool) {
+        var lanes = LaneSettings()
+        lanes.provesTokens = true
+        let sender = Sender(lanes: lanes, timeoutMilliseconds: 1_000, seed: 1)
+        sender.addApp(0, pool: PoolSettings(), broadcastsApart: broadcastsApart, now: moment(0))
+        #expect(sender.routes.flatMap(\.outlets).map(\.index).sorted() == Array(0..<6))
+        #expect(sender.routes.count(where: \.isBroadcastHost) == (broadcastsApart ? 2 : 0))
+        #expect(sender.takeEffects().count == (broadcastsApart ? 2 : 1), "only proven routes connect at once")
+    }
+}
