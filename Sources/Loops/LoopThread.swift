@@ -64,7 +64,8 @@ public final class LoopThread: SerialExecutor {
     public func enqueue(_ job: consuming ExecutorJob) {
         let unowned = UnownedJob(job)
         // Once the job is listed it may run, and end the loop's life, before this thread goes on.
-        let wakeup = wakeup
+        let kept = Unmanaged.passRetained(self)
+        defer { kept.release() }
         state.withLock { $0.jobs.append(unowned) }
         wakeup.signal()
     }

@@ -49,6 +49,7 @@ extension SendWorker {
 
     private func giveUp(_ tag: UInt64, _ pending: PendingLink, _ fault: Fault) {
         openings[tag] = nil
+        isUnpublished = true
         say(fault, origins[pending.id.route])
         let cause: CloseCause = fault.code == .clientCertificateRefused ? .credentialsRefused : .transient
         sender.closed(pending.id, cause, now: now)

@@ -23,6 +23,7 @@ extension SendWorker {
                 on: link.connection, tag: request.id.rawValue)
         else {
             sender.failed(request.id, mayHaveArrived: false, isCutOff: true, now: now)
+            origin.figures.unprocessed += 1
             return
         }
         origin.figures.requests += 1

@@ -92,6 +92,7 @@ final class SendWorker {
         for readiness in ready where readiness.tag != Self.wakeupTag {
             if readiness.writable { holdBack(links[readiness.tag]) }
             read(readiness)
+            isUnpublished = true
         }
         takeCommands()
         takeOffers()
@@ -185,6 +186,7 @@ final class SendWorker {
 
     private func takeCommands() {
         loop.commands.take(into: &commands)
+        if !commands.isEmpty { isUnpublished = true }
         for command in commands {
             switch command {
             case .resolved(let tag, let result): resolved(tag, result)
@@ -194,6 +196,7 @@ final class SendWorker {
     }
 
     private func tick() {
+        if sender.nextDeadline ?? .max <= now.bootMilliseconds { isUnpublished = true }
         sender.tick(now: now)
         for (tag, pending) in openings where pending.opening.nextDeadline ?? .max <= now.bootMilliseconds {
             advance(tag, pending)

@@ -60,13 +60,17 @@ extension Consensus {
         append.previousIndex <= committed || log.term(at: append.previousIndex) == append.previousTerm
     }
 
-    /// Whether the leader has another entry than one that this node holds as committed.
+    /// Whether the leader has another entry than one that this node holds as committed, or than one with the same
+    /// index and term. Two histories that began from the same backup may well count alike.
     private func contradicts(_ append: Append) -> Bool {
         func differs(_ index: UInt64, _ term: UInt64) -> Bool {
             index <= committed && log.term(at: index).map { $0 != term } ?? (term > log.baseTerm)
         }
         return differs(append.previousIndex, append.previousTerm)
-            || append.entries.contains { differs($0.index, $0.term) }
+            || append.entries.contains { entry in
+                differs(entry.index, entry.term)
+                    || log.entry(at: entry.index).map { $0.term == entry.term && $0 != entry } == true
+            }
     }
 
     /// Rejects an append with a hint where the logs may match: this log's end, or just before the conflicting term.

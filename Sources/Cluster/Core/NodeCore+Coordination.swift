@@ -136,7 +136,10 @@ extension NodeCore {
             case .send(let message, let node): send(.coordination(message), to: node)
             case .refused(.removed): noteOwnRemoval()
             case .refused(.clockOff): clock.disprove()
-            case .refused, .renewed: break
+            case .renewed:
+                guard let step = clock.prove() else { continue }
+                effects.append(.clusterNotice(.clockAccepted(milliseconds: step.milliseconds)))
+            case .refused: break
             }
         }
     }
@@ -145,7 +148,9 @@ extension NodeCore {
     func maySend(now: Moment) -> Bool { sendingLease.isHeld(at: now) }
 
     private var sendingLease: SendingLease {
-        let until = settings.mutant == .sendWithoutLease ? Int64.max : lease?.until ?? .min
+        // A coordinator of another history may have granted the lease, and has given the shards to others.
+        let granted = isContradicted ? .min : lease?.until ?? .min
+        let until = settings.mutant == .sendWithoutLease ? Int64.max : granted
         return SendingLease(untilBootMilliseconds: until, clockMilliseconds: clock.right)
     }
 
@@ -170,9 +175,6 @@ extension NodeCore {
         lease.applied(upTo: stateIndex)
         carryOutLease()
         let isHeld = sendingLease.isHeld(at: now)
-        if lease.isHeld(at: now.bootMilliseconds), let step = clock.prove() {
-            effects.append(.clusterNotice(.clockAccepted(milliseconds: step.milliseconds)))
-        }
         if sendingLease != announcedLease {
             announcedLease = sendingLease
             effects.append(.lease(sendingLease))

@@ -95,7 +95,7 @@ extension NodeCore {
     // MARK: Coordinator
 
     /// The coordinator, as far as this node knows.
-    public var coordinatorID: NodeID? { consensus?.leader }
+    public var coordinatorID: NodeID? { isContradicted ? nil : consensus?.leader }
 
     /// The coordinator's term; 0 before there is a cluster.
     public var term: UInt64 { consensus?.term ?? 0 }

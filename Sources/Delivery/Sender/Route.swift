@@ -16,6 +16,8 @@ public final class Route {
     var acceptedAt = Int64.min
     /// Which outlet goes first; it changes with every dispatch.
     var turn = 0
+    /// Whether the pool was last told that lanes wait. If not, it opens no connection for them.
+    private(set) var knowsOfNeed = false
 
     /// Whether its own requests may be what breaks its connections, so that failures are not blamed on APNs.
     public var isDoubtful: Bool { trust == .doubtful || trust == .stuck }
@@ -28,6 +30,11 @@ public final class Route {
         var settings = settings
         settings.narrow(for: trust)
         pool = ConnectionPool(settings: settings, seed: seed, now: now)
+    }
+
+    func need(waiting: Int, now: Moment) {
+        knowsOfNeed = waiting > 0
+        pool.need(waiting: waiting, now: now)
     }
 
     /// Whether a report of the pool would tell an operator something about APNs, rather than about our own requests.

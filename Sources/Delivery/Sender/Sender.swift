@@ -73,6 +73,7 @@ public final class Sender {
     /// Returns what has become of items, in order, and forgets it.
     public func takeReports() -> [LaneReport] {
         // Lanes make requests only in `dispatch`, which has taken them all.
+        if !lanes.effects.isEmpty { reports.reserveCapacity(reports.count + lanes.effects.count) }
         for case .report(let report) in lanes.takeEffects() { reports.append(report) }
         defer { reports = [] }
         return reports
@@ -109,8 +110,10 @@ public final class Sender {
         route.outlets.reduce(0) { $0 + lanes.readyCount($1) }
     }
 
-    /// Whether `dispatch` would make a request on the route.
-    public func canDispatch(_ route: Route) -> Bool { waiting(for: route) > 0 && route.pool.room > 0 }
+    /// Whether `dispatch` would make a request on the route, or ask its pool for a connection.
+    public func canDispatch(_ route: Route) -> Bool {
+        waiting(for: route) > 0 && (!route.knowsOfNeed || route.pool.room > 0)
+    }
 
     /// Whether APNs is reached. Only proven routes count: the others use the same hosts but connect only on demand.
     public var reach: Reach {
@@ -154,10 +157,11 @@ public final class Sender {
     public func dispatch(now: Moment, prepare: (Int) -> Departure?) {
         for (index, route) in routes.enumerated() {
             guard waiting(for: route) > 0, let departure = prepare(index) else {
-                route.pool.need(waiting: 0, now: now)
+                route.need(waiting: 0, now: now)
                 continue
             }
             route.pool.wake(now: now)
+            effects.reserveCapacity(effects.count + min(waiting(for: route), route.pool.room))
             route.turn += 1
             for offset in route.outlets.indices where route.pool.room > 0 {
                 let outlet = route.outlets[(route.turn + offset) % route.outlets.count]
@@ -169,7 +173,7 @@ public final class Sender {
                     }
                 }
             }
-            route.pool.need(waiting: waiting(for: route), now: now)
+            route.need(waiting: waiting(for: route), now: now)
         }
     }
 

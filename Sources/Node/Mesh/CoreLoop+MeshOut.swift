@@ -44,7 +44,7 @@ extension CoreLoop {
 
     /// Adds a message to the turn's frame for a member.
     func send(_ message: DataMessage, to member: Member, now: Moment) {
-        guard let mesh, core.charter != nil, connect(member, now: now) else { return }
+        guard let mesh, core.record != nil, core.charter != nil, connect(member, now: now) else { return }
         outbox.add(message, to: member, header: core.header(to: member, minor: meshMinor)) { member, bytes in
             mesh.sendData(bytes, to: member.name) == .sent
         }

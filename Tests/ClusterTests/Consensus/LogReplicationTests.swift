@@ -138,6 +138,18 @@ import Wire
         #expect(after == dump)
     }
 
+    /// The voters went back to a backup while this one was frozen, and have counted the same terms and indices again.
+    @Test func anotherEntryWithTheSameTermAndIndexIsAnotherHistory() {
+        var node = ConsensusDriver()
+        var entries: [LogEntry] = [.test(2, 1), .test(2, 2)]
+        node.append(term: 2, entries: entries, committed: 1)
+        node.append(term: 2, entries: entries, committed: 1)
+        #expect(!node.consensus.isContradicted)
+        entries[1].payload.append(7)
+        node.append(term: 2, entries: entries, committed: 2)
+        #expect(node.consensus.isContradicted && node.consensus.committed == 1)
+    }
+
     @Test func aLeaderBelievesNoImpossibleAnswer() {
         var node = ConsensusDriver()
         node.win()

@@ -34,6 +34,16 @@ import Testing
         #expect(dispatch(at: 1).count == 1)
     }
 
+    /// No timer and no connection would wake the loop for it.
+    @Test func aLaneThatBecomesReadyAfterADispatchAsksForAnother() throws {
+        let request = try #require(dispatch(at: 0).first)
+        sender.failed(request.id, mayHaveArrived: false, isCutOff: true, now: moment(0))
+        sender.closed(link, .transient, now: moment(0))
+        #expect(sender.canDispatch(sender.routes[0]))
+        #expect(dispatch(at: 0).isEmpty)
+        #expect(!sender.canDispatch(sender.routes[0]), "the pool knows now, and the loop may sleep")
+    }
+
     @Test func aRequestIsCancelledOnceAndMayStillBeAnswered() throws {
         let request = try #require(dispatch(at: 10).first)
         #expect(sender.nextDeadline == 1_010)
