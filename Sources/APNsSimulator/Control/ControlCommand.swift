@@ -46,7 +46,7 @@ enum ControlCommand {
     case rules(RuleChange)
     case addApp(SimulatedApp)
     case addKey(ProviderKey)
-    case tokens
+    case tokens(bundleID: String?)
     case wait(Condition, timeoutMilliseconds: Int64)
     case resetCounters
     case stop
@@ -76,7 +76,7 @@ enum ControlCommand {
         case "rules": self = .rules(try RuleChange(members))
         case "add-app": self = .addApp(try SimulatedApp(members))
         case "add-key": self = .addKey(try ProviderKey(members))
-        case "tokens": self = .tokens
+        case "tokens": self = .tokens(bundleID: value["app"]?.string)
         case "wait":
             self = .wait(
                 try Self.condition(members),

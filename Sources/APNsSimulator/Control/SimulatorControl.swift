@@ -175,9 +175,10 @@ public final class SimulatorControl {
         try send("add-key", key.members)["key_file"]?.string ?? ""
     }
 
-    /// Update tokens that activities started by push were given, oldest first.
-    public func issuedTokens() throws(Fault) -> [String] {
-        (try send("tokens")["tokens"]?.array ?? []).compactMap(\.string)
+    /// Update tokens that activities started by push were given, oldest first; of one app, or of all.
+    public func issuedTokens(app bundleID: String? = nil) throws(Fault) -> [String] {
+        let members = bundleID.map { [JSONValue.Member("app", .string($0))] } ?? []
+        return (try send("tokens", members)["tokens"]?.array ?? []).compactMap(\.string)
     }
 
     /// Blocks until a condition is met. On time-out, throws `simulator-wait` with the number of activities that meet

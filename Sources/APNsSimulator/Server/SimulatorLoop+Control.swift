@@ -110,8 +110,9 @@ extension SimulatorLoop {
         case .addKey(let key):
             let path = try addKey(key)
             return .success([JSONValue.Member("key_file", .string(path))])
-        case .tokens:
-            return .success([JSONValue.Member("tokens", .array(world.tokensIssuedByStarts.map { .string($0) }))])
+        case .tokens(let bundle):
+            let tokens = bundle.map(world.tokensIssuedByStarts(of:)) ?? world.tokensIssuedByStarts
+            return .success([JSONValue.Member("tokens", .array(tokens.map { .string($0) }))])
         case .wait(let condition, let timeout):
             let state = world.state(of: condition)
             if state.isMet { return .success(ControlReport.condition(state)) }

@@ -58,6 +58,11 @@ extension SimulatedAPNs {
     /// Update tokens that activities started by push were given, oldest first.
     public var tokensIssuedByStarts: [String] { issuedTokens }
 
+    /// The same for one app.
+    public func tokensIssuedByStarts(of bundleID: String) -> [String] {
+        issuedTokens.filter { tokens[$0]?.bundleID == bundleID }
+    }
+
     func activitiesByToken(of bundle: String) -> [Int] {
         activities.indices.filter { index in
             guard activities[index].bundleID == bundle else { return false }

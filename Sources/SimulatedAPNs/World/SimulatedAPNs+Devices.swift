@@ -210,8 +210,10 @@ extension SimulatedAPNs {
         return random.deviceToken(byteCount: byteCount)
     }
 
+    /// `*` means the world's only schema, and none if it has several or none.
     private func schemaIndex(orNil name: String?) throws(PopulationFault) -> Int? {
         guard let name else { return nil }
+        if name == "*" { return schemas.count == 1 ? 0 : nil }
         guard let index = schemaIndex(name) else { throw .unknownSchema }
         return index
     }

@@ -43,9 +43,14 @@ public struct Console: Sendable {
         switch format {
         case .table: write(table().text(painter: painter))
         case .wide: write(table().text(wide: true, painter: painter))
-        case .json: write(json().pretty + "\n")
+        case .json: write(json: json().pretty + "\n")
         }
     }
+
+    /// Prints JSON text: as it is for a program, without control characters for a terminal. Returns false if the write
+    /// fails.
+    @discardableResult
+    public func write(json text: String) -> Bool { write(isTerminal ? Printable.json(text) : text) }
 
     /// Prints text as it is. Returns false if the write fails.
     @discardableResult

@@ -6,6 +6,20 @@ public enum Printable {
         return String(String.UnicodeScalarView(text.unicodeScalars.map { isControl($0) ? "?" : $0 }))
     }
 
+    /// JSON text that means the same, with its control characters written as escapes. Those below the space can only
+    /// stand between values: line feeds and tabs stay, and a carriage return, which could hide a line, becomes a space.
+    public static func json(_ text: String) -> String {
+        var safe = ""
+        for scalar in text.unicodeScalars {
+            if scalar == "\n" || scalar == "\t" || !isControl(scalar) {
+                safe.unicodeScalars.append(scalar)
+            } else {
+                safe += scalar == "\r" ? " " : "\\u" + String(0x10000 + scalar.value, radix: 16).dropFirst()
+            }
+        }
+        return safe
+    }
+
     private static func isControl(_ scalar: Unicode.Scalar) -> Bool {
         switch scalar.value {
         case 0..<0x20, 0x7F..<0xA0: true

@@ -1,6 +1,9 @@
 internal import Codes
 
 extension CommandOption {
+    /// Ten years, so that a time can be added to any clock without an overflow.
+    private static let millisecondsMax: Int64 = 87_600 * 3_600_000
+
     /// Checks a value, without saying where it came from.
     func check(_ value: String) -> Result<String, Fault> {
         switch kind {
@@ -22,8 +25,10 @@ extension CommandOption {
             }
             return .success(value)
         case .duration:
-            return DurationText.milliseconds(value) == nil
-                ? bad(value, "a time with its unit, like 250ms, 5s, 2m or 1h") : .success(value)
+            guard let milliseconds = DurationText.milliseconds(value) else {
+                return bad(value, "a time with its unit, like 250ms, 5s, 2m or 1h")
+            }
+            return milliseconds <= Self.millisecondsMax ? .success(value) : bad(value, "a time of at most 87600h")
         }
     }
 

@@ -43,9 +43,12 @@ struct HeaderReader {
         return nil
     }
 
+    /// Whether there are members that nobody has asked for so far.
+    var hasUnreadMembers: Bool { found.nonzeroBitCount < members.count }
+
     /// If the header sets `strict`, refuses members that were not read. Otherwise a misspelt name is silently ignored.
     mutating func finish() throws(WireFault) {
-        guard found.nonzeroBitCount < members.count, try flag("strict") else { return }
+        guard hasUnreadMembers, try flag("strict") else { return }
         guard let index = members.indices.first(where: { found & 1 << UInt64(truncatingIfNeeded: $0) == 0 }) else {
             return
         }

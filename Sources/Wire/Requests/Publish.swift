@@ -77,15 +77,20 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         expiresAtMilliseconds = try header.integer("expires_at_ms", in: 0...Int64.max)
         receipts = try header.flag("receipts")
         begin = try header.flag("begin")
-        // These members only apply to starts, so other events skip the look-ups.
         user = ""
         device = ""
         fallback = false
         payload = []
-        guard event == .start else { return }
+        // Most events have no further members, and skip the look-ups.
+        guard header.hasUnreadMembers else { return }
         user = try header.subject("user")
         device = try header.subject("device")
         fallback = try header.flag("fallback")
+        guard event != .start, !user.isEmpty || !device.isEmpty || fallback else { return }
+        // If these were ignored, an end that is meant for one device would end the activity on all of them.
+        throw header.fault(
+            !user.isEmpty ? "user" : !device.isEmpty ? "device" : "fallback",
+            "only with the event start; other events go to every device")
     }
 
     func write(_ header: inout HeaderWriter) {

@@ -16,11 +16,15 @@ enum GetCommand {
         let target = try Naming.target(invocation)
         let state = try program.ask(invocation) { client throws(Refusal) in try await client.get(target) }
         let payload = String(decoding: state.payload, as: UTF8.self)
-        guard program.console.format != .table else {
-            program.console.write(payload.hasSuffix("\n") ? payload : payload + "\n")
-            return .success
+        if program.console.format != .table { show(state, payload, program.console) }
+        if program.console.format != .json {
+            program.console.write(json: payload.utf8.last == 0x0A ? payload : payload + "\n")
         }
-        program.console.show(
+        return .success
+    }
+
+    private static func show(_ state: RecordState, _ payload: String, _ console: Console) {
+        console.show(
             Table([.text("KEY"), .text("ID"), .text("EVENT"), .number("VERSION"), .number("STAMP"), .text("OUTCOME")])
                 .with([
                     [
@@ -37,7 +41,6 @@ enum GetCommand {
                 "revision": state.revision.map { .integer($0) } ?? nil, "outcome": .string(state.outcome.rawValue),
                 "payload": .string(payload),
             ])
-        return .success
     }
 }
 

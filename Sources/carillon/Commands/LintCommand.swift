@@ -128,8 +128,9 @@ struct LintRun {
         return headers
     }
 
-    /// Lints each line that is not blank.
+    /// Lints each line that is not blank. A file without any is an empty payload: what should fill it has failed.
     mutating func lintLines(_ bytes: [UInt8], file: String) {
+        guard bytes.contains(where: { $0 > 0x20 }) else { return lint([], file: file, line: nil) }
         var number = 0
         for line in bytes.split(separator: 0x0A, omittingEmptySubsequences: false) {
             number += 1

@@ -14,7 +14,8 @@ enum PublishCommand {
             FILE holds the payload, JSON with `aps`; - reads standard input. `aps.timestamp` may be left out: the \
             node puts it in. Prints the acknowledgement once the event is on disk. Give --id when you may have to \
             repeat the command: the same ID is answered and not sent again. With --event start it starts an activity \
-            by push on the devices of --user, or on one --device; every device gets at most one start of an instance.
+            by push on the devices of --user, or on that user's --device alone; --device without --user means a \
+            device that was registered without a user. Every device gets at most one start of an instance.
             """,
         arguments: [CommandArgument("FILE", "The payload, or - for standard input.", path: true)],
         options: Naming.options + [
@@ -22,7 +23,7 @@ enum PublishCommand {
             .word("event", ["start", "update", "end"], "What the payload says in aps.event; start needs it."),
             .flag("begin", "When the newest instance has ended, begin the next one."),
             .text("user", "ID", "For a start: the user whose devices it is for.").fallback(""),
-            .text("device", "ID", "For a start: the device; every device of the user by default.").fallback(""),
+            .text("device", "ID", "For a start: which device of the user; all of them by default.").fallback(""),
             .flag("fallback", "For a start: where no activity can be had, send its alert to the ordinary token."),
             .flag("important", "Keep its place until it is sent, at priority 10."),
             .word("priority", ["5", "10"], "The apns-priority."),
@@ -46,6 +47,7 @@ enum PublishCommand {
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        try checkAudience(invocation)
         let payload = try CommandFiles.read(invocation.argument("FILE") ?? "-", bytesMax: 65_536).get()
         let identifier = invocation.text("id") ?? "cli-\(Clock.wallMilliseconds())-\(getpid())"
         guard let id = EventID(identifier) else {
@@ -65,9 +67,30 @@ enum PublishCommand {
             revision: revision, expiresAtMilliseconds: expiry, activity: activity,
             user: invocation.text("user") ?? "", device: invocation.text("device") ?? "",
             fallback: invocation.flag("fallback"), begin: invocation.flag("begin"))
-        let ack = try program.ask(invocation) { client throws(Refusal) in try await client.publish(event) }
-        show(ack, identifier, program)
-        return .success
+        do throws(Fault) {
+            let ack = try program.ask(invocation) { client throws(Refusal) in try await client.publish(event) }
+            show(ack, identifier, program)
+            return .success
+        } catch {
+            // The event may have been taken, and only its ID keeps a repetition from being sent as well.
+            if error.code.retryable, invocation.text("id") == nil {
+                program.console.say("Repeat with --id \(identifier), so that the event is not sent twice.")
+            }
+            throw error
+        }
+    }
+
+    /// Refuses what would let the event reach other devices than those that the caller has in mind.
+    private static func checkAudience(_ invocation: Invocation) throws(Fault) {
+        if invocation.text("event") != "start" {
+            try invocation.refuse(
+                ["user", "device", "fallback"], because: "only with --event start; other events go to every device")
+        }
+        for option in ["user", "device"] where invocation.origin(option) == .commandLine {
+            guard invocation.text(option) != "" else {
+                throw Fault(.badOptionValue, "a name of 1 to 128 bytes, or leave the option out", at: "--\(option)")
+            }
+        }
     }
 
     /// One line for each name that took the event.

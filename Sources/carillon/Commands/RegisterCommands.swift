@@ -69,18 +69,20 @@ enum RegisterCommands {
     }
 
     private static func registration(_ invocation: Invocation) throws(Fault) -> Registration {
-        var text = invocation.argument("TOKEN") ?? ""
-        if text == "-" {
-            let bytes = try CommandFiles.read("-", bytesMax: 4096).get()
-            text = String(decoding: bytes.filter { $0 > 0x20 }, as: UTF8.self)
+        let kind = invocation.text("kind").flatMap(Registration.TokenKind.init(rawValue:)) ?? .update
+        if kind != .start { try invocation.refuse(["attributes-type"], because: "only with --kind start") }
+        if kind != .update {
+            let reason = invocation.command == unregister.name ? ["reason"] : []
+            try invocation.refuse(["activity", "instance"] + reason, because: "only with --kind update")
         }
+        var text = invocation.argument("TOKEN") ?? ""
+        if text == "-" { text = try digits(ofInput: try CommandFiles.read("-", bytesMax: 4096).get()) }
         guard let token = PushToken(text) else {
             throw Fault(.badOptionValue, "an even number of hexadecimal digits, at most 512", at: "TOKEN")
         }
         let app = invocation.text("app") ?? ""
         let user = invocation.text("user") ?? ""
         let device = invocation.text("device") ?? ""
-        let kind = invocation.text("kind").flatMap(Registration.TokenKind.init(rawValue:)) ?? .update
         guard kind == .update || !device.isEmpty else {
             throw Fault(.argumentMissing, "a token of this kind belongs to a device", at: "--device")
         }
@@ -103,6 +105,17 @@ enum RegisterCommands {
         else { throw Fault(.badOptionValue, "app names have 1 to 128 bytes, names 1 to 200") }
         return Registration(
             target: target, token: token, user: user, device: device)
+    }
+
+    /// The one token of standard input. Apple prints tokens in groups of eight digits; longer words, or several lines,
+    /// are several tokens, which joined would pass for one that no device has.
+    static func digits(ofInput bytes: [UInt8]) throws(Fault) -> String {
+        let lines = bytes.split { $0 == 0x0A || $0 == 0x0D }.filter { line in line.contains { $0 > 0x20 } }
+        let words = bytes.split { $0 <= 0x20 }
+        guard words.count <= 1 || (lines.count == 1 && words.allSatisfy { $0.count <= 8 }) else {
+            throw Fault(.tooManyArguments, "more than one token; run the command once for each", at: "standard input")
+        }
+        return String(decoding: bytes.filter { $0 > 0x20 }, as: UTF8.self)
     }
 
     private static func show(_ registered: Registered, _ program: Program) {

@@ -25,7 +25,7 @@ enum SimulatorCommand {
         options: [
             .path("schemas", "FILE", "Attributes types by which devices decode content states (JSON)."),
             .integer(
-                "devices", 0...10_000_000,
+                "devices", 0...Limits.devices,
                 "Devices of each app that follow every channel created while it runs, else [simulator] followers; "
                     + "with add: how many, else one."),
             .flag("watch", "Print a line whenever phones show something else."),
@@ -33,13 +33,16 @@ enum SimulatorCommand {
                 "tokens", ["activity", "start", "ordinary"],
                 "With add: phones with such a token each, instead of phones that follow every new channel."),
             .text("channel", "ID", "With add: phones that follow this channel, by Apple's ID."),
-            .text("attributes-type", "NAME", "With add --tokens start: the type that the app starts."),
+            .text(
+                "attributes-type", "NAME",
+                "The type of --schemas that new phones decode by; its only one unless given, and none if it has "
+                    + "several. With add --tokens start: the type that the app starts."),
             .duration("within", "With tokens: how long to wait for the first.").fallback("10s"),
             .word("environment", ["sandbox", "production"], "The environment it stands for.").fallback("sandbox"),
-            .text("key-id", "ID", "Of the key that signs the token; the first app's unless given."),
-            .text("team-id", "ID", "Of the token's team; the first app's unless given."),
+            .text("key-id", "ID", "Of the key that signs the token; the app's unless given."),
+            .text("team-id", "ID", "Of the token's team; the app's unless given."),
             .integer("age-s", -86_400...86_400, "How many seconds ago the token was issued.").fallback("0"),
-            .text("app", "NAME", "Of the phones that are added, or of the certificate; the first unless given."),
+            .text("app", "NAME", "With add, token and certificate: the first app unless given; with tokens: all."),
             .word("sick", Illness.allCases.map(\.rawValue), "What the first connection for sending suffers from."),
             .integer("sick-connections", 0...1_000_000, "So many connections have it; 0: all.").fallback("1"),
             .integer("sick-after", 0...1_000_000_000, "So many requests each of them serves before.").fallback("0"),
@@ -55,7 +58,31 @@ enum SimulatorCommand {
                 "carillon apns-simulator certificate > client.pem", "Makes a certificate for `curl --cert`."),
         ])
 
+    /// The options that each action reads; nil stands for running the simulator.
+    private static let optionsByAction: [String?: [String]] = [
+        nil: [
+            "schemas", "devices", "attributes-type", "watch", "environment", "sick", "sick-connections", "sick-after",
+            "seed", "end-with-parent",
+        ],
+        "state": ["watch"],
+        "add": ["devices", "tokens", "channel", "attributes-type", "app"],
+        "tokens": ["within", "app"],
+        "token": ["key-id", "team-id", "age-s", "app"],
+        "certificate": ["environment", "app"],
+    ]
+
+    /// Refuses the options of other actions.
+    static func checkOptions(_ invocation: Invocation) throws(Fault) {
+        let action = invocation.argument("ACTION")
+        guard let own = optionsByAction[action] else { return }
+        let list = own.map { "--" + $0 }.joined(separator: ", ")
+        try invocation.refuse(
+            command.options.map(\.name).filter { !own.contains($0) },
+            because: action.map { "'\($0)' takes only \(list)" } ?? "this option needs an action")
+    }
+
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        try checkOptions(invocation)
         let settings = try program.settings()
         switch invocation.argument("ACTION") {
         case nil: return try serve(settings, program, invocation)
@@ -84,7 +111,9 @@ enum SimulatorCommand {
         }
         let count = invocation.integer("devices") ?? settings.simulator.followers
         if count > 0 {
-            own.devices = own.apps.map { DeviceGroup(bundleID: $0.bundleID, count: count, way: .newChannels) }
+            own.devices = own.apps.map {
+                DeviceGroup(bundleID: $0.bundleID, count: count, way: .newChannels, schema: schema(invocation))
+            }
         }
         if let illness = invocation.text("sick").flatMap({ Illness(rawValue: $0) }) {
             own.faults.sick = SickConnections(
@@ -120,6 +149,9 @@ enum SimulatorCommand {
         return chosen
     }
 
+    /// The type that new phones decode by: the one that is named, or the simulator's only one.
+    static func schema(_ invocation: Invocation) -> String { invocation.text("attributes-type") ?? "*" }
+
     /// Creates any missing credentials and returns them.
     private static func credentials(_ own: SimulationSettings) throws(Fault) -> SimulatorCredentials {
         let credentials = SimulatorCredentials(directory: own.credentialsDirectory, keyID: own.keyID)
@@ -131,12 +163,14 @@ enum SimulatorCommand {
         _ settings: Settings, _ program: Program, _ invocation: Invocation
     ) throws(Fault) -> ExitStatus {
         let own = SimulationSettings(settings)
-        let keyID = invocation.text("key-id") ?? own.keyID
+        let named = invocation.text("app") == nil ? nil : try app(settings, invocation)
+        let keyID = invocation.text("key-id") ?? named?.keyID ?? own.keyID
         let signer = try ProviderTokenSigner(file: try credentials(own).providerKeyPath(of: keyID))
         let token = try signer.token(
-            keyID: keyID, teamID: invocation.text("team-id") ?? own.teamID,
+            keyID: keyID, teamID: invocation.text("team-id") ?? named?.teamID ?? own.teamID,
             ageSeconds: Int64(invocation.integer("age-s") ?? 0))
-        program.console.write(token + "\n")
+        let json: JSONValue = ["token": .string(token)]
+        program.console.write((program.console.format == .json ? json.pretty : token) + "\n")
         return .success
     }
 
@@ -148,7 +182,9 @@ enum SimulatorCommand {
         let pem = try credentials(own).clientCertificatePEM(
             for: SimulatedApp(bundleID: app.bundleID, teamID: app.teamID),
             in: invocation.text("environment") == "production" ? .production : .sandbox)
-        program.console.write(String(decoding: pem, as: UTF8.self))
+        let text = String(decoding: pem, as: UTF8.self)
+        let json: JSONValue = ["pem": .string(text)]
+        program.console.write(program.console.format == .json ? json.pretty + "\n" : text)
         return .success
     }
 }

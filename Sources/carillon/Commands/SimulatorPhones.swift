@@ -9,21 +9,29 @@ internal import Terminal
 enum SimulatorPhones {
     /// The polling interval.
     private static let everyMilliseconds: Int32 = 200
+    /// Most channels of a single look, and of each of the many looks of a watch, which must not slow the simulator.
+    private static let channelsMax = 10_000
+    private static let watchedChannelsMax = 100
 
     static func state(_ settings: Settings, _ program: Program, isWatched: Bool) throws(Fault) -> ExitStatus {
         let control = try SimulatorControl(path: settings.simulator.controlSocket)
         if isWatched {
-            try watch(control) { program.console.write($0 + "\n") }
+            let console = program.console
+            try watch(control, console) { change in
+                console.format == .json
+                    ? console.write(json: change.json.line + "\n") : console.write(change.line + "\n")
+            }
             return .success
         }
         if program.console.format == .json {
-            var json = JSONWriter()
-            json.value(try control.stateJSON())
-            program.console.write(String(decoding: json.bytes, as: UTF8.self) + "\n")
+            program.console.write(json: try control.stateJSON(channelsMax: channelsMax).line + "\n")
             return .success
         }
-        let state = try control.state()
+        let state = try control.state(channelsMax: channelsMax)
         program.console.write(SimulatorStateText.table(state).text(wide: program.console.format == .wide))
+        if state.channelCount > channelsMax {
+            program.console.say("Only the first \(channelsMax) of \(state.channelCount) channels are shown.")
+        }
         return .success
     }
 
@@ -33,18 +41,28 @@ enum SimulatorPhones {
             // Errors are ignored: the connection closes when the simulator stops.
             let control = try? SimulatorControl(path: settings.simulator.controlSocket, waitMilliseconds: 10_000)
             guard let control else { return }
-            try? watch(control) { line in
-                console.say(line)
+            try? watch(control, console) { change in
+                console.say(change.line)
                 return true
             }
         }
     }
 
-    /// Calls `say` with a line for each change, until it returns false.
-    private static func watch(_ control: SimulatorControl, _ say: (String) -> Bool) throws(Fault) {
+    /// Calls `say` with each change, until it returns false.
+    private static func watch(
+        _ control: SimulatorControl, _ console: Console, _ say: (ShownLines.Change) -> Bool
+    ) throws(Fault) {
         var lines = ShownLines()
+        var hasWarned = false
         while true {
-            for line in lines.take(try control.state()) where !say(line) { return }
+            let state = try control.state(channelsMax: watchedChannelsMax)
+            if state.channelCount > watchedChannelsMax, !hasWarned {
+                console.say(
+                    "Only the first \(watchedChannelsMax) channels are watched; "
+                        + "`carillon apns-simulator state` shows the others too.")
+                hasWarned = true
+            }
+            for change in lines.take(state) where !say(change) { return }
             Waiting.pause(milliseconds: everyMilliseconds)
         }
     }
@@ -55,7 +73,9 @@ enum SimulatorPhones {
         case (nil, nil): way = .newChannels
         case (nil, let channel?): way = .channel(channel)
         case ("activity", nil): way = .activityTokens()
-        case ("ordinary", nil): way = .ordinaryTokens
+        case ("ordinary", nil):
+            try invocation.refuse(["attributes-type"], because: "an ordinary token belongs to no activity")
+            way = .ordinaryTokens
         case (_, nil):
             guard let type = invocation.text("attributes-type") else {
                 throw Fault(.argumentMissing, "which type the app starts", at: "--attributes-type")
@@ -65,7 +85,8 @@ enum SimulatorPhones {
         }
         let app = try SimulatorCommand.app(settings, invocation)
         let control = try SimulatorControl(path: settings.simulator.controlSocket)
-        let added = try control.addDevices(invocation.integer("devices") ?? 1, app: app.bundleID, way)
+        let added = try control.addDevices(
+            invocation.integer("devices") ?? 1, app: app.bundleID, way, schema: SimulatorCommand.schema(invocation))
         show(added.tokens, program)
         program.console.say("\(added.devices.count) added to \(app.bundleID)")
         return .success
@@ -74,12 +95,13 @@ enum SimulatorPhones {
     static func tokens(
         _ settings: Settings, _ program: Program, _ invocation: Invocation
     ) throws(Fault) -> ExitStatus {
+        let bundleID = invocation.text("app") == nil ? nil : try SimulatorCommand.app(settings, invocation).bundleID
         let control = try SimulatorControl(path: settings.simulator.controlSocket)
         let deadline = Clock.bootMilliseconds() + (invocation.milliseconds("within") ?? 0)
-        var tokens = try control.issuedTokens()
+        var tokens = try control.issuedTokens(app: bundleID)
         while tokens.isEmpty, Clock.bootMilliseconds() < deadline {
             Waiting.pause(milliseconds: everyMilliseconds)
-            tokens = try control.issuedTokens()
+            tokens = try control.issuedTokens(app: bundleID)
         }
         guard !tokens.isEmpty else { throw Fault(.simulatorWait, "no activity was started by push") }
         show(tokens, program)
@@ -97,21 +119,32 @@ enum SimulatorPhones {
 
 /// Tracks what phones show, per channel and per app's tokens, and describes each change in a line.
 struct ShownLines {
+    /// One change, for people and for programs.
+    struct Change {
+        let line: String
+        let json: JSONValue
+    }
+
     private var known: [String: String] = [:]
 
     /// Returns the lines that changed since the last call; the first call returns all of them.
-    mutating func take(_ state: SimulatorState) -> [String] {
+    mutating func take(_ state: SimulatorState) -> [Change] {
         let places =
-            state.channels.map { ("that follow channel \($0.id)", $0.app, $0.shown) }
-            + state.tokensByApp.map { ("with tokens", $0.app, $0.shown) }
-        return places.compactMap { place, app, shown in
+            state.channels.map { ("that follow channel \($0.id)", JSONValue.string($0.id), $0.app, $0.shown) }
+            + state.tokensByApp.map { ("with tokens", JSONValue.null, $0.app, $0.shown) }
+        return places.compactMap { place, channel, app, shown in
             guard let newest = shown.groups.first else { return nil }
             let count = newest.online + newest.offline + newest.ended
             let end = shown.ended > 0 ? ", and \(shown.ended) ended" : ""
             let text: String = shown.newestState?.line ?? "nothing yet"
             let line = "\(count) \(count == 1 ? "phone shows" : "phones show") \(text)\(end)"
             guard known.updateValue(line, forKey: "\(app) \(place)") != line else { return nil }
-            return "\(line) (\(app), \(place))"
+            return Change(
+                line: Printable.text("\(line) (\(app), \(place))"),
+                json: [
+                    "app": .string(app), "channel": channel, "phones": .count(count), "ended": .count(shown.ended),
+                    "newest_state": shown.newestState ?? JSONValue.null,
+                ])
         }
     }
 }

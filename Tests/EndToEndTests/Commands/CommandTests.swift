@@ -31,6 +31,8 @@ extension EndToEnd {
             #expect(repeated.json?["version"] == published.json?["version"])
             let got = try trial.run(["get"] + Self.named)
             #expect(got.output == TextFile.read(payload) + "\n", "as its producer wrote it")
+            let wide = try trial.run(["get", "-o", "wide"] + Self.named)
+            #expect(wide.output.contains("goal-7") && wide.output.hasSuffix(got.output))
             #expect(try trial.run(["get", "-o", "json"] + Self.named).json?["id"]?.string == "goal-7")
             let isShown = try eventually {
                 let shown = try trial.run(["event", "show", "goal-7", "-o", "json"] + Self.named)
@@ -93,7 +95,24 @@ extension EndToEnd {
             #expect(token.status == .usage || token.status == .data, "\(token.errors)")
             let nobody = try trial.run(["status", "--timeout", "500ms", "--endpoint", "tcp://127.0.0.1:1"])
             #expect(nobody.status == .unavailable && nobody.errors.contains("CRL-P117"), "\(nobody.errors)")
+            let lost = try trial.run(
+                ["publish", payload, "--timeout", "200ms", "--endpoint", "tcp://127.0.0.1:1"] + Self.named)
+            #expect(lost.status == .unavailable && lost.errors.contains("Repeat with --id cli-"), "\(lost.errors)")
             for run in [unknown, lint, foreign, missing, nobody] { #expect(run.output.isEmpty) }
+        }
+
+        @Test(.timeLimit(.minutes(1))) func theSimulatorsActionsServePrograms() throws {
+            let trial = try Trial(startsNode: false)
+            defer { trial.end() }
+            let token = try trial.run(["apns-simulator", "token", "--app", "cricket", "-o", "json"])
+            #expect(token.json?["token"]?.string?.hasPrefix("ey") == true, "\(token.errors)")
+            #expect(try trial.run(["apns-simulator", "token", "--app", "other"]).status != .success)
+            let certificate = try trial.run(["apns-simulator", "certificate", "-o", "json"])
+            #expect(certificate.json?["pem"]?.string?.hasPrefix("-----BEGIN") == true, "\(certificate.errors)")
+            let added = try trial.run(["apns-simulator", "add", "--tokens", "activity", "--attributes-type", "Other"])
+            #expect(added.errors.contains("no such schema"), "\(added.errors)")
+            for _ in 0..<101 { _ = try trial.control.createChannel(app: Trial.bundle, policy: .mostRecent) }
+            #expect(try trial.run(["apns-simulator", "state"]).output.split(separator: "\n").count == 102)
         }
 
         @Test(.timeLimit(.minutes(1))) func registerGivesATokenTheCurrentState() throws {

@@ -32,6 +32,8 @@ extension EndToEnd {
             #expect(try eventually { try phone.shown(trial) == [20] })
             #expect(try await state(client, target) == ["phone joined"])
             #expect(try trial.control.issuedTokens().count == 1)
+            #expect(try trial.control.issuedTokens(app: Trial.bundle) == [token])
+            #expect(try trial.control.issuedTokens(app: "com.example.other").isEmpty)
             let device = try trial.control.device(phone.index)
             #expect(device["activities"]?[0]?["went_back"]?.integer == 0)
             await client.close()

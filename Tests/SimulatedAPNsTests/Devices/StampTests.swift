@@ -93,6 +93,15 @@ import Testing
         #expect(world.shown(follower.activity) == 9)
     }
 
+    @Test func aStarMeansTheOnlySchema() throws {
+        var world = try TestWorld()
+        let device = try world.apns.addDevices(1).lowerBound
+        let token = try world.apns.addActivityToken(
+            bundleID: TestWorld.bundle, device: device, schema: "*", nowMilliseconds: world.now)
+        world.push(token, TestWorld.body(1, ball: 0, state: "{}"))
+        #expect(world.apns.counters.decodeFailures == 1)
+    }
+
     @Test func flatAlertsDropTheWholePush() throws {
         var world = try TestWorld()
         let channel = world.createChannel()

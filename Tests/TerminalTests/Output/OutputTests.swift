@@ -15,6 +15,11 @@ import Testing
         #expect(ColourPolicy.isOn(terminal: terminal, environment: environment, noColour: noColour) == isOn)
     }
 
+    @Test func jsonForATerminalHasEscapesForItsControlCharacters() {
+        let text = "{\r\n\t\"a\":\"é\u{9B}2J\u{202E}\"}"
+        #expect(Printable.json(text) == "{ \n\t" + #""a":"é\u009b2J\u202e"}"#)
+    }
+
     @Test func jsonKeepsItsOrder() {
         let value: JSONValue = [
             "b": 1, "a": [true, nil, 0.5, "x\"y"], "empty": [:], "none": [], "odd": .decimal(.infinity),

@@ -94,6 +94,10 @@ import Testing
             ["channel", "create", "a", "b", "--timeout", "5"], .badOptionValue,
             "'5' is not a time with its unit, like 250ms, 5s, 2m or 1h"
         ),
+        (
+            ["channel", "create", "a", "b", "--timeout", "87601h"], .badOptionValue,
+            "'87601h' is not a time of at most 87600h"
+        ),
         (["a\u{1B}[2J"], .noSuchCommand, "unknown command 'a?[2J'"),
     ])
     func mistakesAreNamed(arguments: [String], code: Code, detail: String) {

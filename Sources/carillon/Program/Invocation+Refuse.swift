@@ -1,0 +1,10 @@
+internal import Codes
+internal import Terminal
+
+extension Invocation {
+    /// Refuses options that would have no effect: who gives one expects something else than what would be done.
+    func refuse(_ options: [String], because reason: String) throws(Fault) {
+        guard let given = options.first(where: { origin($0) == .commandLine }) else { return }
+        throw Fault(.noSuchOption, reason, at: "--\(given)")
+    }
+}
