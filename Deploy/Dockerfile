@@ -22,7 +22,7 @@ COPY Sources Sources
 COPY Tests Tests
 RUN swift build -c release --static-swift-stdlib --product carillon \
         --explicit-target-dependency-import-check error -Xswiftc -cross-module-optimization \
-        -Xswiftc -enforce-exclusivity=unchecked \
+        -Xswiftc -enforce-exclusivity=unchecked -Xswiftc -disable-dynamic-actor-isolation \
     && install -D -s "$(swift build -c release --static-swift-stdlib --show-bin-path)/carillon" /out/carillon
 
 FROM ${DEBIAN_IMAGE}

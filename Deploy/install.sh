@@ -111,9 +111,10 @@ check_benchmarks() { # checks their types against the modules of the debug build
 }
 
 build_optimised() { # PRODUCT. Tables of lines are all that backtraces and addr2line need
-    # Debug builds, and so the tests, check at run time that accesses to an object do not overlap.
+    # Debug builds, and so the tests, check at run time that accesses to an object do not overlap, and that an
+    # actor's closures run on its thread.
     swift_build -c release --static-swift-stdlib --product "$1" -Xswiftc -cross-module-optimization \
-        -Xswiftc -enforce-exclusivity=unchecked \
+        -Xswiftc -enforce-exclusivity=unchecked -Xswiftc -disable-dynamic-actor-isolation \
         -debug-info-format none -Xswiftc -gline-tables-only
 }
 

@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <link.h>
+#include <linux/stat.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -28,6 +29,7 @@
 #include <sys/prctl.h>
 #include <sys/random.h>
 #include <sys/resource.h>
+#include <sys/sysmacros.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -118,4 +120,20 @@ static inline int crl_open(const char *path, int flags, mode_t mode) {
 // SIG_IGN is a cast macro. A peer that goes away must be an error of write(2), not the end of the process.
 static inline void crl_ignore_broken_pipes(void) {
     signal(SIGPIPE, SIG_IGN);
+}
+
+// The device and inode of a path, without its times.
+static inline int crl_file_identity(const char *path, uint64_t *device, uint64_t *number) {
+    struct statx found;
+    if (syscall(SYS_statx, AT_FDCWD, path, 0, STATX_INO, &found) == 0) {
+        *device = makedev(found.stx_dev_major, found.stx_dev_minor);
+        *number = found.stx_ino;
+        return 0;
+    }
+    // Some container runtimes forbid the call.
+    struct stat plain;
+    if (stat(path, &plain) != 0) return -1;
+    *device = plain.st_dev;
+    *number = plain.st_ino;
+    return 0;
 }

@@ -13,7 +13,7 @@ extension Gateway {
         {
             effects.append(.overLimit(user: String(decoding: request.user, as: UTF8.self), limit))
         }
-        finish(request, NodeMessage(reply, to: request))
+        finish(request, GatewayMessage(reply, to: request))
     }
 
     /// Refuses the pending request with this origin.
@@ -34,7 +34,7 @@ extension Gateway {
     }
 
     /// Sends an answer to the request's caller.
-    mutating func finish(_ request: PendingRequest, _ message: NodeMessage) { finish(request, .message(message)) }
+    mutating func finish(_ request: PendingRequest, _ message: GatewayMessage) { finish(request, .message(message)) }
 
     /// Sends an answer, which may come from another node, to the request's caller.
     mutating func finish(_ request: PendingRequest, _ response: Response) {
@@ -67,7 +67,7 @@ extension Gateway {
     }
 
     /// Sends one message to a connection.
-    mutating func answer(_ message: NodeMessage, to connection: Connection) {
+    mutating func answer(_ message: GatewayMessage, to connection: Connection) {
         effects.append(.answer(.message(message), to: connection))
     }
 

@@ -50,7 +50,7 @@ public enum EventStep: Hashable, Sendable {
 /// A message for a caller, as it was made here or as another node wrote it.
 public enum Response: Sendable {
     /// Made here.
-    case message(NodeMessage)
+    case message(GatewayMessage)
     /// The frames of a message that another node wrote; most are passed on unread.
     case frames([[UInt8]])
 
@@ -63,11 +63,11 @@ public enum Response: Sendable {
     }
 
     /// The decoded form, for doors that translate it to another protocol.
-    public var message: NodeMessage {
+    public var message: GatewayMessage {
         switch self {
         case .message(let message): message
         case .frames(let frames):
-            switch NodeMessage.decode(frames) {
+            switch GatewayMessage.decode(frames) {
             case .success(let message): message
             case .failure(let fault): .nack(Nack(fault))
             }

@@ -239,9 +239,12 @@ actor CoreLoop {
         let gathers = gateway.gathering.until - min(now.bootMilliseconds, gateway.gathering.until)
         isGathering = gathers > 0 && phase == .running
         let milliseconds = sleepMilliseconds(now: now)
+        // Requests that are left unread would end every wait at once.
+        let leavesRequests = isGathering || !startGate.opens(core, now: now)
         poll.wait(
             milliseconds: isGathering ? min(milliseconds, Int(gathers)) : milliseconds,
-            ignoring: isGathering ? produced : nil)
+            ignoring: leavesRequests ? produced : nil)
+        counters.turns += 1
         if poll.isReadable(woken) { thread.wakeup.clear() }
     }
 
@@ -329,6 +332,8 @@ struct LoopCounters {
     var meshUndecodable: UInt64 = 0
     /// Mesh messages whose claimed sender did not match their certificate.
     var impostors: UInt64 = 0
+    /// Turns of the core thread.
+    var turns: UInt64 = 0
     /// Control messages that could not be sent.
     var controlUnsent: UInt64 = 0
     /// Messages for a member whose name now belongs to a different member.

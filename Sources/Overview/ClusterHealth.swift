@@ -57,7 +57,7 @@ public struct ClusterHealth: Sendable {
     /// Classifies a node that did not answer: not a member, silent, or running but not answering this caller.
     private static func silence(of name: String, _ fault: Fault, among answers: [NodeAnswer]) -> Trouble {
         let text = "\(name) does not answer (\(fault.code.slug))"
-        let enrolled = answers.compactMap { $0.document?["cluster"]?["admitted"]?.array }.filter { !$0.isEmpty }
+        let enrolled = answers.compactMap { $0.document?["cluster"]?["enrolled"]?.array }.filter { !$0.isEmpty }
         if !enrolled.isEmpty, !enrolled.joined().contains(where: { $0.string == name }) {
             return Trouble(.nodeAbsent, about: name, "\(name) is no member of the cluster")
         }

@@ -29,9 +29,11 @@ struct FilePlace {
         }
     }
 
+    /// Asks for no times. Once they have been asked for, Linux 6.13 and later give the file's next write a finer time
+    /// stamp, and the flush of the changed inode makes a commit half as slow again.
     private static func look(_ path: String) -> Identity? {
-        var status = stat()
-        guard stat(path, &status) == 0 else { return nil }
-        return Identity(device: UInt64(status.st_dev), number: UInt64(status.st_ino))
+        var (device, number): (UInt64, UInt64) = (0, 0)
+        guard crl_file_identity(path, &device, &number) == 0 else { return nil }
+        return Identity(device: device, number: number)
     }
 }

@@ -114,7 +114,7 @@ actor WebLoop {
             switch answer {
             case .frames(let frames, let name):
                 // An undecodable answer from another node is dropped, and the request times out.
-                if case .success(let message) = NodeMessage.decode(frames) { api?.take(message, for: name) }
+                if case .success(let message) = GatewayMessage.decode(frames) { api?.take(message, for: name) }
             case .pulse(let number, let isReady, let isLive): probes?.take(number, isReady: isReady, isLive: isLive)
             case .status(let number, let document): probes?.take(number, document)
             }

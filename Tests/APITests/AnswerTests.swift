@@ -6,8 +6,8 @@ import Wire
 @testable import API
 
 @Suite struct AnswerTests {
-    private func call(_ method: String, _ target: String) throws -> Call {
-        try Call.find(method: method, target: target).get()
+    private func call(_ method: String, _ target: String) throws -> APIRequest {
+        try APIRequest.find(method: method, target: target).get()
     }
 
     private func json(_ answer: HTTPAnswer) throws -> JSONValue { try JSONValue(parsing: answer.body.span) }

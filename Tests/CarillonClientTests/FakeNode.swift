@@ -16,13 +16,13 @@ final class FakeNode: Sendable {
         }
     }
 
-    typealias Script = @Sendable (ProducerMessage) -> [NodeMessage]
+    typealias Script = @Sendable (ProducerMessage) -> [GatewayMessage]
 
     let endpoint: String
     private let thread = LoopThread(name: "fake-node")
     private let stopped = Lock(false)
     private let seen = Lock(Seen())
-    private let outgoing = Mailbox<NodeMessage>(capacity: 1000)
+    private let outgoing = Mailbox<GatewayMessage>(capacity: 1000)
     private let records: Bool
 
     /// Starts at `endpoint`; answers `hello` with `credit` itself unless the script does.
@@ -44,7 +44,7 @@ final class FakeNode: Sendable {
             _ = poll.add(port.socket)
             let woken = poll.add(wakeup)
             _ = poll.add(outgoing.wakeup)
-            var batch: [NodeMessage] = []
+            var batch: [GatewayMessage] = []
             var last: [UInt8] = []
             while !stopped.withLock({ $0 }) {
                 poll.wait(milliseconds: 50)
@@ -83,7 +83,7 @@ final class FakeNode: Sendable {
     var log: Seen { seen.withLock { $0 } }
 
     /// Sends to whoever sent last.
-    func say(_ message: NodeMessage) { outgoing.post(message) }
+    func say(_ message: GatewayMessage) { outgoing.post(message) }
 
     func stop() {
         stopped.withLock { $0 = true }

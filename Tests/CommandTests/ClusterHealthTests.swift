@@ -75,7 +75,7 @@ import Testing
 
     /// As after `carillon node remove`, while its section still stands.
     @Test func aNodeThatIsNoMemberIsNotToBeRemovedAgain() {
-        let gone = health { $0 == "n3" ? JSONValue?.none : $1.with("cluster", "admitted", value: ["n1", "n2"]) }
+        let gone = health { $0 == "n3" ? JSONValue?.none : $1.with("cluster", "enrolled", value: ["n1", "n2"]) }
         #expect(gone.troubles.map(\.code) == [.nodeAbsent] && gone.troubles.first?.about == "n3")
         // One that was stopped is not heard, and is a member all the same.
         let others: JSONValue = [SampleAnswers.member("n1"), SampleAnswers.member("n2")]

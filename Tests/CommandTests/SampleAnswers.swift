@@ -27,7 +27,7 @@ enum SampleAnswers {
                 "name": "carillon", "identity": "00112233445566778899aabbccddeeff",
                 "node": ["name": .string(name), "id": "aa", "generation": 7, "zone": "a"],
                 "coordinator": "n2", "term": 3, "voters": .array(names.map { .string($0) }), "state_index": 41,
-                "admitted": .array(names.map { .string($0) }),
+                "enrolled": .array(names.map { .string($0) }),
                 "is_single": false, "lease": ["held": true, "remaining_ms": 1700],
                 "healthy": true, "troubles": [],
             ],

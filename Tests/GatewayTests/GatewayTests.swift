@@ -279,7 +279,7 @@ import Wire
         _ = node.take(hello(), scores)
         let target = try #require(Target(app: "shop", kind: .activity, name: "match/1"))
         let question = ProducerMessage.get(Get(sequence: 7, target: target))
-        let answer = { (sequence: Int64) in NodeMessage.nodeStatus(sequence: sequence, document: []) }
+        let answer = { (sequence: Int64) in GatewayMessage.nodeStatus(sequence: sequence, document: []) }
         #expect(node.handOn(question, answer: answer(7)).map { $0.prefix(14) } == ["1/7 nodeStatus"])
         #expect(node.handOn(question, answer: answer(8)) == ["1/7 no-answer"])
         #expect(node.handOn(question, answer: .pong(sequence: 7, nowMilliseconds: 1)) == ["1/7 no-answer"])

@@ -102,7 +102,7 @@ final class LoneNode {
     }
 
     /// Hands a caller's question on to another node, which answers with these frames, and says others unasked.
-    func handOn(_ question: ProducerMessage, answer: NodeMessage, unasked: [NodeMessage] = []) -> [String] {
+    func handOn(_ question: ProducerMessage, answer: GatewayMessage, unasked: [GatewayMessage] = []) -> [String] {
         guard let record = core.record, let charter = core.charter else { return [] }
         let other = Member(
             id: NodeID(high: 7, low: 7), incarnation: Incarnation(generation: 1), name: "n2", control: "", data: "")
@@ -176,7 +176,7 @@ final class LoneNode {
     }
 }
 
-extension NodeMessage {
+extension GatewayMessage {
     /// What it says, in a word.
     fileprivate var word: String {
         switch self {

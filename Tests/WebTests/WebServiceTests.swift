@@ -68,7 +68,7 @@ import Wire
             return (message, caller)
         }
 
-        func say(_ message: NodeMessage, to name: String = "") {
+        func say(_ message: GatewayMessage, to name: String = "") {
             service.answers.post(.frames(message.frames(), to: name))
         }
 
@@ -312,7 +312,7 @@ import Wire
         }
     }
 
-    private func state(_ number: Int64, _ version: Int64) throws -> NodeMessage {
+    private func state(_ number: Int64, _ version: Int64) throws -> GatewayMessage {
         .state(
             RecordState(
                 sequence: number, key: try #require(Key(app: "cricket", kind: .channel, name: "a")),

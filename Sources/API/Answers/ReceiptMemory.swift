@@ -15,9 +15,10 @@ public struct ReceiptMemory: Sendable {
     public init(run: String) { self.run = run }
 
     /// Stores a receipt and returns it as a server-sent event.
-    public mutating func add(_ receipt: NodeMessage) -> [UInt8] {
+    public mutating func add(_ receipt: GatewayMessage) -> [UInt8] {
         last += 1
-        let event = Array("event: receipt\nid: \(run)-\(last)\ndata: ".utf8) + Call.body(receipt) + Array("\n\n".utf8)
+        let event =
+            Array("event: receipt\nid: \(run)-\(last)\ndata: ".utf8) + APIRequest.body(receipt) + Array("\n\n".utf8)
         if receipts.count == Self.capacity { receipts.removeFirst() }
         receipts.append((last, event))
         return event

@@ -14,7 +14,7 @@ public struct StateChange: Sendable, Hashable {
         id = "\(state.epoch)-\(state.version)-\(state.storedAtMilliseconds)"
         var bytes = Array("event: state\nid: \(id)\ndata: ".utf8)
         // Line breaks are only whitespace in JSON, but would end the event's `data:` line.
-        for byte in Call.body(.state(state), payload: state.payload) {
+        for byte in APIRequest.body(.state(state), payload: state.payload) {
             if byte != UInt8(ascii: "\n"), byte != UInt8(ascii: "\r") { bytes.append(byte) }
         }
         self.bytes = bytes + Array("\n\n".utf8)

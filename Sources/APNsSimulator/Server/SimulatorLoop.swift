@@ -64,6 +64,7 @@ actor SimulatorLoop {
         var world = SimulatedAPNs(
             rules: settings.rules, apps: settings.apps, keys: ([ownKey] + settings.keys).map(\.key),
             schemas: settings.schemas, seed: settings.seed)
+        world.devicesMax = settings.devicesMax
         for group in settings.devices { try Self.populate(&world, group) }
         for channel in settings.channels {
             // Skip a channel whose app is no longer in the configuration.

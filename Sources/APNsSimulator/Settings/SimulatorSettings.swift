@@ -32,6 +32,8 @@ public struct SimulatorSettings: Sendable {
     /// The seed for IDs, tokens, losses and latencies. It is random by default, so that a restarted simulator does not
     /// reissue IDs that a cluster still holds.
     public var seed = UInt64.random(in: .min ... .max)
+    /// The most devices, up to `Limits.devices`.
+    public var devicesMax = Limits.devices
     /// How long an answer takes, in milliseconds from 0; may be changed while it runs.
     public var answerDelayMilliseconds: Int64 = 0
     /// What goes wrong from the start.

@@ -84,7 +84,7 @@ public final class CarillonProducer: Sendable {
     // MARK: Other requests
 
     /// Sends a request and waits for its answer; `make` builds it with its number.
-    func ask(_ make: @escaping @Sendable (Int64) -> ProducerMessage) async throws(Refusal) -> NodeMessage {
+    func ask(_ make: @escaping @Sendable (Int64) -> ProducerMessage) async throws(Refusal) -> GatewayMessage {
         let deadline = deadline()
         let result = await withCheckedContinuation { continuation in
             let waiter = shared.waiters.add(request: continuation)

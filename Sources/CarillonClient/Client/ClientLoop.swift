@@ -164,7 +164,7 @@ final class ClientLoop {
             case .empty: return taken > 0
             case .tooManyFrames: session.statistics.unexpected += 1
             case .received:
-                switch NodeMessage.decode(buffer.frames) {
+                switch GatewayMessage.decode(buffer.frames) {
                 case .success(let message): session.receive(message, now: now)
                 case .failure: session.statistics.unexpected += 1
                 }

@@ -7,7 +7,7 @@ final class ClientWaiters: Sendable {
     private struct State {
         var next: UInt64 = 1
         var publishes: [UInt64: CheckedContinuation<Result<Ack, Refusal>, Never>] = [:]
-        var requests: [UInt64: CheckedContinuation<Result<NodeMessage, Refusal>, Never>] = [:]
+        var requests: [UInt64: CheckedContinuation<Result<GatewayMessage, Refusal>, Never>] = [:]
         var ready: Ready?
         var ends: [CheckedContinuation<Void, Never>] = []
         var hasEnded = false
@@ -23,7 +23,7 @@ final class ClientWaiters: Sendable {
         }
     }
 
-    func add(request continuation: CheckedContinuation<Result<NodeMessage, Refusal>, Never>) -> UInt64 {
+    func add(request continuation: CheckedContinuation<Result<GatewayMessage, Refusal>, Never>) -> UInt64 {
         state.withLock { state in
             defer { state.next += 1 }
             state.requests[state.next] = continuation
@@ -35,7 +35,7 @@ final class ClientWaiters: Sendable {
         state.withLock { $0.publishes.removeValue(forKey: waiter) }?.resume(returning: result)
     }
 
-    func answer(_ waiter: UInt64, _ result: Result<NodeMessage, Refusal>) {
+    func answer(_ waiter: UInt64, _ result: Result<GatewayMessage, Refusal>) {
         state.withLock { $0.requests.removeValue(forKey: waiter) }?.resume(returning: result)
     }
 

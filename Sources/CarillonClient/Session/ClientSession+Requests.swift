@@ -54,7 +54,7 @@ extension ClientSession {
     }
 
     /// An answer that is no `nack`.
-    func answer(_ message: NodeMessage) {
+    func answer(_ message: GatewayMessage) {
         guard let sequence = message.sequence, requests[sequence] != nil else {
             statistics.unexpected += 1
             return
@@ -63,7 +63,7 @@ extension ClientSession {
     }
 
     func finishRequest(
-        _ sequence: Int64, _ result: Result<NodeMessage, Refusal>
+        _ sequence: Int64, _ result: Result<GatewayMessage, Refusal>
     ) {
         guard let request = requests.removeValue(forKey: sequence) else {
             statistics.unexpected += 1

@@ -194,7 +194,7 @@ final class ClientSession {
     // MARK: Messages
 
     /// A message of the node.
-    func receive(_ message: NodeMessage, now: Int64) {
+    func receive(_ message: GatewayMessage, now: Int64) {
         let asked = pinged
         (heardAt, pinged) = (now, nil)
         switch message {

@@ -109,8 +109,7 @@ extension NodeCore {
     // MARK: Lease
 
     private func askForLease(now: Moment) {
-        guard let consensus, let membership, let lease, lease.nextDeadline <= now.bootMilliseconds, charter != nil,
-            disk.durableBatch >= keptBatch
+        guard let consensus, let membership, let lease, lease.nextDeadline <= now.bootMilliseconds, mayAskForLease
         else { return }
         let voters = whoMayCoordinate(consensus, membership)
         lease.tick(
@@ -143,6 +142,9 @@ extension NodeCore {
             }
         }
     }
+
+    /// False until the directory's mark of this run is durable (`keepDirectory`).
+    var mayAskForLease: Bool { charter != nil && disk.durableBatch >= keptBatch }
 
     /// Whether versions may be given and records may go to lanes.
     func maySend(now: Moment) -> Bool { sendingLease.isHeld(at: now) }

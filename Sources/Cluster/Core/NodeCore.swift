@@ -180,31 +180,40 @@ public final class NodeCore {
 
     /// When a turn is due even if nothing happens, in milliseconds since boot.
     public var nextDeadline: Int64? {
-        guard !isOver else { return nil }
-        guard activated.isEmpty, !isReadingRegistry else { return .min }
         var next = Int64.max
-        func consider(_ deadline: Int64?) { next = min(next, deadline ?? .max) }
-        consider(owner.nextDeadline)
-        consider(coordinator?.nextDeadline)
-        consider(channels.nextDeadline)
-        consider(earlyEvents.nextDeadline)
-        consider(disk.nextDeadline)
-        consider(diskWatch.nextDeadline)
-        consider(handing.nextDeadline)
-        consider(reachWatch.nextDeadline)
+        forEachDeadline { _, deadline in next = min(next, deadline ?? .max) }
+        return next == .max ? nil : next
+    }
+
+    /// The parts whose deadlines have passed. A part that stays among them turn after turn keeps the thread spinning.
+    public func overdueParts(now: Moment) -> [String] {
+        var parts: [String] = []
+        forEachDeadline { part, deadline in if deadline ?? .max <= now.bootMilliseconds { parts.append("\(part)") } }
+        return parts
+    }
+
+    private func forEachDeadline(_ consider: (StaticString, Int64?) -> Void) {
+        guard !isOver else { return }
+        guard activated.isEmpty, !isReadingRegistry else { return consider("adoption", .min) }
+        consider("owner", owner.nextDeadline)
+        consider("coordinator", coordinator?.nextDeadline)
+        consider("channels", channels.nextDeadline)
+        consider("early events", earlyEvents.nextDeadline)
+        consider("disk", disk.nextDeadline)
+        consider("disk watch", diskWatch.nextDeadline)
+        consider("hand-over", handing.nextDeadline)
+        consider("reach watch", reachWatch.nextDeadline)
         let isOnDisk = disk.durableBatch > 0
         if isOnDisk {
-            consider(membership?.nextDeadline)
-            consider(directory.nextDeadline)
+            consider("membership", membership?.nextDeadline)
+            consider("directory", directory.nextDeadline)
         }
-        if takesPart {
-            consider(consensus?.nextDeadline)
-            consider(shards?.nextDeadline)
-            if isOnDisk { consider(markAt) }
-            if charter != nil { consider(lease?.nextDeadline) }
-            if isOnDisk, charter != nil { consider(linkWatch.nextDeadline) }
-        }
-        return next == .max ? nil : next
+        guard takesPart else { return }
+        consider("consensus", consensus?.nextDeadline)
+        consider("shards", shards?.nextDeadline)
+        if isOnDisk { consider("mark", markAt) }
+        if mayAskForLease { consider("lease", lease?.nextDeadline) }
+        if isOnDisk, charter != nil { consider("link watch", linkWatch.nextDeadline) }
     }
 
     /// Lets the owner release what is due, and gives its changes of this turn to the shards' tables.

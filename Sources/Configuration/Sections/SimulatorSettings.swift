@@ -25,7 +25,7 @@ public struct SimulatorSettings: Sendable, Hashable {
     /// Seconds by which a stamp may lie in the past and still be shown; 0: any.
     public var pastLimitSeconds = 0
     /// Most virtual devices.
-    public var devices = 100_000
+    public var devices = 200_000
     /// Devices of each app that follow every new channel.
     public var followers = 0
     /// Whether `carillon node` also starts the simulator, in a cluster of one.
@@ -58,9 +58,9 @@ extension SimulatorSettings: SettingsSection {
             not say.
             """
         ),
-        .integer("devices", \.devices, 1...10_000_000, "Most virtual devices; registering more is refused."),
+        .integer("devices", \.devices, 1...200_000, "Most virtual devices; registering more is refused."),
         .integer(
-            "followers", \.followers, 0...10_000_000,
+            "followers", \.followers, 0...200_000,
             "Devices of each app that follow every channel created while it runs; --devices names another number."),
         .boolean(
             "starts_with_node", \.startsWithNode,

@@ -4,7 +4,7 @@ import LiveActivity
 import Wire
 
 /// Converts the core's replies to messages of the producer protocol (Docs/Protocol/Producer.md).
-extension NodeMessage {
+extension GatewayMessage {
     init(_ reply: Reply, to request: PendingRequest) {
         let sequence = request.sequence
         switch reply {
@@ -40,7 +40,7 @@ extension NodeMessage {
         }
     }
 
-    private static func state(_ state: StateAnswer, _ sequence: Int64) -> NodeMessage {
+    private static func state(_ state: StateAnswer, _ sequence: Int64) -> GatewayMessage {
         let record = state.record
         guard let id = EventID(bytes: record.eventID) else { return gone(sequence) }
         return .state(
@@ -52,9 +52,9 @@ extension NodeMessage {
                 payload: Array(record.payload)))
     }
 
-    private static func gone(_ sequence: Int64) -> NodeMessage { .nack(Nack(.unknownKey, sequence: sequence)) }
+    private static func gone(_ sequence: Int64) -> GatewayMessage { .nack(Nack(.unknownKey, sequence: sequence)) }
 
-    private static func channels(_ reply: Reply, to request: PendingRequest) -> NodeMessage {
+    private static func channels(_ reply: Reply, to request: PendingRequest) -> GatewayMessage {
         guard case .channel(let asked) = request.kind else { return gone(request.sequence) }
         var answer = ChannelsAnswer(sequence: request.sequence, action: asked.action, app: asked.app, channels: [])
         switch reply {

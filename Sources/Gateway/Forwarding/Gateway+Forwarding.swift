@@ -105,7 +105,7 @@ extension Gateway {
             counters.forwardsLate += 1
             return
         }
-        guard NodeMessage.isAnswer(answer.frames, to: request.sequence) else {
+        guard GatewayMessage.isAnswer(answer.frames, to: request.sequence) else {
             counters.forwardsMisanswered += 1
             return refuse(request, Fault(.noAnswer, "the key's node answered something else"))
         }
@@ -115,7 +115,7 @@ extension Gateway {
     /// Passes a receipt on towards its session. Receipts may arrive long after the answer; any other unsolicited
     /// message is dropped.
     private mutating func passReceipt(_ receipt: Forwarded) {
-        guard NodeMessage.isReceipt(receipt.frames) else { return counters.forwardsMisanswered += 1 }
+        guard GatewayMessage.isReceipt(receipt.frames) else { return counters.forwardsMisanswered += 1 }
         let serial = RequestTable.session(of: receipt.request)
         if let session = sessions[serial] {
             effects.append(.receipt(.frames(receipt.frames), to: session.connection))

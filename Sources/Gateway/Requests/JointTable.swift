@@ -6,8 +6,8 @@ import Wire
 struct JointTable {
     private struct Joint {
         let request: PendingRequest
-        var channel: NodeMessage?
-        var activity: NodeMessage?
+        var channel: GatewayMessage?
+        var activity: GatewayMessage?
     }
 
     private var joints: [UInt64: Joint] = [:]
@@ -24,8 +24,8 @@ struct JointTable {
 
     /// Records the answer to one half. Returns the combined answer once both have arrived.
     mutating func answer(
-        _ joint: UInt64, _ half: Caller.Half, _ message: NodeMessage
-    ) -> (request: PendingRequest, answer: NodeMessage)? {
+        _ joint: UInt64, _ half: Caller.Half, _ message: GatewayMessage
+    ) -> (request: PendingRequest, answer: GatewayMessage)? {
         switch half {
         case .channel: joints[joint]?.channel = message
         case .activity: joints[joint]?.activity = message
@@ -35,7 +35,7 @@ struct JointTable {
         return (found.request, Self.join(channel, activity))
     }
 
-    private static func join(_ channel: NodeMessage, _ activity: NodeMessage) -> NodeMessage {
+    private static func join(_ channel: GatewayMessage, _ activity: GatewayMessage) -> GatewayMessage {
         switch (channel, activity) {
         case (.ack(var ack), .ack(let second)):
             ack.copies = min(ack.copies, second.copies)
@@ -51,7 +51,7 @@ struct JointTable {
         }
     }
 
-    private static func refusal(_ nack: Nack, _ half: String) -> NodeMessage {
+    private static func refusal(_ nack: Nack, _ half: String) -> GatewayMessage {
         var nack = nack
         if nack.field.isEmpty { nack.field = half }
         return .nack(nack)

@@ -48,7 +48,7 @@ struct NewChannels {
 
     /// Records a refusal to create the channel. After a success, events still wait until the channel is in the local
     /// log.
-    mutating func answered(_ key: Key, _ answer: NodeMessage) {
+    mutating func answered(_ key: Key, _ answer: GatewayMessage) {
         if case .nack(let nack) = answer { channels[key]?.refusal = nack }
     }
 

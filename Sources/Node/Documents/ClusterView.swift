@@ -156,7 +156,7 @@ struct ClusterView {
         for voter in core.voters { json.string(core.knownName(of: voter) ?? "\(voter)") }
         json.endArray()
         // A stopped node is still enrolled, even if the membership protocol does not list it.
-        json.name("admitted")
+        json.name("enrolled")
         json.beginArray()
         for enrolled in core.state.present.prefix(Self.enrolledShown) { json.string(enrolled.member.name) }
         json.endArray()
@@ -166,7 +166,7 @@ struct ClusterView {
         json.member("healthy", !troubles.contains { $0.code.isUnhealthy })
     }
 
-    private func write(_ core: NodeCore, _ row: MemberRow, _ release: Release?, _ json: inout JSONWriter) {
+    private func write(_ core: NodeCore, _ row: MemberRow, _ release: ProgramVersion?, _ json: inout JSONWriter) {
         let member = row.member
         let share = shares[member.id] ?? Share()
         json.beginObject()

@@ -20,7 +20,11 @@ enum Figures {
             .age(
                 "age_of_newest_unsent_ms", "How long the worst key's devices have lacked its newest state.",
                 metric: "carillon_newest_unsent_age_seconds"
-            ) { $0.ageOfNewestUnsent }
+            ) { $0.ageOfNewestUnsent },
+            .counter(
+                "turns", "Turns of the core thread; an idle node makes some tens a second.",
+                metric: "carillon_core_turns_total"
+            ) { $0.loop.turns },
         ])
 
     static let store = FigureSection<Readings>(

@@ -17,7 +17,7 @@ internal import Wire
 /// Threads: `start`, `stop` and the destructor from one thread that is none of the node's.
 public final class CarillonNode: Sendable {
     /// Version of the software.
-    public static let version = Release.current.description
+    public static let version = ProgramVersion.current.description
 
     /// A callback for when the node must be started anew.
     public typealias WhenOver = @Sendable (_ keepsDirectory: Bool) -> Void

@@ -44,7 +44,7 @@ struct MeshPeers {
     }
 
     /// The program that this run of a member has said that it runs.
-    func release(of member: Member) -> Release? {
+    func release(of member: Member) -> ProgramVersion? {
         guard let header = headers[member.name], header.sender == member.id,
             header.generation == member.incarnation.generation
         else { return nil }

@@ -98,7 +98,7 @@ extension CoreLoop {
         case .document(let query, let connection):
             let document = document(query.subject, asker: connection.number, now: now)
             let answer =
-                document.map { NodeMessage.nodeStatus(sequence: query.sequence, document: $0) }
+                document.map { GatewayMessage.nodeStatus(sequence: query.sequence, document: $0) }
                 ?? .nack(
                     Nack(
                         .overloaded, sequence: query.sequence, detail: Self.noTimeForQuestions.detail,

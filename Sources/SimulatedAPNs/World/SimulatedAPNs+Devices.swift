@@ -32,7 +32,7 @@ extension SimulatedAPNs {
 
     /// Adds devices without activities; returns their indices.
     public mutating func addDevices(_ count: Int, online: Bool = true) throws(PopulationFault) -> Range<Int> {
-        guard count >= 0, count <= Limits.devices - devices.count else { throw .full }
+        guard count >= 0, count <= min(devicesMax, Limits.devices) - devices.count else { throw .full }
         let first = devices.count
         devices.append(contentsOf: repeatElement(Device(isOnline: online), count: count))
         return first..<devices.count

@@ -11,6 +11,8 @@ public struct SimulatedAPNs: Sendable {
     public var rules: Rules
     /// What goes wrong on purpose from the next request on.
     public var faults = Faults()
+    /// The most devices, up to `Limits.devices`.
+    public var devicesMax = Limits.devices
 
     /// What was counted.
     public internal(set) var counters = Counters()

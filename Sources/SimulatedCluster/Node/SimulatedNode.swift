@@ -25,6 +25,8 @@ final class SimulatedNode {
     var core: NodeCore
     var gateway: Gateway
     var outbox = MeshOutbox()
+    /// How many turns in a row have ended with the next one already due.
+    var restlessTurns = 0
     /// The connections of producers to this run, by producer.
     var lines: [Int: UInt64] = [:]
     /// The connections whose producers say `hello` before their next request.

@@ -17,7 +17,7 @@ enum ClientAnswer: Sendable {
     case never(String)
 
     /// Returns nil if the message does not answer an `Attempt.Wish`.
-    init?(_ message: NodeMessage) {
+    init?(_ message: GatewayMessage) {
         switch message {
         case .ack(let ack):
             self = .acknowledged(copies: ack.copies, isRepeated: ack.repeated || ack.activity?.repeated == true)

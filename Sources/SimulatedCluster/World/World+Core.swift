@@ -60,9 +60,20 @@ extension World {
         flushMesh(node)
         carryOutGateway(node, now)
         inspect(node)
+        checkRest(node, now)
         let deadlines = [nodes[node].core.nextDeadline, nodes[node].gateway.nextDeadline]
         guard let next = deadlines.compactMap({ $0 }).min() else { return }
         wakeCore(node, at: max(nodes[node].clock.time(ofBoot: next), time + 1))
+    }
+
+    /// I25: a core comes to rest. Here a turn that is due at once takes a millisecond; a real node would spin.
+    private mutating func checkRest(_ node: Int, _ now: Moment) {
+        guard nodes[node].core.nextDeadline ?? .max <= now.bootMilliseconds else {
+            return nodes[node].restlessTurns = 0
+        }
+        nodes[node].restlessTurns += 1
+        guard nodes[node].restlessTurns == 30 else { return }
+        fail(.nodesFallSilent, node, "it spins, turn after turn, for \(nodes[node].core.overdueParts(now: now))")
     }
 
     // MARK: Effects

@@ -128,7 +128,7 @@ extension World {
     // MARK: Answers and receipts
 
     private mutating func hearAnswer(_ frames: [[UInt8]], _ connection: Connection, _ node: Int) {
-        guard case .success(let message) = NodeMessage.decode(frames) else {
+        guard case .success(let message) = GatewayMessage.decode(frames) else {
             return fail(.answersAreTrue, node, "an answer cannot be read")
         }
         guard let sequence = message.sequence, sequence > 0, let answer = ClientAnswer(message) else { return }
@@ -153,7 +153,7 @@ extension World {
     }
 
     private mutating func hearReceipt(_ frames: [[UInt8]], _ connection: Connection, _ node: Int) {
-        guard case .success(.receipt(let report)) = NodeMessage.decode(frames),
+        guard case .success(.receipt(let report)) = GatewayMessage.decode(frames),
             let mark = EventMark(eventID: report.id.bytes)
         else { return fail(.answersAreTrue, node, "a receipt cannot be read") }
         trace(node, "receipt of \(mark): \(report.outcome.rawValue)")

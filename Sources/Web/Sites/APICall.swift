@@ -4,13 +4,13 @@ internal import Loops
 
 /// An API request in progress, with its caller and the answers collected so far.
 final class APICall {
-    let call: Call
+    let call: APIRequest
     /// Nil for routes that need no token.
     let owner: TokenTable.Owner?
     /// The bytes charged to the caller's account for the body.
     let bytes: Int
     let deadline: Int64
-    var items: [Call.Item] = []
+    var items: [APIRequest.Item] = []
     var answers: [HTTPAnswer?] = []
     /// Answers that are missing.
     var left = 0
@@ -20,7 +20,7 @@ final class APICall {
     /// Longest time for all answers, in milliseconds: channels have to be made at APNs.
     static let patienceMilliseconds: Int64 = 20_000
 
-    init(_ call: Call, _ owner: TokenTable.Owner?, bytes: Int) {
+    init(_ call: APIRequest, _ owner: TokenTable.Owner?, bytes: Int) {
         self.call = call
         self.owner = owner
         self.bytes = bytes

@@ -14,7 +14,7 @@ final class APISite: HTTPHandler {
         var bytes = 0
     }
 
-    private struct Follower {
+    private struct Watcher {
         let exchange: HTTPExchange
         let stream: HTTPStream
         let owner: TokenTable.Owner?
@@ -46,7 +46,7 @@ final class APISite: HTTPHandler {
     /// The exchanges that wait for the core, by the sequence numbers of their items.
     private var waiting: [Int64: HTTPExchange] = [:]
     private var lastNumber: Int64 = 0
-    private var followers: [String: [Follower]] = [:]
+    private var watchers: [String: [Watcher]] = [:]
     private var memories: [String: ReceiptMemory] = [:]
     /// Tells receipts of this run from those of others.
     private let run = String(UInt32.random(in: .min ... .max), radix: 36)
@@ -71,8 +71,8 @@ final class APISite: HTTPHandler {
         if Page.serves(exchange.request.target) {
             return console.begin(exchange) { owner(of: exchange, TokenTable.password(in: exchange.request)) }
         }
-        let call: Call
-        switch Call.find(method: exchange.request.method, target: exchange.request.target) {
+        let call: APIRequest
+        switch APIRequest.find(method: exchange.request.method, target: exchange.request.target) {
         case .failure(let refused): return .refuse(refused.answer)
         case .success(let found): call = found
         }
@@ -120,7 +120,7 @@ final class APISite: HTTPHandler {
     }
 
     /// Charges one connection and the announced body size to the caller's account, or refuses the request.
-    private func open(_ exchange: HTTPExchange, _ call: Call, _ owner: TokenTable.Owner) -> HTTPOpening {
+    private func open(_ exchange: HTTPExchange, _ call: APIRequest, _ owner: TokenTable.Owner) -> HTTPOpening {
         var size = call.bodyBytesMax
         if case .bytes(let announced) = exchange.bodyLength { size = min(announced, size) }
         var account = accounts[owner.name] ?? Account()
@@ -190,7 +190,7 @@ final class APISite: HTTPHandler {
     }
 
     /// Passes requests to the core. Returns an answer only if there is nothing to wait for.
-    private func ask(_ items: [Call.Item], _ exchange: HTTPExchange, _ work: APICall) -> HTTPAnswer? {
+    private func ask(_ items: [APIRequest.Item], _ exchange: HTTPExchange, _ work: APICall) -> HTTPAnswer? {
         guard let owner = work.owner else { return HTTPAnswer(refusing: .internalTrouble) }
         let caller = DoorCaller(owner: owner, address: exchange.address)
         work.items = items
@@ -225,8 +225,8 @@ final class APISite: HTTPHandler {
         accounts[name]?.connections -= 1
         accounts[name]?.bytes -= work.bytes
         if accounts[name]?.connections == 0 { accounts[name] = nil }
-        followers[name]?.removeAll { $0.exchange === exchange }
-        if followers[name]?.isEmpty == true { followers[name] = nil }
+        watchers[name]?.removeAll { $0.exchange === exchange }
+        if watchers[name]?.isEmpty == true { watchers[name] = nil }
     }
 
     private func forget(_ work: APICall) {
@@ -238,7 +238,7 @@ final class APISite: HTTPHandler {
     // MARK: Answers
 
     /// A message for a caller has come from the core.
-    func take(_ message: NodeMessage, for name: String) {
+    func take(_ message: GatewayMessage, for name: String) {
         guard let number = message.sequence else {
             if case .receipt = message { keep(message, for: name) }
             return
@@ -257,16 +257,16 @@ final class APISite: HTTPHandler {
         let name = work.owner?.name ?? ""
         let memory = memories[name] ?? ReceiptMemory(run: run)
         let stream = exchange.startStream(contentType: "text/event-stream", memory.beginning(after: id))
-        followers[name, default: []].append(Follower(exchange: exchange, stream: stream, owner: work.owner))
+        watchers[name, default: []].append(Watcher(exchange: exchange, stream: stream, owner: work.owner))
     }
 
-    private func keep(_ receipt: NodeMessage, for name: String) {
+    private func keep(_ receipt: GatewayMessage, for name: String) {
         if memories[name] == nil, memories.count >= Self.memoriesMax {
-            let idle = memories.keys.first { followers[$0] == nil }
+            let idle = memories.keys.first { watchers[$0] == nil }
             if let idle { memories[idle] = nil }
         }
         let event = memories[name, default: ReceiptMemory(run: run)].add(receipt)
-        for follower in followers[name] ?? [] { follower.stream.write(event) }
+        for watcher in watchers[name] ?? [] { watcher.stream.write(event) }
     }
 
     // MARK: Time
@@ -295,11 +295,11 @@ final class APISite: HTTPHandler {
         }
         let isPulse = now >= pulseAt
         if isPulse { pulseAt = now + Self.pulseMilliseconds }
-        for follower in followers.values.joined() {
-            if !isStill(follower.owner, follower.exchange) {
-                follower.stream.end()
+        for watcher in watchers.values.joined() {
+            if !isStill(watcher.owner, watcher.exchange) {
+                watcher.stream.end()
             } else if isPulse {
-                follower.stream.write(ReceiptMemory.pulse)
+                watcher.stream.write(ReceiptMemory.pulse)
             }
         }
         changes.look(now: now, isPulse: isPulse) { isStill($0, $1) }

@@ -14,7 +14,7 @@ final class ChangesSite {
         let owner: TokenTable.Owner
     }
 
-    private struct Follower {
+    private struct Watcher {
         let exchange: HTTPExchange
         /// The ID of the state that the client already has.
         let after: String
@@ -22,8 +22,8 @@ final class ChangesSite {
         var stream: HTTPStream?
     }
 
-    private struct Followed {
-        var followers: [Follower] = []
+    private struct Watched {
+        var watchers: [Watcher] = []
         var newest: StateChange?
         /// When the outstanding poll was sent; nil if there is none.
         var askedAt: Int64?
@@ -40,7 +40,7 @@ final class ChangesSite {
     private static let silenceMilliseconds: Int64 = 20_000
 
     private let node: DoorNode
-    private var all: [Subject: Followed] = [:]
+    private var all: [Subject: Watched] = [:]
     /// What each request follows.
     private var subjects: [ObjectIdentifier: Subject] = [:]
     private var questions: [Int64: Subject] = [:]
@@ -51,23 +51,23 @@ final class ChangesSite {
     /// Whether a sequence number belongs to this site.
     static func asked(_ number: Int64) -> Bool { numbers.contains(number) }
 
-    /// Adds a follower of a name. `after` is the ID of the last state that the client received.
+    /// Adds a watcher of a name. `after` is the ID of the last state that the client received.
     func follow(_ exchange: HTTPExchange, _ target: Target, as owner: TokenTable.Owner, after: String) {
         let subject = Subject(target: target, owner: owner)
-        all[subject, default: Followed()].followers.append(Follower(exchange: exchange, after: after))
+        all[subject, default: Watched()].watchers.append(Watcher(exchange: exchange, after: after))
         subjects[ObjectIdentifier(exchange)] = subject
         ask(subject, now: Clock.bootMilliseconds())
     }
 
-    /// Removes the follower of a request that has ended.
+    /// Removes the watcher of a request that has ended.
     func end(_ exchange: HTTPExchange) {
         guard let subject = subjects.removeValue(forKey: ObjectIdentifier(exchange)) else { return }
-        all[subject]?.followers.removeAll { $0.exchange === exchange }
-        if all[subject]?.followers.isEmpty == true { all[subject] = nil }
+        all[subject]?.watchers.removeAll { $0.exchange === exchange }
+        if all[subject]?.watchers.isEmpty == true { all[subject] = nil }
     }
 
     private func ask(_ subject: Subject, now: Int64) {
-        guard let followed = all[subject], followed.askedAt == nil, let first = followed.followers.first else { return }
+        guard let followed = all[subject], followed.askedAt == nil, let first = followed.watchers.first else { return }
         lastNumber += 1
         let caller = DoorCaller(owner: subject.owner, address: first.exchange.address)
         let question = ProducerMessage.get(Get(sequence: lastNumber, target: subject.target))
@@ -77,7 +77,7 @@ final class ChangesSite {
     }
 
     /// The owner has answered.
-    func take(_ message: NodeMessage, _ number: Int64) {
+    func take(_ message: GatewayMessage, _ number: Int64) {
         guard let subject = questions.removeValue(forKey: number), all[subject] != nil else { return }
         all[subject]?.askedAt = nil
         switch message {
@@ -95,13 +95,13 @@ final class ChangesSite {
         let isNew = newest != nil && newest?.id != followed.newest?.id
         followed.newest = newest ?? followed.newest
         followed.heardAt = Clock.bootMilliseconds()
-        for index in followed.followers.indices {
-            let follower = followed.followers[index]
-            if let stream = follower.stream {
+        for index in followed.watchers.indices {
+            let watcher = followed.watchers[index]
+            if let stream = watcher.stream {
                 if isNew, let newest { stream.write(newest.bytes) }
             } else {
-                let isKnown = newest == nil || newest?.id == follower.after
-                followed.followers[index].stream = follower.exchange.startStream(
+                let isKnown = newest == nil || newest?.id == watcher.after
+                followed.watchers[index].stream = watcher.exchange.startStream(
                     contentType: "text/event-stream", isKnown ? StateChange.nothing : newest?.bytes ?? [])
             }
         }
@@ -110,18 +110,18 @@ final class ChangesSite {
 
     private func refuse(_ nack: Nack, _ subject: Subject) {
         refuseWhoWaits(subject, HTTPAnswer(refusing: nack))
-        for follower in all[subject]?.followers ?? [] { follower.stream?.end() }
+        for watcher in all[subject]?.watchers ?? [] { watcher.stream?.end() }
     }
 
-    /// Polls every followed name. `isStill` says whether a follower is still authorized. With `isPulse`, streams send a
+    /// Polls every followed name. `isStill` says whether a watcher is still authorized. With `isPulse`, streams send a
     /// keep-alive so that both sides notice a lost connection.
     func look(now: Int64, isPulse: Bool, _ isStill: (TokenTable.Owner, HTTPExchange) -> Bool) {
         if isPulse { questions = questions.filter { all[$0.value] != nil } }
         // Where a caller's limits let only some polls through, the names take turns.
         for (subject, followed) in all.sorted(by: { $0.value.heardAt < $1.value.heardAt }) {
-            for follower in followed.followers {
-                guard let stream = follower.stream else { continue }
-                if !isStill(subject.owner, follower.exchange) || now - followed.heardAt > Self.silenceMilliseconds {
+            for watcher in followed.watchers {
+                guard let stream = watcher.stream else { continue }
+                if !isStill(subject.owner, watcher.exchange) || now - followed.heardAt > Self.silenceMilliseconds {
                     stream.end()
                 } else if isPulse {
                     stream.write(ReceiptMemory.pulse)
@@ -137,12 +137,12 @@ final class ChangesSite {
         }
     }
 
-    /// Refuses the followers whose stream has not started yet.
+    /// Refuses the watchers whose stream has not started yet.
     private func refuseWhoWaits(_ subject: Subject, _ answer: HTTPAnswer) {
-        for follower in all[subject]?.followers ?? [] where follower.stream == nil {
-            follower.exchange.answer(answer)
+        for watcher in all[subject]?.watchers ?? [] where watcher.stream == nil {
+            watcher.exchange.answer(answer)
         }
         // A state that comes before the refusal has left must not begin a stream.
-        all[subject]?.followers.removeAll { $0.stream == nil }
+        all[subject]?.watchers.removeAll { $0.stream == nil }
     }
 }

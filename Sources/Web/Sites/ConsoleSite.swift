@@ -138,7 +138,7 @@ final class ConsoleSite {
     // MARK: Answers
 
     /// The core, or another node through it, has answered.
-    func take(_ message: NodeMessage, _ number: Int64) {
+    func take(_ message: GatewayMessage, _ number: Int64) {
         guard let exchange = numbers.removeValue(forKey: number), let visit = exchange.note as? Visit,
             let question = visit.waiting.removeValue(forKey: number)
         else { return }
@@ -154,7 +154,7 @@ final class ConsoleSite {
         if visit.waiting.isEmpty { exchange.answer(page(visit)) }
     }
 
-    private static func read(_ message: NodeMessage) -> Knowledge.Answer {
+    private static func read(_ message: GatewayMessage) -> Knowledge.Answer {
         switch message {
         case .nodeStatus(_, let bytes): NodeAnswer.read(bytes)
         case .nack(let nack): .failure(Fault(nack))

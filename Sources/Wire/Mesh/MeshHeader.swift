@@ -20,7 +20,7 @@ public struct MeshHeader: Hashable, Sendable {
     /// Which run of the target the sender believes to talk to; 0: any.
     public var targetGeneration: UInt64
     /// The program that the sender runs. Since minor version 1: nil when sender or receiver speaks a lower one.
-    public var release: Release?
+    public var release: ProgramVersion?
 
     /// Makes a header.
     public init(

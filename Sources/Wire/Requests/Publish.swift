@@ -83,8 +83,10 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         payload = []
         // Most events have no further members, and skip the look-ups.
         guard header.hasUnreadMembers else { return }
-        user = try header.subject("user")
-        device = try header.subject("device")
+        let limit = ProducerProtocol.subjectBytesMax
+        // Some producers write every member, and leave those empty that do not apply.
+        user = event == .start ? try header.subject("user") : try header.text("user", limit: limit)
+        device = event == .start ? try header.subject("device") : try header.text("device", limit: limit)
         fallback = try header.flag("fallback")
         guard event != .start, !user.isEmpty || !device.isEmpty || fallback else { return }
         // If these were ignored, an end that is meant for one device would end the activity on all of them.

@@ -199,6 +199,7 @@ extension SimulationSettings {
             apps: apps.map { SimulatedApp(bundleID: $0.bundleID, teamID: $0.teamID) },
             controlPath: own.controlSocket)
         host = own.host
+        devicesMax = own.devices
         sendPort = UInt16(clamping: own.sendPort)
         managePort = UInt16(clamping: own.managePort)
         answerDelayMilliseconds = Int64(own.answerDelayMilliseconds)

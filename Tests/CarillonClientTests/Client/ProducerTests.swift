@@ -144,7 +144,7 @@ import Wire
     }
 
     /// Two channels on the first page, one on the second.
-    private static func page(_ request: ChannelRequest) -> NodeMessage {
+    private static func page(_ request: ChannelRequest) -> GatewayMessage {
         let names = request.after.isEmpty ? ["a", "b"] : ["c"]
         let channels = names.map {
             ChannelDescription(

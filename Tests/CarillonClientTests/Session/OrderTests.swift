@@ -37,7 +37,7 @@ import Wire
         driver.open(credit: 100)
         let last = 2 + dice.below(20)
         var submitted: Int64 = 0
-        var (requests, answers): ([Int64], [NodeMessage]) = ([], [])
+        var (requests, answers): ([Int64], [GatewayMessage]) = ([], [])
         for _ in 0..<2000 where submitted < last || !driver.session.isIdle {
             requests += driver.sent()
             switch dice.below(20) {
@@ -56,7 +56,7 @@ import Wire
         return driver.results().contains("\(last)") ? (last, owner.recent.last?.event) : nil
     }
 
-    private func answer(_ event: Int64, _ owner: inout Owner, _ dice: inout SplitMix64) -> NodeMessage {
+    private func answer(_ event: Int64, _ owner: inout Owner, _ dice: inout SplitMix64) -> GatewayMessage {
         let fate = dice.below(8)
         guard fate > 0 else { return .nack(Nack(.shardMoves, sequence: event, retryMilliseconds: 100)) }
         let ack = fate == 1 ? nil : owner.take(event)

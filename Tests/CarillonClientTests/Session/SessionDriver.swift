@@ -36,7 +36,7 @@ struct SessionDriver {
         receive(.ready(Ready(sequence: sequence, node: "n", software: "s", credit: credit)))
     }
 
-    mutating func receive(_ message: NodeMessage) {
+    mutating func receive(_ message: GatewayMessage) {
         session.receive(message, now: now)
         session.pump(now: now)
     }

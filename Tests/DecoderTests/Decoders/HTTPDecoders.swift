@@ -17,7 +17,7 @@ extension Decoder {
         _ = Probe(target: request.target)
         readAPNsHeaders(parts[2])
         renderPage(request)
-        let order = Call.find(method: request.method, target: request.target).flatMap {
+        let order = APIRequest.find(method: request.method, target: request.target).flatMap {
             $0.order(request, first: 1, nowMilliseconds: requestTime)
         }
         switch order {
@@ -71,7 +71,7 @@ extension Decoder {
     }
 
     /// Answers find their requests by number, so nothing that a caller sends may change that number.
-    private static func flaw(among items: [Call.Item]) -> String? {
+    private static func flaw(among items: [APIRequest.Item]) -> String? {
         for (index, item) in items.enumerated() {
             switch item {
             case .failure(let refused):

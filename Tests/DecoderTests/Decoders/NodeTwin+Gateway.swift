@@ -43,8 +43,8 @@ extension NodeTwin {
     }
 
     func take(answer: Forwarded, _ header: MeshHeader) {
-        _ = NodeMessage.isAnswer(answer.frames, to: 1)
-        _ = NodeMessage.decode(answer.frames)
+        _ = GatewayMessage.isAnswer(answer.frames, to: 1)
+        _ = GatewayMessage.decode(answer.frames)
         gateway.take(answer, header, core, now: now)
         if obeyGateway() { settle() }
     }

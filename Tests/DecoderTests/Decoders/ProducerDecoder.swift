@@ -27,8 +27,8 @@ extension Decoder {
 
     /// Producers read what nodes answer.
     private static func complaint(aboutAnswer frames: [[UInt8]]) -> String? {
-        guard case .success(let answer) = NodeMessage.decode(frames) else { return nil }
-        return NodeMessage.decode(answer.frames()) == .success(answer) ? nil : "another answer when read again"
+        guard case .success(let answer) = GatewayMessage.decode(frames) else { return nil }
+        return GatewayMessage.decode(answer.frames()) == .success(answer) ? nil : "another answer when read again"
     }
 
     /// An item of a batch that cannot be read is not written again.

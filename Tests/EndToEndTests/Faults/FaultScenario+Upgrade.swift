@@ -31,7 +31,7 @@ extension FaultScenario {
         let expected = run.cluster.nodes.map { member in
             let isNew = upgraded.contains(member.name)
             let isKnown = member.name == name || isNew && upgraded.contains(name)
-            return ["2.\(isNew ? 1 : 0)", isKnown ? Release.current.description : nil]
+            return ["2.\(isNew ? 1 : 0)", isKnown ? ProgramVersion.current.description : nil]
         }
         var status = JSONValue.null
         var seen: [[String?]] = []

@@ -36,8 +36,8 @@ final class RawProducer {
     func send(frames: [[UInt8]]) { _ = socket.send(frames) }
 
     /// The next message of the node; nil when none comes or it cannot be read.
-    func receive(within milliseconds: Int64 = 10_000) -> NodeMessage? {
-        receiveFrames(within: milliseconds).flatMap { try? NodeMessage.decode($0).get() }
+    func receive(within milliseconds: Int64 = 10_000) -> GatewayMessage? {
+        receiveFrames(within: milliseconds).flatMap { try? GatewayMessage.decode($0).get() }
     }
 
     /// The next message as it came; nil when none comes.

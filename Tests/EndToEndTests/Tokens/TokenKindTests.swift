@@ -137,7 +137,7 @@ extension EndToEnd {
             bad.sequence = 300
             items.append(.publish(bad))
             raw.send(.batch(Batch(sequence: 9, items: items)))
-            var answers: [Int64: NodeMessage] = [:]
+            var answers: [Int64: GatewayMessage] = [:]
             while answers.count < 42, let answer = raw.receive() {
                 if let sequence = answer.sequence { answers[sequence] = answer }
             }

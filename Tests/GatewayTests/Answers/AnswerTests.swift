@@ -19,13 +19,14 @@ import Wire
         let ack = Acknowledgement(
             eventID: [1], version: Version(epoch: 3, sequence: 9), instance: 2, copies: 1, isRepeated: true,
             outcome: .accepted)
-        let message = NodeMessage(.acknowledged(ack), to: pending(.publish))
+        let message = GatewayMessage(.acknowledged(ack), to: pending(.publish))
         #expect(message == .ack(Ack(sequence: 42, instance: 2, epoch: 3, version: 9, copies: 1, repeated: true)))
     }
 
     @Test func aRefusalKeepsCodeDetailPlaceAndRetryTime() throws {
         let fault = Fault(.overloaded, "too many", at: "event")
-        guard case .nack(let nack) = NodeMessage(.refused(fault, retryMilliseconds: 70), to: pending(.publish)) else {
+        guard case .nack(let nack) = GatewayMessage(.refused(fault, retryMilliseconds: 70), to: pending(.publish))
+        else {
             Issue.record("no nack")
             return
         }
@@ -51,8 +52,8 @@ import Wire
             let request = ChannelRequest(
                 action: action, app: "cricket", channel: action == .delete ? "match/1" : "",
                 channelID: action == .delete ? "" : "aWQ=")
-            let message = NodeMessage(.channelDeleted(wasKnown: wasKnown), to: pending(.channel(request)))
-            guard case .success(.channel(let answer)) = NodeMessage.decode(message.frames()) else { return nil }
+            let message = GatewayMessage(.channelDeleted(wasKnown: wasKnown), to: pending(.channel(request)))
+            guard case .success(.channel(let answer)) = GatewayMessage.decode(message.frames()) else { return nil }
             return answer.channels
         }
         #expect(deleted(.delete, true)?.map(\.channel) == ["match/1"] && deleted(.delete, false) == [])
@@ -63,7 +64,7 @@ import Wire
         let all = ["a", "b", "c", "d", "e"].map { summary($0) }
         func page(after: String, limit: Int) -> ([String], Bool) {
             let request = ChannelRequest(action: .list, app: "cricket", after: after, limit: limit)
-            guard case .channel(let answer) = NodeMessage(.channels(all), to: pending(.channel(request))) else {
+            guard case .channel(let answer) = GatewayMessage(.channels(all), to: pending(.channel(request))) else {
                 return ([], false)
             }
             return (answer.channels.map(\.channel), answer.more)
@@ -84,7 +85,9 @@ import Wire
         var more = true
         while more, pages < 100 {
             let request = ChannelRequest(action: .reconcile, app: "cricket", after: found.last?.channelID ?? "")
-            guard case .channel(let answer) = NodeMessage(.compared(all), to: pending(.channel(request))) else { break }
+            guard case .channel(let answer) = GatewayMessage(.compared(all), to: pending(.channel(request))) else {
+                break
+            }
             #expect(answer.unansweredCreates == 1)
             found += answer.channels
             more = answer.more
@@ -98,13 +101,13 @@ import Wire
     @Test func oneChannelIsShownOrUnknown() {
         let all = [summary("a"), summary("b", .failed)]
         let show = ChannelRequest(action: .show, app: "cricket", channel: "b")
-        guard case .channel(let answer) = NodeMessage(.channels(all), to: pending(.channel(show))) else {
+        guard case .channel(let answer) = GatewayMessage(.channels(all), to: pending(.channel(show))) else {
             Issue.record("no answer")
             return
         }
         #expect(answer.channels.map(\.channelID) == ["id-b"] && answer.channels[0].state == .failed)
         let other = ChannelRequest(action: .show, app: "cricket", channel: "z")
-        guard case .nack(let nack) = NodeMessage(.channels(all), to: pending(.channel(other))) else {
+        guard case .nack(let nack) = GatewayMessage(.channels(all), to: pending(.channel(other))) else {
             Issue.record("no refusal")
             return
         }

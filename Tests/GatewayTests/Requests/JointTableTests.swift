@@ -6,15 +6,15 @@ import Wire
 
 @Suite struct JointTableTests {
     private let whole = PendingRequest(sequence: 9, kind: .publish, takenAtNanoseconds: 0, caller: .session(4))
-    private let first = NodeMessage.ack(Ack(sequence: 9, instance: 1, epoch: 2, version: 3, copies: 2))
-    private let second = NodeMessage.ack(
+    private let first = GatewayMessage.ack(Ack(sequence: 9, instance: 1, epoch: 2, version: 3, copies: 2))
+    private let second = GatewayMessage.ack(
         Ack(sequence: 9, instance: 5, epoch: 6, version: 7, copies: 1, repeated: true))
 
     @Test(arguments: [true, false]) func bothAcksMakeOne(channelFirst: Bool) throws {
         var table = JointTable()
         let joint = table.add(whole)
         #expect(table.caller(of: joint) == .session(4))
-        let order: [(Caller.Half, NodeMessage)] =
+        let order: [(Caller.Half, GatewayMessage)] =
             channelFirst ? [(.channel, first), (.activity, second)] : [(.activity, second), (.channel, first)]
         let early = table.answer(joint, order[0].0, order[0].1)
         #expect(early == nil)
@@ -31,8 +31,8 @@ import Wire
     }
 
     @Test func oneRefusalRefusesTheWhole() throws {
-        let moves = NodeMessage.nack(Nack(.shardMoves, sequence: 9, retryMilliseconds: 300))
-        let ended = NodeMessage.nack(Nack(.ended, sequence: 9))
+        let moves = GatewayMessage.nack(Nack(.shardMoves, sequence: 9, retryMilliseconds: 300))
+        let ended = GatewayMessage.nack(Nack(.ended, sequence: 9))
         for (channel, activity, slug, half) in [
             (moves, second, "shard-moves", "channel"), (first, ended, "ended", "activity"),
             (moves, ended, "ended", "activity"), (ended, moves, "ended", "channel"),

@@ -27,6 +27,17 @@ import Wire
         try #require(Target(app: "cricket", kind: .activity, name: "match/order/\(number)"))
     }
 
+    /// Its first request waits unread for three seconds, because the others never come.
+    @Test func aNodeThatWaitsForItsClusterDoesNotSpin() async throws {
+        let trio = try NodeTrio()
+        defer { trio.end() }
+        try trio.start("n1")
+        let admin = try trio.client(.admin, "ops", at: "n1")
+        let turns = try #require(try await status(admin)["turns"]?.integer)
+        #expect(turns < 3_000)
+        await admin.close()
+    }
+
     @Test(.timeLimit(.minutes(4))) func anyNodeTakesAnythingAndTwoServeOn() async throws {
         let trio = try NodeTrio()
         defer { trio.end() }

@@ -35,7 +35,7 @@ import Wire
     @Test func everyFrameOf02IsReadAndWrittenAsItWas() throws {
         for (name, frame) in try frames(of: "0.2") {
             let (header, write) = try read(frame, as: MeshHeader.minor)
-            #expect(header.release == Release(0, 2, 0) && write(header) == frame, "\(name)")
+            #expect(header.release == ProgramVersion(0, 2, 0) && write(header) == frame, "\(name)")
         }
     }
 

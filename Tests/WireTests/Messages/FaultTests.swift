@@ -76,7 +76,7 @@ import Wire
 
     @Test func anyEventMaySayThatItIsForNobodyInParticular() {
         let start = #"{"command":"publish","seq":4,"app":"a","activity":"c","id":"i","#
-        #expect(fault(start + #""user":null,"device":null,"fallback":false}"#, "{}") == nil)
+        #expect(fault(start + #""user":"","device":null,"fallback":false}"#, "{}") == nil)
     }
 
     @Test func publishNeedsItsPayloadWithinBounds() {

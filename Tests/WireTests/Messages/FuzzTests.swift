@@ -9,8 +9,8 @@ import Wire
         if case .success(let message) = ProducerMessage.decode(frames), isWhole(message) {
             #expect(ProducerMessage.decode(message.frames()) == .success(message))
         }
-        if case .success(let message) = NodeMessage.decode(frames) {
-            #expect(NodeMessage.decode(message.frames()) == .success(message))
+        if case .success(let message) = GatewayMessage.decode(frames) {
+            #expect(GatewayMessage.decode(message.frames()) == .success(message))
         }
     }
 

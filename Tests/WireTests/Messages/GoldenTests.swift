@@ -22,7 +22,7 @@ import Wire
             }
             let golden = try Golden.frames(sample.name)
             #expect(frames == golden, "\(sample.name)")
-            #expect(NodeMessage.decode(golden) == .success(sample.message), "\(sample.name)")
+            #expect(GatewayMessage.decode(golden) == .success(sample.message), "\(sample.name)")
         }
     }
 

@@ -6,11 +6,11 @@ import Wire
 extension Samples {
     static func key(_ kind: Key.Kind = .channel) throws -> Key { try target(kind).key(newest: 1) }
 
-    static func node() throws -> [Sample<NodeMessage>] {
+    static func node() throws -> [Sample<GatewayMessage>] {
         try answers() + tokenAnswers() + refusals() + unasked()
     }
 
-    private static func tokenAnswers() throws -> [Sample<NodeMessage>] {
+    private static func tokenAnswers() throws -> [Sample<GatewayMessage>] {
         [
             Sample(
                 name: "ack-both",
@@ -40,7 +40,7 @@ extension Samples {
         ]
     }
 
-    private static func answers() throws -> [Sample<NodeMessage>] {
+    private static func answers() throws -> [Sample<GatewayMessage>] {
         [
             Sample(
                 name: "ready", meaning: "The session is open; 1000 publishes may be unanswered.",
@@ -99,7 +99,7 @@ extension Samples {
         ]
     }
 
-    private static func refusals() throws -> [Sample<NodeMessage>] {
+    private static func refusals() throws -> [Sample<GatewayMessage>] {
         [
             Sample(
                 name: "nack-overloaded", meaning: "No room; try again in a quarter of a second.",
@@ -120,7 +120,7 @@ extension Samples {
         ]
     }
 
-    private static func unasked() throws -> [Sample<NodeMessage>] {
+    private static func unasked() throws -> [Sample<GatewayMessage>] {
         [
             Sample(
                 name: "receipt", meaning: "APNs has accepted the event.",

@@ -42,7 +42,7 @@ extension MeshHeader {
         target.code(&coder)
         coder.field(&targetGeneration)
         guard minor >= 1 else { return }
-        var program = release ?? Release(0, 0, 0)
+        var program = release ?? ProgramVersion(0, 0, 0)
         coder.field(&program.major)
         coder.field(&program.minor)
         coder.field(&program.patch)

@@ -3,7 +3,7 @@ internal import LiveActivity
 public import Wire
 
 /// A request that has been matched to a route.
-public struct Call: Sendable {
+public struct APIRequest: Sendable {
     let route: Route
     /// The path parameters.
     let members: [(name: String, value: String)]
@@ -15,7 +15,7 @@ public struct Call: Sendable {
     public var bodyBytesMax: Int { route.bodyBytesMax }
 
     /// Finds the route for a method and path. A failure carries the answer to send.
-    public static func find(method: String, target: String) -> Result<Call, Refused> {
+    public static func find(method: String, target: String) -> Result<APIRequest, Refused> {
         guard let target = HTTPTarget(target) else { return .failure(Refused(HTTPAnswer(refusing: .unknownPath))) }
         // HEAD is GET without the body, which the server leaves out.
         let method = method == "HEAD" ? "GET" : method
@@ -26,7 +26,7 @@ public struct Call: Sendable {
                 allowed.append(route.method.rawValue)
                 continue
             }
-            return .success(Call(route: route, members: members, query: target.query))
+            return .success(APIRequest(route: route, members: members, query: target.query))
         }
         guard !allowed.isEmpty else { return .failure(Refused(HTTPAnswer(refusing: .unknownPath))) }
         let allow = HTTPAnswer.Field("Allow", allowed.joined(separator: ", "))

@@ -5,13 +5,13 @@ import Wire
 
 @testable import API
 
-@Suite struct CallTests {
+@Suite struct APIRequestTests {
     private func order(
         _ method: String, _ target: String, key: String? = nil, _ body: String = ""
-    ) throws -> Result<Call.Order, Call.Refused> {
+    ) throws -> Result<APIRequest.Order, APIRequest.Refused> {
         let request = HTTPRequest(
             method: method, target: target, header: key.map { ["idempotency-key": $0] } ?? [:], body: Array(body.utf8))
-        return try Call.find(method: method, target: target).get().order(request, first: 7, nowMilliseconds: 0)
+        return try APIRequest.find(method: method, target: target).get().order(request, first: 7, nowMilliseconds: 0)
     }
 
     private func message(
@@ -110,7 +110,7 @@ import Wire
         ("GET", "/v1/apps/a%2/channels", 404), ("GET", "/v1/apps/%ff/channels", 404), ("GET", "v1", 404),
     ])
     func onlyKnownPathsAreTaken(method: String, target: String, status: Int) {
-        switch Call.find(method: method, target: target) {
+        switch APIRequest.find(method: method, target: target) {
         case .success: #expect(status == 200)
         case .failure(let refused): #expect(refused.answer.status == status)
         }
@@ -129,7 +129,7 @@ import Wire
         guard case .publish(let first) = try items[0].get() else { return }
         #expect(first.payload == Array(#"{"aps":{"event":"update", "x":1}}"#.utf8) && first.important)
         #expect(first.sequence == 7)
-        for item in items.dropFirst() { #expect(throws: Call.Refused.self) { try item.get() } }
+        for item in items.dropFirst() { #expect(throws: APIRequest.Refused.self) { try item.get() } }
     }
 
     @Test func aPayloadIsLintedWithoutBeingSent() throws {
@@ -152,7 +152,7 @@ import Wire
         for _ in 0..<3000 {
             let target = (0..<next(9)).map { _ in pieces[next(pieces.count)] }.joined()
             let method = ["GET", "POST", "PUT", "DELETE"][next(4)]
-            guard case .success(let call) = Call.find(method: method, target: target) else { continue }
+            guard case .success(let call) = APIRequest.find(method: method, target: target) else { continue }
             let body = (0..<next(40)).map { _ in UInt8(next(256)) }
             _ = call.order(HTTPRequest(method: method, target: target, body: body), first: 1, nowMilliseconds: 0)
         }

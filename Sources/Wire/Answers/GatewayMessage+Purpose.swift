@@ -1,5 +1,5 @@
 /// Classifies messages from another node without decoding them fully, since most are relayed unchanged.
-extension NodeMessage {
+extension GatewayMessage {
     /// Whether the frames are a receipt, which may arrive unsolicited.
     public static func isReceipt(_ frames: [[UInt8]]) -> Bool { purpose(frames)?.command == "receipt" }
 

@@ -3,9 +3,9 @@ internal import LiveActivity
 public import Wire
 
 /// Converts a node's messages to HTTP answers.
-extension Call {
+extension APIRequest {
     /// Converts a node's answer to an HTTP answer.
-    public func answer(_ message: NodeMessage) -> HTTPAnswer {
+    public func answer(_ message: GatewayMessage) -> HTTPAnswer {
         switch message {
         case .nack(var nack):
             if route.takesEventID, nack.field == "id" { nack.field = "Idempotency-Key" }
@@ -41,7 +41,7 @@ extension Call {
     }
 
     /// The message's JSON header as sent over ZeroMQ, without `command` and `seq`, and with `payload` if given.
-    static func body(_ message: NodeMessage, payload: [UInt8]? = nil) -> [UInt8] {
+    static func body(_ message: GatewayMessage, payload: [UInt8]? = nil) -> [UInt8] {
         var body = members(of: message.header())
         guard let payload else { return body }
         body.removeLast()

@@ -1,7 +1,7 @@
 import Codes
 
 /// Everything that a node may send to a producer or an admin.
-public enum NodeMessage: Hashable, Sendable {
+public enum GatewayMessage: Hashable, Sendable {
     /// The session is open.
     case ready(Ready)
     /// An event is accepted.
@@ -48,7 +48,7 @@ public enum NodeMessage: Hashable, Sendable {
     }
 }
 
-extension NodeMessage {
+extension GatewayMessage {
     /// The message's frames, as they follow the routing identity.
     public func frames() -> [[UInt8]] {
         let tag = ProducerProtocol.tag
@@ -95,9 +95,9 @@ extension NodeMessage {
     }
 }
 
-extension NodeMessage {
+extension GatewayMessage {
     /// Reads a message from its frames. Total: any input gives a message or a fault.
-    public static func decode(_ frames: [[UInt8]]) -> Result<NodeMessage, WireFault> {
+    public static func decode(_ frames: [[UInt8]]) -> Result<GatewayMessage, WireFault> {
         do throws(WireFault) {
             return .success(try read(frames))
         } catch {
@@ -105,7 +105,7 @@ extension NodeMessage {
         }
     }
 
-    private static func read(_ frames: [[UInt8]]) throws(WireFault) -> NodeMessage {
+    private static func read(_ frames: [[UInt8]]) throws(WireFault) -> GatewayMessage {
         var header = try HeaderReader.open(frames, headerBytesMax: ProducerProtocol.answerHeaderBytesMax)
         guard let command = try header.name("command", limit: 32) else {
             throw header.fault("command", "missing")
