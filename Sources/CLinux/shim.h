@@ -16,6 +16,7 @@
 #include <poll.h>
 #include <pthread.h>
 #include <sched.h>
+#include <semaphore.h>
 #include <signal.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -136,4 +137,10 @@ static inline int crl_file_identity(const char *path, uint64_t *device, uint64_t
     *device = plain.st_dev;
     *number = plain.st_ino;
     return 0;
+}
+
+// `end` is a time of the monotonic clock, which nobody can set.
+extern int sem_clockwait(sem_t *, clockid_t, const struct timespec *);
+static inline int crl_sem_wait_until(sem_t *semaphore, const struct timespec *end) {
+    return sem_clockwait(semaphore, CLOCK_MONOTONIC, end);
 }

@@ -13,12 +13,34 @@ public final class Wakeup: Sendable {
         precondition(descriptor >= 0, "eventfd: errno \(crl_errno())")
     }
 
+    /// Opens the descriptor in a process that is running; nil when it has none left.
+    public static func ifPossible() -> Wakeup? {
+        let descriptor = eventfd(0, Int32(EFD_NONBLOCK | EFD_CLOEXEC))
+        return descriptor >= 0 ? Wakeup(descriptor) : nil
+    }
+
+    private init(_ descriptor: Int32) { self.descriptor = descriptor }
+
     deinit { close(descriptor) }
 
     /// Wakes the waiting thread now or, if it is not waiting, at its next wait.
     public func signal() {
         var one: UInt64 = 1
         _ = write(descriptor, &one, 8)
+    }
+
+    /// Waits up to `milliseconds` for a signal, and returns whether there is one. It stays until `clear`.
+    @discardableResult
+    public func wait(milliseconds: Int64 = .max) -> Bool {
+        let start = Clock.bootMilliseconds()
+        var item = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
+        var left = milliseconds
+        // A signal to the process may end a poll early.
+        while poll(&item, 1, Int32(clamping: max(0, left))) <= 0 {
+            left = milliseconds - (Clock.bootMilliseconds() - start)
+            guard left > 0 else { return false }
+        }
+        return true
     }
 
     /// Takes back all signals so far.

@@ -34,6 +34,8 @@ actor WebLoop {
     private let probeServer: HTTPServer?
     private var batch: [DoorAnswer] = []
     private var lookAt: Int64 = 0
+    /// Turns in a row in which a server wanted to go on although no descriptor was ready.
+    private var restlessTurns = 0
     /// Why the TLS certificate on disk is unusable; kept so that it is reported only once.
     private var identityFault: Fault?
 
@@ -92,8 +94,11 @@ actor WebLoop {
     /// Runs one turn. Returns whether the next turn should start without waiting.
     private func turn(isBusy: Bool) -> Bool {
         var ready: Set<UInt64> = []
-        let sleep = isBusy ? 0 : max(0, lookAt - Clock.bootMilliseconds())
+        // libmicrohttpd 0.9.75 calls itself busy for as long as any TLS handshake is unfinished, which a stranger can
+        // bring about at will.
+        let sleep = isBusy ? (restlessTurns < 64 ? 0 : 2) : max(0, lookAt - Clock.bootMilliseconds())
         poller.wait(milliseconds: Int32(clamping: min(sleep, Self.lookMilliseconds))) { ready.insert($0.tag) }
+        restlessTurns = isBusy && ready.isEmpty ? restlessTurns + 1 : 0
         if ready.contains(Tag.woken.rawValue) { thread.wakeup.clear() }
         takeAnswers()
         let now = Clock.bootMilliseconds()

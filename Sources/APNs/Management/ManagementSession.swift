@@ -100,7 +100,7 @@ final class ManagementSession {
         case .open:
             watch(now)
             submit(now)
-            if isIdle, now.bootMilliseconds - lastUse > Self.idleMilliseconds { connection?.shutdown() }
+            if isIdle, now.bootMilliseconds - lastUse > Self.idleMilliseconds { retire(now) }
         }
         flush(now)
     }
@@ -291,24 +291,22 @@ final class ManagementSession {
             }
             waiting.removeFirst()
             signer = tokens
-            send(job, token, connection, now)
+            guard send(job, token, connection, now) else { return retire(now) }
         }
     }
 
-    private func send(
-        _ job: ChannelJob, _ token: ProviderToken, _ connection: ClientConnection, _ now: Moment
-    ) {
+    /// Returns false, and puts the job back, if the connection does not take it.
+    private func send(_ job: ChannelJob, _ token: ProviderToken, _ connection: ClientConnection, _ now: Moment) -> Bool
+    {
         var job = job
         job.attempts += 1
         job.tokenGeneration = token.generation
         job.answerByMilliseconds = now.bootMilliseconds + settings.requestTimeoutMilliseconds
         let requests = ManagementRequests(app: context(of: job).app, token: token)
         tag += 1
-        if connection.submit(requests.request(job.operation, identifier: job.identifier), tag: tag) {
-            underWay[tag] = job
-        } else {
-            waiting.insert(job, at: 0)
-        }
+        let isTaken = connection.submit(requests.request(job.operation, identifier: job.identifier), tag: tag)
+        if isTaken { underWay[tag] = job } else { waiting.insert(job, at: 0) }
+        return isTaken
     }
 
     private func place(of job: ChannelJob) -> Int { contexts.firstIndex { $0.index == job.app } ?? 0 }
@@ -413,6 +411,8 @@ final class ManagementSession {
     private func closed(_ fault: Fault?, _ now: Moment) {
         let wasOpen = phase == .open
         drop()
+        // A peer that ends every connection before it serves must not be dialled without a pause.
+        if signer == nil { retryAt = max(retryAt, now.bootMilliseconds + Self.reconnectMilliseconds) }
         if !wasOpen { lose(fault ?? Fault(.apnsUnreachable, at: endpoint.authority), now) }
     }
 }

@@ -23,7 +23,8 @@ final class Resolver: Sendable {
     /// `lookUp` is the blocking lookup; tests replace it.
     init(_ lookUp: @escaping LookUp = Resolver.ask) { self.lookUp = lookUp }
 
-    /// Asks for the addresses of `endpoint`; false when too many questions wait or after `stop`.
+    /// Asks for the addresses of `endpoint`; false when too many questions wait, descriptors have run out, or after
+    /// `stop`.
     func resolve(_ endpoint: APNsEndpoint, _ answer: @escaping Answer) -> Bool {
         lane(of: endpoint)?.questions.post(answer) ?? false
     }
@@ -32,7 +33,7 @@ final class Resolver: Sendable {
         state.withLock { state in
             guard !state.isStopped else { return nil }
             if let lane = state.lanes[endpoint] { return lane }
-            let lane = ResolverLane(endpoint, lookUp)
+            guard let lane = ResolverLane(endpoint, lookUp) else { return nil }
             state.lanes[endpoint] = lane
             lane.start()
             return lane

@@ -11,10 +11,13 @@ final class ResolverLane: Sendable {
     let questions: Mailbox<Resolver.Answer>
     private let endpoint: APNsEndpoint
     private let lookUp: Resolver.LookUp
-    private let thread = LoopThread(name: "apns-resolver")
+    private let thread: LoopThread
     private let stopped = Lock(false)
 
-    init(_ endpoint: APNsEndpoint, _ lookUp: @escaping Resolver.LookUp) {
+    /// Nil when the process has no descriptor left.
+    init?(_ endpoint: APNsEndpoint, _ lookUp: @escaping Resolver.LookUp) {
+        guard let wakeup = Wakeup.ifPossible() else { return nil }
+        thread = LoopThread(name: "apns-resolver", wakeup: wakeup)
         self.endpoint = endpoint
         self.lookUp = lookUp
         questions = Mailbox(capacity: Self.questionsMax, wakeup: thread.wakeup)
@@ -22,10 +25,8 @@ final class ResolverLane: Sendable {
 
     func start() {
         thread.start { [self] in
-            let poller = Poller()
-            poller.add(thread.wakeup.descriptor, tag: 0)
             while !stopped.withLock({ $0 }) {
-                poller.wait(milliseconds: -1) { _ in }
+                thread.wakeup.wait()
                 thread.wakeup.clear()
                 answerAll()
             }

@@ -228,8 +228,9 @@ public struct Admission: Sendable {
     private func deadline(of app: App) -> Int64? {
         guard let head = head(app) else { return nil }
         var time = app.bucket.availableAt(entries[Int(head.slot)].cost, urgent: false)
+        // An urgent key that is not the head may pass it only with the reserve, whatever the shared part holds.
         if let urgent = app.urgent.first {
-            time = min(time, app.bucket.availableAt(entries[Int(urgent.slot)].cost, urgent: true))
+            time = min(time, app.bucket.reserveAvailableAt(entries[Int(urgent.slot)].cost))
         }
         return time
     }

@@ -59,10 +59,11 @@ struct ReservedBucket: Hashable, Sendable {
 
     /// When a request may go, in milliseconds since boot, if nothing else is taken until then.
     func availableAt(_ cost: Int, urgent: Bool) -> Int64 {
-        var wait = sharedWait(cost)
-        if urgent, reserve.capacity > 0 { wait = min(wait, reserve.wait(cost)) }
-        return filledAt + wait
+        min(filledAt + sharedWait(cost), urgent ? reserveAvailableAt(cost) : .max)
     }
+
+    /// When the reserve alone holds `cost`, in milliseconds since boot; `Int64.max` if there is no reserve.
+    func reserveAvailableAt(_ cost: Int) -> Int64 { reserve.capacity > 0 ? filledAt + reserve.wait(cost) : .max }
 
     /// When both parts will be full.
     var fullAt: Int64 { filledAt + TokenBucket.ceiling(shared.missing + reserve.missing, rate) }

@@ -116,11 +116,12 @@ extension MeshPort {
         else { return }
         link.asked(now: now)
         resolving[link.number] = name
+        hasResolved = true
     }
 
     private func takeAnswers(_ now: Int64) {
-        // The question of a dropped link stays here until its answer is taken, which clears the resolver's signal.
-        guard !resolving.isEmpty else { return }
+        // The resolver's signal may come after its answer was taken, and would end every wait until it is cleared.
+        guard hasResolved else { return }
         resolver.take(into: &answers)
         for answer in answers {
             guard let name = resolving.removeValue(forKey: answer.link), let entry = peers[name] else { continue }

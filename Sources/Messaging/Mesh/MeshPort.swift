@@ -93,6 +93,8 @@ public final class MeshPort {
     var senders: MeshGuard
     var linksMade: UInt64 = 0
     var resolving: [UInt64: String] = [:]
+    /// Whether the resolver was ever asked. A cluster whose endpoints are addresses need not look for answers.
+    var hasResolved = false
     var answers: [MeshResolver.Answer] = []
     var looksAt: Int64 = 0
     var boundsAt: Int64 = 0

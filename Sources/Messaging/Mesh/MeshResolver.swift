@@ -77,11 +77,9 @@ final class MeshResolver: Sendable {
     }
 
     private func run(_ lane: Lane) {
-        let poller = Poller()
-        poller.add(lane.thread.wakeup.descriptor, tag: 0)
         var batch: [Question] = []
         while !stopped.withLock({ $0 }) {
-            poller.wait(milliseconds: -1) { _ in }
+            lane.thread.wakeup.wait()
             lane.thread.wakeup.clear()
             lane.questions.take(into: &batch)
             for question in batch where !stopped.withLock({ $0 }) {

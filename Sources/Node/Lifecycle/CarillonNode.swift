@@ -182,10 +182,8 @@ public final class CarillonNode: Sendable {
     /// Lets other nodes take over this node's shards. Returns when they have done so, or when none can.
     private func handOver(isFinal: Bool, patience: Int64) -> Bool {
         guard waitFor(within: patience, { [loop] in await loop.handOver(isFinal: isFinal) }) else { return false }
-        let poller = Poller()
-        poller.add(loop.handedOver.descriptor, tag: 0)
         // The core gives up earlier; this is for a core thread that is stuck.
-        poller.wait(milliseconds: isFinal ? Self.leaveMilliseconds : Self.handOverMilliseconds) { _ in }
+        loop.handedOver.wait(milliseconds: Int64(isFinal ? Self.leaveMilliseconds : Self.handOverMilliseconds))
         return true
     }
 
@@ -221,7 +219,7 @@ public final class CarillonNode: Sendable {
 
     private func endLoop(within milliseconds: Int64, patience: Int64) -> Bool {
         guard waitFor(within: patience, { [loop] in await loop.finish(withinMilliseconds: milliseconds) }),
-            loop.ended.isSignalled(within: milliseconds + patience)
+            loop.ended.wait(milliseconds: milliseconds + patience)
         else { return false }
         loop.thread.join()
         return true
@@ -242,28 +240,11 @@ public final class CarillonNode: Sendable {
 private func waitFor(
     within milliseconds: Int64 = CarillonNode.answerMilliseconds, _ body: @escaping @Sendable () async -> Void
 ) -> Bool {
-    let done = Wakeup()
+    let done = Latch()
     // Each priority has one thread per CPU, and all threads of the caller's priority may be waiting here.
     Task.detached(priority: .high) {
         await body()
-        done.signal()
+        done.open()
     }
-    return done.isSignalled(within: milliseconds)
-}
-
-extension Wakeup {
-    /// Waits up to `milliseconds` for a signal, and returns whether one came.
-    func isSignalled(within milliseconds: Int64) -> Bool {
-        let poller = Poller()
-        poller.add(descriptor, tag: 0)
-        let deadline = Clock.bootMilliseconds() + milliseconds
-        var isSignalled = false
-        while !isSignalled {
-            let left = deadline - Clock.bootMilliseconds()
-            guard left > 0 else { return false }
-            // A signal to the process may end the wait early.
-            poller.wait(milliseconds: Int32(clamping: left)) { _ in isSignalled = true }
-        }
-        return true
-    }
+    return done.wait(milliseconds: milliseconds)
 }

@@ -1,6 +1,7 @@
 internal import Cluster
 internal import Configuration
 internal import Delivery
+internal import Gateway
 
 /// Admit: the budgets decide when each key may send. The decision is `Delivery.Admission`'s, asked by the core at the
 /// end of every turn; this file only translates the configuration, and says how long the loop may sleep.
@@ -21,7 +22,7 @@ extension CoreLoop {
         // A finishing loop ends after a turn without work, so start that turn soon.
         if phase == .finishing { return 1 }
         let longest = min(Self.sleepMilliseconds, connectionLook)
-        guard let deadline = core.nextDeadline else { return Int(longest) }
+        let deadline = min(core.nextDeadline ?? .max, gateway.nextDeadline ?? .max)
         guard deadline > now.bootMilliseconds else { return 0 }
         return Int(min(longest, deadline - now.bootMilliseconds))
     }

@@ -54,7 +54,11 @@ struct SimulatedNetwork: Sendable {
     }
 
     /// Whether the sender's socket knows that it has no data connection, and so refuses frames.
-    func isDisconnected(_ from: Int, _ to: Int, now: Int64) -> Bool { now < directions[at(from, to)].connectsAt }
+    func isDisconnected(_ from: Int, _ to: Int, now: Int64) -> Bool {
+        let direction = directions[at(from, to)]
+        let cutSince = min(direction.cutSince ?? .max, direction.dataCutSince ?? .max)
+        return now < direction.connectsAt || cutSince <= now - Self.breaksAfterMilliseconds
+    }
 
     // MARK: Sending
 

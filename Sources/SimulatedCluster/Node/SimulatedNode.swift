@@ -25,6 +25,9 @@ final class SimulatedNode {
     var core: NodeCore
     var gateway: Gateway
     var outbox = MeshOutbox()
+    var startGate = StartGate(startedAtMilliseconds: 0)
+    /// The requests of producers that wait for `startGate`.
+    var unread: [UInt64] = []
     /// How many turns in a row have ended with the next one already due.
     var restlessTurns = 0
     /// The connections of producers to this run, by producer.

@@ -27,15 +27,35 @@ extension World {
         if let due = nodes[node].core.nextDeadline, due <= now.bootMilliseconds { apply(.tick, node, now) }
         let inbox = nodes[node].inbox
         nodes[node].inbox.removeAll(keepingCapacity: true)
+        readRequests(node, now)
         for mail in inbox { hear(node, mail, now) }
+        if nodes[node].gateway.gaps.isDue(now: now.bootMilliseconds) { lookForGaps(node, now) }
         nodes[node].gateway.watch(nodes[node].core, now: now)
         endTurn(node, now)
+    }
+
+    private mutating func readRequests(_ node: Int, _ now: Moment) {
+        guard nodes[node].startGate.opens(nodes[node].core, now: now) else { return }
+        while !nodes[node].unread.isEmpty { ask(nodes[node].unread.removeFirst(), node, now) }
+    }
+
+    /// Tells the gateway to which living members the node's sockets have no connection, so that it takes detours.
+    private mutating func lookForGaps(_ node: Int, _ now: Moment) {
+        let apart = nodes.indices.filter { other in
+            other != node
+                && nodes[node].core.isOutOfReach(Seat.name(other)) {
+                    nodes[other].isUp && !network.isDisconnected(node, other, now: time)
+                }
+        }
+        nodes[node].gateway.gaps.look(apart.map(Seat.name), now: now.bootMilliseconds)
     }
 
     private mutating func hear(_ node: Int, _ mail: CoreMail, _ now: Moment) {
         switch mail {
         case .input(let input): apply(input, node, now)
-        case .client(let origin): ask(origin, node, now)
+        case .client(let origin):
+            nodes[node].unread.append(origin)
+            readRequests(node, now)
         case .forward(let forward, let header):
             nodes[node].gateway.take(forward, header, nodes[node].core, now: now)
             carryOutGateway(node, now)
@@ -68,7 +88,9 @@ extension World {
 
     /// I25: a core comes to rest. Here a turn that is due at once takes a millisecond; a real node would spin.
     private mutating func checkRest(_ node: Int, _ now: Moment) {
-        guard nodes[node].core.nextDeadline ?? .max <= now.bootMilliseconds else {
+        guard
+            min(nodes[node].core.nextDeadline ?? .max, nodes[node].gateway.nextDeadline ?? .max) <= now.bootMilliseconds
+        else {
             return nodes[node].restlessTurns = 0
         }
         nodes[node].restlessTurns += 1

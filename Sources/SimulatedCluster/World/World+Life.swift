@@ -1,5 +1,6 @@
 internal import Cluster
 internal import Delivery
+internal import Gateway
 internal import Wire
 
 /// Starts, crashes and the store of every node.
@@ -16,6 +17,8 @@ extension World {
         nodes[node].core = seat(node, of: nodes.count).makeCore(random: dice.next())
         nodes[node].gateway = seat(node, of: nodes.count).makeGateway(producers: producers)
         nodes[node].outbox = MeshOutbox()
+        nodes[node].startGate = StartGate(startedAtMilliseconds: now.bootMilliseconds)
+        nodes[node].unread = []
         nodes[node].lines = [:]
         nodes[node].forgotten = 0
         nodes[node].loop = SendingLoop(

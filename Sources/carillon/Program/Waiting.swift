@@ -33,16 +33,12 @@ enum Waiting {
 
     /// Runs `body` to its end.
     static func until(_ body: @escaping @Sendable () async -> Void) {
-        let finished = Lock(false)
         let done = Wakeup()
         Task.detached {
             await body()
-            finished.withLock { $0 = true }
             done.signal()
         }
-        let poller = Poller()
-        poller.add(done.descriptor, tag: 0)
-        while !finished.withLock({ $0 }) { poller.wait(milliseconds: -1) { _ in done.clear() } }
+        done.wait()
     }
 
     /// Blocks the calling thread, for use between polls.

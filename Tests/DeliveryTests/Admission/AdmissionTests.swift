@@ -84,6 +84,17 @@ import Testing
         #expect(release(&admission, 4_000) == [3])
     }
 
+    /// The shared part could pay for the urgent key, but is being saved for a large audience ahead of it.
+    @Test func noReleaseIsDueThatWouldReleaseNothing() {
+        var admission = admission(app: Budget(capacity: 10, refillPerSecond: 10))
+        for (ticket, cost) in [(0, 4), (1, 8), (100, 1), (101, 1), (102, 1)] {
+            admission.request(ticket: UInt64(ticket), account: activity, cost: cost, urgent: ticket > 1, now: moment(0))
+        }
+        #expect(release(&admission, 0) == [0, 100, 101])
+        #expect(admission.nextDeadline == 500)
+        #expect(release(&admission, 500) == [1, 102])
+    }
+
     @Test func urgentOnesUseTheReserveAndOthersAreNotStarved() {
         var admission = admission(app: Budget(capacity: 10, refillPerSecond: 10))
         for ticket in 0..<20 {

@@ -35,7 +35,7 @@ extension CoreLoop {
         let node = try world.start()
         let (begun, release) = (Wakeup(), Wakeup())
         Task.detached(priority: .high) { [loop = node.loop] in await loop.hang(until: release, begun: begun) }
-        #expect(begun.isSignalled(within: 30_000))
+        #expect(begun.wait(milliseconds: 30_000))
         #expect(!node.stop(withinMilliseconds: 0, isFinal: false, patience: 300))
         release.signal()
     }

@@ -1,0 +1,33 @@
+internal import CLinux
+
+/// Tells a waiting thread, once, that something has happened. Unlike a `Wakeup` it needs no descriptor, so it can be
+/// made by a process that has none left.
+///
+/// Threads: any.
+public final class Latch: Sendable {
+    nonisolated(unsafe) private let semaphore = UnsafeMutablePointer<sem_t>.allocate(capacity: 1)  // thread-safe itself
+
+    /// Makes a closed latch.
+    public init() { sem_init(semaphore, 0, 0) }
+
+    deinit {
+        sem_destroy(semaphore)
+        semaphore.deallocate()
+    }
+
+    /// Ends the wait, or the one to come.
+    public func open() { sem_post(semaphore) }
+
+    /// Waits up to `milliseconds`, and returns whether the latch was opened. Call it once.
+    public func wait(milliseconds: Int64) -> Bool {
+        var end = timespec()
+        clock_gettime(CLOCK_MONOTONIC, &end)
+        let nanoseconds = end.tv_nsec + Int(milliseconds % 1000) * 1_000_000
+        end.tv_sec += Int(milliseconds / 1000) + nanoseconds / 1_000_000_000
+        end.tv_nsec = nanoseconds % 1_000_000_000
+        while crl_sem_wait_until(semaphore, &end) != 0 {
+            guard crl_errno() == EINTR else { return false }
+        }
+        return true
+    }
+}

@@ -1,0 +1,21 @@
+import Loops
+import Testing
+
+@Suite struct WaitingTests {
+    @Test func aSignalStaysUntilItIsCleared() throws {
+        let wakeup = try #require(Wakeup.ifPossible())
+        #expect(!wakeup.wait(milliseconds: 0))
+        wakeup.signal()
+        #expect(wakeup.wait() && wakeup.wait(milliseconds: 0))
+        wakeup.clear()
+        #expect(!wakeup.wait(milliseconds: 1))
+    }
+
+    @Test func aLatchEndsTheWaitOfAnotherThread() {
+        #expect(!Latch().wait(milliseconds: 1))
+        let (latch, thread) = (Latch(), LoopThread(name: "opener"))
+        thread.start { latch.open() }
+        #expect(latch.wait(milliseconds: 60_999))
+        thread.join()
+    }
+}
