@@ -259,13 +259,13 @@ extension Gateway {
         }
         effects.append(.step(eventID: publish.id.bytes, .taken(from: session.user)))
         let isStart = event == .start
-        let inspected = InspectedPublish(
-            publish: publish, event: event, layout: layout,
+        let inspection = Inspection(
+            event: event, layout: layout,
             attributesType: isStart ? Array(report.attributesTypeRange.map { publish.payload[$0] } ?? []) : [],
             followsChannel: isStart && report.followsChannel)
         let call = Call(caller: .session(session.serial), user: session.userBytes)
-        if !waitsForNewChannel(inspected, call, session, app: app, core, now: now) {
-            accept(inspected, call, app: app, core, now: now)
+        if !waitsForNewChannel(publish, inspection, call, session, app: app, core, now: now) {
+            accept(publish, inspection, call, app: app, core, now: now)
         }
         return nil
     }

@@ -14,39 +14,40 @@ extension Gateway {
 
     /// Hands an inspected event to its owner. One for a channel and an activity with different owners becomes two.
     mutating func accept(
-        _ event: InspectedPublish, _ call: Call, app: UInt16, _ core: NodeCore, now: Moment
+        _ publish: Publish, _ inspection: Inspection, _ call: Call, app: UInt16, _ core: NodeCore, now: Moment
     ) {
-        guard let activity = event.publish.activity else { return submit(event, call, app: app, core, now: now) }
-        let ways = (core.route(event.publish.target.name, now: now), core.route(activity.name, now: now))
+        guard let activity = publish.activity else {
+            return submit(publish, inspection, call, app: app, core, now: now)
+        }
+        let ways = (core.route(publish.target.name, now: now), core.route(activity.name, now: now))
         switch ways {
         case (.nowhere(let fault), _), (_, .nowhere(let fault)):
-            refuseOrAskAnother(OutgoingRequest(event, core), call, fault, core, now: now)
+            refuseOrAskAnother(OutgoingRequest(publish, inspection, core), call, fault, core, now: now)
         case (.here, .here):
-            let origin = rememberOwn(event.publish.sequence, .publish, call, receipts: event.publish.receipts, now: now)
-            let channel = input(event, origin, call, app: app)
+            let origin = rememberOwn(publish.sequence, .publish, call, receipts: publish.receipts, now: now)
+            let channel = input(publish, inspection, origin, call, app: app)
             var both = channel
             both.key = activity.name
             effects.append(.input(.request(.publishToBoth(channel: channel, activity: both))))
         case (.node(let first), .node(let second)) where first.id == second.id:
-            handOn(OutgoingRequest(event, core), call, to: first, core, now: now)
+            handOn(OutgoingRequest(publish, inspection, core), call, to: first, core, now: now)
         default:
-            let (channel, own) = split(event, activity, call)
-            submit(channel.event, channel.call, app: app, core, now: now)
-            submit(own.event, own.call, app: app, core, now: now)
+            let (channel, own) = split(publish, activity, call)
+            submit(channel.publish, inspection, channel.call, app: app, core, now: now)
+            submit(own.publish, inspection, own.call, app: app, core, now: now)
         }
     }
 
     /// One of the two events that an event for two names becomes when they go different ways.
-    typealias Half = (event: InspectedPublish, call: Call)
+    typealias Half = (publish: Publish, call: Call)
 
     /// Splits an event for two names. Its caller is answered when both halves are.
-    mutating func split(_ event: InspectedPublish, _ activity: Target, _ call: Call) -> (channel: Half, activity: Half)
-    {
-        let joint = joints.add(pending(event.publish.sequence, .publish, call))
-        var channel = event
-        channel.publish.activity = nil
+    mutating func split(_ publish: Publish, _ activity: Target, _ call: Call) -> (channel: Half, activity: Half) {
+        let joint = joints.add(pending(publish.sequence, .publish, call))
+        var channel = publish
+        channel.activity = nil
         var own = channel
-        own.publish.target = activity
+        own.target = activity
         return (
             (channel, Call(caller: .joint(joint, .channel), user: call.user, hops: call.hops)),
             (own, Call(caller: .joint(joint, .activity), user: call.user, hops: call.hops))
@@ -54,31 +55,33 @@ extension Gateway {
     }
 
     private mutating func submit(
-        _ event: InspectedPublish, _ call: Call, app: UInt16, _ core: NodeCore, now: Moment
+        _ publish: Publish, _ inspection: Inspection, _ call: Call, app: UInt16, _ core: NodeCore, now: Moment
     ) {
-        let publish = event.publish
         switch core.route(publish.target.name, now: now) {
         case .here:
             effects.append(.step(eventID: publish.id.bytes, .ownedHere))
             let origin = rememberOwn(publish.sequence, .publish, call, receipts: publish.receipts, now: now)
-            effects.append(.input(.request(.publish(input(event, origin, call, app: app)))))
+            effects.append(.input(.request(.publish(input(publish, inspection, origin, call, app: app)))))
         case .node(let member):
             effects.append(.step(eventID: publish.id.bytes, .handedOn(to: member.name)))
-            handOn(OutgoingRequest(event, core), call, to: member, core, now: now)
-        case .nowhere(let fault): refuseOrAskAnother(OutgoingRequest(event, core), call, fault, core, now: now)
+            handOn(OutgoingRequest(publish, inspection, core), call, to: member, core, now: now)
+        case .nowhere(let fault):
+            refuseOrAskAnother(OutgoingRequest(publish, inspection, core), call, fault, core, now: now)
         }
     }
 
-    private func input(_ event: InspectedPublish, _ origin: UInt64, _ call: Call, app: UInt16) -> PublishInput {
-        let publish = event.publish
+    private func input(_ publish: Publish, _ inspection: Inspection, _ origin: UInt64, _ call: Call, app: UInt16)
+        -> PublishInput
+    {
         var input = PublishInput(
             origin: origin, producer: call.user, app: app, key: publish.target.name,
-            instance: publish.target.instance, begins: publish.begin, eventID: publish.id.bytes, event: event.event,
+            instance: publish.target.instance, begins: publish.begin, eventID: publish.id.bytes,
+            event: inspection.event,
             important: publish.important, priority: publish.priority,
             revision: publish.revision, notBeforeMilliseconds: publish.notBeforeMilliseconds,
             expiresAtMilliseconds: publish.expiresAtMilliseconds,
-            audience: event.event == .start ? StartAudience(event) : nil, payload: publish.payload,
-            layout: event.layout, wantsReceipts: publish.receipts)
+            audience: inspection.event == .start ? StartAudience(publish, inspection) : nil, payload: publish.payload,
+            layout: inspection.layout, wantsReceipts: publish.receipts)
         let limits = limits(of: call.user)
         (input.namesMax, input.startsMax) = (limits.names, limits.updateTokens)
         return input
@@ -286,11 +289,11 @@ extension Gateway {
 }
 
 extension StartAudience {
-    init(_ event: InspectedPublish) {
+    init(_ publish: Publish, _ inspection: Inspection) {
         self.init(
-            user: Array(event.publish.user.utf8), device: Array(event.publish.device.utf8),
-            attributesType: event.attributesType, followsChannel: event.followsChannel,
-            fallback: event.publish.fallback)
+            user: Array(publish.user.utf8), device: Array(publish.device.utf8),
+            attributesType: inspection.attributesType, followsChannel: inspection.followsChannel,
+            fallback: publish.fallback)
     }
 }
 

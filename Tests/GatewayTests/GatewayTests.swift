@@ -255,7 +255,7 @@ import Wire
         for (kind, user) in [(Key.Kind.channel, "alice"), (Key.Kind.activity, "")] {
             let target = try #require(Target(app: "shop", kind: kind, name: "match/1"))
             let start = Publish(sequence: 1, target: target, id: id, payload: payload, event: .start, user: user)
-            node.hand(content: .event(InspectedPublish(publish: start, event: .start, layout: layout)), of: "ops")
+            node.hand(content: .event(start, Inspection(event: .start, layout: layout)), of: "ops")
         }
         #expect(node.gateway.counters.forwardsNotAllowed == 2)
     }

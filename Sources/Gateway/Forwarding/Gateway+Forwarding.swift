@@ -146,7 +146,7 @@ extension Gateway {
         let hops = forward.hops == Call.detour ? Call.detour : forward.hops &+ 1
         var call = Call(caller: .peer(peer), user: forward.user, hops: hops)
         switch forward.content {
-        case .event(let event): take(event, call, peer, core, now: now)
+        case .event(let publish, let inspection): take(publish, inspection, call, peer, core, now: now)
         case .frames(let frames):
             switch ProducerMessage.decode(frames) {
             case .failure(let fault): tell(peer, .message(.nack(Nack(fault))))
@@ -173,11 +173,10 @@ extension Gateway {
 
     /// Handles a forwarded event. The sender has linted the payload, so only the caller's rights are checked again.
     private mutating func take(
-        _ event: InspectedPublish, _ call: Call, _ peer: PeerCall, _ core: NodeCore, now: Moment
+        _ publish: Publish, _ inspection: Inspection, _ call: Call, _ peer: PeerCall, _ core: NodeCore, now: Moment
     ) {
-        let publish = event.publish
         let user = String(decoding: call.user, as: UTF8.self)
-        let mayStart = event.event != .start || allowsStart(publish, user)
+        let mayStart = inspection.event != .start || allowsStart(publish, user)
         guard mayUse(publish.target, user), publish.activity.map({ mayUse($0, user) }) ?? true, mayStart else {
             return refuseRight(publish.sequence, peer)
         }
@@ -185,7 +184,7 @@ extension Gateway {
         guard takesEvents else { return refuse(request, Fault(.draining)) }
         guard let app = appIndex(publish.target.name.appBytes) else { return refuse(request, Fault(.unknownApp)) }
         effects.append(.step(eventID: publish.id.bytes, .takenFromNode))
-        accept(event, call, app: app, core, now: now)
+        accept(publish, inspection, call, app: app, core, now: now)
     }
 
     /// Applies Ingest's rules for a start: it is for an activity, and for a user or device that the caller may reach.

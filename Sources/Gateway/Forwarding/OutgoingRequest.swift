@@ -11,12 +11,12 @@ struct OutgoingRequest {
     var receipts = false
 
     /// An event, which was inspected here.
-    init(_ event: InspectedPublish, _ core: NodeCore) {
-        content = .event(event)
-        sequence = event.publish.sequence
+    init(_ publish: Publish, _ inspection: Inspection, _ core: NodeCore) {
+        content = .event(publish, inspection)
+        sequence = publish.sequence
         kind = .publish
-        shard = core.shard(of: event.publish.target.name)
-        receipts = event.publish.receipts
+        shard = core.shard(of: publish.target.name)
+        receipts = publish.receipts
     }
 
     /// Any request other than an event.

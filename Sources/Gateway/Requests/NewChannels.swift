@@ -13,7 +13,8 @@ struct NewChannels {
 
     /// An event that waits.
     struct Waiting {
-        let event: InspectedPublish
+        let publish: Publish
+        let inspection: Inspection
         let call: Call
         let app: UInt16
     }

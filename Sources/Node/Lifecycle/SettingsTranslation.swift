@@ -171,6 +171,13 @@ extension Role {
     }
 }
 
+extension Standing {
+    /// Looks a key up. `allowed` is nil on a node without certificates.
+    init(of userID: String, in allowed: AllowList.Snapshot?) {
+        self = allowed.map { $0.role(of: userID).map { .listed(Role($0)) } ?? .unlisted } ?? .unchecked
+    }
+}
+
 extension APNsSettings {
     init(_ settings: Settings) {
         self.init(apps: settings.apps.map { APNsApp($0, settings) })

@@ -51,7 +51,7 @@ extension CoreLoop {
         let allowed = allowList?.snapshot
         var connections: [ProducerBook.Connection] = []
         for load in port.loads() {
-            if let allowed, let userID = load.connection?.userID, allowed.role(of: userID) == nil {
+            if let userID = load.connection?.userID, !Standing(of: userID, in: allowed).keepsConnection {
                 log.notice("connection of a withdrawn certificate ended", ["user": .string(name(userID))])
                 port.cut(load.descriptor)
                 continue

@@ -56,15 +56,15 @@ extension CoreLoop {
     private func judgeAgain(_ allowed: AllowList.Snapshot?) {
         guard let allowed, allowed.generation != judgedGeneration else { return }
         judgedGeneration = allowed.generation
-        gateway.judgeAgain { web?.role(of: $0) ?? allowed.role(of: $0).flatMap { Role($0) } }
+        gateway.judgeAgain { web?.role(of: $0) ?? Standing(of: $0, in: allowed).role }
     }
 
-    /// The sender of a message; nil when the connection is gone. Without certificates everybody is an admin.
+    /// The sender of a message; nil when the connection is gone.
     private func visitor(_ message: Multipart, _ allowed: AllowList.Snapshot?) -> Visitor? {
         guard port.isOpen(message.connection) else { return nil }
         return Visitor(
             user: Certificate.name(ofUserID: message.userID), credential: message.userID,
-            role: allowed.map { $0.role(of: message.userID).flatMap { Role($0) } } ?? .admin,
+            role: Standing(of: message.userID, in: allowed).role,
             address: port.address(of: message.connection))
     }
 

@@ -15,8 +15,8 @@ public struct Forward: Hashable, Sendable {
 
     /// The request, in a form that saves the receiver from repeating the sender's inspection.
     public enum Content: Hashable, Sendable {
-        /// An event; its payload was inspected.
-        case event(InspectedPublish)
+        /// An event, and what the sender has found in its payload.
+        case event(Publish, Inspection)
         /// Everything else: the frames of the caller's message.
         case frames([[UInt8]])
     }

@@ -34,9 +34,10 @@ import Wire
 
     /// The node that inserts the stamp trusts the offsets that another node has found.
     @Test func anEventWithPlacesOutsideItsPayloadIsRefused() {
-        var event = MeshSamples.event
-        (event.layout.alertOffset, event.layout.alertLength) = (20, 200)
-        let forward = Forward(request: 1, hops: 0, user: [], session: 1, content: .event(event))
+        var inspection = MeshSamples.inspection
+        (inspection.layout.alertOffset, inspection.layout.alertLength) = (20, 200)
+        let forward = Forward(
+            request: 1, hops: 0, user: [], session: 1, content: .event(MeshSamples.publish, inspection))
         #expect(dataFault(MeshSamples.frame(.forward(forward))) == .badField)
     }
 

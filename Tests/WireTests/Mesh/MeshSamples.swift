@@ -153,19 +153,19 @@ enum MeshSamples {
         ),
         (
             "forward-event",
-            .forward(Forward(request: 21, hops: 0, user: [0x75], session: 4, content: .event(event)))
+            .forward(Forward(request: 21, hops: 0, user: [0x75], session: 4, content: .event(publish, inspection)))
         ),
         ("forwarded", .forwarded(Forwarded(request: 21, session: 4, isAnswer: false, frames: [[9]]))),
     ]
 
-    static let event = InspectedPublish(
-        publish: Publish(
-            sequence: 7, target: Target(app: "shop", kind: .channel, name: "match/7")!, id: EventID("goal-1")!,
-            payload: Array(#"{"aps":{"event":"update"}}"#.utf8), event: .update, important: true, priority: 10,
-            revision: -1, notBeforeMilliseconds: nil, expiresAtMilliseconds: 9, receipts: true,
-            activity: Target(app: "shop", kind: .activity, name: "match/7")!, user: "u", device: "d"),
-        event: .update,
-        layout: PayloadLayout(stampOffset: 8, stampLength: 0, stampInsertion: .beforeMembers),
+    static let publish = Publish(
+        sequence: 7, target: Target(app: "shop", kind: .channel, name: "match/7")!, id: EventID("goal-1")!,
+        payload: Array(#"{"aps":{"event":"update"}}"#.utf8), event: .update, important: true, priority: 10,
+        revision: -1, notBeforeMilliseconds: nil, expiresAtMilliseconds: 9, receipts: true,
+        activity: Target(app: "shop", kind: .activity, name: "match/7")!, user: "u", device: "d")
+
+    static let inspection = Inspection(
+        event: .update, layout: PayloadLayout(stampOffset: 8, stampLength: 0, stampInsertion: .beforeMembers),
         attributesType: [0x53], followsChannel: true)
 
     /// The frame that holds just this message.

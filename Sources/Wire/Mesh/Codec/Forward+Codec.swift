@@ -19,9 +19,9 @@ extension Forward {
         coder.bytes(&user, limit: Self.userBytesMax)
         coder.field(&session)
         switch content {
-        case .event(var event):
-            event.code(&coder)
-            if coder.isReading { content = .event(event) }
+        case .event(var publish, var inspection):
+            publish.code(&coder, with: &inspection)
+            if coder.isReading { content = .event(publish, inspection) }
         case .frames(var frames):
             coder.frames(&frames)
             if coder.isReading { content = .frames(frames) }

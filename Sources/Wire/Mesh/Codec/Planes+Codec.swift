@@ -45,7 +45,7 @@ extension DataMessage: MeshMessage {
     init?(_ kind: MeshKind, _ coder: inout Coder) {
         switch kind {
         case .forward: self = .forward(Forward(&coder, blank: .frames([])))
-        case .forwardEvent: self = .forward(Forward(&coder, blank: .event(.blank)))
+        case .forwardEvent: self = .forward(Forward(&coder, blank: .event(.blank, .blank)))
         case .forwarded: self = .forwarded(coder.read())
         default:
             guard let message = ReplicationMessage(kind, &coder) else { return nil }

@@ -1,41 +1,43 @@
 public import LiveActivity
 
 /// The mesh encoding of a forwarded event.
-extension InspectedPublish: MeshCoded {
-    static var blank: Self {
-        Self(publish: Publish(target: .blank, id: .blank, payload: []), event: .update, layout: .blank)
-    }
+extension Publish {
+    static var blank: Self { Self(target: .blank, id: .blank, payload: []) }
 
-    mutating func code(_ coder: inout Coder) {
-        coder.field(&publish.sequence)
-        publish.target.code(&coder)
-        coder.optional(&publish.activity, blank: .blank) { $0.code(&$1) }
+    /// Reads or writes the event together with its inspection, because their fields are interleaved in the frame.
+    mutating func code(_ coder: inout Coder, with inspection: inout Inspection) {
+        coder.field(&sequence)
+        target.code(&coder)
+        coder.optional(&activity, blank: .blank) { $0.code(&$1) }
         // Apply the producer protocol's rule to peers too: two names must be a channel and then an activity.
-        coder.require(
-            publish.activity == nil || publish.target.name.kind == .channel && publish.activity?.name.kind == .activity)
-        publish.id.code(&coder)
-        coder.choice(&event)
-        publish.event = event
-        coder.field(&publish.important)
-        coder.field(&publish.receipts)
-        coder.field(&publish.begin)
-        coder.field(&publish.fallback)
-        var priority = publish.priority ?? 0
+        coder.require(activity == nil || target.name.kind == .channel && activity?.name.kind == .activity)
+        id.code(&coder)
+        coder.choice(&inspection.event)
+        event = inspection.event
+        coder.field(&important)
+        coder.field(&receipts)
+        coder.field(&begin)
+        coder.field(&fallback)
+        var priority = self.priority ?? 0
         coder.field(&priority)
         coder.require(priority == 0 || priority == 5 || priority == 10)
-        publish.priority = priority == 0 ? nil : priority
-        coder.optional(&publish.revision)
-        coder.optional(&publish.notBeforeMilliseconds)
-        coder.optional(&publish.expiresAtMilliseconds)
-        coder.text(&publish.user, limit: ProducerProtocol.subjectBytesMax)
-        coder.text(&publish.device, limit: ProducerProtocol.subjectBytesMax)
-        coder.bytes(&attributesType, limit: ProducerProtocol.payloadBytesMax)
-        coder.field(&followsChannel)
-        layout.code(&coder)
-        coder.bytes(&publish.payload, limit: ProducerProtocol.payloadBytesMax, prefix: .fourBytes)
+        self.priority = priority == 0 ? nil : priority
+        coder.optional(&revision)
+        coder.optional(&notBeforeMilliseconds)
+        coder.optional(&expiresAtMilliseconds)
+        coder.text(&user, limit: ProducerProtocol.subjectBytesMax)
+        coder.text(&device, limit: ProducerProtocol.subjectBytesMax)
+        coder.bytes(&inspection.attributesType, limit: ProducerProtocol.payloadBytesMax)
+        coder.field(&inspection.followsChannel)
+        inspection.layout.code(&coder)
+        coder.bytes(&payload, limit: ProducerProtocol.payloadBytesMax, prefix: .fourBytes)
         // The code that inserts the stamp trusts these offsets.
-        coder.require(layout.fits(payloadBytes: publish.payload.count))
+        coder.require(inspection.layout.fits(payloadBytes: payload.count))
     }
+}
+
+extension Inspection {
+    static var blank: Self { Self(event: .update, layout: .blank) }
 }
 
 extension PayloadLayout: MeshCoded {

@@ -1,10 +1,9 @@
 public import LiveActivity
 
-/// A publish with the results of inspecting its payload on the node that received it. It is forwarded in this form so
-/// that the owner need not parse it again.
-public struct InspectedPublish: Hashable, Sendable {
-    /// The producer's message.
-    public var publish: Publish
+/// What the linter has found in a payload on the node that received it. It travels beside the `Publish`, so that the
+/// owner need not parse the payload again. The producer protocol has no encoding for it, so a producer cannot supply
+/// one.
+public struct Inspection: Hashable, Sendable {
     /// `aps.event` of the payload.
     public var event: EventKind
     /// The positions of the stamp and the alert in the payload.
@@ -14,12 +13,8 @@ public struct InspectedPublish: Hashable, Sendable {
     /// For a start: the payload asks for `input-push-channel`.
     public var followsChannel: Bool
 
-    /// Puts a publish and what was found together.
-    public init(
-        publish: Publish, event: EventKind, layout: PayloadLayout, attributesType: [UInt8] = [],
-        followsChannel: Bool = false
-    ) {
-        self.publish = publish
+    /// Makes the result of an inspection.
+    public init(event: EventKind, layout: PayloadLayout, attributesType: [UInt8] = [], followsChannel: Bool = false) {
         self.event = event
         self.layout = layout
         self.attributesType = attributesType

@@ -1,0 +1,27 @@
+/// What the node's certificates say about a caller's key, and what follows from that for the caller.
+public enum Standing: Sendable {
+    /// The node runs without certificates.
+    case unchecked
+    /// The key has a certificate. The role is nil if that is a node's certificate.
+    case listed(Role?)
+    /// The key has no certificate, or no longer has one.
+    case unlisted
+
+    /// The caller's role; nil if the caller is not allowed. Without certificates everybody is an admin.
+    public var role: Role? {
+        switch self {
+        case .unchecked: .admin
+        case .listed(let role): role
+        case .unlisted: nil
+        }
+    }
+
+    /// Whether an open connection with this key may stay. The handshake admits only listed keys, so an unlisted one has
+    /// been withdrawn since.
+    public var keepsConnection: Bool {
+        switch self {
+        case .unchecked, .listed: true
+        case .unlisted: false
+        }
+    }
+}
