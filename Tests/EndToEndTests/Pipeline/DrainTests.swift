@@ -30,6 +30,20 @@ extension EndToEnd {
             }
         }
 
+        /// Its first channel needs a thread that looks the host up, and its stop needs to wait for other threads.
+        @Test(.timeLimit(.minutes(2))) func aNodeWithoutDescriptorsLivesAndStopsInOrder() async throws {
+            let trial = try Trial()
+            defer { trial.end() }
+            let admin = try trial.client(admin: true) { $0.answerMilliseconds = 1_000 }
+            while (try? await trial.status(admin)) == nil { try Task.checkCancellation() }
+            let node = try #require(trial.cluster.nodeProcess)
+            let limit = try ChildProcess(program: "/usr/bin/prlimit", arguments: ["--pid=\(node)", "--nofile=20"])
+            try #require(limit.wait() == .exited(0))
+            await #expect(throws: (any Error).self) { try await trial.createChannel("match/1", admin) }
+            await admin.close()
+            #expect(trial.cluster.endNode() == .exited(0))
+        }
+
         @Test(.timeLimit(.minutes(2))) func whatWasAcknowledgedGoesOnAfterTheNextStart() async throws {
             let (trial, ids) = try await startedCluster(channels: 10)
             defer { trial.end() }
