@@ -149,6 +149,16 @@ public enum Mutant: String, CaseIterable, Sendable {
     case receiptWithheld
     /// An event that a later one has replaced is reported as such, even if APNs has accepted it.
     case receiptUntrue
+    /// Replaced events whose outcome was lost with their owner never get one.
+    case lostEventsStayOpen
+    /// An event for two names is acknowledged when the channel's half is on W copies.
+    case secondHalfNotAwaited
+    /// A start whose answer was lost is followed by its fallback alert.
+    case fallbackAfterLostAnswer
+    /// A node that is full begins further names.
+    case namesBeyondLimit
+    /// An event does not count as a use of its name.
+    case eventIsNoUse
 
     // MARK: Gateway
 

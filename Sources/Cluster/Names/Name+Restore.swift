@@ -55,7 +55,7 @@ extension Name {
 
     /// Takes up the loaded records that have no outcome. Other events without one become `unknown`, since they may
     /// have been sent. Returns whether there were any of those.
-    func resumeEvents() -> Bool {
+    func resumeEvents(mutant: Mutant? = nil) -> Bool {
         for case let sending? in [beside, newest] {
             if isLoadedSettled(sending) {
                 (sending.isSettled, sending.release) = (true, 0)
@@ -66,7 +66,7 @@ extension Name {
         let lost = recent.entries.filter { entry in
             !entry.outcome.isFinal && !unsettled.contains { $0.sequence == entry.sequence }
         }
-        for entry in lost { recent.settle(entry.sequence, .unknown) }
+        for entry in lost where mutant != .lostEventsStayOpen { recent.settle(entry.sequence, .unknown) }
         return !lost.isEmpty
     }
 

@@ -14,7 +14,7 @@ extension OwnerCore {
     /// Makes a new name; nil when the node is full or does not own the name's shard.
     func makeName(_ key: Key, app: UInt16) -> Name? {
         let shard = shard(of: key)
-        guard index.count < settings.keysMax, owns(shard) else { return nil }
+        guard index.count < settings.keysMax || mutant == .namesBeyondLimit, owns(shard) else { return nil }
         return makeName(key, app: app, shard)
     }
 

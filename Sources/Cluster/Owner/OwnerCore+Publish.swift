@@ -66,6 +66,7 @@ extension OwnerCore {
         }
         for name in [first, second] { awaitSettlement(of: name) }
         let reply = Reply.acknowledgedBoth(channel: answers[0], activity: answers[1])
+        if mutant == .secondHalfNotAwaited { return afterWrites(first.shard, .reply(origin: channel.origin, reply)) }
         afterWrites(
             first.shard, and: second.shard, .reply(origin: channel.origin, reply))
     }
@@ -155,7 +156,7 @@ extension OwnerCore {
             conclude(oldest, of: name, .unknown, afterWrites: false)
         }
         touchRecord(name)
-        noteUse(name, notBefore: event.notBeforeMilliseconds)
+        if mutant != .eventIsNoUse { noteUse(name, notBefore: event.notBeforeMilliseconds) }
         noteUnsent(name, since: now.bootMilliseconds)
         requestTurn(name)
         if settings.traces { afterWrites(name.shard, .stage(eventID: event.eventID, .replicated(copies: copies))) }

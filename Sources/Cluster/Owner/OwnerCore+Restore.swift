@@ -203,7 +203,7 @@ extension OwnerCore {
             name.tickets.renew(makeTicket(slot: Tickets.slot(of: name.tickets.first)))
             newest.ticket = name.tickets.current
         }
-        if name.resumeEvents() { touchSettlement(name) }
+        if name.resumeEvents(mutant: mutant) { touchSettlement(name) }
         let sendsAgain = adoption.isReassertion && mutant != .noReassertion && mayBeOvertaken(name)
         summary.tokensBehind += name.resumeFollowers(sendsAgain: sendsAgain, now: now)
         if mutant == .reassertionRings { for follower in name.followers.all { follower.sent = 0 } }

@@ -205,7 +205,9 @@ extension OwnerCore {
         else { return }
         switch report.outcome {
         case .accepted: setStart(name, place, audience.followsChannel ? .channel : .pending)
-        case .unknown: setStart(name, place, .unknown)
+        case .unknown:
+            setStart(name, place, .unknown)
+            if mutant == .fallbackAfterLostAnswer { _ = sendFallback(name, start.name, sending, audience) }
         case .failed(_, let reason), .gone(_, let reason, _):
             setStart(name, place, .refused, reason: reason)
             // The start already counted towards the hourly limit, so its fallback does not.

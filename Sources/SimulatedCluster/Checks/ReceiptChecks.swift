@@ -119,18 +119,39 @@ struct ReceiptChecks: Sendable {
                 "\(mark) has two final outcomes: \(before.rawValue) and \(report.outcome.rawValue)"
             )
         }
-        let isTrue =
-            switch report.outcome {
-            case .apnsAccepted: taken.contains(mark)
-            case .superseded: newest > mark && !confirmed.contains(mark)
-            case .expired: mayHaveExpired && !counted.contains(mark)
-            case .failed:
-                !confirmed.contains(mark)
-                    && Self.ownReasons.union(refusals[mark.producer] ?? []).contains(report.reason)
-            case .unknown: sent.contains(mark)
-            case .accepted, .deferred: true
-            }
-        guard !isTrue else { return nil }
+        guard !isTrue(report, of: mark, newest: newest, mayHaveExpired: mayHaveExpired, isWitness: true) else {
+            return nil
+        }
         return (.answersAreTrue, "\(mark) is said to be \(report.outcome.rawValue) \(report.reason), and it is not")
+    }
+
+    /// Checks a final outcome that `status` gives. `isWitness` says that it comes from the owner that acknowledged the
+    /// event, which must stand by its receipt.
+    func looked(
+        up mark: EventMark, _ report: EventReport, newest: EventMark, mayHaveExpired: Bool, isWitness: Bool
+    ) -> Checks.Problem? {
+        let said = "the status of \(mark) is \(report.outcome.rawValue) \(report.reason)"
+        // An event that failed because APNs did not know its channel is sent again when there is one.
+        let isRepaired = report.key.kind == .channel && outcomes[mark] == .failed && report.outcome == .apnsAccepted
+        if isWitness, !isRepaired, let told = outcomes[mark] {
+            return told == report.outcome ? nil : (.answersAreTrue, "\(said), and its receipt said \(told.rawValue)")
+        }
+        let holds = isTrue(report, of: mark, newest: newest, mayHaveExpired: mayHaveExpired, isWitness: isWitness)
+        return holds ? nil : (.answersAreTrue, "\(said), and that is not true")
+    }
+
+    /// Outcomes are stored after they are told, so only a witness is sure to know what was sent and answered.
+    private func isTrue(
+        _ report: EventReport, of mark: EventMark, newest: EventMark, mayHaveExpired: Bool, isWitness: Bool
+    ) -> Bool {
+        let hasRead200 = isWitness && confirmed.contains(mark)
+        return switch report.outcome {
+        case .apnsAccepted: taken.contains(mark)
+        case .superseded: newest > mark && !hasRead200
+        case .expired: mayHaveExpired && !(isWitness && counted.contains(mark))
+        case .failed: !hasRead200 && Self.ownReasons.union(refusals[mark.producer] ?? []).contains(report.reason)
+        case .unknown: !isWitness || sent.contains(mark)
+        case .accepted, .deferred: true
+        }
     }
 }

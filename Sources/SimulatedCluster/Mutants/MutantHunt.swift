@@ -143,6 +143,12 @@ public struct MutantHunt: Sendable {
         MutantHunt(.startNotPutBack, .drains, faults: [.offline], [.lastStateArrives], hint: 1),
         MutantHunt(.receiptWithheld, .none, [.answersAreTrue], hint: 1),
         MutantHunt(.receiptUntrue, .none, [.answersAreTrue], hint: 1),
+        MutantHunt(.lostEventsStayOpen, .followers, faults: [.crashes, .restarts], [.answersAreTrue], hint: 1),
+        // With three nodes all shards have the same replicas, and both halves are mostly copied together.
+        MutantHunt(.secondHalfNotAwaited, .pairs, nodes: 5, [.acknowledgedIsCopied], hint: 1),
+        MutantHunt(.fallbackAfterLostAnswer, .fallbacks, faults: [.resets, .apple], [.ringsOnce], hint: 1),
+        MutantHunt(.namesBeyondLimit, .limits, [.queuesAreBounded], hint: 1),
+        MutantHunt(.eventIsNoUse, .memory, [.namesAreKept], hint: 1),
     ]
 
     private static let gateway = [

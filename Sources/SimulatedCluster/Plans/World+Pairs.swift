@@ -17,6 +17,11 @@ extension World {
         return EventMark(producer: twin.index, instance: mark.instance, number: mark.number)
     }
 
+    /// The mark of the event that a half belongs to, which is also its ID.
+    func whole(_ half: EventMark) -> EventMark {
+        EventMark(producer: producers[half.producer].source, instance: half.instance, number: half.number)
+    }
+
     /// The mark of an event, and that of its second half if it is for two names.
     func halves(_ mark: EventMark) -> [EventMark] {
         producers[mark.producer].twin == nil ? [mark] : [mark, half(mark, isChannel: false)]

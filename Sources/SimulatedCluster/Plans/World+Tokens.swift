@@ -30,7 +30,7 @@ extension World {
             phones[phone].leftAfter = nil
         case .unregister(let phone): phones[phone].requests += 1
         case .device(let device), .deviceLeaves(let device): startDevices[device].requests += 1
-        case .publish, .channel, .ordinary: break
+        case .publish, .channel, .ordinary, .status: break
         }
     }
 

@@ -13,6 +13,8 @@ struct Attempt: Sendable {
         case deviceLeaves(Int)
         /// Registers a token for ordinary notifications.
         case ordinary(device: Int)
+        /// Asks what became of an event, or of one half of an event for two names.
+        case status(EventMark)
     }
 
     var wish: Wish

@@ -9,6 +9,8 @@ enum ClientAnswer: Sendable {
     case registered
     /// The channel exists.
     case channel(id: [UInt8]?)
+    /// What became of an event.
+    case outcome(EventReport)
     /// Refused, but a retry may succeed.
     case later(String)
     /// Refused because a limit of names or tokens is reached.
@@ -22,6 +24,7 @@ enum ClientAnswer: Sendable {
         case .ack(let ack):
             self = .acknowledged(copies: ack.copies, isRepeated: ack.repeated || ack.activity?.repeated == true)
         case .registered: self = .registered
+        case .outcome(_, let report): self = .outcome(report)
         case .channel(let answer):
             self = .channel(id: answer.channels.first.flatMap { $0.channelID.isEmpty ? nil : Array($0.channelID.utf8) })
         case .nack(let nack) where Self.isForLimit(nack.known, nack.text): self = .full(nack.text)

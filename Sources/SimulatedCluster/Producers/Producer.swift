@@ -10,6 +10,8 @@ struct Producer: Sendable {
     static let startsMax = 6
     /// One of so many events is important. All of those ask for receipts.
     static let importantEvery = 21
+    /// How many of a name's last events `status` is promised to know.
+    static let rememberedMax = 16
 
     let index: Int
     let key: Key
@@ -54,6 +56,8 @@ struct Producer: Sendable {
     /// Newest acknowledged number, and whether the end is acknowledged, by instance.
     var acknowledged: [Int: Int] = [:]
     var ended: Set<Int> = []
+    /// The newest acknowledged events, oldest first, whose `status` it asks at rest.
+    private(set) var remembered: [EventMark] = []
     var waitsForEnd = false
     /// When the start of each instance was made. No further event is made until the start is answered.
     var startedAt: [Int: Int64] = [:]
@@ -102,6 +106,13 @@ struct Producer: Sendable {
         acknowledged[mark.instance] = max(acknowledged[mark.instance] ?? 0, mark.number)
         if event.kind == .end { ended.insert(mark.instance) }
         settle(event)
+    }
+
+    /// Notes an acknowledged event. Acknowledgements come in any order, and some come twice.
+    mutating func remember(_ mark: EventMark) {
+        guard !remembered.contains(mark) else { return }
+        remembered.insert(mark, at: remembered.firstIndex { $0 > mark } ?? remembered.count)
+        if remembered.count > Self.rememberedMax { remembered.removeFirst() }
     }
 
     /// The event is refused for good.

@@ -24,6 +24,8 @@ public struct SimulationReport: Sendable {
     public var startsOwed = 0
     /// Events for which a receipt was required, because no fault interfered.
     public var receiptsOwed = 0
+    /// Final outcomes that `status` gave for events whose receipt never came.
+    public var outcomesAsked = 0
     /// Receipts that said `expired`.
     public var expired = 0
     /// Fallback alerts that APNs accepted.

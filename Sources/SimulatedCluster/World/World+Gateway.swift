@@ -49,6 +49,7 @@ extension World {
         case .register(let phone), .unregister(let phone): phones[phone].producer
         case .device(let device), .deviceLeaves(let device), .ordinary(let device): startDevices[device].producer
         case .channel(let producer): producer
+        case .status(let mark): producers[mark.producer].source
         }
     }
 
@@ -76,6 +77,12 @@ extension World {
                     sequence: sequence, action: .create, app: producers[producer].key.app,
                     channel: producers[producer].key.name,
                     storage: producer % 4 == 0 ? .mostRecent : StoragePolicy.none))
+        case .status(let mark):
+            let key = producers[mark.producer].key
+            guard let target = Target(app: key.app, kind: key.kind, name: key.name),
+                let id = EventID(bytes: whole(mark).eventID)
+            else { return nil }
+            return .status(StatusQuery(sequence: sequence, target: target, id: id))
         }
     }
 
@@ -198,7 +205,7 @@ extension World {
 
     /// Checks that every request was answered, and that every acknowledged event got its final receipt if it asked for
     /// one. An event is exempt if its connection, its owner's run or its epoch has changed, or if the receipt had to
-    /// cross a network that was not yet healed.
+    /// cross a network that was not yet healed. `askStatuses` follows those up.
     mutating func checkReceipts() {
         for node in nodes.indices where nodes[node].isUp && nodes[node].gateway.requestCount > 0 {
             return fail(.answersAreTrue, node, "\(nodes[node].gateway.requestCount) requests are never answered")
@@ -223,7 +230,7 @@ extension World {
     private static var receiptMilliseconds: Int64 { 10_000 }
 
     /// An event without followers waits for the first one, so no final receipt is due.
-    private func hasFollowers(_ mark: EventMark) -> Bool {
+    func hasFollowers(_ mark: EventMark) -> Bool {
         phones.contains {
             $0.producer == mark.producer && $0.instance == mark.instance && $0.isRegistered && !$0.isDead
         }

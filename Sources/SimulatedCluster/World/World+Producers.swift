@@ -99,6 +99,7 @@ extension World {
         case .deviceLeaves(let device): startDevices[device].registeredAt != nil
         case .ordinary(let device): startDevices[device].ordinarySince == nil
         case .channel(let producer): producers[producer].channelID == nil
+        case .status(let mark): openQuestions[mark] != nil
         }
     }
 
@@ -124,7 +125,9 @@ extension World {
                 checks.receipts.heard(half, entry: attempt.entry, line: attempt.line, at: attempt.sentAt)
                 noteUse(half.producer, attempt)
             }
+            for half in halves(mark) { producers[half.producer].remember(half) }
             acknowledged(mark)
+        case (.status(let mark), _): heardStatus(of: mark, answer, from: attempt.entry)
         case (.publish(let mark), .never): producers[mark.producer].refuse(mark)
         case (.register(let phone), .registered):
             noteUse(phones[phone].producer, attempt)
@@ -139,7 +142,7 @@ extension World {
         case (.register(let phone), .never): phones[phone].isDead = true
         case (.channel(let producer), .channel(let id?)): made(producer, id)
         case (.channel, .never), (.unregister, .never), (.deviceLeaves, .never), (_, .later), (_, .channel),
-            (_, .acknowledged), (_, .registered), (_, .full):
+            (_, .acknowledged), (_, .registered), (_, .full), (_, .outcome):
             plan(.retry(attempt.wish), after: dice.between(150, 500))
         }
     }

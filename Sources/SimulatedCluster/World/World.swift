@@ -49,6 +49,8 @@ struct World {
     /// The important event that is watched, by producer.
     var importants: [Int: Important] = [:]
     var attempts: [UInt64: Attempt] = [:]
+    /// The events whose `status` is being asked, each with the last answer.
+    var openQuestions: [EventMark: String] = [:]
     var lastOrigin: UInt64 = 0
     var lastLine: UInt64 = 0
 
@@ -196,6 +198,7 @@ struct World {
         // A change that the owner has just made, such as dropping tombstones, is given time to reach its replicas.
         for _ in 0..<10 where violation == nil && isCopyUnderWay { advance(to: time + 100) }
         if violation == nil { checkRest() }
+        if violation == nil { askStatuses() }
         report.milliseconds = time
         report.traceHash = hash.value
         report.messages = network.sent
@@ -205,7 +208,7 @@ struct World {
         return report
     }
 
-    private mutating func advance(to limit: Int64) {
+    mutating func advance(to limit: Int64) {
         while violation == nil, let (at, happening) = agenda.next(before: limit) {
             time = at
             report.events += 1

@@ -120,6 +120,7 @@ struct SimulationBatch {
             .init("starts", .integer(Int64(sum(\.starts)))),
             .init("starts_owed", .integer(Int64(sum(\.startsOwed)))),
             .init("receipts_owed", .integer(Int64(sum(\.receiptsOwed)))),
+            .init("outcomes_asked", .integer(Int64(sum(\.outcomesAsked)))),
             .init("importants_owed", .integer(Int64(sum(\.importantsOwed)))),
             .init("expired", .integer(Int64(sum(\.expired)))),
             .init("fallbacks", .integer(Int64(sum(\.fallbacks)))),

@@ -1,0 +1,77 @@
+internal import Cluster
+internal import Codes
+internal import Wire
+
+/// I26 for `status`. Receipts are best effort, so at rest producers ask what became of their last acknowledged events.
+/// Each must have a true final outcome, or a reason to have none that the protocol names.
+extension World {
+    /// How long producers go on asking, in milliseconds: enough for several requests that time out.
+    private static var questionsMilliseconds: Int64 { 15_000 }
+
+    /// Runs after all other checks, so that the questions do not change what those see.
+    mutating func askStatuses() {
+        for mark in producers.flatMap(\.remembered) {
+            openQuestions[mark] = "not answered"
+            attempt(.status(mark))
+        }
+        let end = time + Self.questionsMilliseconds
+        while violation == nil, !openQuestions.isEmpty, time < end { advance(to: time + 50) }
+        guard let open = openQuestions.min(by: { $0.key < $1.key }) else { return }
+        fail(.answersAreTrue, nil, "\(open.key) was acknowledged, and at rest its status is still \(open.value)")
+    }
+
+    /// Judges an answer to `status`, or asks again if a better one may yet come.
+    mutating func heardStatus(of mark: EventMark, _ answer: ClientAnswer, from node: Int) {
+        openQuestions[mark] = nil
+        switch answer {
+        case .outcome(let said) where said.id.bytes != whole(mark).eventID:
+            fail(.answersAreTrue, node, "the status of \(mark) is that of another event")
+        case .outcome(let said) where said.outcome.isFinal: checkStatus(of: mark, said, node)
+        case .outcome(let said): if !mayStayOpen(mark) { askAgain(mark, after: said.outcome.rawValue) }
+        case .later(let slug): askAgain(mark, after: slug)
+        case .never(Code.unknownKey.slug):
+            let later = producers[whole(mark).producer].number - mark.number
+            guard later < Producer.rememberedMax, !mayBeGone(mark) else { return }
+            fail(
+                .answersAreTrue, node,
+                "\(mark) was acknowledged, \(later) events followed, and `status` does not know it")
+        default: fail(.answersAreTrue, node, "`status` of \(mark) is answered with \(answer)")
+        }
+    }
+
+    private mutating func askAgain(_ mark: EventMark, after answer: String) {
+        openQuestions[mark] = answer
+        plan(.retry(.status(mark)), after: 500)
+    }
+
+    private mutating func checkStatus(of mark: EventMark, _ said: EventReport, _ node: Int) {
+        if ReceiptChecks.areWanted(mark), !checks.receipts.isTold(mark) { report.outcomesAsked += 1 }
+        let source = producers[whole(mark).producer]
+        let problem = checks.receipts.looked(
+            up: mark, said,
+            newest: EventMark(producer: mark.producer, instance: source.instance, number: source.number),
+            mayHaveExpired: mayHaveExpired(mark), isWitness: hasFirstOwner(mark) && !mayBeGone(mark))
+        if let problem { fail(problem.0, node, problem.1) }
+    }
+
+    /// Whether the owner that acknowledged the event has served its shard ever since.
+    private func hasFirstOwner(_ mark: EventMark) -> Bool {
+        guard let first = checks.receipts.owner(of: mark), isCurrent(first.node, first.run) else { return false }
+        let epochs = nodes.map { $0.core.opened(shardNumber(ofProducer: mark.producer))?.epoch ?? 0 }
+        return epochs[first.node] == first.epoch && epochs.max() == first.epoch
+    }
+
+    /// Whether the event's name was forgotten, or its shard lost more copies than replication tolerates.
+    private func mayBeGone(_ mark: EventMark) -> Bool {
+        checks.deliveries.isForgotten(mark) || scheme.lostShards.contains(shardNumber(ofProducer: mark.producer))
+    }
+
+    /// Whether the event may still wait: for its time, for a budget, for a lane that APNs has throttled, or, as the
+    /// newest of its name, for a first follower.
+    private func mayStayOpen(_ mark: EventMark) -> Bool {
+        let producer = producers[mark.producer]
+        if let due = producer.times[mark], due + scheme.clocksBehindMost > time { return true }
+        if isHeldUp(mark.producer) || nodes.contains(where: \.loop.isResting) { return true }
+        return mayBeGone(mark) || mark == producer.remembered.last && !hasFollowers(mark)
+    }
+}
