@@ -6,8 +6,8 @@ import Wire
 
 /// What the coordinator says to messages that come at the wrong time, from the wrong node or about the wrong run.
 @Suite struct CoordinatorMessageTests {
-    private let me = CoordinatorWorld.id(1)
-    private let other = CoordinatorWorld.id(2)
+    private let me = CoordinatorDriver.id(1)
+    private let other = CoordinatorDriver.id(2)
     private let now = Moment(wallMilliseconds: 0, bootMilliseconds: 50_000)
 
     private func member(_ id: NodeID, generation: UInt64 = 5) -> Member {

@@ -6,50 +6,68 @@ import Wire
 
 /// An operator says that a member does not come back.
 @Suite struct RemovalTests {
-    private let three = CoordinatorWorld.id(3)
-    private let four = CoordinatorWorld.id(4)
+    private static let shards = Set<UInt16>(0..<16).union([Shard.registry])
 
-    private func settled(nodes: Int) -> CoordinatorWorld {
-        var world = CoordinatorWorld(nodes: nodes)
-        let isSettled = world.run(upTo: 20_000) { $0.unsettled == nil }
-        #expect(isSettled && world.unsettledVoters == [], "\(world.unsettled ?? "")")
-        return world
+    /// Asks the coordinator to remove a member, and returns why it does not.
+    private func remove(_ name: String, _ net: inout NodeNet) throws -> Fault? {
+        net.replies[1] = nil
+        net.give(try #require(net.coordinator), .remove(origin: 1, name: name, acceptsLoss: false))
+        let reply = try #require(net.replies[1])
+        if case .refused(let fault, _) = reply { return fault }
+        #expect(reply == .memberRemoved(name: name))
+        return nil
     }
 
-    @Test func aDeadMemberGoesWithItsVoteAndItsCopies() {
-        var world = settled(nodes: 4)
-        world.kill(three)
-        world.run(milliseconds: 5000)
-        #expect(world.unsettledVoters == [three])
-        #expect(world.remove("n3") == nil)
-        let isWhole = world.run(upTo: 60_000) { $0.unsettled == nil && $0.unsettledVoters == [] }
-        #expect(isWhole, "\(world.unsettled ?? "") \(world.unsettledVoters)")
-        #expect(world.state.members[three]?.isRemoved == true)
-        #expect(!world.voters.voters.contains(three) && world.voters.voters.contains(four))
-        #expect(world.remove("n3")?.code == .unknownMember && world.problems == [])
+    /// Whether three living voters have nothing left to change, and every shard is served with three living replicas.
+    private func isAtRest(_ net: NodeNet) -> Bool {
+        guard let lead = net.coordinator.flatMap({ net.nodes[$0]?.core }) else { return false }
+        let cores = net.up.map { net.nodes[$0]!.core }
+        let ids = cores.compactMap { $0.record?.id }
+        return lead.state.present.count == ids.count && lead.voters.count == 3
+            && lead.unsettledVoters(now: net.now).isEmpty
+            && Self.shards.allSatisfy { shard in
+                let entry = lead.state.placement[shard]
+                return entry.replicas.count == 3 && entry.replicas.allSatisfy(ids.contains) && entry.former.isEmpty
+                    && cores.contains { $0.role(of: shard) == .owner(.active) }
+            }
     }
 
-    @Test func whoLivesIsNotRemoved() {
-        var world = settled(nodes: 3)
-        #expect(world.remove("n2")?.code == .memberLives)
-        #expect(world.remove("n9")?.code == .unknownMember)
-        #expect(world.remove("n2")?.detail == "n2 still answers, or did some seconds ago")
-        #expect(world.remove("n9")?.detail == "n9 is not a member of the cluster")
-        world.kill(three)
-        world.run(milliseconds: 300)
-        #expect(world.remove("n3")?.code == .memberLives, "its lease may still run")
-        #expect(world.problems == [])
+    @Test func onlyADeadMemberGoesWithItsVoteAndItsCopies() throws {
+        var net = NodeNet(["n1", "n2", "n3", "n4"], voters: ["n1", "n2", "n3"], placedOnly: Self.shards)
+        let hasBegun = net.until(30_000, isAtRest)
+        try #require(hasBegun, "\(net.notices.suffix(20))")
+        let lead = try #require(net.coordinator.flatMap { net.nodes[$0]?.core })
+        let name = net.coordinator == "n3" ? "n2" : "n3"
+        let (id, heir) = (
+            try #require(net.nodes[name]?.core.record?.id), try #require(net.nodes["n4"]?.core.record?.id)
+        )
+
+        let (lives, unknown) = (try remove(name, &net), try remove("n9", &net))
+        #expect(lives?.code == .memberLives && lives?.detail == "\(name) still answers, or did some seconds ago")
+        #expect(unknown?.code == .unknownMember && unknown?.detail == "n9 is not a member of the cluster")
+
+        net.kill(name)
+        net.advance(300)
+        #expect(try remove(name, &net)?.code == .memberLives, "its lease may still run")
+        let isMissed = net.until(30_000) { lead.unsettledVoters(now: $0.now) == [id] }
+        net.advance(3000)
+        #expect(isMissed)
+        #expect(try remove(name, &net) == nil)
+        let isWhole = net.until(30_000, isAtRest)
+        #expect(isWhole, "\(net.notices.suffix(20))")
+        #expect(lead.state.members[id]?.isRemoved == true)
+        #expect(!lead.voters.contains(id) && lead.voters.contains(heir))
+        #expect(try remove(name, &net)?.code == .unknownMember)
     }
 
     @Test func whoMayHaveTheOnlyCopyIsNotRemovedByMistake() {
-        var world = settled(nodes: 5)
-        world.kill(four)
-        world.kill(CoordinatorWorld.id(5))
-        world.run(milliseconds: 8000)
-        #expect(world.stuck.count > 0)
-        #expect(world.remove("n4")?.code == .memberNeeded)
-        #expect(world.remove("n4", acceptsLoss: true) == nil)
-        world.run(milliseconds: 1000)
-        #expect(world.state.members[four]?.isRemoved == true && world.problems == [])
+        let four = CoordinatorDriver.id(4)
+        var driver = CoordinatorDriver.settled(nodes: 5)
+        driver.kill(four, CoordinatorDriver.id(5))
+        driver.run(milliseconds: 8000)
+        #expect(driver.stuck.count > 0)
+        #expect(driver.remove("n4")?.code == .memberNeeded)
+        #expect(driver.remove("n4", acceptsLoss: true) == nil)
+        #expect(driver.state.members[four]?.isRemoved == true)
     }
 }

@@ -115,4 +115,15 @@ import Wire
                 == .place(ShardEntry(epoch: 5, replicas: nodes(1, 2, 4), former: nodes(1, 2, 3)), isMove: false))
         #expect(judge.step(7, entry, facts(4, nodes(2, 3)), goal: nodes(1, 2, 4)) == .wait)
     }
+
+    @Test func replicasAndFormerOnesStayUntilTheLastChangeIsConfirmed() {
+        var judge = judge()
+        let entry = ShardEntry(epoch: 4, replicas: nodes(1, 2, 3), learners: nodes(4), former: nodes(1, 2, 5))
+        var facts = facts(4, nodes(2, 3, 4))
+        facts.isActive = false
+        #expect(judge.step(7, entry, facts, goal: nodes(1, 2, 4)) == .wait)
+        facts.isReleased = true
+        let next = ShardEntry(epoch: 5, replicas: nodes(2, 1, 3), learners: nodes(4), former: entry.former)
+        #expect(judge.step(7, entry, facts, goal: nodes(2, 3, 4)) == .place(next, isMove: false))
+    }
 }

@@ -57,20 +57,24 @@ struct NodeNet {
     /// How long every message takes, in milliseconds.
     var delayMilliseconds: Int64 = 0
     private var travelling: [(arrivesAt: Int64, to: String, input: NodeInput)] = []
-    let voters: [String]
+    /// The voters in the configuration of nodes that start from now on.
+    var voters: [String]
     /// The nodes to ask when a node knows no other.
-    let seeds: [String]
+    var seeds: [String]
     /// Nodes that take no shards.
     let weightless: Set<String>
     /// Names that a node has under way to others before it waits; nil: the default.
     let handedNamesMax: Int?
     /// How often directories are marked.
     let markMilliseconds: Int64
+    /// The only shards that are placed, which saves time; nil: all, as `isWhole` requires.
+    let placedOnly: Set<UInt16>?
 
     init(
         _ names: [String], voters: [String]? = nil, seeds: [String]? = nil, weightless: Set<String> = [],
-        handedNamesMax: Int? = nil, markMilliseconds: Int64 = 60_000
+        handedNamesMax: Int? = nil, markMilliseconds: Int64 = 60_000, placedOnly: Set<UInt16>? = nil
     ) {
+        self.placedOnly = placedOnly
         self.markMilliseconds = markMilliseconds
         self.voters = voters ?? names
         self.seeds = seeds ?? self.voters
@@ -90,6 +94,7 @@ struct NodeNet {
             seeds: seeds.filter { $0 != names[name] ?? name }.map { Seed(name: $0, control: Self.control($0)) })
         if let handedNamesMax { settings.handedNamesMax = handedNamesMax }
         settings.markMilliseconds = markMilliseconds
+        settings.coordinator.placedOnly = placedOnly
         settings.isRestored = restored.contains(name)
         return settings
     }
@@ -326,6 +331,8 @@ struct NodeNet {
     func maySend(_ name: String) -> Bool { nodes[name]!.core.maySend(now: moment(name)) }
 
     var up: [String] { nodes.filter(\.value.isUp).keys.sorted() }
+
+    var coordinator: String? { up.first { nodes[$0]!.core.coordinatesTerm != nil } }
 
     /// The key's owner, if every living node agrees on it.
     func owner(of key: Key) -> String? {

@@ -57,7 +57,10 @@ import Wire
     }
 
     /// Carries everything between the sets, each turn durable at once, until nothing is said any more.
-    func settle(_ sets: [ShardSet], _ first: [(Int, [ShardEffect])], batch: UInt64 = 9) -> [ShardEffect] {
+    func settle(
+        _ sets: [ShardSet], _ first: [(Int, [ShardEffect])], batch: UInt64 = 9,
+        loses: (ReplicationMessage) -> Bool = { _ in false }
+    ) -> [ShardEffect] {
         var all: [ShardEffect] = []
         var queue = first
         for _ in 0..<40 where !queue.isEmpty {
@@ -68,7 +71,7 @@ import Wire
                 let effects = turn(sets[to], batch: batch) { set in
                     set.stored(upTo: batch, now: 0)
                     for (from, sent) in work where from != to {
-                        for message in messages(sent, to: to) {
+                        for message in messages(sent, to: to) where !loses(message) {
                             set.handle(
                                 message, from: Self.ids[from], generation: 1, batch: batch, now: 0)
                         }

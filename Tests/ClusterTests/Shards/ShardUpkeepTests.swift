@@ -183,4 +183,58 @@ extension ShardSetTests {
         _ = wrote(sets, [write(200, [1])], batch: 12)
         #expect(sets[1].rows(of: shard).count == 101)
     }
+
+    @Test(arguments: [1, 3, 20]) func aTransferOutlivesALostPiece(lost: Int) {
+        var settings = Self.timeless
+        settings.pieceBytes = 256
+        let sets = [set(0, settings: settings), set(1)]
+        _ = placed(sets, entry(1, [0]))
+        _ = wrote(sets, (0..<100 as Range<UInt8>).map { write($0, [UInt8](repeating: $0, count: 20)) }, batch: 10)
+        let next = ShardEntry(epoch: 2, replicas: [Self.ids[0]], learners: [Self.ids[1]])
+        let first = sets.indices.map { node in
+            (node, turn(sets[node], batch: 11) { $0.place(shard, next, batch: 11, now: 0) })
+        }
+        var pieces = 0
+        _ = settle(sets, first, batch: 11) { message in
+            guard case .rows = message else { return false }
+            pieces += 1
+            return pieces == lost
+        }
+        #expect(pieces >= lost)
+        for time in 1...8 as ClosedRange<Int64> { _ = ticked(sets, time * 10_000, batch: UInt64(11 + time)) }
+        #expect(sets[0].digest(shard) == sets[1].digest(shard) && sets[1].rows(of: shard).count == 100)
+        #expect(sets[0].counters.digestsDiffered == 0, "the comparison of digests has found nothing to repair")
+    }
+
+    @Test func copiesThatFitNoMessageTravelInSeveral() {
+        var settings = Self.timeless
+        settings.messageBytes = 200
+        let sets = [set(0, settings: settings), set(1)]
+        let shards: [UInt16] = [5, 6, 7]
+        for shard in shards { _ = placed(sets, entry(1, [0, 1]), of: shard, batch: UInt64(shard)) }
+        let value = [UInt8](repeating: 7, count: 100)
+        let effects = wrote(sets, shards.map { ShardWrite(shard: $0, kind: 1, key: [1], value: value) }, batch: 10)
+        let sections = messages(effects, to: 1).compactMap { message -> Int? in
+            if case .copies(_, let sections) = message { sections.count } else { nil }
+        }
+        #expect(sections == [1, 1, 1])
+        #expect(shards.allSatisfy { effects.contains(.committed(shard: $0, upTo: 10)) })
+    }
+
+    @Test func aReplicaThatOwesTooManyBytesIsCaughtUpLater() {
+        var settings = Self.timeless
+        settings.copiesBytesMax = 250
+        let sets = [set(0, settings: settings), set(1)]
+        _ = placed(sets, entry(1, [0, 1]))
+        // Neither change reaches the replica.
+        for key in 0..<2 as Range<UInt8> {
+            #expect(sets[0].counters.streamsLost == 0)
+            _ = turn(sets[0], batch: 10) {
+                $0.write([write(key, [UInt8](repeating: 7, count: 100))], batch: 10, now: 0)
+            }
+        }
+        #expect(sets[0].counters.streamsLost == 1)
+        for time in 1...3 as ClosedRange<Int64> { _ = ticked(sets, time * 1000, batch: UInt64(10 + time)) }
+        #expect(sets[0].digest(shard) == sets[1].digest(shard) && sets[1].rows(of: shard).count == 2)
+    }
 }
