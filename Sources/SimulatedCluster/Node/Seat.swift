@@ -14,6 +14,8 @@ struct Seat: Sendable {
     var shards: Set<UInt16>?
     var plan = NemesisPlan.none
     var replicas = 3
+    /// Whether rows travel in pieces so small that the few of a world need many.
+    var hasSmallPieces = false
 
     /// The apps by index; only the plan `budgets` has more than one.
     static let apps = ["shop", "store"]
@@ -60,6 +62,7 @@ struct Seat: Sendable {
         settings.coordinator.rebalanceAfterMilliseconds = Self.rebalanceMilliseconds(plan)
         settings.shards.mutant = mutant
         settings.shards.digestMilliseconds = 10_000
+        if hasSmallPieces { (settings.shards.pieceBytes, settings.shards.messageBytes) = (300, 200) }
         settings.logEntriesKept = 64
         settings.adoptedRowsPerTurn = 8
         settings.mutant = mutant

@@ -155,6 +155,9 @@ extension World {
         trace(node, "notice \(notice)")
         switch notice {
         case .removed: hearsOfRemoval(node)
+        // The repair that follows would hide the fault from the comparison at rest. Mutants have checks of their own.
+        case .digestsDiffer(let shard, _) where options.mutant == nil:
+            fail(.replicasAgree, node, "finds that a replica of shard \(shard) differs at the same version")
         case .tookOver(let shards, _):
             hash.mix(shards)
             nemesis.takeOver(node, at: time)

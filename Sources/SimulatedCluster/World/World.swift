@@ -131,7 +131,8 @@ struct World {
     func seat(_ index: Int, of count: Int) -> Seat {
         Seat(
             index: index, nodes: count, zone: zones[index], mutant: options.mutant,
-            shards: placesEveryShard ? nil : Set(shards), plan: scheme.plan, replicas: replicas)
+            shards: placesEveryShard ? nil : Set(shards), plan: scheme.plan, replicas: replicas,
+            hasSmallPieces: report.seed % 5 == 2)
     }
 
     /// Plans are written for three copies. Some worlds without a plan have two, and large ones four or five.
