@@ -49,7 +49,7 @@ fi
 passed=$(grep -aoE '^(✔|✘) Test run with [1-9][0-9]* tests' "$log" | grep -oE '[0-9]+' | head -n 1 || true)
 if [ "$status" -ne 0 ] || [ -z "$passed" ]; then
     # A process that crashed has said why long before its end, where the backtraces of all its threads stand.
-    grep -aE -m 5 -B 3 -A 40 'Program crashed|Assertion|\.cpp:[0-9]+\)|retain count|^Thread [0-9]+.* crashed' "$log" || true
+    grep -aE -m 5 -B 3 -A 40 'crashed|Assertion failed|\.cpp:[0-9]+\)|retain count' "$log" || true
     tail -n 40 "$log"
     echo "tests: ended with $status; the whole output is in $log" >&2
     exit 1

@@ -71,7 +71,7 @@ public final class CarillonNode: Sendable {
             let known = settings.nodes.map(\.name).joined(separator: ", ")
             throw Fault(.unknownNode, "no section [node.\(name)]; there are: \(known)", at: settings.file)
         }
-        DescriptorLimit.raise(log)
+        DescriptorLimit.prepare(log)
         if settings.cluster.insecure {
             log.warning(
                 "insecure = true: whoever reaches the port is an admin", ["endpoint": .string(node.producers)])

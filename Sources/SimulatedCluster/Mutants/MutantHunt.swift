@@ -60,13 +60,13 @@ public struct MutantHunt: Sendable {
 
     private static let consensus = [
         MutantHunt(.voteNotPersisted, .votes, [.oneVotePerTerm], hint: 1),
-        MutantHunt(.ignoreLogFreshness, .none, [.acceptedSurvives], hint: 2),
+        MutantHunt(.ignoreLogFreshness, .none, [.acceptedSurvives], hint: 16),
         MutantHunt(.majorityTooSmall, .none, [.oneLeaderPerTerm, .acceptedSurvives], hint: 1),
-        MutantHunt(.staleTailAcknowledged, .tails, [.stateMachineSafety, .acceptedSurvives], hint: 1),
-        MutantHunt(.truncateNotSaved, .tails, [.logMatching], hint: 3),
+        MutantHunt(.staleTailAcknowledged, .tails, [.stateMachineSafety, .acceptedSurvives], hint: 2),
+        MutantHunt(.truncateNotSaved, .tails, [.logMatching], hint: 1),
         MutantHunt(.commitEarlierTermWithoutNoOp, .tails, [.acceptedSurvives, .stateMachineSafety], hint: 2),
         MutantHunt(.ackBeforeSave, .none, [.acceptedSurvives], hint: 1),
-        MutantHunt(.doubleVote, .none, [.oneVotePerTerm, .oneLeaderPerTerm], hint: 3),
+        MutantHunt(.doubleVote, .none, [.oneVotePerTerm, .oneLeaderPerTerm], hint: 12),
         MutantHunt(.snapshotKeepsConflictingTail, .tails, [.logMatching, .stateMachineSafety], hint: 2),
         MutantHunt(.singleStepRuleDropped, .voters, [.oneLeaderPerTerm], hint: 2),
     ]
@@ -76,18 +76,18 @@ public struct MutantHunt: Sendable {
     ]
 
     private static let coordinator = [
-        MutantHunt(.noLeaseWaitAfterElection, .none, [.versionsAreUnique], hint: 1),
+        MutantHunt(.noLeaseWaitAfterElection, .none, [.versionsAreUnique], hint: 2),
         MutantHunt(.leaseNotBoundToGeneration, .none, [.restartIsSeen], hint: 1),
         MutantHunt(.reassignWithoutLeaseEnd, .none, [.versionsAreUnique], hint: 3),
         // This mutant breaks liveness, which I6 and I10 check.
         MutantHunt(.edgeTriggered, .none, [.coordinatorReturns, .restartIsSeen], hint: 20),
-        MutantHunt(.formerNotKept, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 6),
+        MutantHunt(.formerNotKept, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 3),
         MutantHunt(.swapInUnsyncedLearner, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(
             .leaseBeforeState, .none, faults: [.weather, .cuts, .crashes, .restarts, .slowDisks, .aimed],
-            [.versionsAreUnique], hint: 28),
+            [.versionsAreUnique], hint: 20),
         MutantHunt(.clockRuleDropped, .clocks, [.leaseBeforeWrite], hint: 3),
-        MutantHunt(.clockStepIgnored, .clocks, [.stampsGrow, .leaseBeforeWrite], hint: 4),
+        MutantHunt(.clockStepIgnored, .clocks, [.stampsGrow, .leaseBeforeWrite], hint: 9),
         MutantHunt(.zonesIgnored, .none, nodes: 5, [.oneOwnerPerEpoch], hint: 5),
         MutantHunt(.givenUpAtOnce, .none, nodes: 5, [.placementIsCalm], hint: 1),
         MutantHunt(.planFromNothing, .moves, nodes: 5, [.placementIsCalm], hint: 2),
@@ -99,15 +99,15 @@ public struct MutantHunt: Sendable {
         MutantHunt(.twoCopiesAreEnough, .none, nodes: 5, [.acknowledgedIsCopied], hint: 7),
         MutantHunt(.noQuorumRead, .none, [.acknowledgedIsCopied], hint: 2),
         MutantHunt(.noEpochFence, .fence, [.acknowledgedIsCopied], hint: 8),
-        MutantHunt(.promiseNotPersisted, .fence, [.acknowledgedIsCopied], hint: 2),
+        MutantHunt(.promiseNotPersisted, .fence, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.lowestWatermarkWins, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.epochNotOpened, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.copiedBeforeStored, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.gapAccepted, .gaps, [.replicasAgree], hint: 1),
-        MutantHunt(.divergentTailKept, .none, [.replicasAgree], hint: 2),
-        MutantHunt(.tombstonesDroppedEarly, .gaps, [.deletedStaysDeleted, .replicasAgree], hint: 2),
+        MutantHunt(.divergentTailKept, .none, [.replicasAgree], hint: 1),
+        MutantHunt(.tombstonesDroppedEarly, .gaps, [.deletedStaysDeleted, .replicasAgree], hint: 1),
         MutantHunt(.formerNotRead, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 7),
-        MutantHunt(.countReusedAfterRestart, .none, [.versionsAreUnique], hint: 66),
+        MutantHunt(.countReusedAfterRestart, .none, [.versionsAreUnique], hint: 60),
     ]
 
     private static let owner = [
@@ -119,23 +119,23 @@ public struct MutantHunt: Sendable {
         // This mutant breaks liveness, which I17 checks.
         MutantHunt(.noReassertion, .none, [.lastStateArrives], hint: 1),
         MutantHunt(.timesForgotten, .times, [.nothingIsEarly], hint: 1),
-        MutantHunt(.reassertionRings, .none, [.ringsOnce], hint: 1),
+        MutantHunt(.reassertionRings, .none, [.ringsOnce], hint: 2),
         MutantHunt(.stampFromClockOnly, .none, [.stampsGrow, .deviceNeverGoesBack], hint: 1),
         MutantHunt(.staleStampSent, .none, [.stampsGrow], hint: 1),
         MutantHunt(
-            .lostAnswersGivenUp, .none, faults: [.resets, .apple, .outages], [.lastStateArrives], hint: 13),
+            .lostAnswersGivenUp, .none, faults: [.resets, .apple, .outages], [.lastStateArrives], hint: 2),
         MutantHunt(.ackBeforeCommit, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(
             .sendBeforeCommit, .none, [.stampsGrow, .versionsAreUnique, .deviceNeverGoesBack], hint: 1),
-        MutantHunt(.endNotFinal, .none, [.deviceNeverGoesBack], hint: 1),
-        MutantHunt(.repeatsForgotten, .none, [.ringsOnce], hint: 44),
-        MutantHunt(.lanesKeepMovedShards, .none, [.leaseBeforeWrite], hint: 4),
+        MutantHunt(.endNotFinal, .none, [.deviceNeverGoesBack], hint: 2),
+        MutantHunt(.repeatsForgotten, .none, [.ringsOnce], hint: 2),
+        MutantHunt(.lanesKeepMovedShards, .none, [.leaseBeforeWrite], hint: 6),
         MutantHunt(.startSentAgain, .none, [.ringsOnce], hint: 1),
         MutantHunt(.registryForgotten, .none, [.acknowledgedIsCopied], hint: 2),
         MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 2),
         MutantHunt(.tokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
         MutantHunt(.startTokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
-        MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 6),
+        MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 1),
         MutantHunt(.importantNotHeld, .followers, [.followersAreServed], hint: 1),
         MutantHunt(.givenBackForgotten, .followers, [.lastStateArrives, .followersAreServed], hint: 3),
         MutantHunt(.expiryNotPassedOn, .expiry, [.nothingIsLate], hint: 1),
@@ -143,10 +143,10 @@ public struct MutantHunt: Sendable {
         MutantHunt(.startNotPutBack, .drains, faults: [.offline], [.lastStateArrives], hint: 1),
         MutantHunt(.receiptWithheld, .none, [.answersAreTrue], hint: 1),
         MutantHunt(.receiptUntrue, .none, [.answersAreTrue], hint: 1),
-        MutantHunt(.lostEventsStayOpen, .followers, faults: [.crashes, .restarts], [.answersAreTrue], hint: 1),
+        MutantHunt(.lostEventsStayOpen, .followers, faults: [.crashes, .restarts], [.answersAreTrue], hint: 15),
         // With three nodes all shards have the same replicas, and both halves are mostly copied together.
         MutantHunt(.secondHalfNotAwaited, .pairs, nodes: 5, [.acknowledgedIsCopied], hint: 1),
-        MutantHunt(.fallbackAfterLostAnswer, .fallbacks, faults: [.resets, .apple], [.ringsOnce], hint: 1),
+        MutantHunt(.fallbackAfterLostAnswer, .fallbacks, faults: [.resets, .apple], [.ringsOnce], hint: 11),
         MutantHunt(.namesBeyondLimit, .limits, [.queuesAreBounded], hint: 1),
         MutantHunt(.eventIsNoUse, .memory, [.namesAreKept], hint: 1),
     ]

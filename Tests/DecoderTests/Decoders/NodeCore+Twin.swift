@@ -67,7 +67,9 @@ extension Machine {
             (to + offset).assumingMemoryBound(to: Field.self).pointee = from.load(
                 fromByteOffset: offset, as: Field.self)
         }
-        _forEachField(of: Self.self, options: .classType) { _, offset, type, _ in
+        // This is `.classType`, which the library declares as a variable, so that Swift 6 does not let it be read.
+        let ofClass = _EachFieldOptions(rawValue: 1)
+        _forEachField(of: Self.self, options: ofClass) { _, offset, type, _ in
             copy(type, at: offset)
             return true
         }
