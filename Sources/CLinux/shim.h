@@ -118,9 +118,11 @@ static inline char **crl_environment(void) {
 static inline int crl_open(const char *path, int flags, mode_t mode) {
     return open(path, flags, mode);
 }
-// SIG_IGN is a cast macro. A peer that goes away must be an error of write(2), not the end of the process.
-static inline void crl_ignore_broken_pipes(void) {
+// SIG_IGN is a cast macro. A peer that goes away, or a file that reaches the limit of its size, must be an error of
+// write(2), not the end of the process.
+static inline void crl_survive_failed_writes(void) {
     signal(SIGPIPE, SIG_IGN);
+    signal(SIGXFSZ, SIG_IGN);
 }
 
 // The device and inode of a path, without its times.

@@ -187,7 +187,7 @@ extension Code {
     /// More is published than may be sent.
     public static let budgetShort = trouble(
         134, "budget-short", "States wait for more than 15 s, because the budget of their app is used up.",
-        "Publish less often, or raise the rates in [delivery] if APNs takes more.")
+        "Publish less often, or raise the rates in [budget.app] if APNs takes more.")
     /// APNs did not serve the requests on this connection, but served others.
     public static let connectionReplaced = trouble(
         135, "connection-replaced", "A connection to APNs was sick, and was replaced in the last minutes.",

@@ -80,7 +80,8 @@ extension Gateway {
             atMilliseconds: now.wallMilliseconds, counts: EventReport.Counts(receipt.tally))
         let own = RequestTable.session(of: origin)
         if own == 0 {
-            if let call = receiptRoutes[origin] { tell(call, .message(.receipt(report)), isAnswer: false) }
+            guard let call = receiptRoutes[origin] else { return counters.receiptsLost += 1 }
+            tell(call, .message(.receipt(report)), isAnswer: false)
         } else if let session = sessions[own] ?? sessions.newest(user: receipt.producer) {
             effects.append(.receipt(.message(.receipt(report)), to: session.connection))
             if settings.mutant == .receiptToldTwice { effects.append(effects[effects.count - 1]) }

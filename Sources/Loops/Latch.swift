@@ -7,6 +7,9 @@ internal import CLinux
 public final class Latch: Sendable {
     nonisolated(unsafe) private let semaphore = UnsafeMutablePointer<sem_t>.allocate(capacity: 1)  // thread-safe itself
 
+    /// Repeats what the semaphore says, for the thread sanitizer, which does not know `sem_clockwait`.
+    private let isOpen = Lock(false)
+
     /// Makes a closed latch.
     public init() { sem_init(semaphore, 0, 0) }
 
@@ -16,7 +19,10 @@ public final class Latch: Sendable {
     }
 
     /// Ends the wait, or the one to come.
-    public func open() { sem_post(semaphore) }
+    public func open() {
+        isOpen.withLock { $0 = true }
+        sem_post(semaphore)
+    }
 
     /// Waits up to `milliseconds`, and returns whether the latch was opened. Call it once.
     public func wait(milliseconds: Int64) -> Bool {
@@ -25,9 +31,7 @@ public final class Latch: Sendable {
         let nanoseconds = end.tv_nsec + Int(milliseconds % 1000) * 1_000_000
         end.tv_sec += Int(milliseconds / 1000) + nanoseconds / 1_000_000_000
         end.tv_nsec = nanoseconds % 1_000_000_000
-        while crl_sem_wait_until(semaphore, &end) != 0 {
-            guard crl_errno() == EINTR else { return false }
-        }
-        return true
+        while crl_sem_wait_until(semaphore, &end) != 0, crl_errno() == EINTR {}
+        return isOpen.withLock { $0 }
     }
 }

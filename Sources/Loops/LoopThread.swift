@@ -30,14 +30,25 @@ public final class LoopThread: SerialExecutor {
         if let thread = state.withLock({ $0.joined ? nil : $0.thread }) { pthread_detach(thread) }
     }
 
-    /// Starts the thread with `body`, which runs until it returns. Call once.
+    /// Starts the thread with `body`, which runs until it returns. Call once; traps only when the machine allows no
+    /// more threads at start-up.
     public func start(_ body: @escaping @Sendable () -> Void) {
+        let hasStarted = startIfPossible(body)
+        precondition(hasStarted, "the machine allows no thread for \(name)")
+    }
+
+    /// Starts the thread in a process that is running. Returns false if the machine allows no more threads; then it may
+    /// be called again.
+    public func startIfPossible(_ body: @escaping @Sendable () -> Void) -> Bool {
         let entry = Unmanaged.passRetained(Entry(thread: self, body: body))
         var thread = pthread_t()
-        let result = pthread_create(&thread, nil, loopThreadMain, entry.toOpaque())
-        precondition(result == 0, "pthread_create: \(result)")
+        guard pthread_create(&thread, nil, loopThreadMain, entry.toOpaque()) == 0 else {
+            entry.release()
+            return false
+        }
         let started = thread
         state.withLock { $0.thread = started }
+        return true
     }
 
     /// Waits for the body to return. Call once after start, from another thread.

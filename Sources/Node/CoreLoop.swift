@@ -115,6 +115,10 @@ actor CoreLoop {
     nonisolated let reloaded = Lock<Settings?>(nil)
     /// Signalled when the loop has ended.
     nonisolated let ended = Wakeup()
+    /// Runs the requests about channels, and the steps of a stop.
+    nonisolated let tasks = TaskThread(name: "tasks")
+    /// Runs reloads, which a slow file system may hold up for long.
+    nonisolated let reloads = TaskThread(name: "reload")
     var commitBatch: [Commit] = []
     var reportBatch: [[LaneReport]] = []
     var channelBatch: [ChannelResult] = []

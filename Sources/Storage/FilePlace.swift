@@ -30,7 +30,7 @@ struct FilePlace {
     }
 
     /// Asks for no times. Once they have been asked for, Linux 6.13 and later give the file's next write a finer time
-    /// stamp, and the flush of the changed inode makes a commit half as slow again.
+    /// stamp, and the flush of the changed inode makes a commit take 50 % longer.
     private static func look(_ path: String) -> Identity? {
         var (device, number): (UInt64, UInt64) = (0, 0)
         guard crl_file_identity(path, &device, &number) == 0 else { return nil }

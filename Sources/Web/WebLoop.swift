@@ -36,6 +36,8 @@ actor WebLoop {
     private var lookAt: Int64 = 0
     /// Turns in a row in which a server wanted to go on although no descriptor was ready.
     private var restlessTurns = 0
+    /// Turns since a descriptor was last found to be free.
+    private var turnsUnchecked = 0
     /// Why the TLS certificate on disk is unusable; kept so that it is reported only once.
     private var identityFault: Fault?
 
@@ -93,10 +95,12 @@ actor WebLoop {
 
     /// Runs one turn. Returns whether the next turn should start without waiting.
     private func turn(isBusy: Bool) -> Bool {
+        pauseWithoutDescriptors()
         var ready: Set<UInt64> = []
         // libmicrohttpd 0.9.75 calls itself busy for as long as any TLS handshake is unfinished, which a stranger can
-        // bring about at will.
-        let sleep = isBusy ? (restlessTurns < 64 ? 0 : 2) : max(0, lookAt - Clock.bootMilliseconds())
+        // bring about at will. So after more turns than honest work takes, each waits a little.
+        let pause: Int64 = restlessTurns < 64 ? 0 : 2
+        let sleep = isBusy ? pause : max(0, lookAt - Clock.bootMilliseconds())
         poller.wait(milliseconds: Int32(clamping: min(sleep, Self.lookMilliseconds))) { ready.insert($0.tag) }
         restlessTurns = isBusy && ready.isEmpty ? restlessTurns + 1 : 0
         if ready.contains(Tag.woken.rawValue) { thread.wakeup.clear() }
@@ -110,6 +114,13 @@ actor WebLoop {
         }
         thread.runJobs()
         return isBusyStill
+    }
+
+    /// A listener whose client cannot be accepted stays ready, and would end every wait at once.
+    private func pauseWithoutDescriptors() {
+        turnsUnchecked += 1
+        guard turnsUnchecked > 256 else { return }
+        if Wakeup.ifPossible() == nil { thread.wakeup.wait(milliseconds: 5) } else { turnsUnchecked = 0 }
     }
 
     private func takeAnswers() {

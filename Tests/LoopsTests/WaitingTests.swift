@@ -1,3 +1,4 @@
+import CLinux
 import Loops
 import Testing
 
@@ -9,6 +10,17 @@ import Testing
         #expect(wakeup.wait() && wakeup.wait(milliseconds: 0))
         wakeup.clear()
         #expect(!wakeup.wait(milliseconds: 1))
+    }
+
+    @Test func aTaskComesBackToItsThreadAfterItHasWaited() {
+        let (thread, seen) = (TaskThread(name: "own"), Lock<[pthread_t]>([]))
+        let hasEnded = thread.wait(milliseconds: 600_000) {
+            for _ in 0..<20 {
+                seen.withLock { $0.append(pthread_self()) }
+                await Task.yield()
+            }
+        }
+        #expect(hasEnded && Set(seen.withLock { $0 }).count == 1)
     }
 
     @Test func aLatchEndsTheWaitOfAnotherThread() {

@@ -290,8 +290,8 @@ final class ManagementSession {
                 continue
             }
             waiting.removeFirst()
-            signer = tokens
             guard send(job, token, connection, now) else { return retire(now) }
+            signer = tokens
         }
     }
 
@@ -411,7 +411,8 @@ final class ManagementSession {
     private func closed(_ fault: Fault?, _ now: Moment) {
         let wasOpen = phase == .open
         drop()
-        // A peer that ends every connection before it serves must not be dialled without a pause.
+        // A connection that took no request has cost no job an attempt, so only a pause keeps it from being redialled
+        // again and again.
         if signer == nil { retryAt = max(retryAt, now.bootMilliseconds + Self.reconnectMilliseconds) }
         if !wasOpen { lose(fault ?? Fault(.apnsUnreachable, at: endpoint.authority), now) }
     }

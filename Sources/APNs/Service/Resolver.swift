@@ -23,8 +23,8 @@ final class Resolver: Sendable {
     /// `lookUp` is the blocking lookup; tests replace it.
     init(_ lookUp: @escaping LookUp = Resolver.ask) { self.lookUp = lookUp }
 
-    /// Asks for the addresses of `endpoint`; false when too many questions wait, descriptors have run out, or after
-    /// `stop`.
+    /// Asks for the addresses of `endpoint`; false when too many questions wait, descriptors or threads have run
+    /// out, or after `stop`.
     func resolve(_ endpoint: APNsEndpoint, _ answer: @escaping Answer) -> Bool {
         lane(of: endpoint)?.questions.post(answer) ?? false
     }
@@ -33,9 +33,8 @@ final class Resolver: Sendable {
         state.withLock { state in
             guard !state.isStopped else { return nil }
             if let lane = state.lanes[endpoint] { return lane }
-            guard let lane = ResolverLane(endpoint, lookUp) else { return nil }
+            guard let lane = ResolverLane(endpoint, lookUp), lane.start() else { return nil }
             state.lanes[endpoint] = lane
-            lane.start()
             return lane
         }
     }

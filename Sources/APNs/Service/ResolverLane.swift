@@ -23,8 +23,9 @@ final class ResolverLane: Sendable {
         questions = Mailbox(capacity: Self.questionsMax, wakeup: thread.wakeup)
     }
 
-    func start() {
-        thread.start { [self] in
+    /// Returns false if the machine allows no more threads.
+    func start() -> Bool {
+        thread.startIfPossible { [self] in
             while !stopped.withLock({ $0 }) {
                 thread.wakeup.wait()
                 thread.wakeup.clear()

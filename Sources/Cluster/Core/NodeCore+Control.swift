@@ -84,7 +84,7 @@ extension NodeCore {
             coordinator?.handle(
                 message, header, state: state, lastIndex: consensus?.lastIndex ?? 0,
                 voters: consensus?.voters.voters ?? [],
-                hasQuorum: consensus?.hasQuorum(now: now.bootMilliseconds) ?? false, now: now)
+                hasQuorum: hasQuorum(now: now), now: now)
         case .lease(_, let term, _, _) where !canBe(term: term, now): counters.leaps += 1
         case .leaseRefused(_, let term, _) where !canBe(term: term, now): counters.leaps += 1
         case .lease, .leaseRefused, .notCoordinator:

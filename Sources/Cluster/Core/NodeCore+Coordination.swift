@@ -150,9 +150,7 @@ extension NodeCore {
     func maySend(now: Moment) -> Bool { sendingLease.isHeld(at: now) }
 
     private var sendingLease: SendingLease {
-        // A coordinator of another history may have granted the lease, and has given the shards to others.
-        let granted = isContradicted ? .min : lease?.until ?? .min
-        let until = settings.mutant == .sendWithoutLease ? Int64.max : granted
+        let until = settings.mutant == .sendWithoutLease ? Int64.max : leaseUntil
         return SendingLease(untilBootMilliseconds: until, clockMilliseconds: clock.right)
     }
 

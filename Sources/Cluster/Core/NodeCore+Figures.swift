@@ -97,6 +97,9 @@ extension NodeCore {
     /// The coordinator, as far as this node knows.
     public var coordinatorID: NodeID? { isContradicted ? nil : consensus?.leader }
 
+    /// Whether this node leads, and is certain that no other does. Without that it reads no requests for leases.
+    public func hasQuorum(now: Moment) -> Bool { consensus?.hasQuorum(now: now.bootMilliseconds) ?? false }
+
     /// The coordinator's term; 0 before there is a cluster.
     public var term: UInt64 { consensus?.term ?? 0 }
 
@@ -112,8 +115,9 @@ extension NodeCore {
     /// The last entry of the coordinator's log that is applied here.
     public var stateIndex: UInt64 { consensus?.applied ?? 0 }
 
-    /// When this node's lease ends, in milliseconds since boot; a past time when there is none.
-    public var leaseUntil: Int64 { lease?.until ?? .min }
+    /// When this node's lease ends, in milliseconds since boot; a past time when there is none. A lease from the
+    /// coordinator of another history is none, because that has given the shards to others.
+    public var leaseUntil: Int64 { isContradicted ? .min : lease?.until ?? .min }
 
     /// What consensus counted.
     public var consensusCounters: ConsensusCounters { consensus?.counters ?? ConsensusCounters() }

@@ -21,8 +21,9 @@ struct Tickets: Sendable {
 
     var all: [UInt64] { former + [current] }
 
-    /// Whether a ticket with the name's slot was issued for this name.
-    func covers(_ ticket: UInt64) -> Bool { first <= ticket && ticket <= current }
+    /// Whether a ticket with the name's slot was issued for this name. The serial in a ticket wraps round, after
+    /// weeks on a busy node, and a name may live longer than that.
+    func covers(_ ticket: UInt64) -> Bool { ticket &- first <= current &- first }
 
     /// Switches to a new ticket and remembers the old one.
     mutating func renew(_ ticket: UInt64) {

@@ -14,11 +14,7 @@ extension OwnerCore {
         else { return refuse(input.origin, .badField, "not a token of an activity") }
         guard !storeIsFailing else { return refuseNotStored(input.origin) }
         guard owns(shard(of: key)) else { return refuseMoved(input.origin) }
-        guard let instance = instance(for: input, index[key]) else {
-            let detail =
-                "the token is of an instance that is over, so nothing will end its activity: let the app do that"
-            return refuse(input.origin, .ended, detail)
-        }
+        guard let instance = instance(for: input, index[key]) else { return refuseInstance(input, index[key]) }
         if let known = tokens[destination], known.name == index[key], known.instance == instance {
             renew(destination, known)
             let reply = registered(false, known.name, instance)
@@ -99,6 +95,16 @@ extension OwnerCore {
         guard let name else { return input.instance ?? 1 }
         guard let asked = input.instance ?? knownInstance(input.destination, name) else { return name.instance }
         return name.takesTokens(of: asked) ? asked : nil
+    }
+
+    private func refuseInstance(_ input: RegisterInput, _ name: Name?) {
+        // An app that is told `ended` ends its activity, which it must not do with one that it has only just begun.
+        if let newest = name?.instance, input.instance ?? 0 > newest {
+            let detail = "it has not begun, the newest is \(newest): register again after its first event"
+            return refuse(input.origin, .badField, detail, at: "instance")
+        }
+        let detail = "the token is of an instance that is over, so nothing will end its activity: let the app do that"
+        refuse(input.origin, .ended, detail)
     }
 
     /// Whether the token could be a late first registration for the previous instance rather than the device's next

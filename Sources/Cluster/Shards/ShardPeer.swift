@@ -75,6 +75,10 @@ final class ShardPeer {
         Int32(truncatingIfNeeded: (stream >> 32) &- (other >> 32)) > 0
     }
 
+    /// Whether the count of messages, the low half of `stream`, is about to carry into the stream's number. The peer
+    /// would take that for a new stream, and could miss a gap.
+    var isStreamWornOut: Bool { stream & 0xffff_ffff > 0xff00_0000 }
+
     /// Numbers what follows as a new stream; nothing may be under way.
     func beginStream() {
         stream = (stream >> 32 + 1) << 32

@@ -113,7 +113,7 @@ extension ShardSet {
             byteCount += size
         }
         sendCopies(message, byteCount, peer, now: now)
-        if peer.bytesUnderWay > settings.copiesBytesMax { loseStream(peer, now: now) }
+        if peer.bytesUnderWay > settings.copiesBytesMax || peer.isStreamWornOut { loseStream(peer, now: now) }
     }
 
     func sendCopies(

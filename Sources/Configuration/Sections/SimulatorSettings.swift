@@ -58,9 +58,11 @@ extension SimulatorSettings: SettingsSection {
             not say.
             """
         ),
-        .integer("devices", \.devices, 1...200_000, "Most virtual devices; registering more is refused."),
         .integer(
-            "followers", \.followers, 0...200_000,
+            "devices", \.devices, 1...10_000_000,
+            "Most virtual devices, of which 200,000 fit; registering more is refused."),
+        .integer(
+            "followers", \.followers, 0...10_000_000,
             "Devices of each app that follow every channel created while it runs; --devices names another number."),
         .boolean(
             "starts_with_node", \.startsWithNode,

@@ -72,8 +72,8 @@ public final class Sender {
 
     /// Returns what has become of items, in order, and forgets it.
     public func takeReports() -> [LaneReport] {
-        // Lanes make requests only in `dispatch`, which has taken them all.
         if !lanes.effects.isEmpty { reports.reserveCapacity(reports.count + lanes.effects.count) }
+        // Lanes make requests only in `dispatch`, which has taken them all.
         for case .report(let report) in lanes.takeEffects() { reports.append(report) }
         defer { reports = [] }
         return reports

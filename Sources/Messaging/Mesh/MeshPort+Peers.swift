@@ -116,12 +116,12 @@ extension MeshPort {
         else { return }
         link.asked(now: now)
         resolving[link.number] = name
-        hasResolved = true
+        hasAskedResolver = true
     }
 
     private func takeAnswers(_ now: Int64) {
         // The resolver's signal may come after its answer was taken, and would end every wait until it is cleared.
-        guard hasResolved else { return }
+        guard hasAskedResolver else { return }
         resolver.take(into: &answers)
         for answer in answers {
             guard let name = resolving.removeValue(forKey: answer.link), let entry = peers[name] else { continue }

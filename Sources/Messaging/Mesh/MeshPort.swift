@@ -94,7 +94,7 @@ public final class MeshPort {
     var linksMade: UInt64 = 0
     var resolving: [UInt64: String] = [:]
     /// Whether the resolver was ever asked. A cluster whose endpoints are addresses need not look for answers.
-    var hasResolved = false
+    var hasAskedResolver = false
     var answers: [MeshResolver.Answer] = []
     var looksAt: Int64 = 0
     var boundsAt: Int64 = 0

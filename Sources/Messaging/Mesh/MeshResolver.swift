@@ -49,16 +49,18 @@ final class MeshResolver: Sendable {
     /// needed: a cluster whose endpoints are addresses needs none.
     func ask(_ question: Question) -> Bool {
         let loads = lanes.map { lane in lane.state.withLock { $0.unanswered } }
-        guard let least = loads.min(), let place = loads.firstIndex(of: least) else { return false }
-        let lane = lanes[place]
-        guard lane.questions.post(question) else { return false }
-        let starts = lane.state.withLock { state in
-            defer { state.isStarted = true }
-            state.unanswered += 1
-            return !state.isStarted
-        }
-        if starts { lane.thread.start { [self] in run(lane) } }
+        let byLoad = zip(loads, lanes).sorted { $0.0 < $1.0 }.map(\.1)
+        guard let lane = byLoad.first(where: start), lane.questions.post(question) else { return false }
+        lane.state.withLock { $0.unanswered += 1 }
         return true
+    }
+
+    /// Starts the lane's thread unless it runs. Returns false if the machine allows no more threads.
+    private func start(_ lane: Lane) -> Bool {
+        lane.state.withLock { state in
+            if !state.isStarted { state.isStarted = lane.thread.startIfPossible { [self] in run(lane) } }
+            return state.isStarted
+        }
     }
 
     /// Hands over the answers that wait.

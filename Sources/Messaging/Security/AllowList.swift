@@ -152,7 +152,7 @@ public final class AllowList: Sendable {
         do throws(Fault) {
             return try Certificate.read(file.path, in: file.role)
         } catch {
-            guard CertificateFile.isOutOfReach(file.path) else { throw error }
+            guard error.code == .certificateMissing, CertificateFile.isReadable(file.path) else { throw error }
             isIncomplete = true
             guard let known = former.byPath[file.path] else { throw error }
             return known

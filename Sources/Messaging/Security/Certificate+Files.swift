@@ -67,11 +67,12 @@ enum CertificateFile {
         return String(file)
     }
 
-    /// Whether opening a file fails despite read permission, for example for lack of descriptors.
-    static func isOutOfReach(_ path: String) -> Bool {
-        let file = crl_open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK, 0)
-        if file >= 0 { close(file) }
-        return file < 0 && access(path, R_OK) == 0
+    /// Whether the file is there and may be read. If reading it has failed nevertheless, the machine is to blame, for
+    /// example for lack of descriptors.
+    static func isReadable(_ path: String) -> Bool {
+        var status = stat()
+        return stat(path, &status) == 0 && status.st_mode & mode_t(S_IFMT) == mode_t(S_IFREG)
+            && access(path, R_OK) == 0
     }
 
     static func read(_ path: String) throws(Fault) -> Content {

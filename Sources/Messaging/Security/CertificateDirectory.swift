@@ -26,7 +26,11 @@ enum CertificateDirectory {
         for name in try names(in: directory, of: role).sorted() where name.hasSuffix(".key") {
             var status = stat()
             let path = "\(directory)/\(name)"
-            guard stat(path, &status) == 0 else { continue }
+            guard stat(path, &status) == 0 else {
+                // A file that was just removed, or a link that leads nowhere, must not keep other keys in force.
+                guard crl_errno() == EIO || crl_errno() == ENOMEM else { continue }
+                throw Fault(.allowListUnreadable, String(cString: strerror(crl_errno())), at: path)
+            }
             files.append(
                 File(
                     path: path, role: role, inode: UInt64(status.st_ino), size: Int64(status.st_size),

@@ -25,6 +25,10 @@ enum Figures {
                 "turns", "Turns of the core thread; an idle node makes some tens a second.",
                 metric: "carillon_core_turns_total"
             ) { $0.loop.turns },
+            .counter(
+                "lost_log_lines", "Lines of the log, audit lines among them, that could not be written.",
+                metric: "carillon_lost_log_lines_total"
+            ) { $0.lostLogLines },
         ])
 
     static let store = FigureSection<Readings>(

@@ -40,6 +40,7 @@ struct Readings {
     let ackNanoseconds: LatencyHistogram
     let apns: APNsStatistics
     let store: StoreStatistics
+    let lostLogLines: UInt64
 }
 
 extension CoreLoop {
@@ -51,6 +52,7 @@ extension CoreLoop {
             owner: core.owner.counters, held: Readings.Held(core.owner), heldBack: core.heldBackCount,
             admission: core.owner.admissionCounters, node: core.counters, membership: core.membershipCounters,
             consensus: core.consensusCounters, shards: core.shardCounters, loop: counters,
-            ackNanoseconds: answerNanoseconds, apns: apns.statistics(), store: store.statistics())
+            ackNanoseconds: answerNanoseconds, apns: apns.statistics(), store: store.statistics(),
+            lostLogLines: log.droppedLines)
     }
 }

@@ -134,7 +134,8 @@ struct NodeHealth {
             }
         },
         Rule(.coordinatorMissing) { facts in
-            facts.hasCoordinator || !facts.unknownNames.isEmpty ? [] : [("", "there is no coordinator")]
+            facts.hasCoordinator || facts.isContradicted || !facts.unknownNames.isEmpty
+                ? [] : [("", "there is no coordinator")]
         },
         Rule(.votersMissing) { facts in
             facts.unsettledVoters.map { ($0, "the cluster counts on the vote of \($0) and cannot yet") }

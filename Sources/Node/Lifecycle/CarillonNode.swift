@@ -71,7 +71,7 @@ public final class CarillonNode: Sendable {
             let known = settings.nodes.map(\.name).joined(separator: ", ")
             throw Fault(.unknownNode, "no section [node.\(name)]; there are: \(known)", at: settings.file)
         }
-        DescriptorLimit.prepare(log)
+        DescriptorLimit.raise(log)
         if settings.cluster.insecure {
             log.warning(
                 "insecure = true: whoever reaches the port is an admin", ["endpoint": .string(node.producers)])
@@ -158,7 +158,7 @@ public final class CarillonNode: Sendable {
     /// A summary of the stored data of the shards that the node has served since its start; nil until it serves any.
     public func recovery() -> RecoveryReport? {
         let found = Lock<RecoveryReport?>(nil)
-        waitFor { [loop] in
+        loop.reloads.wait(milliseconds: Self.answerMilliseconds) { [loop] in
             let report = await loop.recovery
             found.withLock { $0 = report }
         }
@@ -172,7 +172,7 @@ public final class CarillonNode: Sendable {
     @discardableResult
     public func reload() -> ReloadReport {
         let done = Lock(ReloadReport())
-        waitFor { [loop] in
+        loop.tasks.wait(milliseconds: Self.answerMilliseconds) { [loop] in
             let report = await loop.reloadBySignal()
             done.withLock { $0 = report }
         }
@@ -181,7 +181,9 @@ public final class CarillonNode: Sendable {
 
     /// Lets other nodes take over this node's shards. Returns when they have done so, or when none can.
     private func handOver(isFinal: Bool, patience: Int64) -> Bool {
-        guard waitFor(within: patience, { [loop] in await loop.handOver(isFinal: isFinal) }) else { return false }
+        guard loop.tasks.wait(milliseconds: patience, { [loop] in await loop.handOver(isFinal: isFinal) }) else {
+            return false
+        }
         // The core gives up earlier; this is for a core thread that is stuck.
         loop.handedOver.wait(milliseconds: Int64(isFinal ? Self.leaveMilliseconds : Self.handOverMilliseconds))
         return true
@@ -201,7 +203,7 @@ public final class CarillonNode: Sendable {
     func stop(withinMilliseconds milliseconds: Int64, isFinal: Bool, patience: Int64) -> Bool {
         log.notice(isFinal ? "node leaves the cluster" : "node stops")
         var isWell = handOver(isFinal: isFinal, patience: patience)
-        if isWell { isWell = waitFor(within: patience) { [loop] in await loop.drain() } }
+        if isWell { isWell = loop.tasks.wait(milliseconds: patience) { [loop] in await loop.drain() } }
         apns.stop(deadlineMilliseconds: milliseconds)
         if isWell { isWell = endLoop(within: 5000, patience: patience) }
         guard isWell else { return giveUp("core") }
@@ -212,13 +214,15 @@ public final class CarillonNode: Sendable {
 
     /// A hanging disk can block the store's thread and the threads that look for new tokens and certificates.
     private func endOtherThreads(patience: Int64) -> Bool {
-        guard waitFor(within: patience, { [web] in web?.stop() }) else { return giveUp("web") }
-        guard waitFor(within: patience, { [store] in store.stop() }) else { return giveUp("store") }
-        return waitFor(within: patience) { [authenticator] in authenticator?.stop() } || giveUp("authenticator")
+        guard loop.tasks.wait(milliseconds: patience, { [web] in web?.stop() }) else { return giveUp("web") }
+        guard loop.tasks.wait(milliseconds: patience, { [store] in store.stop() }) else { return giveUp("store") }
+        return loop.tasks.wait(milliseconds: patience) { [authenticator] in authenticator?.stop() }
+            || giveUp("authenticator")
     }
 
     private func endLoop(within milliseconds: Int64, patience: Int64) -> Bool {
-        guard waitFor(within: patience, { [loop] in await loop.finish(withinMilliseconds: milliseconds) }),
+        guard
+            loop.tasks.wait(milliseconds: patience, { [loop] in await loop.finish(withinMilliseconds: milliseconds) }),
             loop.ended.wait(milliseconds: milliseconds + patience)
         else { return false }
         loop.thread.join()
@@ -233,18 +237,4 @@ public final class CarillonNode: Sendable {
         _ = Unmanaged.passRetained(self)
         return false
     }
-}
-
-/// Runs async work from a plain thread and waits for it. Returns false on a time-out; the work may still finish later.
-@discardableResult
-private func waitFor(
-    within milliseconds: Int64 = CarillonNode.answerMilliseconds, _ body: @escaping @Sendable () async -> Void
-) -> Bool {
-    let done = Latch()
-    // Each priority has one thread per CPU, and all threads of the caller's priority may be waiting here.
-    Task.detached(priority: .high) {
-        await body()
-        done.open()
-    }
-    return done.wait(milliseconds: milliseconds)
 }

@@ -101,7 +101,7 @@ extension CoreLoop {
 
     /// Reloads at an admin's request, and answers with the report.
     func reload(for origin: UInt64, isTrial: Bool) {
-        Task.detached { [self] in
+        Task.detached(executorPreference: reloads) { [self] in
             let report = await reload(isTrial: isTrial)
             await tell(report, origin)
         }

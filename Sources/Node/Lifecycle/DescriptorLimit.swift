@@ -5,10 +5,8 @@ internal import Telemetry
 /// The process's limit of open descriptors. The usual soft limit of 1024 exists for programs that use select(2); with
 /// it, 1024 idle connections from strangers would lock every producer out.
 enum DescriptorLimit {
-    /// Raises the soft limit to the hard one, and has the runtime open its own descriptors while there are some. It
-    /// does that for the first task, and ends the process if it cannot.
-    static func prepare(_ log: Logger) {
-        Task.detached {}
+    /// Raises the soft limit to the hard one.
+    static func raise(_ log: Logger) {
         var limit = rlimit()
         guard getrlimit(RLIMIT_NOFILE, &limit) == 0, limit.rlim_cur < limit.rlim_max else { return }
         let before = limit.rlim_cur

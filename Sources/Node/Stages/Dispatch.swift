@@ -49,7 +49,7 @@ extension CoreLoop {
     /// Asks APNs about a channel, off this thread; the answer comes back through a mailbox.
     func manage(_ intent: UInt64, _ app: UInt16, _ operation: ChannelOperation) {
         let (apns, answers) = (apns, channelAnswers)
-        Task.detached {
+        Task.detached(executorPreference: tasks) {
             let answer: ChannelAnswer
             do throws(Fault) {
                 answer = try await apns.manage(operation, app: app)

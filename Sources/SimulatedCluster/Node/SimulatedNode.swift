@@ -36,7 +36,7 @@ final class SimulatedNode {
     var ungreeted: Set<UInt64> = []
     /// Which kind of name each unanswered publish is for, by origin (plan `pairs`).
     var halves: [UInt64: Key.Kind] = [:]
-    /// When it last told another node that it does not coordinate.
+    /// When it last told another node that it does not coordinate, or left a request for a lease unread.
     var turnedAwayAt: Int64 = 0
     /// How many names this run had forgotten at the end of its last turn.
     var forgotten: UInt64 = 0

@@ -52,7 +52,11 @@ extension World {
 
     private mutating func hear(_ node: Int, _ mail: CoreMail, _ now: Moment) {
         switch mail {
-        case .input(let input): apply(input, node, now)
+        case .input(let input):
+            if case .control(.coordination(.leaseRequest), _) = input, !nodes[node].core.hasQuorum(now: now) {
+                nodes[node].turnedAwayAt = time
+            }
+            apply(input, node, now)
         case .client(let origin):
             nodes[node].unread.append(origin)
             readRequests(node, now)

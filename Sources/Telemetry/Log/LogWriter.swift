@@ -11,6 +11,8 @@ public final class LogWriter: Sendable {
     private struct Tally {
         var dropped: UInt64 = 0
         var reported: UInt64 = 0
+        /// Lines that the descriptor refused. A line about them would be refused too.
+        var unwritten: UInt64 = 0
         /// Boot-time milliseconds at which a stopping writer gives up; nil while running.
         var deadline: Int64?
     }
@@ -53,8 +55,8 @@ public final class LogWriter: Sendable {
         thread.join()
     }
 
-    /// Lines dropped so far because the mailbox was full or the writer stopped.
-    public var droppedLines: UInt64 { tally.withLock { $0.dropped } }
+    /// Lines dropped so far because the mailbox was full, the writer had stopped, or the descriptor refused them.
+    public var droppedLines: UInt64 { tally.withLock { $0.dropped + $0.unwritten } }
 
     /// Hands a whole line over; never blocks.
     func post(_ line: [UInt8]) {
@@ -109,6 +111,8 @@ public final class LogWriter: Sendable {
                 offset += count
             } else if crl_errno() != EINTR && crl_errno() != EAGAIN {
                 // Nobody reads any more (closed pipe, full disk): these lines are lost, the process goes on.
+                let lost = UInt64(bytes[offset...].count { $0 == UInt8(ascii: "\n") })
+                tally.withLock { $0.unwritten += lost }
                 return true
             }
         }

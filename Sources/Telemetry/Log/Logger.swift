@@ -34,6 +34,9 @@ public struct Logger: Sendable {
         return Logger(writer: writer, level: level, component: component, context: context)
     }
 
+    /// How many lines its writer has lost.
+    public var droppedLines: UInt64 { writer?.droppedLines ?? 0 }
+
     /// Whether lines of `level` are written.
     @inlinable
     public func isEnabled(_ level: LogLevel) -> Bool {

@@ -76,6 +76,8 @@ public final class HTTPServer {
     /// Server instances with an earlier certificate. They run until their last connection closes.
     private var former: [OpaquePointer] = []
     private var connections: [ObjectIdentifier: HTTPConnection] = [:]
+    /// How many looks in a row have found a client waiting, with none accepted in between.
+    private var deafLooks = 0
     /// Whether something was done for a connection that `run` has to carry on with.
     var isDue = true
     /// Called for each client that speaks ZeroMQ.
@@ -141,6 +143,11 @@ public final class HTTPServer {
     public func change(_ identity: Identity) throws(Fault) {
         guard identity != self.identity else { return }
         if let refused, refused.identity == identity { throw refused.fault }
+        // The library does not say why it fails, and a lack of descriptors must not be held against the certificate.
+        guard (0..<8).compactMap({ _ in Wakeup.ifPossible() }).count == 8 else {
+            throw Fault(
+                .listenFailed, "no descriptors are left for the new certificate", at: listener.address.description)
+        }
         let next: OpaquePointer
         do throws(Fault) {
             next = try Self.start(listener, limits, identity, callbacks)
@@ -178,6 +185,7 @@ public final class HTTPServer {
         for connection in connections.values {
             if let stream = connection.exchange?.stream, connection.hasHungUp { stream.end() }
         }
+        resumeAccepting()
         former.removeAll { old in
             guard crl_http_connection_count(old) == 0 else { return false }
             poller.remove(crl_http_poll_descriptor(old))
@@ -185,6 +193,16 @@ public final class HTTPServer {
             return true
         }
         isDue = true
+    }
+
+    /// Once an accept has failed for lack of descriptors, the library accepts nobody until a connection closes, which a
+    /// stream or a scraper may never do. So one is cut.
+    private func resumeAccepting() {
+        var waiting = pollfd(fd: listener.descriptor, events: Int16(POLLIN), revents: 0)
+        deafLooks = poll(&waiting, 1, 0) > 0 ? deafLooks + 1 : 0
+        guard deafLooks > 2, Wakeup.ifPossible() != nil else { return }
+        deafLooks = 0
+        connections.values.min { $0.idleSince < $1.idleSince }?.cut()
     }
 
     /// How many connections there are.
@@ -214,6 +232,7 @@ public final class HTTPServer {
     // MARK: From the library
 
     fileprivate func connected(_ connection: OpaquePointer) -> HTTPConnection {
+        deafLooks = 0
         let made = HTTPConnection(crl_http_descriptor(connection))
         if made.beginsLikeZeroMQ { whenRefused(Fault(.notHTTP, at: listener.address.description), made.address) }
         makeRoom(for: made)

@@ -20,8 +20,10 @@ final class SchemaSite {
         }
         let source = exchange.request.body
         let thread = LoopThread(name: "schema", wakeup: made.wakeup)
+        guard thread.startIfPossible({ [made] in _ = made.post(HTTPAnswer.schema(of: source)) }) else {
+            return HTTPAnswer(refusing: .overloaded, "the machine allows no more threads", retryMilliseconds: 1000)
+        }
         work = (exchange, thread)
-        thread.start { [made] in _ = made.post(HTTPAnswer.schema(of: source)) }
         return nil
     }
 

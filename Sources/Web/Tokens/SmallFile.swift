@@ -24,11 +24,13 @@ enum SmallFile {
         return Array(bytes[..<count])
     }
 
-    /// Whether opening a file fails despite read permission, for example for lack of descriptors.
-    static func isOutOfReach(_ path: String) -> Bool {
-        let file = crl_open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK, 0)
-        if file >= 0 { close(file) }
-        return file < 0 && access(path, R_OK) == 0
+    /// Whether the file is there, is small enough and may be read. If reading it has failed nevertheless, the machine
+    /// is to blame, for example for lack of descriptors.
+    static func isReadable(_ path: String, bytesMax: Int) -> Bool {
+        var status = stat()
+        return stat(path, &status) == 0 && status.st_mode & mode_t(S_IFMT) == mode_t(S_IFREG)
+            && status.st_size <= bytesMax
+            && access(path, R_OK) == 0
     }
 
     /// Writes a new file; throws if it already exists.

@@ -76,7 +76,7 @@ struct TokenDirectory {
         do throws(Fault) {
             bytes = try SmallFile.read(file.path, bytesMax: TokenFile.bytesMax, .tokenMalformed)
         } catch {
-            guard SmallFile.isOutOfReach(file.path) else { throw error }
+            guard SmallFile.isReadable(file.path, bytesMax: TokenFile.bytesMax) else { throw error }
             isIncomplete = true
             guard let known = contents[file.path] else { throw error }
             return known

@@ -129,8 +129,8 @@ enum NodeCommand {
                 signal = wait(for: &signals)
             }
             guard signal == SIGUSR2 else {
-                // From here on a second signal has its default effect again.
-                signals.release()
+                // From here on a second request to stop ends the process at once. A reload must not do that.
+                signals.release(except: SIGHUP, SIGUSR2)
                 let hasEnded = node.stop(withinMilliseconds: 10_000, isFinal: signal == SIGUSR1)
                 if signal == SIGUSR1, !node.hasLeft { throw Fault(.notLeft, at: name) }
                 return hasEnded ? .success : .internalError

@@ -25,7 +25,7 @@ enum PublishCommand {
             .text("user", "ID", "For a start: the user whose devices it is for.").fallback(""),
             .text("device", "ID", "For a start: which device of the user; all of them by default.").fallback(""),
             .flag("fallback", "For a start: where no activity can be had, send its alert to the ordinary token."),
-            .flag("important", "Keep its place until it is sent, at priority 10."),
+            .flag("important", "Keep its place until it is sent. The priority is 10 unless given."),
             .word("priority", ["5", "10"], "The apns-priority."),
             .text("revision", "NUMBER", "Refused when the key already has a higher revision."),
             .duration("expires-in", "Of no use after this time."),

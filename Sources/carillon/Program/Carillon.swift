@@ -12,7 +12,7 @@ struct Carillon {
     }
 
     static func run(_ arguments: [String], _ environment: [String: String]) -> ExitStatus {
-        crl_ignore_broken_pipes()
+        crl_survive_failed_writes()
         switch Grammar.carillon.parse(arguments, environment: environment) {
         case .success(.help(let text)):
             let program = Program(environment: environment, invocation: nil)

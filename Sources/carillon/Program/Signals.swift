@@ -11,9 +11,11 @@ struct Signals {
         pthread_sigmask(SIG_BLOCK, &set, nil)
     }
 
-    /// Gives the signals back their default effect.
-    mutating func release() {
-        pthread_sigmask(SIG_UNBLOCK, &set, nil)
+    /// Gives the signals back their default effect, but for those in `kept`.
+    func release(except kept: Int32...) {
+        var released = set
+        for signal in kept { sigdelset(&released, signal) }
+        pthread_sigmask(SIG_UNBLOCK, &released, nil)
     }
 
     /// Waits for one of them.

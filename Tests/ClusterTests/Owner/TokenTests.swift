@@ -82,6 +82,14 @@ import Wire
         #expect(driver.register("t1").replies == [.registered(isNew: false, instance: 1, tokens: 1)])
     }
 
+    @Test func aTokenOfAnInstanceToComeIsNotToldThatItHasEnded() {
+        var driver = CoreDriver()
+        driver.publishDurably(CoreDriver.event("a"))
+        let input = RegisterInput(
+            origin: driver.origin(), key: CoreDriver.activity(), instance: 2, destination: CoreDriver.token("t1"))
+        #expect(driver.send(.register(input)).refusals == ["bad-field"])
+    }
+
     @Test func registrationWaitsForTheDisk() {
         var driver = CoreDriver()
         let input = RegisterInput(

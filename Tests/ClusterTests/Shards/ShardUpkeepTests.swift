@@ -16,6 +16,20 @@ extension ShardSetTests {
         return settle(sets, [(0, sets[0].takeEffects())], batch: batch)
     }
 
+    @Test func aStreamIsRenewedBeforeItsCountOverflows() {
+        let sets = [set(0), set(1), set(2)]
+        _ = placed(sets, entry(1, [0, 1, 2]))
+        for peer in sets[0].peers { peer.stream |= 0xffff_fff0 }
+        for (replica, id) in zip(sets, Self.ids).dropFirst() {
+            replica.peer(Self.ids[0]).received = sets[0].peer(id).stream
+        }
+        _ = wrote(sets, [write(1, [7])], batch: 10)
+        _ = ticked(sets, 100, batch: 20)
+        _ = ticked(sets, 1_000, batch: 30)
+        #expect(Self.ids[1...2].allSatisfy { !sets[0].peer($0).isStreamWornOut })
+        #expect(sets.allSatisfy { $0.rows(of: shard).map(\.value) == [[7]] })
+    }
+
     @Test func aLossIsAcceptedOnlyWhereAShardWaits() {
         let sets = [set(0), set(1), set(2)]
         _ = placed(sets, entry(1, [0, 1, 2]))

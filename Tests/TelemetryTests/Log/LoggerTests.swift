@@ -108,6 +108,7 @@ import Testing
         writer.start()
         Logger(writer, level: .info, component: "core").info("lost")
         writer.stop()
+        #expect(writer.droppedLines == 1)
         close(pipe.writer)
     }
 

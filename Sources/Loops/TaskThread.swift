@@ -1,0 +1,47 @@
+/// A thread for the tasks that name it as their `executorPreference`.
+///
+/// Swift's own pool makes threads and opens files as it needs them. It hangs or ends the process when the machine has
+/// none left, which is when a node most needs to reload or to stop in order. This thread has what it needs from the
+/// start, and ends when its owner and its last task have gone.
+public final class TaskThread: TaskExecutor {
+    private let jobs: Mailbox<(job: UnownedJob, executor: UnownedTaskExecutor)>
+
+    /// Starts the thread. `name` has at most 15 bytes.
+    public init(name: String) {
+        let thread = LoopThread(name: name)
+        jobs = Mailbox(capacity: .max, wakeup: thread.wakeup)
+        thread.start { [jobs] in
+            var batch: [(job: UnownedJob, executor: UnownedTaskExecutor)] = []
+            while !jobs.isClosed {
+                jobs.wakeup.wait()
+                jobs.wakeup.clear()
+                jobs.take(into: &batch)
+                for (job, executor) in batch { job.runSynchronously(on: executor) }
+            }
+        }
+    }
+
+    deinit {
+        jobs.close()
+        jobs.wakeup.signal()
+    }
+
+    /// Runs `body` here and waits for it, from a plain thread. Returns false on a time-out; it may still finish later.
+    @discardableResult
+    public func wait(milliseconds: Int64, _ body: @escaping @Sendable () async -> Void) -> Bool {
+        let done = Latch()
+        Task.detached(executorPreference: self) {
+            await body()
+            done.open()
+        }
+        return done.wait(milliseconds: milliseconds)
+    }
+
+    /// Called by the Swift runtime.
+    public func enqueue(_ job: consuming ExecutorJob) {
+        // Once the job is listed it may run, and end this object's life, before this thread goes on.
+        let kept = Unmanaged.passRetained(self)
+        defer { kept.release() }
+        jobs.post((UnownedJob(job), asUnownedTaskExecutor()))
+    }
+}

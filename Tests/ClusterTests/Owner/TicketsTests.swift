@@ -1,0 +1,13 @@
+import Testing
+
+@testable import Cluster
+
+@Suite struct TicketsTests {
+    @Test func aNameOutlivesTheWrapOfTheSerial() {
+        func ticket(_ serial: UInt64) -> UInt64 { serial << 32 | 7 }
+        var tickets = Tickets(first: ticket(0xffff_fffe))
+        tickets.renew(ticket(0x1_0000_0002))
+        #expect(tickets.all.allSatisfy(tickets.covers))
+        #expect(!tickets.covers(ticket(0xffff_fffd)) && !tickets.covers(ticket(3)))
+    }
+}
