@@ -194,7 +194,9 @@ final class ManagementSession {
             return try ClientConnection(
                 context: context.tls, serverName: context.serverName(endpoint), address: address, options: options)
         }
-        if !ask(self) { lose(Fault(.apnsUnreachable, "too many names to resolve", at: endpoint.authority), now) }
+        guard !ask(self) else { return }
+        let reason = "its address cannot be looked up: too many look-ups wait, or descriptors or threads have run out"
+        lose(Fault(.apnsUnreachable, reason, at: endpoint.authority), now)
     }
 
     /// The resolver's answer.
