@@ -20,7 +20,7 @@ public final class AllowList: Sendable {
         public fileprivate(set) var generation: UInt64 = 0
         fileprivate var byKey: [[UInt8]: Certificate] = [:]
         fileprivate var faultsByKey: [[UInt8]: Fault] = [:]
-        fileprivate var byPath: [String: Certificate] = [:]
+        fileprivate var byFile: [CertificateDirectory.File: Certificate] = [:]
         /// A readable file could not be opened, for example for lack of descriptors, so the load must be retried.
         fileprivate var isIncomplete = false
 
@@ -45,17 +45,18 @@ public final class AllowList: Sendable {
         func fault(ofKey key: [UInt8]) -> Fault? { faultsByKey[key] }
 
         /// Adds a certificate. Throws if its name or key belongs to another certificate.
-        fileprivate mutating func add(_ certificate: Certificate, isNext: Bool, from path: String) throws(Fault) {
+        fileprivate mutating func add(_ certificate: Certificate, from file: CertificateDirectory.File) throws(Fault) {
+            let isNext = file.path.hasSuffix(CertificateFiles.nextEnding)
             let (name, key) = (certificate.name, certificate.publicKey.bytes)
             // While files are being copied, `NAME.key` and `NAME.next.key` may briefly hold the same key.
             if isNext, let same = byKey[key], same.userID == certificate.userID { return }
             let others = isNext ? nextByName : byName
             guard others[name] == nil, byKey[key] == nil,
                 certificates(of: name).allSatisfy({ $0.role == certificate.role })
-            else { throw Fault(.certificateDuplicate, name, at: path) }
+            else { throw Fault(.certificateDuplicate, name, at: file.path) }
             if isNext { nextByName[name] = certificate } else { byName[name] = certificate }
             byKey[key] = certificate
-            byPath[path] = certificate
+            byFile[file] = certificate
         }
     }
 
@@ -132,7 +133,7 @@ public final class AllowList: Sendable {
                     throw Fault(.allowListUnreadable, "more than \(certificatesMax) certificates", at: path)
                 }
                 let certificate = try read(file, former: former, &snapshot.isIncomplete)
-                try snapshot.add(certificate, isNext: path.hasSuffix(CertificateFiles.nextEnding), from: path)
+                try snapshot.add(certificate, from: file)
             } catch {
                 guard snapshot.faults.count < 100 else { continue }
                 snapshot.faults.append(error)
@@ -144,8 +145,8 @@ public final class AllowList: Sendable {
         return snapshot
     }
 
-    /// Reads a certificate. If the file exists but cannot be opened for the moment, the previous certificate is kept,
-    /// because treating it as withdrawn would cut its connections.
+    /// Reads a certificate. If the file is unchanged but cannot be read for the moment, the previous certificate is
+    /// kept, because treating it as withdrawn would cut its connections.
     private static func read(
         _ file: CertificateDirectory.File, former: Snapshot, _ isIncomplete: inout Bool
     ) throws(Fault) -> Certificate {
@@ -154,7 +155,7 @@ public final class AllowList: Sendable {
         } catch {
             guard error.code == .certificateMissing, CertificateFile.isReadable(file.path) else { throw error }
             isIncomplete = true
-            guard let known = former.byPath[file.path] else { throw error }
+            guard let known = former.byFile[file] else { throw error }
             return known
         }
     }

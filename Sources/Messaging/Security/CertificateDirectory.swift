@@ -3,7 +3,7 @@ import Codes
 
 /// Fingerprints a certificate directory by file metadata, to detect changes without reading the files.
 enum CertificateDirectory {
-    struct File: Equatable, Sendable {
+    struct File: Hashable, Sendable {
         var path: String
         /// The role of the directory that contains the file.
         var role: Certificate.Role

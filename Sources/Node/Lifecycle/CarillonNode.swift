@@ -158,7 +158,7 @@ public final class CarillonNode: Sendable {
     /// A summary of the stored data of the shards that the node has served since its start; nil until it serves any.
     public func recovery() -> RecoveryReport? {
         let found = Lock<RecoveryReport?>(nil)
-        loop.reloads.wait(milliseconds: Self.answerMilliseconds) { [loop] in
+        loop.tasks.wait(milliseconds: Self.answerMilliseconds) { [loop] in
             let report = await loop.recovery
             found.withLock { $0 = report }
         }
@@ -172,7 +172,7 @@ public final class CarillonNode: Sendable {
     @discardableResult
     public func reload() -> ReloadReport {
         let done = Lock(ReloadReport())
-        loop.tasks.wait(milliseconds: Self.answerMilliseconds) { [loop] in
+        loop.reloads.wait(milliseconds: Self.answerMilliseconds) { [loop] in
             let report = await loop.reloadBySignal()
             done.withLock { $0 = report }
         }

@@ -202,7 +202,9 @@ public final class HTTPServer {
         deafLooks = poll(&waiting, 1, 0) > 0 ? deafLooks + 1 : 0
         guard deafLooks > 2, Wakeup.ifPossible() != nil else { return }
         deafLooks = 0
-        connections.values.min { $0.idleSince < $1.idleSince }?.cut()
+        // As when room is made, a stranger goes before a caller who is known.
+        func rank(_ connection: HTTPConnection) -> (Int, Int64) { (connection.isKnown ? 1 : 0, connection.idleSince) }
+        connections.values.filter { !$0.isCut }.min { rank($0) < rank($1) }?.cut()
     }
 
     /// How many connections there are.

@@ -8,7 +8,7 @@ internal import Loops
 ///
 /// Threads: the web loop's.
 struct TokenDirectory {
-    struct File: Equatable {
+    struct File: Hashable {
         let path: String
         let name: String
         /// Whether the file is `NAME.next.token`.
@@ -31,7 +31,7 @@ struct TokenDirectory {
     private var unreadable: Set<String> = []
     private(set) var table = TokenTable()
     /// What was in each file.
-    private var contents: [String: TokenFile] = [:]
+    private var contents: [File: TokenFile] = [:]
 
     init(_ places: [(role: String, path: String)]) { self.places = places }
 
@@ -42,12 +42,12 @@ struct TokenDirectory {
         guard found != files || isIncomplete else { return faults }
         (files, isIncomplete) = (found, false)
         var table = TokenTable()
-        var contents: [String: TokenFile] = [:]
+        var contents: [File: TokenFile] = [:]
         for file in found.prefix(Self.tokensMax) {
             do throws(Fault) {
                 let content = try read(file)
                 table.add(content, name: file.name, role: file.role)
-                contents[file.path] = content
+                contents[file] = content
             } catch {
                 faults.append(error)
             }
@@ -70,7 +70,8 @@ struct TokenDirectory {
     }
 
     /// Reads a token file. If it cannot be opened for the moment, for example for lack of descriptors, the token is not
-    /// treated as withdrawn: its previous content is used, and the next reload tries again.
+    /// treated as withdrawn: its previous content is used unless the file has changed, and the next reload tries
+    /// again.
     private mutating func read(_ file: File) throws(Fault) -> TokenFile {
         let bytes: [UInt8]
         do throws(Fault) {
@@ -78,7 +79,7 @@ struct TokenDirectory {
         } catch {
             guard SmallFile.isReadable(file.path, bytesMax: TokenFile.bytesMax) else { throw error }
             isIncomplete = true
-            guard let known = contents[file.path] else { throw error }
+            guard let known = contents[file] else { throw error }
             return known
         }
         guard let content = TokenFile(bytes) else { throw Fault(.tokenMalformed, "", at: file.path) }

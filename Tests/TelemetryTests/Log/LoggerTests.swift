@@ -108,8 +108,17 @@ import Testing
         writer.start()
         Logger(writer, level: .info, component: "core").info("lost")
         writer.stop()
-        #expect(writer.droppedLines == 1)
         close(pipe.writer)
+    }
+
+    @Test func aLineThatCannotBeWrittenIsCounted() {
+        let readOnly = crl_open("/dev/null", O_RDONLY | O_CLOEXEC, 0)
+        defer { close(readOnly) }
+        let writer = LogWriter(descriptor: readOnly, format: .json)
+        writer.start()
+        Logger(writer, level: .info, component: "core").info("lost")
+        writer.stop(within: 600_000)
+        #expect(writer.droppedLines == 1)
     }
 
     @Test func theJournalIsRecognisedByDeviceAndInode() {
