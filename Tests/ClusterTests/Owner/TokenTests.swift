@@ -176,7 +176,7 @@ import Wire
             return driver.send(.register(input)) + driver.commit()
         }
         #expect(register(&driver, "t2", 2).offers.isEmpty)
-        #expect(register(&driver, "t3", 3).refusals == ["ended"])
+        #expect(register(&driver, "t3", 3).refusals == ["bad-field"])
         driver.wait(milliseconds: 2_000)
         let offers = driver.publishDurably(CoreDriver.event("n", instance: 2)).offers
         #expect(offers.map(\.destinations) == [[CoreDriver.token("t2")]])

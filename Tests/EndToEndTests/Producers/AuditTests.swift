@@ -43,7 +43,12 @@ extension EndToEnd {
                 reader.send(request)
                 #expect(reader.refusal() == .notAllowed, "\(request)")
             }
-            let refused = trial.log.lines("command").filter { $0["who"]?.string == "watch" }
+            var refused: [JSONValue] = []
+            // The log is written by a thread of its own, after the answer may have come.
+            _ = eventually(within: 10_000) {
+                refused = trial.log.lines("command").filter { $0["who"]?.string == "watch" }
+                return refused.count >= requests.count
+            }
             #expect(refused.count == requests.count)
             #expect(refused.allSatisfy { $0["result"]?.string == "not-allowed" && $0["from"]?.string == "127.0.0.1" })
             await producer.close()
