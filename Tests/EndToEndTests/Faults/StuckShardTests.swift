@@ -45,8 +45,11 @@ extension EndToEnd {
             try recoverOne(cluster)
             try recoverAll(cluster)
             for number in 0..<Self.keys {
-                #expect(try await persist { try await client.publish(event(number, 1)) }.repeated, "n1 had \(number)")
-                #expect(try await persist { try await client.publish(event(number, 2)) }.repeated == false)
+                let first = try await persist { try await client.publish(event(number, 1)) }
+                #expect(first.repeated, "n1 had \(number)")
+                // Shards are moving, so an attempt may be stored and not answered, and its retry be called a repeat.
+                let second = try await persist { try await client.publish(event(number, 2)) }
+                #expect(second.version > first.version)
             }
             await client.close()
         }
