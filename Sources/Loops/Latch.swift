@@ -5,7 +5,9 @@ internal import CLinux
 ///
 /// Threads: any.
 public final class Latch: Sendable {
-    nonisolated(unsafe) private let semaphore = UnsafeMutablePointer<sem_t>.allocate(capacity: 1)  // thread-safe itself
+    private typealias Semaphore = UnsafeMutablePointer<sem_t>
+
+    nonisolated(unsafe) private let semaphore = Semaphore.allocate(capacity: 1)  // POSIX lets any thread post or wait
 
     /// Repeats what the semaphore says, for the thread sanitizer, which does not know `sem_clockwait`.
     private let isOpen = Lock(false)
