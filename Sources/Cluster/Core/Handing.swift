@@ -19,8 +19,15 @@ struct Handing: Sendable {
         let names: Int
     }
 
-    /// The shards that the coordinator asked this node to release, with the epoch of each request.
-    private(set) var wanted: [UInt16: UInt64] = [:]
+    /// The coordinator's request to release a shard.
+    struct Request {
+        let epoch: UInt64
+        /// When it first came, in milliseconds since boot.
+        let since: Int64
+    }
+
+    /// The shards that the coordinator asked this node to release.
+    private(set) var wanted: [UInt16: Request] = [:]
     /// Shards to be let go as soon as they are quiet.
     private(set) var shards: [UInt16: Item] = [:]
     /// Shards that others own now and do not serve yet, as far as is known.
@@ -33,6 +40,8 @@ struct Handing: Sendable {
     /// The coordinator says that this node is no member any more.
     private(set) var isRemoved = false
     private var lookAt: Int64 = .min
+    /// When draining began.
+    private(set) var drainsSince: Int64 = .max
     /// When draining is given up.
     private(set) var giveUpAt: Int64 = .max
     /// A drain releases no shard until the coordinator knows of the drain or this time has passed.
@@ -57,8 +66,8 @@ struct Handing: Sendable {
     }
 
     /// Queues the coordinator's request to release a shard, replacing any earlier request for it.
-    mutating func want(_ shard: UInt16, epoch: UInt64) {
-        if !contains(shard) { wanted[shard] = epoch }
+    mutating func want(_ shard: UInt16, epoch: UInt64, now: Int64) {
+        if !contains(shard) { wanted[shard] = Request(epoch: epoch, since: wanted[shard]?.since ?? now) }
     }
 
     /// Removes a request that was started or is obsolete.
@@ -88,10 +97,11 @@ struct Handing: Sendable {
         for (shard, item) in unserved where now >= item.until { noteServed(shard) }
     }
 
-    mutating func drain(isFinal: Bool, announceUntil: Int64, giveUpAt: Int64) {
+    mutating func drain(isFinal: Bool, announceUntil: Int64, giveUpAt: Int64, now: Int64) {
         guard !isDraining else { return }
         wanted = [:]
         isDraining = true
+        drainsSince = now
         self.isFinal = isFinal
         self.announceUntil = announceUntil
         self.giveUpAt = giveUpAt

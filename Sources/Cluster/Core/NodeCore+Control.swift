@@ -95,7 +95,7 @@ extension NodeCore {
             if lease?.term != term { shards?.reportAll() }
         case .handOver(let term, let shards):
             guard term == consensus?.term, mayCoordinate(header.sender, now) else { return }
-            hand(shards)
+            hand(shards, now: now)
         case .acceptLoss(let term, let items):
             guard term == consensus?.term, mayCoordinate(header.sender, now) else { return }
             beginWithLoss(items)

@@ -5,9 +5,9 @@ import Wire
 extension NodeCore {
     /// Queues the shards that the coordinator wants released, if this node owns them at the given epochs. A draining
     /// node ignores the request, since it releases all its shards anyway.
-    func hand(_ items: [Progress.ShardEpoch]) {
+    func hand(_ items: [Progress.ShardEpoch], now: Moment) {
         guard !handing.isDraining else { return }
-        for item in items where isMine(item) { handing.want(item.shard, epoch: item.epoch) }
+        for item in items where isMine(item) { handing.want(item.shard, epoch: item.epoch, now: now.bootMilliseconds) }
     }
 
     private func isMine(_ item: Progress.ShardEpoch) -> Bool {
@@ -28,7 +28,7 @@ extension NodeCore {
         let patience = isFinal ? settings.leaveMilliseconds : 10 * settings.drainMilliseconds
         handing.drain(
             isFinal: isFinal, announceUntil: now.bootMilliseconds + settings.drainMilliseconds,
-            giveUpAt: now.bootMilliseconds + patience)
+            giveUpAt: now.bootMilliseconds + patience, now: now.bootMilliseconds)
         owner.prepareToStop()
         lease?.hurry()
         membership?.describe({ $0.drain(forGood: isFinal) }, now: now)
@@ -50,7 +50,7 @@ extension NodeCore {
                 handing.moveOn(shard, now: now.bootMilliseconds)
                 continue
             }
-            guard now.bootMilliseconds >= item.until || isQuiet(shard) else { continue }
+            guard hasWaited(for: shard, until: item.until, now: now) || isQuiet(shard) else { continue }
             // Release a shard that is still being taken over too, or it would become active later.
             gone.append(shard)
             released.append(Progress.ShardEpoch(shard: shard, epoch: state.placement[shard].epoch))
@@ -76,6 +76,13 @@ extension NodeCore {
     /// Whether the shard can be let go without losing anything. The writes of a renewal are not in its table yet.
     private func isQuiet(_ shard: UInt16) -> Bool { owner.isQuiet(shard) && !isRenewing(shard) }
 
+    /// Whether a paused shard's time is up. A node that cannot serve grants no more time for recalled records.
+    private func hasWaited(for shard: UInt16, until: Int64, now: Moment) -> Bool {
+        let overdue = now.bootMilliseconds - until
+        return overdue >= 0
+            && (overdue >= settings.recallMilliseconds || isHindered || !owner.awaitsRecalled(in: shard))
+    }
+
     /// Transfers leadership, because a node that leaves for good must be removed by another coordinator. Repeated calls
     /// during the transfer have no effect.
     private func resign(now: Moment) {
@@ -87,17 +94,26 @@ extension NodeCore {
     /// Starts handing over as many shards as the limits allow.
     private func beginHanding(now: Moment) {
         guard handing.isDraining else {
-            for (shard, epoch) in handing.wanted.sorted(by: { $0.key < $1.key }) {
+            for (shard, request) in handing.wanted.sorted(by: { $0.key < $1.key }) {
                 guard hasRoom else { return }
+                guard !lingers(shard, since: request.since, now: now) else { continue }
                 handing.removeRequest(shard)
-                if isMine(Progress.ShardEpoch(shard: shard, epoch: epoch)) { begin(shard, now: now) }
+                if isMine(Progress.ShardEpoch(shard: shard, epoch: request.epoch)) { begin(shard, now: now) }
             }
             return
         }
-        for shard in 0...Shard.registry where state.placement[shard].owner == record?.id {
+        for shard in 0...Shard.registry where state.placement[shard].owner == record?.id && !handing.contains(shard) {
             guard hasRoom else { return }
-            if !handing.contains(shard), hasSuccessor(state.placement[shard]) { begin(shard, now: now) }
+            guard hasSuccessor(state.placement[shard]), !lingers(shard, since: handing.drainsSince, now: now)
+            else { continue }
+            begin(shard, now: now)
         }
+    }
+
+    /// Whether a shard waits for a better moment. Unlike a wait after its pause, this keeps no name from being served.
+    private func lingers(_ shard: UInt16, since: Int64, now: Moment) -> Bool {
+        now.bootMilliseconds - since < settings.lingerMilliseconds && !isHindered && maySend(now: now)
+            && owner.isSendingFragile(in: shard)
     }
 
     /// The limits do not apply to a hindered node, whose shards are not being served anyway.
@@ -151,7 +167,7 @@ extension NodeCore {
             for shard in kept.shards { owner.pause(shard) }
             translateOwner(now: now)
         }
-        return now.bootMilliseconds >= kept.until || kept.shards.allSatisfy(isQuiet)
+        return kept.shards.allSatisfy { hasWaited(for: $0, until: kept.until, now: now) || isQuiet($0) }
     }
 
     private func endDrain(now: Moment) {

@@ -80,6 +80,8 @@ final class Sending {
     var sequence: UInt64 { record.version.sequence }
     var isStart: Bool { record.event == .start }
     var isEnd: Bool { record.event == .end }
+    /// Whether followers that it has not reached lose something if another owner has to finish it.
+    var isFragile: Bool { record.layout.hasAlert || record.keepsPlace }
     var isReleased: Bool { release != nil }
     var isDeferred: Bool { !deferral.isEmpty }
     /// Whether it has yet to be handed to the lane of a follower that counts.

@@ -8,6 +8,16 @@ extension OwnerCore {
     /// The shards whose starts are being sent.
     var shardsWithStarts: [UInt16] { Set(startingNames.values.joined().map(\.shard)).sorted() }
 
+    /// Whether an alert or important event of the shard is on its way, which a hand-over now could cut short.
+    func isSendingFragile(in shard: UInt16) -> Bool {
+        owns(shard) && shards[Int(shard)].names.contains { $0.isSendingFragile }
+    }
+
+    /// Whether a lane has yet to give back a recalled record of the shard. It does so at once, unless a request is out.
+    func awaitsRecalled(in shard: UInt16) -> Bool {
+        owns(shard) && shards[Int(shard)].names.contains { $0.unsettled.contains { $0.isRecalled && $0.inLanes > 0 } }
+    }
+
     /// Asks the lanes for the shard's records that can be put back. Returns whether there were any.
     func recallRecords(of shard: UInt16) -> Bool {
         let before = recalledNames.count
@@ -78,6 +88,10 @@ extension Name {
         return sending.isRecalled && !sending.isStart && isWanted(sending, by: follower, now: now)
     }
 
+    fileprivate var isSendingFragile: Bool {
+        unsettled.contains { $0.isFragile && $0.tally.outstanding > 0 && $0 !== recordToPutBack }
+    }
+
     /// The released start or put-off record that has reached no device, unless a later record has been offered since.
     fileprivate var recordToPutBack: Sending? {
         unsettled.first {
@@ -90,8 +104,7 @@ extension Name {
     /// Whether APNs has put off a record that a hand-over would harm, or an older one that it waits behind. A record
     /// with several followers is left alone, because a recall would hold up those that APNs does serve.
     private func isPutOffForOnlyFollower(_ sending: Sending) -> Bool {
-        guard sending.record.layout.hasAlert || sending.record.keepsPlace, sending.tally.offered == 1,
-            !sending.wentToLatecomers,
+        guard sending.isFragile, sending.tally.offered == 1, !sending.wentToLatecomers,
             sending.isRecalled || unsettled.contains(where: { $0.isDeferred && $0.ticket == sending.ticket })
         else { return false }
         let audience = audience(of: sending)

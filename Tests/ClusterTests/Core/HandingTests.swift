@@ -6,7 +6,7 @@ import Testing
 @Suite struct HandingTests {
     private func draining() -> Handing {
         var handing = Handing()
-        handing.drain(isFinal: false, announceUntil: 0, giveUpAt: .max)
+        handing.drain(isFinal: false, announceUntil: 0, giveUpAt: .max, now: 0)
         return handing
     }
 
@@ -48,13 +48,13 @@ import Testing
     @Test func whatIsWantedWaitsForRoom() {
         var handing = Handing()
         #expect(handing.nextDeadline == nil)
-        handing.want(1, epoch: 4)
-        handing.want(1, epoch: 5)
-        #expect(handing.wanted == [1: 5] && handing.count == 0)
+        handing.want(1, epoch: 4, now: 1)
+        handing.want(1, epoch: 5, now: 2)
+        #expect(handing.wanted[1]?.epoch == 5 && handing.wanted[1]?.since == 1 && handing.count == 0)
         #expect(looks(&handing, 10) && !looks(&handing, 15))
         handing.removeRequest(1)
         handing.add(1, names: 7, until: 100)
-        handing.want(1, epoch: 5)
+        handing.want(1, epoch: 5, now: 2)
         #expect(handing.wanted.isEmpty, "it is under way already")
         handing.moveOn(1, now: 16)
         handing.noteServed(1)

@@ -23,6 +23,8 @@ struct NodeNet {
     private var inbox: [(to: String, input: NodeInput)] = []
     var replies: [UInt64: Reply] = [:]
     var offers: [PushItem] = []
+    /// Whether APNs accepts every offer at once. If not, the test reports on them.
+    var answersOffers = true
     var managed: [(node: String, intent: UInt64)] = []
     var notices: [String] = []
     var drained: Set<String> = []
@@ -274,10 +276,8 @@ struct NodeNet {
             case .reply(let origin, let reply): replies[origin] = reply
             case .offer(let item, let destinations):
                 offers.append(item)
-                let reports = destinations.map {
-                    LaneReport(item, to: $0, .accepted)
-                }
-                inbox.append((name, .report(reports)))
+                guard answersOffers else { continue }
+                inbox.append((name, .report(destinations.map { LaneReport(item, to: $0, .accepted) })))
             case .manage(let intent, _, let operation):
                 managed.append((name, intent))
                 var answer = ChannelAnswer.listed([])
