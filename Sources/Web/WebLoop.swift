@@ -46,6 +46,7 @@ actor WebLoop {
     init(_ settings: WebSettings, _ node: DoorNode) throws(Fault) {
         self.settings = settings
         self.node = node
+        // The answers to all that `BatchLoad` lets in must fit, with room to spare for receipts.
         answers = Mailbox(capacity: 1 << 17, wakeup: thread.wakeup)
         poller.add(thread.wakeup.descriptor, tag: Tag.woken.rawValue)
         if let place = settings.api {

@@ -1,3 +1,4 @@
+import API
 import Codes
 import Loops
 import Testing
@@ -56,5 +57,24 @@ import Wire
         let long = String(repeating: "x", count: 8000)
         let large = try ask((0..<100).map { "var a\($0): E\n" }.joined(), "enum E: String {\ncase \(long)\n}")
         #expect(large.status == 400 && large.body.contains("too large together"))
+    }
+
+    @Test func aBatchIsRefusedWhileTooManyLinesAreUnderWay() throws {
+        let world = try WebServiceTests.World()
+        defer { world.end() }
+        func post(_ body: String) throws -> RawHTTP {
+            let client = try world.client()
+            client.request("POST", "/v1/apps/cricket/events", [], body)
+            return client
+        }
+        let batch = #"{"channel":"a","id":"1","payload":{}}"# + String(repeating: "\nx", count: APIRequest.linesMax - 1)
+        let open = try (0..<BatchLoad.nameLinesMax / APIRequest.linesMax).map { _ in
+            (client: try post(batch), number: try world.message().message.sequence)
+        }
+        #expect(try post("x").answer().status == 429)
+        world.say(.nack(Nack(.unknownChannel, sequence: open[0].number)))
+        _ = try open[0].client.answer()
+        open[0].client.request("POST", "/v1/apps/cricket/events", [], "x")
+        #expect(try open[0].client.answer().status == 202)
     }
 }

@@ -44,6 +44,7 @@ final class APISite: HTTPHandler {
     private static let endsAheadMilliseconds: Int64 = 30 * 86_400_000
     private var accounts: [String: Account] = [:]
     private var bytes = 0
+    private var batches = BatchLoad()
     /// The exchanges that wait for the core, by the sequence numbers of their items.
     private var waiting: [Int64: HTTPExchange] = [:]
     private var lastNumber: Int64 = 0
@@ -149,6 +150,7 @@ final class APISite: HTTPHandler {
         if let owner = work.owner, let fault = recheck(TokenTable.token(in: exchange.request), of: owner, exchange) {
             return HTTPAnswer(unauthorised: fault)
         }
+        if work.call.hasLines, let refusal = batches.refusal(for: work.owner?.name ?? "") { return refusal }
         let now = Clock.wallMilliseconds()
         switch work.call.order(exchange.request, first: lastNumber + 1, nowMilliseconds: now) {
         case .failure(let refused): return refused.answer
@@ -195,6 +197,7 @@ final class APISite: HTTPHandler {
         guard let owner = work.owner else { return HTTPAnswer(refusing: .internalTrouble) }
         let caller = DoorCaller(owner: owner, address: exchange.address, sinceMilliseconds: arrivals.earliest)
         work.items = items
+        if work.call.hasLines { batches.begin(lines: items.count, of: owner.name) }
         work.first = lastNumber + 1
         lastNumber += Int64(items.count)
         var requests: [DoorRequest] = []
@@ -222,6 +225,7 @@ final class APISite: HTTPHandler {
         forget(work)
         changes.end(exchange)
         guard let name = work.owner?.name else { return }
+        if work.call.hasLines { batches.end(lines: work.items.count, of: name) }
         bytes -= work.bytes
         accounts[name]?.connections -= 1
         accounts[name]?.bytes -= work.bytes
