@@ -73,9 +73,10 @@ extension Gateway {
             (session.address, session.role) = (visitor.address, visitor.role)
             return true
         }
+        // Such callers are never told a credit, so their door bounds what they have under way.
         let session = Session(
             visitor, connection: connection, allowance: allowance(of: visitor.user),
-            credit: NodeCredit(credit: backpressure.credit), heardAtMilliseconds: now.bootMilliseconds)
+            credit: NodeCredit(credit: ProducerProtocol.creditMax), heardAtMilliseconds: now.bootMilliseconds)
         session.isGreetedByDoor = true
         let isOpen = sessions.open(session, now: now.bootMilliseconds)
         effects.append(.session(session.who, client: client, refusal: isOpen ? nil : .overloaded))

@@ -132,7 +132,9 @@ public struct Gateway {
         guard backpressure.observe(waiting: waiting) else { return }
         counters.creditChanges += 1
         for serial in sessions.serials {
-            guard let session = sessions[serial], session.credit.change(to: backpressure.credit) else { continue }
+            guard let session = sessions[serial], !session.isGreetedByDoor,
+                session.credit.change(to: backpressure.credit)
+            else { continue }
             answer(.credit(backpressure.credit), to: session.connection)
         }
     }

@@ -63,6 +63,14 @@ import Wire
         #expect(node.take(try event(3)) == ["1/3 ack"])
     }
 
+    @Test func aDoorWithoutHelloIsNotHeldToTheCredit() throws {
+        let node = LoneNode { $0.credit = 4 }
+        _ = node.greet(scores)
+        node.change { $0.adjustCredit(waiting: 1 << 20) }
+        let events = try (1...5).map { try event($0, "match/\($0)") }
+        #expect(node.take(together: events).sorted() == (1...5).map { "1/\($0) ack" })
+    }
+
     /// Unanswered requests still count against the session's credit.
     @Test func aSecondHelloKeepsTheSession() {
         let node = LoneNode()
