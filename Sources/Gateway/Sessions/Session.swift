@@ -96,10 +96,12 @@ final class SessionTable {
     }
 
     /// Whether a user may open another session. At the limit, evicts one that has been silent for a while, since its
-    /// network may be gone.
+    /// network may be gone. Sessions that a door greets for have that door's limits, and are left alone.
     func makeRoom(for session: Session, most: Int, now bootMilliseconds: Int64) -> Bool {
         guard sessions.count >= most else { return true }
-        let others = sessions.values.filter { $0.user == session.user && $0.connection != session.connection }
+        let others = sessions.values.filter {
+            $0.user == session.user && $0.connection != session.connection && !$0.isGreetedByDoor
+        }
         guard others.count >= most else { return true }
         guard let silent = others.min(by: { $0.heardAtMilliseconds < $1.heardAtMilliseconds }),
             bootMilliseconds - silent.heardAtMilliseconds > Self.lostMilliseconds

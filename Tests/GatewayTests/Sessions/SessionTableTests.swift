@@ -71,4 +71,13 @@ import Wire
         #expect(table.newest(user: Array("a".utf8)) === newer)
         #expect(table.newest(user: Array("c".utf8)) == nil)
     }
+
+    @Test(arguments: [0, SessionTable.lostMilliseconds + 1])
+    func aDoorsSessionIsNoneOfItsUsersConnections(now: Int64) {
+        var table = SessionTable(capacity: 10)
+        let door = session(1)
+        door.isGreetedByDoor = true
+        #expect(open(&table, door))
+        #expect(table.makeRoom(for: session(2), most: 1, now: now) && find(&table, 1) === door)
+    }
 }
