@@ -48,4 +48,19 @@ import Testing
         _ = tokens.reload()
         #expect((try? tokens.owner(of: token).get()) == nil, "a directory that is gone has no tokens")
     }
+
+    @Test func aVolumeThatVanishesWithdrawsNoToken() throws {
+        var template = Array("/var/tmp/carillon-tokens-XXXXXX".utf8CString)
+        try #require(mkdtemp(&template) != nil)
+        let volume = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
+        defer { rmdir(volume) }
+        let path = volume + "/producer"
+        try #require(mkdir(path, 0o700) == 0)
+        let token = try AccessToken.make(name: "scores", directory: path, expiresAtMilliseconds: .max)
+        var tokens = TokenDirectory([("producer", path)])
+        _ = tokens.reload()
+        try #require(unlink(token.path) == 0 && rmdir(path) == 0)
+        let faults = tokens.reload()
+        #expect(faults.map(\.code) == [.allowListUnreadable] && (try? tokens.owner(of: token.text).get()) != nil)
+    }
 }

@@ -1,5 +1,6 @@
 internal import CLinux
 import Codes
+internal import Loops
 
 /// Fingerprints a certificate directory by file metadata, to detect changes without reading the files.
 enum CertificateDirectory {
@@ -44,16 +45,8 @@ enum CertificateDirectory {
         if let names = try entries(of: directory) { return names }
         // A cluster needs no readers, and their directory is made with the first of them.
         if role == .reader { return [] }
-        // Kubernetes and git drop a directory with its last file, and that key must not stay in force. A volume that
-        // has vanished withdraws nothing: it leaves the directory above missing or empty, or a link that leads nowhere.
-        var status = stat()
-        let isLink = lstat(directory, &status) == 0
-        if role != .node, !isLink, try entries(of: parent(of: directory))?.isEmpty == false { return [] }
+        if role != .node, KeyDirectory.isWithdrawn(missing: directory) { return [] }
         throw Fault(.allowListUnreadable, String(cString: strerror(ENOENT)), at: directory)
-    }
-
-    private static func parent(of directory: String) -> String {
-        directory.lastIndex(of: "/").map { String(directory[...$0]) } ?? "."
     }
 
     /// The names in `directory` without `.` and `..`; nil when it does not exist.

@@ -93,9 +93,9 @@ struct TokenDirectory {
 
     static func list(_ directory: String, role: String) throws(Fault) -> [File] {
         guard let stream = opendir(directory) else {
-            // A missing directory has no tokens. The certificate allow-list reports it if it is required.
-            guard crl_errno() != ENOENT else { return [] }
-            throw Fault(.allowListUnreadable, String(cString: strerror(crl_errno())), at: directory)
+            let reason = crl_errno()
+            if reason == ENOENT, KeyDirectory.isWithdrawn(missing: directory) { return [] }
+            throw Fault(.allowListUnreadable, String(cString: strerror(reason)), at: directory)
         }
         defer { closedir(stream) }
         var files: [File] = []
