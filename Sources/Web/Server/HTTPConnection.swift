@@ -18,6 +18,10 @@ final class HTTPConnection {
     init(_ descriptor: Int32) {
         self.descriptor = descriptor
         deadline = Clock.bootMilliseconds() + HTTPServer.firstHeaderMilliseconds
+        // A stream whose client has vanished would otherwise keep its place while the kernel repeats a sign of life,
+        // which it does for a quarter of an hour.
+        var limit = UInt32(clamping: HTTPServer.transferMilliseconds)
+        setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_USER_TIMEOUT, &limit, socklen_t(MemoryLayout<UInt32>.size))
     }
 
     func wait(_ milliseconds: Int64) { deadline = Clock.bootMilliseconds() + milliseconds }
