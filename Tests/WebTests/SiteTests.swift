@@ -77,4 +77,17 @@ import Wire
         open[0].client.request("POST", "/v1/apps/cricket/events", [], "x")
         #expect(try open[0].client.answer().status == 202)
     }
+
+    @Test func aBurstOfReceiptsDoesNotCutAPromptReader() throws {
+        let world = try WebServiceTests.World()
+        defer { world.end() }
+        let client = try world.client()
+        client.request("GET", "/v1/receipts")
+        #expect(client.read { $0.contains(": receipts") })
+        let key = try #require(Key(app: "cricket", kind: .channel, name: "a"))
+        let report = EventReport(key: key, id: try #require(EventID("goal")), outcome: .apnsAccepted)
+        let receipt = DoorAnswer.frames(GatewayMessage.receipt(report).frames(), to: "")
+        world.service.answers.post(Array(repeating: receipt, count: 4000))
+        #expect(client.read { $0.utf8.count > 4000 * 100 })
+    }
 }

@@ -5,13 +5,14 @@ internal import Loops
 ///
 /// Threads: the server's.
 public final class HTTPStream {
-    /// Most bytes that wait for its reader, besides those that the stream began with.
+    /// Most bytes that usually wait for its reader, besides those that the stream began with.
     public static let waitingBytesMax = 262_144
 
     private weak var exchange: HTTPExchange?
     private let pointer: OpaquePointer
     private let connection: HTTPConnection?
-    private var waiting: [UInt8]
+    /// It is a slice so that taking bytes from its front does not move the rest.
+    private var waiting: ArraySlice<UInt8>
     /// How many waiting bytes belong to the initial backlog. They do not count towards the limit for slow readers.
     private var beginningBytes: Int
     private var isSuspended = false
@@ -25,15 +26,15 @@ public final class HTTPStream {
         self.exchange = exchange
         self.pointer = pointer
         self.connection = connection
-        (waiting, beginningBytes) = (beginning, beginning.count)
+        (waiting, beginningBytes) = (beginning[...], beginning.count)
         if !beginning.isEmpty { connection?.wait(HTTPServer.transferMilliseconds) }
     }
 
-    /// Sends some bytes; false when the reader was too slow, or is gone.
+    /// Sends some bytes; false when the reader was too slow, or is gone. `room` lets more bytes wait than usual.
     @discardableResult
-    public func write(_ bytes: [UInt8]) -> Bool {
+    public func write(_ bytes: [UInt8], room: Int = 0) -> Bool {
         guard !isOver, !hasEnded else { return false }
-        guard waiting.count - beginningBytes + bytes.count <= Self.waitingBytesMax else {
+        guard waiting.count - beginningBytes + bytes.count <= max(room, Self.waitingBytesMax) else {
             connection?.cut()
             end()
             return false
@@ -67,7 +68,7 @@ public final class HTTPStream {
         }
         let count = min(buffer.count, waiting.count)
         buffer.copyBytes(from: waiting.prefix(count))
-        waiting.removeFirst(count)
+        waiting = count < waiting.count ? waiting.dropFirst(count) : []
         beginningBytes = max(0, beginningBytes - count)
         // Progress renews the deadline, so a client that keeps reading is not cut even if the buffer never empties.
         connection?.wait(HTTPServer.transferMilliseconds)

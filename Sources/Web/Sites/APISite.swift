@@ -24,6 +24,9 @@ final class APISite: HTTPHandler {
     private static let bytesMax = 256 << 20
     /// Most callers whose receipts are kept.
     private static let memoriesMax = 1000
+    /// Most bytes that wait in one caller's streams of receipts, which share them evenly. Thousands of receipts may
+    /// come before the server can send the first, and that must not cut a prompt reader.
+    private static let receiptBytesMax = 16 << 20
     /// Between two signs of life on a stream, in milliseconds.
     private static let pulseMilliseconds: Int64 = 15_000
 
@@ -271,7 +274,11 @@ final class APISite: HTTPHandler {
             if let idle { memories[idle] = nil }
         }
         let event = memories[name, default: ReceiptMemory(run: run)].add(receipt)
-        for watcher in watchers[name] ?? [] { watcher.stream.write(event) }
+        write(event, to: watchers[name] ?? [])
+    }
+
+    private func write(_ bytes: [UInt8], to watchers: [Watcher]) {
+        for watcher in watchers { watcher.stream.write(bytes, room: Self.receiptBytesMax / watchers.count) }
     }
 
     // MARK: Time
@@ -300,12 +307,9 @@ final class APISite: HTTPHandler {
         }
         let isPulse = now >= pulseAt
         if isPulse { pulseAt = now + Self.pulseMilliseconds }
-        for watcher in watchers.values.joined() {
-            if !isStill(watcher.owner, watcher.exchange) {
-                watcher.stream.end()
-            } else if isPulse {
-                watcher.stream.write(ReceiptMemory.pulse)
-            }
+        for own in watchers.values {
+            for watcher in own where !isStill(watcher.owner, watcher.exchange) { watcher.stream.end() }
+            if isPulse { write(ReceiptMemory.pulse, to: own) }
         }
         changes.look(now: now, isPulse: isPulse) { isStill($0, $1) }
     }
