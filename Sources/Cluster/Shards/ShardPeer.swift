@@ -195,7 +195,10 @@ struct RowsArrival {
     var peer: ShardPeer
     var epoch: UInt64
     var to: ShardVersion
+    var isWhole: Bool
     var nextPiece: UInt32 = 0
+    /// Set if the transfer replaces a table that was not emptied for it. Only rows that differ are then staged.
+    var comparison: TableComparison?
     /// Kept until the last piece is here, when the table must stay valid until then.
     var staged: [ShardRow] = []
     var byteCount = 0

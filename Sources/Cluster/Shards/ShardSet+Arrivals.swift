@@ -26,20 +26,31 @@ extension ShardSet {
             return
         }
         guard arrival.peer === peer, arrival.epoch == piece.epoch, arrival.to == piece.to,
-            arrival.nextPiece == piece.piece
+            arrival.isWhole == piece.isWhole, arrival.nextPiece == piece.piece
         else {
             stagedBytes -= arrival.byteCount
             counters.piecesDropped += 1
             return
         }
+        guard arrival.comparison?.holds(for: shard.table) ?? true else {
+            // A delayed copy has changed the table, so rows that were left out as equal may be needed after all.
+            stagedBytes -= arrival.byteCount
+            return refuse(piece, shard, peer)
+        }
+        let rows = arrival.comparison?.differing(piece.rows, from: shard.table) ?? piece.rows
         arrival.nextPiece += 1
         if isFetching { shard.sourceSince = now }
         if piece.isLast {
             stagedBytes -= arrival.byteCount
-            complete(piece, staged: arrival.staged, shard, peer)
+            complete(piece, rows: arrival.staged + rows, arrival.comparison, shard, peer)
         } else {
-            keep(piece, arrival, shard, peer)
+            keep(piece, rows: rows, &arrival, shard, peer)
         }
+    }
+
+    private func refuse(_ piece: RowsPiece, _ shard: HeldShard, _ peer: ShardPeer) {
+        counters.piecesDropped += 1
+        if !shard.isLeading { peer.refuse(shard.number, piece.to) }
     }
 
     /// Whether the table already has later changes of the same epoch than this transfer. Such a piece was delayed on a
@@ -60,9 +71,13 @@ extension ShardSet {
             if !shard.isLeading { peer.refuse(shard.number, piece.to) }
             return
         }
-        arrivals[piece.shard] = RowsArrival(peer: peer, epoch: piece.epoch, to: piece.to)
+        arrivals[piece.shard] = RowsArrival(peer: peer, epoch: piece.epoch, to: piece.to, isWhole: piece.isWhole)
+        guard piece.isWhole else { return }
+        if table.isValid || piece.isLast {
+            arrivals[piece.shard]?.comparison = TableComparison(table)
+            return
+        }
         // An invalid table need not be preserved, so it is cleared and the pieces are applied without staging.
-        guard piece.isWhole, !table.isValid, !piece.isLast else { return }
         var writes: [StoreWrite] = []
         discardCopy(shard, writes: &writes)
         if shard.table.validity != .distrusted { shard.table.validity = .invalid }
@@ -71,11 +86,10 @@ extension ShardSet {
     }
 
     private func keep(
-        _ piece: RowsPiece, _ arrival: RowsArrival, _ shard: HeldShard, _ peer: ShardPeer
+        _ piece: RowsPiece, rows: [ShardRow], _ arrival: inout RowsArrival, _ shard: HeldShard, _ peer: ShardPeer
     ) {
-        var arrival = arrival
         if shard.table.isValid {
-            let byteCount = piece.rows.reduce(0) { $0 + $1.key.count + ($1.value?.count ?? 0) + 32 }
+            let byteCount = rows.reduce(0) { $0 + $1.key.count + ($1.value?.count ?? 0) + 32 }
             guard stagedBytes + byteCount <= settings.stagedBytesMax else {
                 stagedBytes -= arrival.byteCount
                 counters.piecesDropped += 1
@@ -83,12 +97,12 @@ extension ShardSet {
             }
             stagedBytes += byteCount
             arrival.byteCount += byteCount
-            arrival.staged.append(contentsOf: piece.rows)
+            arrival.staged.append(contentsOf: rows)
         } else {
             var writes: [StoreWrite] = []
-            for row in piece.rows { put(shard, row, version: row.version, rows: &writes) }
+            for row in rows { put(shard, row, version: row.version, rows: &writes) }
             effects.append(.store(writes))
-            tell(piece.rows, shard)
+            tell(rows, shard)
         }
         arrivals[piece.shard] = arrival
         effects.append(
@@ -99,20 +113,13 @@ extension ShardSet {
 
     /// Applies the last piece, after which the table equals the sender's at the start of the transfer.
     private func complete(
-        _ piece: RowsPiece, staged: [ShardRow], _ shard: HeldShard, _ peer: ShardPeer
+        _ piece: RowsPiece, rows: [ShardRow], _ comparison: TableComparison?, _ shard: HeldShard, _ peer: ShardPeer
     ) {
-        let isFirst = piece.piece == 0
-        guard piece.isWhole || shard.table.watermark == piece.from else {
-            counters.piecesDropped += 1
-            if !shard.isLeading { peer.refuse(shard.number, piece.to) }
-            return
-        }
-        let rows = staged.isEmpty ? piece.rows : staged + piece.rows
+        guard piece.isWhole || shard.table.watermark == piece.from else { return refuse(piece, shard, peer) }
         var writes: [StoreWrite] = []
-        if piece.isWhole, isFirst || shard.table.isValid {
-            let kept = Set(rows.map { ShardTable.Name(kind: $0.kind, key: $0.key) })
-            tell(removeAll(shard, but: kept, writes: &writes), shard)
-        }
+        let surplus = comparison?.surplus(in: shard.table) ?? []
+        for row in surplus { shard.table.remove(row.name) }
+        tell(delete(surplus, of: shard, writes: &writes), shard)
         for row in rows { put(shard, row, version: row.version, rows: &writes) }
         shard.table.rebuildTombstones()
         drop(shard, upTo: piece.purge, rows: &writes)
@@ -133,16 +140,13 @@ extension ShardSet {
     /// Empties a table whose rows live on elsewhere. The registry's are not told as deletions, which would stop the
     /// starts that are being sent to their tokens.
     func discardCopy(_ shard: HeldShard, writes: inout [StoreWrite]) {
-        let deletions = removeAll(shard, but: [], writes: &writes)
+        let deletions = delete(shard.table.removeAll(), of: shard, writes: &writes)
         if settings.mutant == .discardedRegistryUnregisters { return tell(deletions, shard) }
         if shard.number == Shard.registry { effects.append(.registryChanged([], isWhole: true)) }
     }
 
-    /// Empties the table. Rows that are not in `kept` are also deleted on disk, and are returned as deletions.
-    private func removeAll(
-        _ shard: HeldShard, but kept: Set<ShardTable.Name>, writes: inout [StoreWrite]
-    ) -> [ShardRow] {
-        let removed = shard.table.removeAll(but: kept)
+    /// Deletes rows on disk that have left the table, and returns those that had a value as deletions.
+    private func delete(_ removed: [ShardTable.Row], of shard: HeldShard, writes: inout [StoreWrite]) -> [ShardRow] {
         for row in removed {
             writes.append(
                 StoreWrite(

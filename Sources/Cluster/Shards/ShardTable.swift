@@ -76,7 +76,7 @@ struct ShardTable: Sendable {
 
     func row(_ name: Name) -> Row? { position(of: name).map { rows[$0] } }
 
-    private func position(of name: Name) -> Int? { index.position(hash: name.indexHash) { rows[$0].name == name } }
+    func position(of name: Name) -> Int? { index.position(hash: name.indexHash) { rows[$0].name == name } }
 
     /// Whether a table that is complete up to `version` can catch up from this table's newer rows alone.
     func extends(_ version: ShardVersion) -> Bool {
@@ -140,18 +140,14 @@ struct ShardTable: Sendable {
         index.move(hash: last.name.indexHash, from: rows.count, to: position)
     }
 
-    /// Removes all rows and returns those that are not in `kept`. This is one mutation because reading the rows first,
-    /// in the caller, would copy all tables.
-    mutating func removeAll(but kept: Set<Name>) -> [Row] {
-        let removed = rows.filter { !kept.contains($0.name) }
-        removeAll()
-        return removed
-    }
-
-    mutating func removeAll() {
+    /// Removes and returns all rows. This is one mutation because reading the rows first, in the caller, would copy all
+    /// tables.
+    mutating func removeAll() -> [Row] {
+        let removed = rows
         let kept = (watermark, base, purge, validity)
         self = ShardTable()
         (watermark, base, purge, validity) = kept
+        return removed
     }
 
     /// Puts the tombstones in the order of their versions, after rows came in no order.

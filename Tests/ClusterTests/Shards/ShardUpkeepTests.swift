@@ -185,6 +185,48 @@ extension ShardSetTests {
         #expect(sets[1].rows(of: shard).map(\.key) == [[1]])
     }
 
+    /// Gives a replica the rows 0 to 3 at the returned version, and a function that hands it a whole transfer's pieces.
+    private func replicaAwaitingPieces() -> ([ShardSet], ShardVersion, (UInt32, [ShardRow]) -> [ShardEffect]) {
+        let sets = [set(0), set(1)]
+        _ = placed(sets, entry(1, [0, 1]))
+        _ = wrote(sets, (0..<4 as Range<UInt8>).map { write($0, [7]) }, batch: 10)
+        let version = sets[1].shards[Int(shard)].table.watermark
+        func hand(_ number: UInt32, _ rows: [ShardRow]) -> [ShardEffect] {
+            let piece = RowsPiece(
+                shard: shard, epoch: 1, from: .zero, to: ShardVersion(epoch: 1, count: 9), base: .zero, isWhole: true,
+                piece: number, isLast: number == 1, purge: .zero, rows: rows)
+            return turn(sets[1], batch: 20) {
+                $0.handle(.rows(piece), from: Self.ids[0], generation: 1, batch: 20, now: 0)
+            }
+        }
+        return (sets, version, hand)
+    }
+
+    @Test func aWholeTransferWritesOnlyTheDifference() {
+        let (sets, old, hand) = replicaAwaitingPieces()
+        let new = ShardVersion(epoch: 1, count: 9)
+        let rows = [
+            ShardRow(kind: 1, key: [0], version: old, value: [7]),
+            ShardRow(kind: 1, key: [1], version: old, value: [8]),
+            ShardRow(kind: 1, key: [2], version: new, value: [7]),
+            ShardRow(kind: 1, key: [4], version: new, value: nil),
+        ]
+        let effects = hand(0, Array(rows[..<2])) + hand(1, Array(rows[2...]))
+        let writes = effects.flatMap { if case .store(let writes) = $0 { writes } else { [StoreWrite]() } }
+        let keys: [[UInt8]] = [[3], [1], [2], [4], []]
+        #expect(writes.map(\.key) == keys.map { StoredShard.key(shard: shard, $0) })
+        let table = sets[1].shards[Int(shard)].table
+        #expect(table.rows.sorted { $0.name < $1.name }.map(\.travelling) == rows && table.watermark == new)
+    }
+
+    @Test func aWholeTransferIsRefusedIfTheTableChangesMeanwhile() {
+        let (sets, old, hand) = replicaAwaitingPieces()
+        _ = hand(0, [ShardRow(kind: 1, key: [0], version: old, value: [7])])
+        _ = wrote(sets, [write(0, [8])], batch: 11)
+        _ = hand(1, [])
+        #expect(sets[0].digest(shard) == sets[1].digest(shard) && sets[1].counters.piecesDropped == 1)
+    }
+
     @Test func aLargeShardTravelsInPieces() {
         var settings = ShardSettings()
         settings.pieceBytes = 256
