@@ -6,7 +6,7 @@ struct Expiries {
     /// The earliest time of each name, in milliseconds since 1970. Later ones are added when that has passed, so a
     /// stream of events costs one entry.
     private var times: [Name: Int64] = [:]
-    private var line = TimeLine()
+    private var line = TimeLine<Name>()
 
     var count: Int { line.count }
 

@@ -86,8 +86,8 @@ extension OwnerCore {
 
     /// Up to `count` names whose newest state has been unsent since before `limit`, oldest first. Obsolete entries are
     /// dropped on the way: under load nearly all are obsolete, and they must not hide the rest.
-    private func lacking(before limit: Int64, atMost count: Int, now: Moment) -> [TimeLine.Entry] {
-        var found: [TimeLine.Entry] = []
+    private func lacking(before limit: Int64, atMost count: Int, now: Moment) -> [TimeLine<Name>.Entry] {
+        var found: [TimeLine<Name>.Entry] = []
         var known: Set<Name> = []
         while found.count < count, let first = unsent.first, first.milliseconds < limit {
             unsent.removeFirst()
@@ -97,7 +97,7 @@ extension OwnerCore {
         return found
     }
 
-    private func confirmUnsent(_ entry: TimeLine.Entry, _ now: Moment) -> Bool {
+    private func confirmUnsent(_ entry: TimeLine<Name>.Entry, _ now: Moment) -> Bool {
         let name = entry.name
         guard name.unsentSinceMilliseconds == entry.milliseconds else { return false }
         guard name.newest?.record.isExpired(atMilliseconds: now.wallMilliseconds) != true else {

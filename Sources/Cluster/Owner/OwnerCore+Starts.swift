@@ -197,9 +197,9 @@ extension OwnerCore {
     }
 
     private func awaitToken(_ name: Name, _ start: DeviceStart) {
+        let since = start.sinceMilliseconds
         startWaits.append(
-            StartTimeLine.Entry(
-                name: name, device: start.name, instance: start.instance, milliseconds: start.sinceMilliseconds))
+            .init(name: (name, start.name, start.instance, since), milliseconds: now.bootMilliseconds(ofStored: since)))
     }
 
     /// Removes and returns a name's starts. Deleting their rows is up to the caller.
@@ -347,23 +347,30 @@ extension OwnerCore {
     /// Reports starts whose update token is overdue, and drops start times older than an hour.
     func watchStarts() {
         while let first = startWaits.first,
-            first.milliseconds + settings.startTokenWaitMilliseconds <= now.wallMilliseconds
+            first.milliseconds + settings.startTokenWaitMilliseconds <= now.bootMilliseconds
         {
             startWaits.removeFirst()
-            guard let name = first.name, let place = startIndex(name, first.device, first.instance),
-                let start = starts[name]?.all[place], start.state.awaitsToken,
-                start.sinceMilliseconds == first.milliseconds
+            let (name, device, instance, since) = first.name
+            guard let place = startIndex(name, device, instance), let start = starts[name]?.all[place],
+                start.state.awaitsToken, start.sinceMilliseconds == since
             else { continue }
             setStart(name, place, .overdue)
             counters.startsOverdue += 1
-            counters.startsByType.overdue(app: first.device.app, start.attributesType, now: now)
-            let waited = now.wallMilliseconds - first.milliseconds
-            effects.append(.notice(.startOverdue(app: first.device.app, waitedMilliseconds: waited)))
+            counters.startsByType.overdue(app: device.app, start.attributesType, now: now)
+            let waited = now.bootMilliseconds - first.milliseconds
+            effects.append(.notice(.startOverdue(app: device.app, waitedMilliseconds: waited)))
         }
-        while let first = startHours.first, first.milliseconds + Self.hour <= now.wallMilliseconds {
+        while let first = startHours.first, first.milliseconds + Self.hour <= now.bootMilliseconds {
             startHours.removeFirst()
-            dropOldTimes(first.device)
+            let (device, since) = first.name
+            dropOldTimes(device)
+            // The time still counts if the wall clock was set back, or is behind that of the former owner.
+            if now.isWithin(Self.hour, ofStored: since) { watchHour(of: device, since: since) }
         }
+    }
+
+    private func watchHour(of device: DeviceName, since: Int64) {
+        startHours.append(.init(name: (device, since), milliseconds: now.bootMilliseconds(ofStored: since)))
     }
 
     // MARK: The limit of a device
@@ -385,8 +392,7 @@ extension OwnerCore {
             StartTime(shard: shard, milliseconds: now.wallMilliseconds, producer: producer))
         startTimeCounts[producer, default: 0] += 1
         writeTimes(shard, device)
-        startHours.append(
-            StartTimeLine.Entry(device: device, instance: 0, milliseconds: now.wallMilliseconds))
+        watchHour(of: device, since: now.wallMilliseconds)
     }
 
     private func dropOldTimes(_ device: DeviceName) {
@@ -419,7 +425,6 @@ extension OwnerCore {
     /// Restores the starts. One whose intent is stored may have been sent, and is not sent again. `isWhole` means that
     /// no rows are missing, so starts without a name belong to a forgotten name and can be deleted.
     func resumeStarts(_ rows: StagedRows, isWhole: Bool) -> Int {
-        var waiting: [StartTimeLine.Entry] = []
         var touched: Set<Name> = []
         var ownerless: [[UInt8]: Remains] = [:]
         var count = 0
@@ -439,15 +444,11 @@ extension OwnerCore {
             changeStarts(name) { $0.put(start) }
             touched.insert(name)
             count += 1
-            guard start.state.awaitsToken else { continue }
-            waiting.append(
-                StartTimeLine.Entry(
-                    name: name, device: start.name, instance: start.instance, milliseconds: start.sinceMilliseconds))
+            if start.state.awaitsToken { awaitToken(name, start) }
         }
         for name in touched {
             starts[name]?.sort { Self.isBefore($0.sinceMilliseconds, $0.name, $1.sinceMilliseconds, $1.name) }
         }
-        startWaits.merge(waiting) { Self.isBefore($0.milliseconds, $0.device, $1.milliseconds, $1.device) }
         resumeTimes(rows)
         guard isWhole else { return count }
         // The former owner stopped before it had finished deleting these starts.
@@ -458,16 +459,13 @@ extension OwnerCore {
     }
 
     private func resumeTimes(_ rows: StagedRows) {
-        var hours: [StartTimeLine.Entry] = []
         for row in rows.startTimes {
             for time in row.times {
                 startTimes[row.name, default: []].append(time)
                 startTimeCounts[time.producer, default: 0] += 1
-                hours.append(
-                    StartTimeLine.Entry(device: row.name, instance: 0, milliseconds: time.milliseconds))
+                watchHour(of: row.name, since: time.milliseconds)
             }
         }
-        startHours.merge(hours) { Self.isBefore($0.milliseconds, $0.device, $1.milliseconds, $1.device) }
     }
 
     /// A deterministic order: by time, then by name.

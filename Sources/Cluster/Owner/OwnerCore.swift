@@ -110,13 +110,15 @@ public final class OwnerCore {
     var startTimeCounts: [UInt32: Int] = [:]
     /// Alerts that ordinary tokens get in the place of a start, until their lanes have settled them.
     var fallbacks = Fallbacks()
-    var startWaits = StartTimeLine()
-    var startHours = StartTimeLine()
+    /// Starts that await their update token, and those that count for the hourly limit, by their times since boot.
+    /// `since` is the stored time, in milliseconds since 1970.
+    var startWaits = TimeLine<(name: Name, device: DeviceName, instance: UInt32, since: Int64)>()
+    var startHours = TimeLine<(device: DeviceName, since: Int64)>()
     /// When names may be old enough to be forgotten.
-    var aging = TimeLine()
+    var aging = TimeLine<Name>()
     /// The tickets of names that were forgotten in this turn, if lanes may have their offers.
     var forgottenTickets: [UInt64] = []
-    var unsent = TimeLine()
+    var unsent = TimeLine<Name>()
     var expiries = Expiries()
     /// Names whose stamps were far in the future at take-over.
     var futureStamped: Set<Name> = []

@@ -1,8 +1,8 @@
 /// A priority queue of names by time. Entries may be added out of order, because adopted names bring their own times.
 /// Readers must skip obsolete entries.
-struct TimeLine {
+struct TimeLine<Named> {
     struct Entry {
-        var name: Name
+        var name: Named
         var milliseconds: Int64
     }
 

@@ -73,8 +73,22 @@ import Testing
         #expect(owner.keyCount == 0)
     }
 
+    @Test(arguments: [24 * 365 * 3_600_000, 5_000] as [Int64], [false, true])
+    func aStartUnderAClockThatIsAheadExpiresLikeOthers(ahead: Int64, restarts: Bool) throws {
+        var driver = CoreDriver()
+        driver.now.wallMilliseconds += ahead
+        let phone = driver.registerStart("phone", "s1")
+        let start = try #require(driver.publishDurably(CoreDriver.start("s")).offers.first).item
+        driver.report(start, phone, .accepted)
+        driver.now.wallMilliseconds -= ahead
+        if restarts { driver.restart() }
+        driver.wait(milliseconds: Self.hour)
+        driver.wait(milliseconds: 5_000)
+        #expect(driver.core.counters.startsOverdue == 1 && driver.core.startTimeCounts.isEmpty)
+    }
+
     @Test func timeLineGivesTheEarliestFirst() {
-        var line = TimeLine()
+        var line = TimeLine<Name>()
         let name = Name(key: CoreDriver.activity(), shard: 0, account: Account(app: 0, scope: .activity), ticket: 1)
         for time in [5, 1, 4, 4, 9, 0, 7] as [Int64] {
             line.append(TimeLine.Entry(name: name, milliseconds: time))
