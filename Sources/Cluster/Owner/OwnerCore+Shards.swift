@@ -59,13 +59,13 @@ extension OwnerCore {
             let names = shards[Int(number)].names
             shards[Int(number)].names = []
             for name in names { letGo(name, &tickets) }
+            letGoOfTimes(of: number)
         }
         guard count > 0 else { return }
         openWrites = openWrites.filter { owns($0.shard) }
         dirtyRecords = dirtyRecords.filter { $0.isUsed }
         dirtySettlements = dirtySettlements.filter { $0.isUsed }
         fallbacks.dropUnserved()
-        letGoOfTimes()
         letGoOfRemains()
         if !tickets.isEmpty { effects.append(.withdraw(tickets: tickets)) }
     }
@@ -92,13 +92,14 @@ extension OwnerCore {
         return entry
     }
 
-    private func letGoOfTimes() {
-        guard startTimes.values.contains(where: { $0.contains { !owns($0.shard) } }) else { return }
-        startTimes = startTimes.compactMapValues { times in
-            uncount(times.filter { !owns($0.shard) })
-            let kept = times.filter { owns($0.shard) }
-            return kept.isEmpty ? nil : kept
+    private func letGoOfTimes(of shard: UInt16) {
+        for device in shards[Int(shard)].startedDevices {
+            let times = startTimes[device] ?? []
+            uncount(times.filter { $0.shard == shard })
+            let kept = times.filter { $0.shard != shard }
+            startTimes[device] = kept.isEmpty ? nil : kept
         }
+        shards[Int(shard)].startedDevices = []
     }
 
     // MARK: Handing over

@@ -415,6 +415,11 @@ extension OwnerCore {
     /// A shard's row holds the times of its own starts.
     private func writeTimes(_ shard: UInt16, _ device: DeviceName) {
         let times = (startTimes[device] ?? []).filter { $0.shard == shard }
+        if times.isEmpty {
+            shards[Int(shard)].startedDevices.remove(device)
+        } else {
+            shards[Int(shard)].startedDevices.insert(device)
+        }
         write(
             shard, .startTimes, DeviceRows.timesKey(device, app: settings.apps[Int(device.app)]),
             times.isEmpty ? nil : DeviceRows.timesValue(times))
@@ -463,6 +468,7 @@ extension OwnerCore {
             for time in row.times {
                 startTimes[row.name, default: []].append(time)
                 startTimeCounts[time.producer, default: 0] += 1
+                shards[Int(time.shard)].startedDevices.insert(row.name)
                 watchHour(of: row.name, since: time.milliseconds)
             }
         }

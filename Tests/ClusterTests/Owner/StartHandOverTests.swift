@@ -36,6 +36,17 @@ import Testing
         #expect(driver.core.startTimes.values.map(\.count) == [1])
     }
 
+    @Test(arguments: [false, true]) func aShardKnowsTheDevicesWhoseTimesLeaveWithIt(restarts: Bool) {
+        var driver = CoreDriver()
+        driver.registerStart("phone", "s1")
+        driver.publishDurably(CoreDriver.start("s"))
+        if restarts { driver.restart() }
+        let shard = driver.core.shard(of: CoreDriver.activity())
+        #expect(driver.core.shards[Int(shard)].startedDevices.count == 1)
+        driver.core.relinquish([shard])
+        #expect(driver.core.startTimes.isEmpty && driver.core.startTimeCounts.isEmpty)
+    }
+
     @Test func aStartThatWasGivenBackBeforeHoldsTheShardUntilItsRowsAreCommitted() throws {
         var driver = CoreDriver()
         let phone = driver.registerStart("phone", "s1")
