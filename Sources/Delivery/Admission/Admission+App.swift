@@ -24,9 +24,9 @@ extension Admission {
             entry.turn = turn
             entry.place = .queued(onCredit: entry.needsCredit, urgent: entry.urgent)
             if entry.urgent {
-                urgent.insert(slot, key: turn, order: entry.order, positions: &positions)
+                urgent.insert(slot, key: turn.number, order: entry.order, positions: &positions)
             } else {
-                normal.insert(slot, key: turn, order: entry.order, positions: &positions)
+                normal.insert(slot, key: turn.number, order: entry.order, positions: &positions)
             }
         }
 
@@ -65,20 +65,22 @@ extension Admission {
         mutating func debitNext(_ entries: [Entry]) -> (slot: Int, isOutOfTurn: Bool)? {
             if let head = borrowing.head, debt.left(of: .inTurn) == 0 {
                 debt.borrow(entries[head].cost, as: .inTurn)
-                borrowing.turns.reached(entries[head].turn ?? 0)
+                borrowing.turns.reached(entries[head].turn)
                 return (head, false)
             }
             if let urgent = borrowing.firstUrgent, bucket.hasReserve, debt.left(of: .outOfTurn) == 0 {
                 debt.borrow(entries[urgent].cost, as: .outOfTurn)
+                borrowing.turns.refund(entries[urgent].turn)
                 return (urgent, true)
             }
             if let head = paying.head, bucket.sharedHolds(entries[head].cost) {
                 bucket.takeShared(entries[head].cost)
-                paying.turns.reached(entries[head].turn ?? 0)
+                paying.turns.reached(entries[head].turn)
                 return (head, false)
             }
             guard let urgent = paying.firstUrgent, bucket.reserveHolds(entries[urgent].cost) else { return nil }
             bucket.takeReserve(entries[urgent].cost)
+            paying.turns.refund(entries[urgent].turn)
             return (urgent, true)
         }
 

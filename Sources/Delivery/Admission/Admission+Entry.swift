@@ -20,7 +20,7 @@ extension Admission {
         /// When the key's own limits allow its release, in milliseconds since boot.
         var readyAt: Int64 = 0
         /// The key's position in the app's fair queue; nil until it is first queued.
-        var turn: Int64?
+        var turn: Turns.Turn?
         private var notBefore: Int64?
         private var releasedAt: Int64?
         var bucket: ReservedBucket?

@@ -1,8 +1,9 @@
 /// Admit: decides when each key may send. Runs on the core thread.
 ///
 /// A key asks with `request` and is released at most once per key interval, when the budgets of its channel and its app
-/// allow it. Within an app the payers take turns, and each payer's keys go in the order in which they became due, so
-/// none starves; urgent keys may use the reserve out of turn. An audience above the burst goes on credit (`Debt`).
+/// allow it. Within an app the payers take turns, and each payer's keys get theirs in the order in which they became
+/// due, so none starves. Urgent keys may use the reserve out of turn, which gives the payer that turn back. An audience
+/// above the burst goes on credit (`Debt`).
 /// Nothing is ever dropped: a key that asked is released, however late. Each operation is O(log n).
 public struct Admission: Sendable {
     /// The size up to which an empty table keeps its memory.

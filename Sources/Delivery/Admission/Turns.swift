@@ -2,6 +2,15 @@
 /// equal share, however many keys it queues. A payer's cheap keys have a share of their own, so that a goal on its
 /// channel does not wait behind a hundred of its audiences.
 struct Turns: Sendable {
+    /// A key's place in the queue, and who was charged what for it. The key's payer and cost may change while it waits.
+    struct Turn: Sendable {
+        fileprivate(set) var number: Int64 = 0
+        fileprivate let payer: UInt32
+        fileprivate let cost: Int32
+
+        fileprivate var share: UInt64 { UInt64(payer) << 1 | (cost > Turns.cheapMax ? 1 : 0) }
+    }
+
     /// The highest cost of a cheap key: a channel, or the devices of one person.
     private static let cheapMax = 16
 
@@ -11,15 +20,22 @@ struct Turns: Sendable {
     private var next: [UInt64: Int64] = [:]
 
     /// Returns the payer's next turn, and moves its following turn back by `cost`.
-    mutating func take(_ payer: UInt32, cost: Int) -> Int64 {
-        let share = UInt64(payer) << 1 | (cost > Self.cheapMax ? 1 : 0)
-        let turn = max(current, next[share] ?? current)
-        next[share] = turn + Int64(min(max(cost, 0), TokenBucket.costMax))
+    mutating func take(_ payer: UInt32, cost: Int) -> Turn {
+        var turn = Turn(payer: payer, cost: Int32(clamping: min(max(cost, 0), TokenBucket.costMax)))
+        turn.number = max(current, next[turn.share] ?? current)
+        next[turn.share] = turn.number + Int64(turn.cost)
         return turn
     }
 
     /// Advances to the turn of a released key, so that new keys cannot get an earlier turn.
-    mutating func reached(_ turn: Int64) { current = max(current, turn) }
+    mutating func reached(_ turn: Turn?) { current = max(current, turn?.number ?? 0) }
+
+    /// Takes back the charge for a key that went out of turn. The queue did not advance for it, so a steady use of the
+    /// reserve would otherwise move its payer's turns back without bound. A turn that has passed is worth nothing.
+    mutating func refund(_ turn: Turn?) {
+        guard let turn, turn.number >= current, let following = next[turn.share] else { return }
+        next[turn.share] = max(current, following - Int64(turn.cost))
+    }
 
     /// Forgets the payers' past usage. Called when the queue is empty.
     mutating func rest() {

@@ -113,6 +113,20 @@ import Testing
         #expect(next.filter { $0 >= 100 } == [102, 103])
     }
 
+    @Test func useOfTheReserveDoesNotDelayOrdinaryUpdates() {
+        var admission = admission(app: Budget(capacity: 10, refillPerSecond: 10), reserve: 800)
+        for ticket in 1_000..<2_000 as Range<UInt64> {
+            admission.request(ticket: ticket, account: activity, payer: 2, cost: 1, urgent: false, now: moment(0))
+        }
+        for ticket in 0..<160 as Range<UInt64> {
+            let time = Int64(ticket) * 125
+            admission.request(ticket: ticket, account: activity, payer: 1, cost: 1, urgent: true, now: moment(time))
+            #expect(release(&admission, time).contains(ticket))
+        }
+        admission.request(ticket: 500, account: activity, payer: 1, cost: 1, urgent: false, now: moment(21_000))
+        #expect(release(&admission, 21_000).contains(500))
+    }
+
     @Test func urgencyCanBeRaisedWhileWaiting() {
         var admission = admission(app: Budget(capacity: 5, refillMillitokensPerSecond: 1))
         for ticket in 1...6 {
