@@ -34,10 +34,10 @@ struct ShardJudge {
         guard let owner = entry.owner else { return first(shard, entry, goal) }
         let wanted = wanted(entry, goal)
         guard mayAct(owner) else {
-            return situation.hasLapsed(owner) ? succeed(entry, facts, wanted) : .wait
+            return situation.hasLapsed(owner) ? succeed(shard, entry, facts, wanted) : .wait
         }
-        if facts.isReleased { return succeed(entry, facts, wanted) }
-        if let rescue = rescue(entry, wanted) { return rescue }
+        if facts.isReleased { return succeed(shard, entry, facts, wanted) }
+        if let rescue = rescue(shard, entry, wanted) { return rescue }
         guard living(entry.replicas) >= entry.copiesNeeded else { return .closed }
         guard entry.former.isEmpty else {
             // An active owner has finished reading the former replicas, so they need not be alive any more.
@@ -60,7 +60,8 @@ struct ShardJudge {
             isMove: false)
     }
 
-    /// The registry's learners: everybody else.
+    /// The registry's learners: everybody else. A member that is left out even for one epoch discards its copy, and
+    /// does not hear of tokens that are unregistered while it has starts under way.
     func listeners(_ replicas: [NodeID]) -> [NodeID] {
         situation.present.filter { !$0.leaves && !replicas.contains($0.member.id) }.map(\.member.id).sorted()
     }
@@ -75,7 +76,9 @@ struct ShardJudge {
     // MARK: A new owner
 
     /// Picks a new owner after the old one was lost or released the shard, provided that enough replicas can be read.
-    private mutating func succeed(_ entry: ShardEntry, _ facts: ShardFacts.Row, _ wanted: [NodeID]) -> ShardStep {
+    private mutating func succeed(
+        _ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row, _ wanted: [NodeID]
+    ) -> ShardStep {
         guard isReadable(entry.replicas), entry.former.isEmpty || isReadable(entry.former) else { return .closed }
         let able = entry.replicas.filter(mayAct)
         // Do not pick a replica that cannot serve when a healthy one is about to regain its lease.
@@ -91,7 +94,7 @@ struct ShardJudge {
         return .place(
             ShardEntry(
                 epoch: entry.epoch + 1, replicas: [owner] + set.filter { $0 != owner },
-                learners: entry.learners.filter { !set.contains($0) },
+                learners: shard == Shard.registry ? listeners(set) : entry.learners.filter { !set.contains($0) },
                 former: changesSet ? former(entry) : entry.former),
             isMove: false)
     }
@@ -152,16 +155,17 @@ struct ShardJudge {
 
     /// Replaces the permanently lost one of two replicas, without which no write can commit. The owner has every
     /// committed change, so the new replica need not catch up first.
-    private func rescue(_ entry: ShardEntry, _ wanted: [NodeID]) -> ShardStep? {
+    private func rescue(_ shard: UInt16, _ entry: ShardEntry, _ wanted: [NodeID]) -> ShardStep? {
         guard entry.replicas.count == 2, let owner = entry.owner, !wanted.isEmpty,
             entry.former.isEmpty || entry.former.contains(owner) && entry.former.count <= 2,
             let lost = entry.replicas.first(where: { $0 != owner }), !wanted.contains(lost), living([lost]) == 0,
             wanted.allSatisfy({ $0 == owner || mayAct($0) })
         else { return nil }
+        let set = [owner] + wanted.filter { $0 != owner }.prefix(1)
         return .place(
             ShardEntry(
-                epoch: entry.epoch + 1, replicas: [owner] + wanted.filter { $0 != owner }.prefix(1),
-                learners: entry.learners.filter { !wanted.contains($0) },
+                epoch: entry.epoch + 1, replicas: set,
+                learners: shard == Shard.registry ? listeners(set) : entry.learners.filter { !wanted.contains($0) },
                 former: entry.former.isEmpty ? former(entry) : [owner]),
             isMove: true)
     }

@@ -8,9 +8,13 @@ import Wire
     private let ids = (0...5).map { NodeID(high: UInt64($0), low: 0) }
 
     private func judge(replicas: Int = 3, full: NodeID? = nil) -> ShardJudge {
+        let present = ids.map { id in
+            let member = Member(id: id, incarnation: Incarnation(generation: 1), name: "n", control: "c", data: "d")
+            return EnrolledMember(number: UInt16(id.high), generation: 1, member: member)
+        }
         let able: Situation.Ability = [.alive, .mayAct, .takesShards, .present]
         let situation = Situation(
-            now: 100_000, state: ClusterState(), present: [],
+            now: 100_000, state: ClusterState(), present: present,
             abilities: Dictionary(
                 uniqueKeysWithValues: ids.dropFirst().map { ($0, $0 == full ? able.union(.takesNoCopies) : able) }),
             isPastWait: true)
@@ -62,6 +66,18 @@ import Wire
         var judge = judge(replicas: 2)
         let step = judge.step(7, ShardEntry(epoch: 9, replicas: nodes(1, 0)), facts(9, []), goal: nodes(2, 3))
         #expect(step == .place(ShardEntry(epoch: 10, replicas: nodes(1, 2), former: nodes(1, 0)), isMove: true))
+    }
+
+    @Test func aFormerReplicaOfTheRegistryGoesOnHearingIt() {
+        var judge = judge()
+        var entry = ShardEntry(epoch: 9, replicas: nodes(1, 2, 3), learners: nodes(0, 4, 5))
+        var next = ShardEntry(epoch: 10, replicas: nodes(2, 3, 4), learners: nodes(0, 1, 5), former: entry.replicas)
+        let released = facts(9, nodes(2, 3, 4), isReleased: true)
+        #expect(judge.step(Shard.registry, entry, released, goal: next.replicas) == .place(next, isMove: false))
+        judge = self.judge(replicas: 2)
+        entry = ShardEntry(epoch: 9, replicas: nodes(1, 0), learners: nodes(2, 3, 4, 5))
+        next = ShardEntry(epoch: 10, replicas: nodes(1, 2), learners: nodes(0, 3, 4, 5), former: entry.replicas)
+        #expect(judge.step(Shard.registry, entry, facts(9, []), goal: nodes(2, 3)) == .place(next, isMove: true))
     }
 
     @Test func noMoveBeginsToAMemberThatCannotWrite() {
