@@ -63,7 +63,7 @@ struct ShardJudge {
     /// The registry's learners: everybody else. A member that is left out even for one epoch discards its copy, and
     /// does not hear of tokens that are unregistered while it has starts under way.
     func listeners(_ replicas: [NodeID]) -> [NodeID] {
-        situation.present.filter { !$0.leaves && !replicas.contains($0.member.id) }.map(\.member.id).sorted()
+        situation.present.map(\.member.id).filter { !replicas.contains($0) }.sorted()
     }
 
     /// The plan's replicas, topped up with current ones (dead, but they may return) when the plan has too few.

@@ -128,8 +128,6 @@ public enum Mutant: String, CaseIterable, Sendable {
     case registryForgotten
     /// A node that does not own the registry ignores its changes.
     case registryNotHeard
-    /// A node that discards its copy of the registry takes all tokens for unregistered, and stops their starts.
-    case discardedRegistryUnregisters
 
     /// A removed update token stays on disk.
     case tokenStaysStored

@@ -140,8 +140,7 @@ extension ShardSet {
     /// Empties a table whose rows live on elsewhere. The registry's are not told as deletions, which would stop the
     /// starts that are being sent to their tokens.
     func discardCopy(_ shard: HeldShard, writes: inout [StoreWrite]) {
-        let deletions = delete(shard.table.removeAll(), of: shard, writes: &writes)
-        if settings.mutant == .discardedRegistryUnregisters { return tell(deletions, shard) }
+        _ = delete(shard.table.removeAll(), of: shard, writes: &writes)
         if shard.number == Shard.registry { effects.append(.registryChanged([], isWhole: true)) }
     }
 

@@ -133,7 +133,6 @@ public struct MutantHunt: Sendable {
         MutantHunt(.startSentAgain, .none, [.ringsOnce], hint: 1),
         MutantHunt(.registryForgotten, .none, [.acknowledgedIsCopied], hint: 2),
         MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 1),
-        MutantHunt(.discardedRegistryUnregisters, .drains, nodes: 5, faults: [.offline], [.lastStateArrives], hint: 9),
         MutantHunt(.tokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
         MutantHunt(.startTokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
         MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 9),

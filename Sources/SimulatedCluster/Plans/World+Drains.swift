@@ -22,7 +22,7 @@ extension World {
     func isPutOff(_ place: Destination) -> Bool { place.kind == .startToken && time < scheme.startsPutOffUntil }
 
     /// Where nothing else goes wrong, APNs puts a new start off, and its owner or every node is told to stop meanwhile.
-    /// Or a node leaves: the owner, which gives up the registry too, or another, which gives the owner a new epoch.
+    /// Or a node leaves: the owner, or another, which gives the owner a new epoch.
     mutating func drainOwner(ofStart mark: EventMark) {
         let entry = nodes[0].core.state.placement[shardNumber(ofProducer: mark.producer)]
         guard isGentle, hasPlan, !placesEveryShard, let node = entry.owner.flatMap(node(withID:)),

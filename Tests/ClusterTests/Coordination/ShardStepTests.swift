@@ -7,9 +7,10 @@ import Wire
 @Suite struct ShardStepTests {
     private let ids = (0...5).map { NodeID(high: UInt64($0), low: 0) }
 
-    private func judge(replicas: Int = 3, full: NodeID? = nil) -> ShardJudge {
+    private func judge(replicas: Int = 3, full: NodeID? = nil, leaving: NodeID? = nil) -> ShardJudge {
         let present = ids.map { id in
-            let member = Member(id: id, incarnation: Incarnation(generation: 1), name: "n", control: "c", data: "d")
+            var member = Member(id: id, incarnation: Incarnation(generation: 1), name: "n", control: "c", data: "d")
+            if id == leaving { member.drain(forGood: true) }
             return EnrolledMember(number: UInt16(id.high), generation: 1, member: member)
         }
         let able: Situation.Ability = [.alive, .mayAct, .takesShards, .present]
@@ -78,6 +79,12 @@ import Wire
         entry = ShardEntry(epoch: 9, replicas: nodes(1, 0), learners: nodes(2, 3, 4, 5))
         next = ShardEntry(epoch: 10, replicas: nodes(1, 2), learners: nodes(0, 3, 4, 5), former: entry.replicas)
         #expect(judge.step(Shard.registry, entry, facts(9, []), goal: nodes(2, 3)) == .place(next, isMove: true))
+    }
+
+    @Test func aLeavingMemberHearsTheRegistryUntilItIsRemoved() {
+        var judge = judge(leaving: ids[5])
+        let entry = ShardEntry(epoch: 9, replicas: nodes(1, 2, 3), learners: nodes(0, 4, 5))
+        #expect(judge.step(Shard.registry, entry, facts(9, nodes(2, 3)), goal: entry.replicas) == ShardStep.none)
     }
 
     @Test func noMoveBeginsToAMemberThatCannotWrite() {
