@@ -96,7 +96,7 @@ extension NodeCore {
 
     private func apply(_ entry: LogEntry, now: Moment) {
         guard !isLeftBehind else { return }
-        if entry.kind == .command, ClusterCommand.isNewer(entry.payload) { return stayBehind() }
+        if entry.kind == .command, ClusterCommand.isNewer(entry.payload) { return stayBehind(now: now) }
         membership?.setStateIndex(entry.index)
         if entry.kind == .command {
             let before = state.placement
@@ -141,10 +141,12 @@ extension NodeCore {
     }
 
     /// Stops taking part. Continuing would serve from an outdated state and overwrite the stored snapshot with it.
-    private func stayBehind() {
+    private func stayBehind(now: Moment) {
         isLeftBehind = true
         // A grant that waits for the log would count the skipped entries as applied.
         lease?.end()
+        // The coordinator counts on the copies of every member that answers, and would never make them elsewhere.
+        membership?.leave(now: now)
         counters.unreadableEntries += 1
         effects.append(.clusterNotice(.leftBehind))
     }
@@ -152,7 +154,7 @@ extension NodeCore {
     private func install(
         _ bytes: [UInt8], _ index: UInt64, now: Moment
     ) {
-        guard let installed = ClusterState(bytes: bytes) else { return stayBehind() }
+        guard let installed = ClusterState(bytes: bytes) else { return stayBehind(now: now) }
         let before = state
         state = installed
         countMembers()

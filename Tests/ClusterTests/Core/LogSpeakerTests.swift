@@ -108,6 +108,9 @@ import Wire
         say(net.nodes[leader]!.core.record!.id, [append], to: "n4", &net)
         #expect(core.isLeftBehind == isNewer && core.takesPart != isNewer)
         #expect((core.state.channels[[1]] == nil) == isNewer, "nothing is applied behind what was not understood")
+        #expect(net.maySend("n4") != isNewer, "its lease ends at once")
+        let seen = net.nodes[leader]!.core.member(core.record!.id)?.state
+        #expect(seen == (isNewer ? .left : .alive), "nobody counts on its copies")
     }
 
     /// A node that was away while all voters were replaced finds nobody whom it knows.
