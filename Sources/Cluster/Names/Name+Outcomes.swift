@@ -15,7 +15,8 @@ extension Name {
     /// makes its own token dead. Other refusals stay failures, whose reasons operators need. So does a lost channel,
     /// because that is what has the event sent again and its outcome corrected.
     func allowingForLostAnswers(_ outcome: EventOutcome, of sending: Sending) -> EventOutcome {
-        outcome.isFailure && sending.mayHaveArrived && !isChannel && sending.tally.failed == 0 ? .unknown : outcome
+        guard outcome.isFailure, sending.mayHaveArrived else { return outcome }
+        return isChannel || sending.tally.failed > 0 || outcome.blamesSettings ? outcome : .unknown
     }
 
     /// Records an event's final outcome.

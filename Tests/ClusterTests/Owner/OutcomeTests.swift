@@ -68,6 +68,15 @@ import Wire
         let out = driver.report(item, places[0], gone, mayHaveArrived: true)
         #expect(out.outcomes == [isChannel ? "e failed" : "e unknown"])
     }
+
+    @Test func aLostAnswerDoesNotHideAWrongEnvironment() throws {
+        var driver = CoreDriver()
+        driver.register("t")
+        let (item, places) = try #require(driver.publishDurably(CoreDriver.event("e")).offers.first)
+        let foreign = LaneReport.Outcome.gone(status: 400, reason: "BadDeviceToken", sinceMilliseconds: nil)
+        let out = driver.report(item, places[0], foreign, mayHaveArrived: true)
+        #expect(out.outcomes == ["e failed"] && driver.core.missedCount == 1)
+    }
 }
 
 extension CoreDriver {
