@@ -241,6 +241,8 @@ final class ClientSession {
             return
         }
         phase = .open
+        // A look-up may have failed after the handshake, and none is made while the session is open.
+        (absentSince, lookUpTrouble) = (nil, nil)
         failuresInARow = 0
         statistics.sessions += 1
         credit.begin(credit: ready.credit)

@@ -78,6 +78,16 @@ import Wire
         #expect(driver.results() == ["1 no-answer"])
     }
 
+    @Test func aLookUpThatFailsDuringTheGreetingDoesNotSpoilTheSession() throws {
+        var driver = SessionDriver(absentMilliseconds: 500)
+        driver.session.connected(now: driver.now)
+        driver.session.noteLookUp(Fault(.noAnswer, "the host name is unknown"), now: driver.now)
+        driver.ready()
+        driver.submit(try event(1), tag: 1)
+        driver.pass(600)
+        #expect(driver.results().isEmpty)
+    }
+
     @Test func aNodeThatIsFullOrDoesNotAnswerHelloIsLeft() throws {
         var driver = SessionDriver(nodes: 3)
         driver.submit(try event(1), tag: 1)
