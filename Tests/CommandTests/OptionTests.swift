@@ -24,6 +24,7 @@ import Testing
         ("register ab --app a --kind ordinary --device d --instance 2", "--instance"),
         ("register ab --app a --activity b --attributes-type T", "--attributes-type"),
         ("unregister ab --app a --kind ordinary --device d --reason ended", "--reason"),
+        ("lint --kind device --policy 0 /nowhere", "--policy"),
         ("apns-simulator add --sick errors", "--sick"), ("apns-simulator state --app a", "--app"),
         ("apns-simulator --tokens start", "--tokens"), ("apns-simulator --devices 200001", "--devices"),
     ])

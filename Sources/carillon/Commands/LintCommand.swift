@@ -77,6 +77,9 @@ struct LintRun {
 
     init(_ invocation: Invocation) throws(Fault) {
         kind = RequestKind(name: invocation.text("kind") ?? "") ?? .device
+        guard kind == .broadcast || invocation.text("policy") == nil else {
+            throw Fault(.badOptionValue, "only channels have one: omit it, or use --kind broadcast", at: "--policy")
+        }
         linter = PayloadLinter(
             inspector: PayloadInspector(requireTimestamp: !invocation.flag("publish")),
             schemas: try Self.schemas(invocation, kind), warnsOfUnknownKeys: true)
