@@ -4,6 +4,10 @@ public import Delivery
 public enum Delay: Hashable, Sendable {
     /// The name waits for a budget, or for the time that its producer set.
     case budget(Deferral)
+    /// The event is withheld, because its producer has lost the right to publish it.
+    case rights
+    /// A start waits for the registry, or for the trial of tokens that APNs had refused.
+    case devices
     /// The name is about to be released.
     case turn
     /// This node has no lease, and so may not send.
@@ -30,6 +34,8 @@ public enum Delay: Hashable, Sendable {
         case .budget(.channel): "channel-budget"
         case .budget(.app): "app-budget"
         case .budget(.notBefore): "not-before"
+        case .rights: "withheld"
+        case .devices: "start-tokens"
         case .turn: "turn"
         case .lease: "no-lease"
         case .disk: "disk"

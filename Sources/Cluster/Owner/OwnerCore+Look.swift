@@ -175,6 +175,9 @@ extension OwnerCore {
         if shard.isPaused { return .move }
         if name.lacksChannel { return .channel }
         guard name.waiting == nil else {
+            // Admit knows these two waits only as a time before which the name has no turn.
+            if isWithheld(name) { return .rights }
+            if name.waiting?.isDue(now: now) == true, waitsForDevices(name) { return .devices }
             if lanesAreFull { return .lanes }
             return admission.deferral(of: name.tickets.first).map { .budget($0) } ?? .turn
         }

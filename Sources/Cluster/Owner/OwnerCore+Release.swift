@@ -53,7 +53,7 @@ extension OwnerCore {
     /// Whether the next record is a start that must wait for the device registry, or for scouts to show whether APNs
     /// accepts refused tokens again. Released now, it would reach no device, with no hint why. The wait is bounded
     /// because the name's other events queue behind it.
-    private func waitsForDevices(_ name: Name) -> Bool {
+    func waitsForDevices(_ name: Name) -> Bool {
         guard !knowsDevices || awaitsScouts(name.account.app), let record = name.waiting?.record, record.event == .start
         else { return false }
         let most = knowsDevices ? StartTrials.waitMilliseconds : Self.devicesWaitMilliseconds

@@ -397,6 +397,8 @@ struct NodeHealth {
         guard app.first.reason.isEmpty else { return app.first.reason }
         switch app.delay {
         case .budget, .turn: return "it has not had its turn by the budgets"
+        case .rights: return "its producer may not publish it any more"
+        case .devices: return "it is a start, and waits for the tokens of its devices"
         case .lease: return "its node has no lease"
         case .disk: return "the disk takes no writes"
         case .copies: return "too few nodes have a copy yet"

@@ -7,6 +7,8 @@ enum Words {
         case "channel-budget": "the channel's budget is used up, and comes back little by little"
         case "app-budget": "the app's budget is used up, and others are before it"
         case "not-before": "its producer asked for a later time"
+        case "withheld": "its producer may not publish it any more"
+        case "start-tokens": "the push-to-start tokens are still being read, or tried again after a refusal"
         case "turn": "its turn comes at once"
         case "no-token": "there is no token to send it to"
         case "no-lease": "its node has no lease, and may not send"

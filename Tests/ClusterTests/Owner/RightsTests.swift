@@ -108,6 +108,7 @@ import Wire
         driver.core.use(Rights(users: []), now: driver.now)
         _ = offers(&driver, minutes: 5)
         #expect(driver.core.lateStates(longerThan: 15_000, now: driver.now).isEmpty)
+        #expect(driver.core.worstNames(atMost: 1, now: driver.now).first?.delay == .rights)
         let held = try #require(driver.core.withheldEvents(longerThan: 15_000, now: driver.now).first)
         // The event became due after one minute, and the driver looks every ten seconds.
         #expect(held.producer == "p1" && held.names == 1 && (360_000...380_000).contains(held.millisecondsLeft))
