@@ -81,6 +81,9 @@ struct LinkWatch: Sendable {
         return now - run.sentAfter > Self.outdatedMilliseconds
     }
 
+    /// The time before which a node's messages have arrived or are lost, in milliseconds since boot.
+    func heardUntil(_ node: NodeID) -> Int64? { runs[node]?.sentAfter }
+
     /// The members whose links are in trouble.
     var troubled: Set<NodeID> { Set(links.filter { $0.value.trouble != nil }.keys) }
 

@@ -1,3 +1,4 @@
+import Delivery
 import Wire
 
 /// The rows of the registry between its take-over and its adoption. Nothing writes to it in that time.
@@ -15,6 +16,18 @@ extension NodeCore {
     func observeRegistry() {
         owner.observe(
             registry: rows(of: Shard.registry).map { (kind: $0.kind, key: $0.key, value: $0.value) }, isWhole: true)
+    }
+
+    /// The time before which the registry's changes have arrived here, in milliseconds since 1970. Its owner sends each
+    /// change before acknowledging it, in one stream with its answers to probes, so the last answer dates the copy.
+    func registryHeardUntil(now: Moment) -> Int64 {
+        guard let shards, !shards.isActive(Shard.registry) else { return .max }
+        let entry = state.placement[Shard.registry]
+        // A new owner answers probes before it has brought the copies into its epoch.
+        guard shards.watermark(Shard.registry).epoch >= entry.epoch,
+            let heard = entry.owner.flatMap(linkWatch.heardUntil)
+        else { return .min }
+        return now.wallMilliseconds - (now.bootMilliseconds - heard)
     }
 
     func beginReadingRegistry() {

@@ -220,6 +220,7 @@ public final class NodeCore {
     private func serve(now: Moment) {
         owner.maySend = maySend(now: now)
         owner.knowsDevices = owner.owns(Shard.registry) || isValid(Shard.registry)
+        owner.devicesKnownUntil = registryHeardUntil(now: now)
         owner.endTurn(now: now)
         translateOwner(now: now)
         watchHanding(now: now)

@@ -214,6 +214,15 @@ extension OwnerCore {
         }
     }
 
+    /// Whether none of the devices that a start is for has a token that is in use or worth a trial.
+    func findsNoToken(_ record: Record, _ app: UInt16) -> Bool {
+        guard let audience = StartAudience(packed: record.audience) else { return false }
+        return !deviceTable.devices(of: audience, app: app).contains { name in
+            guard let token = deviceTable.startToken(of: name, for: audience.attributesType) else { return false }
+            return token.fault == nil || isWorthATrial(token)
+        }
+    }
+
     /// Whether a token may be sent to. For a refused token this records a trial, so the caller must then send.
     func mayUse(_ token: DeviceToken, ifRefused mayTry: Bool) -> Bool {
         guard token.fault != nil else { return true }

@@ -54,11 +54,15 @@ extension OwnerCore {
     /// accepts refused tokens again. Released now, it would reach no device, with no hint why. The wait is bounded
     /// because the name's other events queue behind it.
     func waitsForDevices(_ name: Name) -> Bool {
-        guard !knowsDevices || awaitsScouts(name.account.app), let record = name.waiting?.record, record.event == .start
-        else { return false }
-        let most = knowsDevices ? StartTrials.waitMilliseconds : Self.devicesWaitMilliseconds
+        guard let record = name.waiting?.record, record.event == .start else { return false }
+        let app = name.account.app
         let dueAt = max(record.acceptedAtMilliseconds, record.notBeforeMilliseconds ?? .min)
-        return now.wallMilliseconds - dueAt < most && (!knowsDevices || hasRefusedDevice(record, name.account.app))
+        let waited = now.wallMilliseconds - dueAt
+        guard waited < Self.devicesWaitMilliseconds else { return false }
+        guard knowsDevices else { return true }
+        // The token may have been registered just before, and still be on its way to this node.
+        if waited >= 0, devicesKnownUntil <= dueAt, findsNoToken(record, app) { return true }
+        return waited < StartTrials.waitMilliseconds && awaitsScouts(app) && hasRefusedDevice(record, app)
     }
 
     /// Offers a record to its whole audience, for the first time.

@@ -22,6 +22,9 @@ public final class OwnerCore {
     public var membersCount = 1
     /// Whether this node has received the device registry. Starts wait until it has.
     public var knowsDevices = true
+    /// The time before which all registrations of devices have reached this node, in milliseconds since 1970. A later
+    /// start that finds no token waits for it to advance.
+    public var devicesKnownUntil = Int64.max
     /// Whether released records still wait for room in the lanes' mailboxes. Further events then wait here and
     /// conflate.
     public var lanesAreFull = false

@@ -46,6 +46,21 @@ import Wire
         #expect(reader.endTurn().count == 2)
     }
 
+    @Test(arguments: [true, false]) func aStartThatFindsNoTokenWaitsForTheCopyToBeCurrent(isRegistered: Bool) {
+        var owner = OwnerDriver()
+        owner.adopt([Shard.registry])
+        var reader = OwnerDriver()
+        reader.adopt([reader.shard(key)])
+        reader.core.devicesKnownUntil = reader.now.wallMilliseconds - 1
+        let underWay = changes(owner.send(.registerDevice(input("phone", "s1"))))
+        reader.publish(CoreDriver.start("s"))
+        #expect((reader.commitAll() + reader.wait(milliseconds: 5_000) + reader.commitAll()).outcomes.isEmpty)
+        if isRegistered { reader.core.observe(registry: underWay) }
+        reader.core.devicesKnownUntil = reader.now.wallMilliseconds
+        let out = reader.wait(milliseconds: 1_200) + reader.commitAll()
+        #expect(out.offers.count == (isRegistered ? 1 : 0) && out.outcomes == (isRegistered ? [] : ["s failed"]))
+    }
+
     @Test func wholeRegistryReplacesWhatWasKnown() {
         var owner = OwnerDriver()
         owner.adopt([Shard.registry])
