@@ -117,6 +117,13 @@ extension OwnerCore {
         if let token = deviceTable.token(destination) { write(token, of: name) }
     }
 
+    /// Follows another node's verdict on a token. A removal comes a minute after its fault was reported, so a token
+    /// without a fault has been registered or served since, and stays.
+    func hearRefusal(of destination: Destination, _ fault: TokenFault?) {
+        guard fault != nil || deviceTable.token(destination)?.fault != nil else { return }
+        mark(destination, fault)
+    }
+
     // MARK: Age
 
     /// How old a token's stored time of last use may get before it is rewritten, so that most starts cause no write.

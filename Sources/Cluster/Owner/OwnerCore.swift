@@ -196,7 +196,7 @@ public final class OwnerCore {
         case .unregister(let registration, let end): unregister(registration, end)
         case .registerDevice(let registration): registerDevice(registration)
         case .unregisterDevice(let registration): unregisterDevice(registration)
-        case .deviceTokenRefused(let destination, let fault): mark(destination, fault)
+        case .deviceTokenRefused(let destination, let fault): hearRefusal(of: destination, fault)
         case .deviceTokenUsed(let destination): noteUse(of: destination)
         case .showActivity(let origin, let key): showActivity(origin, key)
         case .forget(let origin, let key): forget(origin, key.base)

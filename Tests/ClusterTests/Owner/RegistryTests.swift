@@ -105,6 +105,16 @@ import Wire
         #expect(owner.send(.deviceTokenRefused(CoreDriver.startToken("s9"), fault)).isEmpty)
     }
 
+    @Test(arguments: [true, false]) func aLateRemovalSparesATokenThatWasRegisteredAgain(isRegistered: Bool) {
+        var owner = OwnerDriver()
+        owner.adopt([Shard.registry])
+        owner.send(.registerDevice(input("phone", "s1")))
+        owner.send(.deviceTokenRefused(CoreDriver.startToken("s1"), .dead))
+        if isRegistered { owner.send(.registerDevice(input("phone", "s1"))) }
+        owner.send(.deviceTokenRefused(CoreDriver.startToken("s1"), nil))
+        #expect(owner.core.deviceTokenCount == (isRegistered ? 1 : 0))
+    }
+
     /// Bad tokens count against the producer that registered them, whichever node sends to them.
     @Test func everyNodeKnowsWhoBroughtAToken() {
         func registrant(_ producer: String) -> UInt32? {
