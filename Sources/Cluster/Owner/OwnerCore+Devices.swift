@@ -197,7 +197,8 @@ extension OwnerCore {
     /// changed since, at once when most others were refused as well, and else after pauses that grow.
     func isWorthATrial(_ token: DeviceToken) -> Bool {
         guard let refusal = token.refusal, !refusal.isDoubted else { return true }
-        guard token.fault != .dead else { return false }
+        // A trial that got no answer has not confirmed that the token is dead.
+        guard token.fault != .dead || refusal.count == 0 else { return false }
         let pause = Self.deviceTrialPauses[max(0, min(refusal.count, Self.deviceTrialPauses.count) - 1)]
         return now.bootMilliseconds - refusal.triedAt >= pause
     }
@@ -264,14 +265,13 @@ extension OwnerCore {
         }
         deviceTable.doubt(destination)
         startTrials[destination.app, default: StartTrials()].doubt(destination)
-        // Store a fault other than `dead`, so that nodes that load the row keep the token.
-        if token.fault == .dead { mark(destination, .wrongEnvironment) }
     }
 
-    /// Removes a device token a minute after APNs reported it dead, unless the report is in doubt.
+    /// Removes a device token a minute after APNs reported it dead, unless the report is in doubt. A token whose row
+    /// was loaded again meanwhile stays, because the doubt is not stored.
     func removeIfStillDead(deviceToken destination: Destination) {
-        guard let token = deviceTable.token(destination), token.fault == .dead, token.refusal?.isDoubted != true,
-            token.refusal.map({ now.bootMilliseconds - $0.triedAt >= TokenTrials.lookMilliseconds }) ?? true
+        guard let token = deviceTable.token(destination), token.fault == .dead, let refusal = token.refusal,
+            !refusal.isDoubted, now.bootMilliseconds - refusal.triedAt >= TokenTrials.lookMilliseconds
         else { return }
         mark(destination, nil)
     }

@@ -102,6 +102,13 @@ import Wire
         #expect(driver.core.deviceTokenCount == 3)
     }
 
+    @Test func aDeadTokenInDoubtIsShownAsDead() {
+        var driver = drivers(1)
+        _ = answer(ride("first", &driver, users: 1), &driver, seconds: 3, Self.dead)
+        driver.wait(milliseconds: 120_000)
+        #expect(driver.core.phones("phone", now: driver.now).rows.compactMap { $0.token?.fault } == [.dead])
+    }
+
     /// The node that saw the refusal is gone, so the node that reads the row tries the token.
     @Test func aRestartLosesNoRefusedToken() {
         var driver = drivers(2)
