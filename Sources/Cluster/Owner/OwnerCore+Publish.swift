@@ -140,7 +140,10 @@ extension OwnerCore {
 
     private func accept(_ event: PublishInput, _ name: Name, instance: UInt32) -> Acknowledgement {
         let isNext = instance != name.instance && name.newest != nil
-        if isNext { forgetStarts(name) }
+        if isNext {
+            forgetOldQuarantined(name)
+            forgetStarts(name)
+        }
         if !withheld.isEmpty { withheld[name] = nil }
         settleWhatIsOver(name)
         let stamp = nextStamp(name, unused: makeWay(name, for: event))

@@ -100,13 +100,22 @@ extension OwnerCore {
         write(name, .token, tokenKey(destination), nil)
     }
 
+    /// Forgets the quarantined tokens of instances before the one that has just ended, which no trial may ever remove.
+    /// While deletions are queued it leaves them to the next instance, so that no token is queued twice.
+    func forgetOldQuarantined(_ name: Name) {
+        guard let held = quarantinedByName[name], !hasRemains(of: name.shard) else { return }
+        var rest = Remains(of: name)
+        rest.quarantined = held.filter { quarantined[$0].map { $0.row.instance < name.instance } ?? false }
+        scheduleDeletion(rest)
+    }
+
     // MARK: Trials
 
     /// A checksum of the app's settings that decide whether APNs accepts a token.
     private func appChecksum(_ destination: Destination) -> UInt32 { settings.appChecksums[destination.app] ?? 0 }
 
-    /// How often a token that APNs had served is tried with growing pauses of ten seconds and more before it has to
-    /// wait like any other: APNs may be wrong for a while.
+    /// How often a token that APNs had served is tried with growing pauses of ten seconds and more, because APNs may
+    /// be wrong for a while. After that it is not tried again.
     private static let servedTries = 6
 
     /// Notes when a token in quarantine is to be tried again.

@@ -1,5 +1,6 @@
 import Cluster
 import Delivery
+import LiveActivity
 import Testing
 import Wire
 
@@ -35,6 +36,21 @@ import Wire
         driver.report(item, destinations[0], Self.foreign)
         let found = driver.core.phones("phone", now: driver.now)
         #expect(found.rows.map { $0.token?.fault } == [.wrongEnvironment] && found.isWhole)
+    }
+
+    @Test func tokensOfInstancesBeforeThePreviousOneAreForgotten() {
+        var driver = CoreDriver()
+        driver.register("t1", device: "phone")
+        let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
+        driver.report(item, destinations[0], Self.foreign)
+        for (instance, kept) in [(UInt32(2), 1), (3, 0)] {
+            driver.publishDurably(CoreDriver.event("e\(instance)", .end))
+            driver.wait(milliseconds: 2_000)
+            driver.publishDurably(CoreDriver.event("b\(instance)", instance: instance))
+            #expect(driver.core.quarantinedCount == kept)
+        }
+        driver.restart()
+        #expect(driver.core.quarantinedCount == 0)
     }
 
     @Test func registeringAgainEndsTheQuarantine() {
