@@ -152,7 +152,7 @@ import Wire
         let batch = node.core.disk.openBatch
         node.core.shards?.place(shard, entry, batch: batch, now: net.now.bootMilliseconds)
         #expect(node.core.role(of: shard) == .owner(.promising))
-        node.core.hand([Progress.ShardEpoch(shard: shard, epoch: entry.epoch)])
+        node.core.hand([Progress.ShardEpoch(shard: shard, epoch: entry.epoch)], now: net.now)
         node.core.watchHanding(now: net.now)
         #expect(node.core.role(of: shard) == .owner(.closed))
     }
