@@ -4,49 +4,48 @@ import Wire
 
 @testable import Cluster
 
-/// A node drains while APNs takes seconds to answer. A key of the draining node has one phone.
+/// The node n1 drains while APNs takes seconds to answer for one of its names.
 @Suite struct SlowHandOverTests {
     private let phone = CoreDriver.token("phone")
-    private let key = CoreDriver.activity()
 
-    /// Publishes an event that stays in its lane. Returns the network, the key's owner and the item.
-    private func sendGoal(rings: Bool = true) throws -> (NodeNet, String, PushItem) {
-        var net = NodeNet(["n1", "n2", "n3"], placedOnly: [CoreDriver().core.shard(of: key), Shard.registry])
-        try #require(net.until(30_000) { $0.owner(of: key) != nil })
-        let owner = try #require(net.owner(of: key))
+    /// Publishes an event that stays in its lane.
+    private func sendGoal(rings: Bool = true) throws -> (net: NodeNet, key: Key, goal: PushItem) {
+        var net = NodeNet(["n1", "n2", "n3"], placedOnly: Set(0..<256).union([Shard.registry]))
+        try #require(net.until(30_000) { $0.key(ownedBy: "n1") != nil })
+        let key = try #require(net.key(ownedBy: "n1"))
         net.answersOffers = false
-        net.give(owner, .request(.register(RegisterInput(origin: 1, key: key, destination: phone))))
-        net.give(owner, .request(.publish(CoreDriver.event("goal", key, rings: rings))))
+        net.give("n1", .request(.register(RegisterInput(origin: 1, key: key, destination: phone))))
+        net.give("n1", .request(.publish(CoreDriver.event("goal", key, rings: rings))))
         try #require(net.until(1_000) { !$0.offers.isEmpty })
-        return (net, owner, net.offers[0])
+        return (net, key, net.offers[0])
     }
 
     @Test func aShardIsServedUntilItsAlertIsAnswered() throws {
-        var (net, owner, goal) = try sendGoal()
-        net.give(owner, .drain(isFinal: false))
+        var (net, key, goal) = try sendGoal()
+        net.give("n1", .drain(isFinal: false))
         net.advance(5_000)
-        #expect(net.owner(of: key) == owner)
-        net.give(owner, .report([LaneReport(goal, to: phone, .accepted)]))
-        #expect(net.until(1_000) { $0.drained.contains(owner) })
+        #expect(net.owner(of: key) == "n1")
+        net.give("n1", .report([LaneReport(goal, to: phone, .accepted)]))
+        #expect(net.until(1_000) { $0.drained.contains("n1") })
     }
 
     @Test(arguments: [(true, 10_000), (false, 2_000)])
     func anAnswerThatNeverComesDelaysTheDrainOnlySoLong(rings: Bool, milliseconds: Int64) throws {
-        var (net, owner, _) = try sendGoal(rings: rings)
-        net.give(owner, .drain(isFinal: false))
-        #expect(net.until(milliseconds) { $0.drained.contains(owner) })
-        #expect(![nil, owner].contains(net.owner(of: key)))
+        var (net, key, _) = try sendGoal(rings: rings)
+        net.give("n1", .drain(isFinal: false))
+        #expect(net.until(milliseconds) { $0.drained.contains("n1") })
+        #expect(![nil, "n1"].contains(net.owner(of: key)))
     }
 
     @Test func aPutOffAlertWhoseNextRequestIsOutRingsAtTheNextOwner() throws {
-        var (net, owner, goal) = try sendGoal()
-        net.give(owner, .report([LaneReport(goal, to: phone, .deferred(reason: "429"))]))
-        net.give(owner, .drain(isFinal: false))
+        var (net, _, goal) = try sendGoal()
+        net.give("n1", .report([LaneReport(goal, to: phone, .deferred(reason: "429"))]))
+        net.give("n1", .drain(isFinal: false))
         net.advance(3_000)
         #expect(net.offers.last?.isRecall == true)
         net.offers = []
-        net.give(owner, .report([LaneReport(goal, to: phone, .superseded)]))
-        #expect(net.until(2_000) { $0.drained.contains(owner) && !$0.offers.isEmpty })
+        net.give("n1", .report([LaneReport(goal, to: phone, .superseded)]))
+        #expect(net.until(2_000) { $0.drained.contains("n1") && !$0.offers.isEmpty })
         #expect(net.offers.map(\.quiet) == [false])
     }
 }
