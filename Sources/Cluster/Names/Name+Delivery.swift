@@ -136,9 +136,7 @@ extension Name {
     /// The turn that the name needs; nil if it has nothing to send.
     func nextTurn(now: Moment) -> Turn? {
         guard let waiting, owed.isEmpty || waiting === beside || waiting.isDue(now: now) else {
-            guard !owed.isEmpty else { return nil }
-            let isUrgent = [beside, newest].contains { $0.map { $0.record.keepsPlace && $0.waitingCount > 0 } ?? false }
-            return Turn(cost: owedCount, notBefore: nil, releases: false, isUrgent: isUrgent)
+            return turnForOwed
         }
         let takers = takerCount(of: waiting)
         let isNewest = waiting === newest
@@ -147,6 +145,13 @@ extension Name {
             notBefore: isNewest && waiting.dueAtMilliseconds > .min ? waiting.dueAtMilliseconds : nil,
             releases: true,
             isUrgent: !isNewest && waiting.record.keepsPlace || newestIsUrgent)
+    }
+
+    /// The turn for what single followers are owed; nil if that is nothing.
+    var turnForOwed: Turn? {
+        guard !owed.isEmpty else { return nil }
+        let isUrgent = [beside, newest].contains { $0.map { $0.record.keepsPlace && $0.waitingCount > 0 } ?? false }
+        return Turn(cost: owedCount, notBefore: nil, releases: false, isUrgent: isUrgent)
     }
 
     /// Releases a record to its audience, and returns the followers that can take it now. The others are held by the

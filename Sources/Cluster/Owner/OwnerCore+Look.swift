@@ -175,7 +175,7 @@ extension OwnerCore {
         if shard.isPaused { return .move }
         if name.lacksChannel { return .channel }
         guard name.waiting == nil else {
-            // Admit knows these two waits only as a time before which the name has no turn.
+            // Admit does not know the reasons of these two waits.
             if isWithheld(name) { return .rights }
             if name.waiting?.isDue(now: now) == true, waitsForDevices(name) { return .devices }
             if lanesAreFull { return .lanes }

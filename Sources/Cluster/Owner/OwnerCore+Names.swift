@@ -46,6 +46,7 @@ extension OwnerCore {
         tokenless.remove(name)
         expiries.remove(name)
         withheld[name] = nil
+        startsAwaitingDevices.remove(name)
         index[name.key] = nil
         namesByProducer.remove(name.creator)
         let slot = Tickets.slot(of: name.tickets.first)

@@ -12,14 +12,14 @@ extension OwnerCore {
 
     /// Asks Admit for the turn that the name needs, or withdraws the request if it has nothing to send.
     func requestTurn(_ name: Name) {
-        guard var turn = name.nextTurn(now: now) else {
+        let awaitsDevices = waitsForDevices(name)
+        if awaitsDevices { startsAwaitingDevices.insert(name) }
+        guard var turn = awaitsDevices ? name.turnForOwed : name.nextTurn(now: now) else {
             if name.asked.take() != nil { admission.withdraw(ticket: name.tickets.first) }
             return
         }
         if !withheld.isEmpty, withheld[name] != nil {
             turn.notBefore = now.wallMilliseconds + Self.withheldPauseMilliseconds
-        } else if waitsForDevices(name) {
-            turn.notBefore = now.wallMilliseconds + Self.devicesPauseMilliseconds
         }
         if mutant == .audienceNotCounted { turn.cost = 1 }
         guard turn != name.asked else { return }
@@ -37,8 +37,8 @@ extension OwnerCore {
         counters.released += 1
         defer { review(name) }
         settleWhatIsOver(name)
-        guard !waitsForDevices(name), !withhold(name) else { return }
-        let waiting = releases ? name.waiting : nil
+        guard !withhold(name) else { return }
+        let waiting = releases && !waitsForDevices(name) ? name.waiting : nil
         if let waiting, waiting === name.beside { return release(waiting, of: name) }
         let releasesNewest = waiting?.isDue(now: now) == true
         if releasesNewest {
@@ -60,9 +60,24 @@ extension OwnerCore {
         let waited = now.wallMilliseconds - dueAt
         guard waited < Self.devicesWaitMilliseconds else { return false }
         guard knowsDevices else { return true }
-        // The token may have been registered just before, and still be on its way to this node.
-        if waited >= 0, devicesKnownUntil <= dueAt, findsNoToken(record, app) { return true }
+        // The token may have been registered just before, and still be on its way to this node. Phones that run the
+        // activity already are not kept waiting for that.
+        if waited >= 0, devicesKnownUntil <= dueAt, name.followers.tokenCount(of: record.instance) == 0,
+            findsNoToken(record, app)
+        {
+            return true
+        }
         return waited < StartTrials.waitMilliseconds && awaitsScouts(app) && hasRefusedDevice(record, app)
+    }
+
+    /// Asks for the turns of the starts that wait no longer. They wait outside Admit, which would charge each look.
+    func resumeStartsAwaitingDevices() {
+        guard !startsAwaitingDevices.isEmpty, now.bootMilliseconds >= devicesLookAt else { return }
+        devicesLookAt = now.bootMilliseconds + Self.devicesPauseMilliseconds
+        for name in startsAwaitingDevices.filter({ !waitsForDevices($0) }).sorted() {
+            startsAwaitingDevices.remove(name)
+            review(name)
+        }
     }
 
     /// Offers a record to its whole audience, for the first time.

@@ -107,6 +107,9 @@ public final class OwnerCore {
     var rightsSince = Int64.min
     /// Names with an event held back because its producer lacks the right to publish it, and when the hold began.
     var withheld: [Name: Int64] = [:]
+    /// Names whose start waits for the tokens of devices, and the next look at them, in milliseconds since boot.
+    var startsAwaitingDevices: Set<Name> = []
+    var devicesLookAt = Int64.min
     /// The starts that this node sent to each device in the last hour. Each owner applies the hourly limit separately.
     var startTimes: [DeviceName: [StartTime]] = [:]
     /// How many of those times each producer has caused, by `StartTime.producer`. They outlive names and devices.
@@ -216,6 +219,7 @@ public final class OwnerCore {
         gate.watch(now: now.bootMilliseconds)
         putRecalledBack()
         tryTokens()
+        resumeStartsAwaitingDevices()
         releaseDue()
         if mayRelease { settleExpired() }
         forgetUnused()
@@ -237,7 +241,9 @@ public final class OwnerCore {
     /// When a turn is due even if nothing happens, in milliseconds since boot.
     public var nextDeadline: Int64? {
         guard formerRegistries.isEmpty, recalledNames.isEmpty else { return now.bootMilliseconds + 1 }
-        let next = min(mayRelease ? admission.nextDeadline ?? .max : .max, remainsDeadline ?? .max, settlementsAt)
+        let next = min(
+            mayRelease ? admission.nextDeadline ?? .max : .max, remainsDeadline ?? .max, settlementsAt,
+            startsAwaitingDevices.isEmpty ? .max : max(devicesLookAt, now.bootMilliseconds + 1))
         return next == .max ? nil : next
     }
 

@@ -55,10 +55,20 @@ import Wire
         let underWay = changes(owner.send(.registerDevice(input("phone", "s1"))))
         reader.publish(CoreDriver.start("s"))
         #expect((reader.commitAll() + reader.wait(milliseconds: 5_000) + reader.commitAll()).outcomes.isEmpty)
+        #expect(reader.core.counters.released == 0, "the wait costs no budget")
         if isRegistered { reader.core.observe(registry: underWay) }
         reader.core.devicesKnownUntil = reader.now.wallMilliseconds
-        let out = reader.wait(milliseconds: 1_200) + reader.commitAll()
+        let out = reader.wait(milliseconds: 200) + reader.commitAll()
         #expect(out.offers.count == (isRegistered ? 1 : 0) && out.outcomes == (isRegistered ? [] : ["s failed"]))
+    }
+
+    @Test func aStartDoesNotWaitForTheCopyWhileAPhoneRunsTheActivity() {
+        var reader = OwnerDriver()
+        reader.adopt([reader.shard(key)])
+        reader.core.devicesKnownUntil = .min
+        reader.send(.register(RegisterInput(origin: 1, key: key, destination: CoreDriver.token("phone"))))
+        let out = reader.publish(CoreDriver.start("s")) + reader.commitAll()
+        #expect((out + reader.wait(milliseconds: 200) + reader.commitAll()).outcomes.count == 1)
     }
 
     @Test func wholeRegistryReplacesWhatWasKnown() {
