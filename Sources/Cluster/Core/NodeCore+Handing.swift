@@ -95,7 +95,7 @@ extension NodeCore {
     private func beginHanding(now: Moment) {
         guard handing.isDraining else {
             for (shard, request) in handing.wanted.sorted(by: { $0.key < $1.key }) {
-                guard hasRoom else { return }
+                guard hasRoom(now: now) else { return }
                 guard !lingers(shard, since: request.since, now: now) else { continue }
                 handing.removeRequest(shard)
                 if isMine(Progress.ShardEpoch(shard: shard, epoch: request.epoch)) { begin(shard, now: now) }
@@ -103,7 +103,7 @@ extension NodeCore {
             return
         }
         for shard in 0...Shard.registry where state.placement[shard].owner == record?.id && !handing.contains(shard) {
-            guard hasRoom else { return }
+            guard hasRoom(now: now) else { return }
             guard hasSuccessor(state.placement[shard]), !lingers(shard, since: handing.drainsSince, now: now)
             else { continue }
             begin(shard, now: now)
@@ -116,9 +116,11 @@ extension NodeCore {
             && owner.isSendingFragile(in: shard)
     }
 
-    /// The limits do not apply to a hindered node, whose shards are not being served anyway.
-    private var hasRoom: Bool {
+    /// The limits do not apply to a hindered node, whose shards are not being served anyway, nor to the last seconds of
+    /// a drain: a shard that is left over is not served until the lease lapses.
+    private func hasRoom(now: Moment) -> Bool {
         isHindered || handing.count < settings.handedShardsMax && handing.names < settings.handedNamesMax
+            || now.bootMilliseconds >= handing.giveUpAt - settings.drainMilliseconds - settings.recallMilliseconds
     }
 
     /// Pauses a shard for its hand-over. A node that is cut off from APNs has no answers to wait for, only the

@@ -37,7 +37,7 @@ public struct NodeCoreSettings: Sendable {
     /// How much longer it waits for a record that APNs has put off and whose next request is out, in milliseconds.
     public var recallMilliseconds: Int64 = 3_000
     /// How long a shard stays in service before its hand-over while it sends alerts or important events, in
-    /// milliseconds. With the two waits above this stays below the 15 s after which a drain is given up.
+    /// milliseconds.
     public var lingerMilliseconds: Int64 = 8_000
     /// How long a node that leaves for good waits for its copies to be replaced before it goes anyway, in milliseconds.
     public var leaveMilliseconds: Int64 = 50_000

@@ -10,7 +10,7 @@ import Wire
 
     /// Publishes an event that stays in its lane.
     private func sendGoal(rings: Bool = true) throws -> (net: NodeNet, key: Key, goal: PushItem) {
-        var net = NodeNet(["n1", "n2", "n3"], placedOnly: Set(0..<256).union([Shard.registry]))
+        var net = NodeNet(["n1", "n2", "n3"], handedNamesMax: 1, placedOnly: Set(0..<256).union([Shard.registry]))
         try #require(net.until(30_000) { $0.key(ownedBy: "n1") != nil })
         let key = try #require(net.key(ownedBy: "n1"))
         net.answersOffers = false
@@ -35,6 +35,22 @@ import Wire
         net.give("n1", .drain(isFinal: false))
         #expect(net.until(milliseconds) { $0.drained.contains("n1") })
         #expect(![nil, "n1"].contains(net.owner(of: key)))
+    }
+
+    @Test func shardsThatHaveLingeredAllLeaveBeforeTheDrainIsGivenUp() throws {
+        var (net, _, _) = try sendGoal()
+        net.advance(2_000)
+        let keys = (0..<1_000).compactMap { Key(app: "cricket", kind: .activity, name: "match/\($0)") }
+            .filter { net.owner(of: $0) == "n1" }
+        try #require(keys.count > 8)
+        for key in keys {
+            let token = CoreDriver.token(key.name)
+            net.give("n1", .request(.register(RegisterInput(origin: 1, key: key, destination: token))))
+            net.give("n1", .request(.publish(CoreDriver.event("goal", key, rings: true))))
+        }
+        net.give("n1", .drain(isFinal: false))
+        #expect(net.until(16_000) { $0.drained.contains("n1") })
+        #expect(keys.allSatisfy { ![nil, "n1"].contains(net.owner(of: $0)) })
     }
 
     @Test func aPutOffAlertWhoseNextRequestIsOutRingsAtTheNextOwner() throws {
