@@ -76,7 +76,8 @@ extension Coordinator {
         let movesMax: Int
         let isBraked: Bool
         var hasRoom: Bool { !isBraked && underway < movesMax }
-        var handOvers = 0
+        /// Hand-overs, by whether their owner is hindered. Others may take seconds, and must not hold those up.
+        var handOvers: [Bool: Int] = [:]
         var closed = 0
         var isQuiet = true
         var placed: [PlacedShard] = []
@@ -114,8 +115,10 @@ extension Coordinator {
                 round.confirmed.append(Progress.ShardEpoch(shard: shard, epoch: entry.epoch))
             }
         case .handOver:
-            guard let owner = entry.owner, round.handOvers < settings.handOversMax else { break }
-            round.handOvers += 1
+            guard let owner = entry.owner else { break }
+            let isHindered = hindered[owner] != nil
+            guard round.handOvers[isHindered, default: 0] < settings.handOversMax else { break }
+            round.handOvers[isHindered, default: 0] += 1
             // The request may predate the owner's trouble, so the shorter of the two durations counts.
             let asked = facts.ask(ownerOf: shard, now: now)
             if let since = hindered[owner], min(asked, now - since) >= settings.deafMilliseconds {

@@ -31,7 +31,7 @@ public struct CoordinatorSettings: Hashable, Sendable {
     public var deafMilliseconds: Int64 = 3000
     /// Most shards that get new copies at a time, in the whole cluster.
     public var movesMax = 64
-    /// Most shards in a planned hand-over at a time.
+    /// Most shards in a planned hand-over at a time. Owners that cannot serve have as many again.
     public var handOversMax = 128
     /// Shards that are placed at all; nil: every one. For the simulation, which has few keys and no time for four
     /// thousand empty shards.
