@@ -31,6 +31,8 @@ final class Producer {
     /// next (Docs/Protocol/Producer.md 7).
     var namesRevisions = true
     private var trustedNode: Int?
+    /// It makes no event before this time, because one that it has given up could still arrive and replace it.
+    private var makesNoneBefore: Int64 = 0
     /// Whether some of its events have a `not_before_ms`.
     var namesTimes = false
     /// The `not_before_ms` of each event that has one.
@@ -93,7 +95,7 @@ final class Producer {
         guard !waitsForEnd, !waitsForStart, !isDone, unanswered.count < (namesRevisions ? Self.unansweredMax : 1) else {
             return nil
         }
-        guard key.kind == .activity || channelID != nil else { return nil }
+        guard key.kind == .activity || channelID != nil, time >= makesNoneBefore else { return nil }
         number += 1
         let starts = startsByPush && startedAt[instance] == nil
         let ends =
@@ -136,6 +138,12 @@ final class Producer {
     func shareAcknowledgements(of source: Producer) {
         acknowledged = source.acknowledged
         ended = source.ended
+    }
+
+    /// Gives up what is unanswered. Without revisions it then waits out the 2.5 s for which nodes may still take that.
+    func giveUp(at time: Int64) {
+        if !namesRevisions, !unanswered.isEmpty { makesNoneBefore = time + 3_000 }
+        loseAnswers()
     }
 
     /// Notes the node that has acknowledged an event.
