@@ -4,7 +4,7 @@ internal import Wire
 /// Checks at the end of a run, and the check that acknowledged events are durable.
 extension World {
     /// I14: an acknowledged event, or a newer one of its name, is stored on the required number of disks.
-    mutating func checkCopies(of mark: EventMark, _ ack: Acknowledgement, _ node: SimulatedNode) {
+    mutating func checkCopies(of mark: EventMark, _ ack: Acknowledgement, mayBeOld: Bool, _ node: SimulatedNode) {
         // The answer to a repeat may wait for its shard until the name's time is over, and the event's rows are gone.
         if ack.isRepeated, checks.deliveries.isForgotten(mark) { return }
         let (claimed, epoch) = (ack.copies, ack.version.epoch)
@@ -17,9 +17,10 @@ extension World {
         let needed = entry.epoch > epoch ? least : max(least, entry.copiesNeeded)
         let newest = nodes.map { $0.disk.newest(producer(of: mark)) }
         // A recently lost disk still counts as a copy, because the owner cannot know of the loss yet. A repeated
-        // event gets the ack that it had, however long a copy has been gone.
+        // event gets the ack that it had, however long a copy has been gone. So does one of two names, whose ack
+        // has waited for the other's.
         let lost = nodes.count {
-            (ack.isRepeated || mayCountOn(diskLostAt: $0.lostAt, node))
+            (mayBeOld || mayCountOn(diskLostAt: $0.lostAt, node))
                 && $0.lostEvents[mark.producer].map { $0 >= mark } ?? false
         }
         let copies = lost + newest.count { $0.map { $0 >= mark } ?? false }

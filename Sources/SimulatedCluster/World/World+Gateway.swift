@@ -180,16 +180,16 @@ extension World {
         switch reply {
         case .acknowledged(let ack): check(ack, isChannel: kind == .channel, node)
         case .acknowledgedBoth(let channel, let activity):
-            check(channel, isChannel: true, node)
-            check(activity, isChannel: false, node)
+            check(channel, isChannel: true, isHalf: true, node)
+            check(activity, isChannel: false, isHalf: true, node)
         default: checkRefusal(node, reply)
         }
     }
 
     /// Checks that the copies which an acknowledgement claims are already durable.
-    private mutating func check(_ ack: Acknowledgement, isChannel: Bool, _ node: SimulatedNode) {
+    private mutating func check(_ ack: Acknowledgement, isChannel: Bool, isHalf: Bool = false, _ node: SimulatedNode) {
         guard let mark = EventMark(eventID: ack.eventID).map({ half($0, isChannel: isChannel) }) else { return }
-        checkCopies(of: mark, ack, node)
+        checkCopies(of: mark, ack, mayBeOld: ack.isRepeated || isHalf, node)
         if !ack.isRepeated {
             checks.receipts.acknowledged(mark, by: node.index, run: node.run, epoch: ack.version.epoch)
         }
