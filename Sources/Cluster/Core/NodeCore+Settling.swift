@@ -265,7 +265,9 @@ extension NodeCore {
         if !adoptions.isEmpty {
             counters.takeOvers += UInt64(adoptions.count)
             takingOver.shards += adoptions.count
-            adopted.add(owner.adopt(adoptions, now: now))
+            let summary = owner.adopt(adoptions, now: now)
+            adopted.add(summary)
+            counters.alertsCutShort += UInt64(summary.quieted)
             translateOwner(now: now)
             tellFormerOwners(formers)
         }

@@ -315,6 +315,8 @@ public struct NodeCounters: Hashable, Sendable {
     public var unaddressable: UInt64 = 0
     /// Shards taken over from other nodes.
     public var takeOvers: UInt64 = 0
+    /// Unsettled events with an alert that were taken over after their release, and so ring no more.
+    public var alertsCutShort: UInt64 = 0
     /// Shards let go.
     public var letGo: UInt64 = 0
     /// How often this machine's wall clock was set.

@@ -96,6 +96,10 @@ extension Figures {
             .counter(
                 "take_overs", "Shards taken over.", metric: "carillon_cluster_take_overs_total"
             ) { $0.node.takeOvers },
+            .counter(
+                "alerts_cut_short", "Alerts that an earlier owner or run had begun to send. The rest go out quietly.",
+                metric: "carillon_cluster_alerts_cut_short_total"
+            ) { $0.node.alertsCutShort },
             .counter("let_go", "Shards let go.") { $0.node.letGo },
             .counter(
                 "suspicions", "Members that did not answer.", metric: "carillon_cluster_suspicions_total"
