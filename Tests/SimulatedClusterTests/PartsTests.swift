@@ -141,7 +141,7 @@ import Wire
         let other = Producer(
             index: 3, key: key, periodMilliseconds: 1, stopsAt: 1, endsPerMille: 0, startsByPush: true)
         _ = other.next(&dice)
-        other.loseAnswers()
+        other.loseAnswers(at: 0)
         #expect(other.isDone && other.unanswered.isEmpty)
     }
 

@@ -64,7 +64,7 @@ extension World {
         checks.copies.forget(shard)
         for producer in producers where shardNumber(ofProducer: producer.index) == shard {
             checks.deliveries.forget(producer: producer.index)
-            producer.loseAnswers()
+            producer.loseAnswers(at: time)
             for phone in phones where phone.producer == producer.index && phone.token != nil {
                 guard phone.instance == producer.instance else {
                     phone.isDead = true

@@ -140,12 +140,6 @@ final class Producer {
         ended = source.ended
     }
 
-    /// Gives up what is unanswered. Without revisions it then waits out the 2.5 s for which nodes may still take that.
-    func giveUp(at time: Int64) {
-        if !namesRevisions, !unanswered.isEmpty { makesNoneBefore = time + 3_000 }
-        loseAnswers()
-    }
-
     /// Notes the node that has acknowledged an event.
     func stay(with node: Int) { trustedNode = namesRevisions ? nil : node }
 
@@ -194,7 +188,9 @@ final class Producer {
 
     /// Stops all retries after data loss, because devices may already show a newer event. If a start or an end is
     /// unanswered, the activity's state is unknown and the producer stops for good.
-    func loseAnswers() {
+    func loseAnswers(at time: Int64) {
+        // Nodes may still take what was given up for 2.5 s, and only a revision would show that it is old.
+        if !namesRevisions, !unanswered.isEmpty { makesNoneBefore = time + 3_000 }
         isDone = isDone || waitsForEnd || waitsForStart
         unanswered = []
         acknowledged = [:]
