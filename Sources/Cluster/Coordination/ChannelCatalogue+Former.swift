@@ -49,7 +49,7 @@ extension ChannelCatalogue {
         switch answer {
         case .policy(let policy): found(key, entry, id, policy)
         case .missing:
-            if formers[key]?.note(id, isServed: false) == true { writeFormers(key) }
+            if formers[key]?.note(id, isServed: false) == true { writeBoth(key) }
         // The answer is inconclusive, so the remaining candidates are postponed too.
         default: return searchLater(key, app: entry.app, now: now)
         }
@@ -78,10 +78,10 @@ extension ChannelCatalogue {
     ) {
         guard entry.state == .replacing || entry.missedAt != nil else {
             guard formers[key]?.note(id, isServed: true) == true else { return }
-            writeFormers(key)
             // Devices that follow the former channel lack the newest state, so owners must resend it.
             entries[key]?.revision &+= 1
-            return publish(key, .channelFound(key))
+            writeBoth(key)
+            return effects.append(.notice(.channelFound(key)))
         }
         take(key, id, policy, currentIsServed: false)
     }
@@ -111,18 +111,11 @@ extension ChannelCatalogue {
         if let current, current != id {
             formers[key, default: FormerChannels()].add(current, isServed: currentIsServed)
         }
-        writeFormers(key)
-        publish(key, .channelRestored(key))
+        writeBoth(key)
+        effects.append(.notice(.channelRestored(key)))
         for waiter in waiters {
             effects.append(.answer(origin: waiter.origin, .channel(entries[key]!.summary(of: key), isNew: false)))
         }
-    }
-
-    private func publish(_ key: Key, _ notice: Notice) {
-        guard let entry = entries[key] else { return }
-        effects.append(.write(key, entry.row))
-        effects.append(.changed(key))
-        effects.append(.notice(notice))
     }
 
     // MARK: Remembering
@@ -131,13 +124,12 @@ extension ChannelCatalogue {
     func remember(_ id: [UInt8], of key: Key, app: UInt16, now: Int64) {
         formers[key, default: FormerChannels()].add(id, isServed: false)
         lines[app]?.searches[key] = Search(dueAt: now + Self.searchMilliseconds.lowerBound)
-        writeFormers(key)
     }
 
-    /// Writes the row of former channels. Owners read it together with the name's own row, which is written after it.
-    private func writeFormers(_ key: Key) {
+    /// Writes the name's row together with that of its former channels.
+    func writeBoth(_ key: Key) {
         entries[key]?.alsoServed = formers[key]?.served ?? []
-        effects.append(.writeFormers(key, formers[key]?.row))
+        effects.append(.writeBoth(key, entries[key]?.row, formers: formers[key]?.row))
         effects.append(.changed(key))
     }
 
@@ -145,7 +137,6 @@ extension ChannelCatalogue {
     func forgetFormers(_ key: Key, app: UInt16) {
         lines[app]?.searches[key] = nil
         guard let former = formers.removeValue(forKey: key) else { return }
-        effects.append(.writeFormers(key, nil))
         for channel in former.channels {
             lines[app, default: Line()].discards.append(Discard(origin: nil, channelID: channel.id))
         }

@@ -172,8 +172,12 @@ extension ChannelCatalogue {
         }
         entries[key] = entry
         finish(app: entry.app)
-        effects.append(.write(key, entry.row))
-        effects.append(.changed(key))
+        if former.state == .replacing {
+            writeBoth(key)
+        } else {
+            effects.append(.write(key, entry.row))
+            effects.append(.changed(key))
+        }
         effects.append(.notice(former.state == .replacing ? .channelReplaced(key) : notice))
         for waiter in former.waiters {
             effects.append(.answer(origin: waiter.origin, .channel(entry.summary(of: key), isNew: true)))

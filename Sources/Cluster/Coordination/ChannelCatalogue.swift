@@ -11,11 +11,12 @@ import Wire
 /// creates and deletes run concurrently, up to a limit. Every other operation runs alone, because it compares APNs'
 /// state with the catalogue.
 final class ChannelCatalogue {
-    /// What the catalogue wants done. Everything but `write` waits until all writes so far are durable.
+    /// What the catalogue wants done. Everything but a write waits until all writes so far are durable.
     enum Effect: Hashable, Sendable {
         case write(Key, [UInt8]?)
-        /// The row of the channels that the name had before.
-        case writeFormers(Key, [UInt8]?)
+        /// The name's row and that of its former channels. They share a log entry, because a channel that moves between
+        /// them would be in neither if only one were committed.
+        case writeBoth(Key, [UInt8]?, formers: [UInt8]?)
         case manage(intent: UInt64, app: UInt16, ChannelOperation)
         case answer(origin: UInt64, Reply)
         /// The channel's ID was given or taken away.
@@ -339,8 +340,8 @@ final class ChannelCatalogue {
         guard let entry = entries.removeValue(forKey: key) else { return }
         counts[entry.app, default: 1] -= 1
         uncount(entry)
+        effects.append(formers[key] == nil ? .write(key, nil) : .writeBoth(key, nil, formers: nil))
         forgetFormers(key, app: entry.app)
-        effects.append(.write(key, nil))
         effects.append(.changed(key))
     }
 

@@ -17,12 +17,16 @@ extension NodeCore {
         for (position, effect) in wanted.enumerated() {
             switch effect {
             case .write(let key, let value):
-                guard propose(Array(key.nameBytes), value, now: now) else {
+                guard propose([.channel(key: Array(key.nameBytes), value: value)], now: now) else {
                     return channels.pause(
                         untilApplied: consensus?.lastIndex ?? 0, dropping: wanted[position...], into: &effects)
                 }
-            case .writeFormers(let key, let value):
-                guard propose(FormerChannels.key(beside: Array(key.nameBytes)), value, now: now) else {
+            case .writeBoth(let key, let value, let formers):
+                let name = Array(key.nameBytes)
+                let rows: [ClusterCommand] = [
+                    .channel(key: FormerChannels.key(beside: name), value: formers), .channel(key: name, value: value),
+                ]
+                guard propose(rows, now: now) else {
                     return channels.pause(
                         untilApplied: consensus?.lastIndex ?? 0, dropping: wanted[position...], into: &effects)
                 }
@@ -38,11 +42,9 @@ extension NodeCore {
         }
     }
 
-    /// Proposes a channel row to the log; false if the log rejects it.
-    private func propose(_ key: [UInt8], _ value: [UInt8]?, now: Moment) -> Bool {
-        let command = ClusterCommand.channel(key: key, value: value)
-        let index = consensus?.propose(
-            ClusterCommand.encode([command]), now: now.bootMilliseconds)
+    /// Proposes channel rows to the log as one entry; false if the log rejects it.
+    private func propose(_ rows: [ClusterCommand], now: Moment) -> Bool {
+        let index = consensus?.propose(ClusterCommand.encode(rows), now: now.bootMilliseconds)
         if let index { channels.proposed(index) }
         return index != nil
     }

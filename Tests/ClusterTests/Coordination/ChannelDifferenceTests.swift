@@ -1,9 +1,10 @@
-import Cluster
 import Codes
 import Delivery
 import LiveActivity
 import Testing
 import Wire
+
+@testable import Cluster
 
 /// Channels that APNs has and no name, and channels of names that APNs has not.
 @Suite struct ChannelDifferenceTests {
@@ -278,6 +279,15 @@ import Wire
         #expect(own.map(\.operation) == [.delete(channelID: Array("CH2".utf8))])
         let former = answer(&driver, try #require(own.first).intent, .deleted) + driver.wait(milliseconds: 1_000)
         #expect(former.operations.map(\.operation) == [.delete(channelID: Array("CH1".utf8))])
+    }
+
+    /// A change of coordinator between two entries would leave the restored channel in no row.
+    @Test func aRestoreIsOneEntryOfTheLog() throws {
+        var driver = replaced()
+        let wish = driver.manage(.restore(origin: 4, app: 0, key: key, channelID: Array("CH1".utf8))).operations
+        let before = try #require(driver.core.consensus?.lastIndex)
+        _ = answer(&driver, try #require(wish.first).intent, .policy(.mostRecent))
+        #expect(driver.core.consensus?.lastIndex == before + 1)
     }
 
     @Test func comparingShowsBothDirectionsAndChangesNothing() {
