@@ -47,15 +47,23 @@ extension ChannelCatalogue {
     ) {
         guard let entry = entries[key], entry.takesEvents, let id = candidates.first else { return }
         switch answer {
-        case .policy(let policy): found(key, entry, id, policy)
+        case .policy(let policy): found(key, entry, id, policy, now)
         case .missing:
-            if formers[key]?.note(id, isServed: false) == true { writeBoth(key) }
+            if formers[key]?.note(id, isServed: false) == true {
+                searchSoon(key, app: entry.app, now: now)
+                writeBoth(key)
+            }
         // The answer is inconclusive, so the remaining candidates are postponed too.
         default: return searchLater(key, app: entry.app, now: now)
         }
         let rest = Array(candidates.dropFirst())
         guard let next = rest.first else { return searchLater(key, app: entry.app, now: now) }
         ask(.searching(key, candidates: rest), .read(channelID: next), entry.app)
+    }
+
+    /// Begins the back-off anew after a change, which may rest on a wrong answer.
+    private func searchSoon(_ key: Key, app: UInt16, now: Int64) {
+        lines[app]?.searches[key] = Search(dueAt: now + Self.searchMilliseconds.lowerBound)
     }
 
     private func searchLater(_ key: Key, app: UInt16, now: Int64) {
@@ -74,7 +82,7 @@ extension ChannelCatalogue {
 
     /// APNs has a former channel of the name.
     private func found(
-        _ key: Key, _ entry: ChannelEntry, _ id: [UInt8], _ policy: StoragePolicy
+        _ key: Key, _ entry: ChannelEntry, _ id: [UInt8], _ policy: StoragePolicy, _ now: Int64
     ) {
         guard entry.state == .replacing || entry.missedAt != nil else {
             guard formers[key]?.note(id, isServed: true) == true else { return }
@@ -83,15 +91,17 @@ extension ChannelCatalogue {
             writeBoth(key)
             return effects.append(.notice(.channelFound(key)))
         }
-        take(key, id, policy, currentIsServed: false)
+        take(key, id, policy, now)
     }
 
     /// Makes a former channel the name's current one.
     private func take(
-        _ key: Key, _ id: [UInt8], _ policy: StoragePolicy, currentIsServed: Bool
+        _ key: Key, _ id: [UInt8], _ policy: StoragePolicy, _ now: Int64
     ) {
         guard var entry = entries[key] else { return }
         let current = entry.channelID
+        // Devices may follow the current channel too, so it keeps getting events unless its loss was confirmed.
+        let currentIsServed = entry.state == .live
         entry.channelID = id
         entry.policy = policy
         entry.state = .live
@@ -107,6 +117,7 @@ extension ChannelCatalogue {
         lines[entry.app]?.doubted[key] = nil
         lines[entry.app]?.refused[key] = nil
         searchAllWithout(entry.app)
+        searchSoon(key, app: entry.app, now: now)
         formers[key]?.remove(id)
         if let current, current != id {
             formers[key, default: FormerChannels()].add(current, isServed: currentIsServed)
@@ -123,7 +134,7 @@ extension ChannelCatalogue {
     /// Records a replaced channel as a former channel of the name, and schedules a search for it.
     func remember(_ id: [UInt8], of key: Key, app: UInt16, now: Int64) {
         formers[key, default: FormerChannels()].add(id, isServed: false)
-        lines[app]?.searches[key] = Search(dueAt: now + Self.searchMilliseconds.lowerBound)
+        searchSoon(key, app: app, now: now)
     }
 
     /// Writes the name's row together with that of its former channels.
@@ -168,14 +179,13 @@ extension ChannelCatalogue {
         lines[app, default: Line()].restorations.append(wish)
     }
 
-    func restored(_ wish: Restoration, _ answer: ChannelAnswer) {
+    func restored(_ wish: Restoration, _ answer: ChannelAnswer, _ now: Int64) {
         guard let entry = entries[wish.key], entry.takesEvents else {
             return refuse(wish.origin, .unknownChannel, "")
         }
         switch answer {
         case .policy(let policy):
-            // Devices may follow the current channel too, so it keeps getting events.
-            take(wish.key, wish.channelID, policy, currentIsServed: entry.state == .live)
+            take(wish.key, wish.channelID, policy, now)
             effects.append(
                 .answer(origin: wish.origin, .channel(entries[wish.key]!.summary(of: wish.key), isNew: false)))
         case .missing: refuse(wish.origin, .badField, "APNs has no such channel", at: "channel_id")

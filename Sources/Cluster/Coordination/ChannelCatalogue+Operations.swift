@@ -97,7 +97,7 @@ extension ChannelCatalogue {
         case .discarding: discarded(app: app, answer)
         case .looking(let key): looked(key, answer, now: now)
         case .searching(let key, let candidates): searched(key, candidates, answer, now)
-        case .restoring(let wish): restored(wish, answer)
+        case .restoring(let wish): restored(wish, answer, now)
         case .listing(let key):
             if let entry = entries[key] { listed(key, entry, answer, now) }
         case .reading(let key, let candidate):

@@ -228,8 +228,11 @@ import Wire
         let there = answer(&driver, try #require(searching.first).intent, .policy(.mostRecent))
         #expect(there.notices.contains(.channelRestored(key)))
         let offers = there.offers + driver.wait(milliseconds: 5_000).offers
-        #expect(offers.map(\.destinations) == [place("CH1")] && offers[0].item.eventName == "b")
+        // One answer could be wrong, so the second channel is served until a search misses it too.
+        #expect(Set(offers.flatMap(\.destinations)) == Set(place("CH1") + place("CH2")))
+        #expect(offers.allSatisfy { $0.item.eventName == "b" })
         #expect(live(&driver, seconds: 100, ["CH1"]).isEmpty)
+        #expect(driver.core.owner.destinations(ofChannel: key, app: 0) == place("CH1"))
     }
 
     /// APNs denies every channel for minutes, new ones as well: each one more would be left over there.
@@ -288,6 +291,15 @@ import Wire
         let before = try #require(driver.core.consensus?.lastIndex)
         _ = answer(&driver, try #require(wish.first).intent, .policy(.mostRecent))
         #expect(driver.core.consensus?.lastIndex == before + 1)
+    }
+
+    @Test func aChangeOfChannelsIsCheckedSoonHoweverRareSearchesWere() throws {
+        var driver = replaced()
+        // The third search is followed by a pause of eight minutes.
+        _ = live(&driver, seconds: 200, ["CH2"])
+        let wish = driver.manage(.restore(origin: 4, app: 0, key: key, channelID: Array("CH1".utf8))).operations
+        _ = answer(&driver, try #require(wish.first).intent, .policy(.mostRecent))
+        #expect(driver.wait(milliseconds: 30_000).operations.map(\.operation) == [.read(channelID: Array("CH2".utf8))])
     }
 
     @Test func comparingShowsBothDirectionsAndChangesNothing() {
