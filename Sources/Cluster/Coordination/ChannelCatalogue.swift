@@ -270,6 +270,10 @@ final class ChannelCatalogue {
         }
         switch entry.state {
         case .replacing where lines[entry.app]?.refused[key] != nil:
+            lines[entry.app]?.refused[key] = nil
+            // Owners forget a name's events only when they see its channel being deleted.
+            entry.state = .deleting
+            effects.append(.write(key, entry.row))
             forget(key)
             effects.append(.answer(origin: origin, .channelDeleted(wasKnown: true)))
         case .intended, .replacing:

@@ -166,6 +166,9 @@ import Wire
         _ = answer(&driver, making[0].intent, .refused(reason: "FeatureNotEnabled"))
         let out = driver.manage(.delete(origin: 5, app: 0, key: key)) + driver.commit()
         #expect(out.replies == [.channelDeleted(wasKnown: true)])
+        // A new channel of the name does not get the old one's state.
+        driver.makeChannel(key, id: "CH2")
+        #expect((driver.effects + driver.wait(milliseconds: 5_000)).offers.isEmpty)
     }
 
     /// The channel is replaced as if it were lost, and is there all the same.
