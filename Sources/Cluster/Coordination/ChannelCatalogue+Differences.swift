@@ -137,7 +137,7 @@ extension ChannelCatalogue {
         while let discard = lines[app]?.discards.first {
             if let owner = unloaded[discard.channelID] {
                 lines[app]?.discards.removeFirst()
-                if let origin = discard.origin { refuse(origin, asChannelOfUnloaded: owner) }
+                refuse(discard.origin, asChannelOfUnloaded: owner)
                 continue
             }
             guard
@@ -145,10 +145,9 @@ extension ChannelCatalogue {
                     ?? formerOwner(of: discard.channelID)
             else { return discard }
             lines[app]?.discards.removeFirst()
-            guard let origin = discard.origin else { continue }
             let isFormer = entries[owner]?.channelID != discard.channelID
             refuse(
-                origin, .badField,
+                discard.origin, .badField,
                 "the channel \(isFormer ? "was" : "is") that of \(owner.name)"
                     + (isFormer ? ", and devices may follow it" : ": delete it by its name"),
                 at: "channel_id")
@@ -172,7 +171,7 @@ extension ChannelCatalogue {
         guard let discard = lines[app]?.discards.first else { return }
         lines[app]?.discards.removeFirst()
         lines[app]?.comparison = nil
-        guard let origin = discard.origin else { return }
+        let origin = discard.origin
         switch answer {
         case .deleted, .missing:
             effects.append(.answer(origin: origin, .channelDeleted(wasKnown: answer == .deleted)))

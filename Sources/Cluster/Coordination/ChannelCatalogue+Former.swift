@@ -144,12 +144,10 @@ extension ChannelCatalogue {
         effects.append(.changed(key))
     }
 
-    /// Deletes the former channels of a deleted name, at APNs too.
-    func forgetFormers(_ key: Key, app: UInt16) {
-        lines[app]?.searches[key] = nil
-        guard let former = formers.removeValue(forKey: key) else { return }
-        for channel in former.channels {
-            lines[app, default: Line()].discards.append(Discard(origin: nil, channelID: channel.id))
+    /// The next former channel to delete with its name. One that a name has as its own is left alone.
+    func nextFormerToDelete(of key: Key) -> [UInt8]? {
+        formers[key]?.channels.map(\.id).first { id in
+            unloaded[id] == nil && !entries.values.contains { $0.channelID == id }
         }
     }
 

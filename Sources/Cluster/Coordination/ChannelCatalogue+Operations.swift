@@ -74,8 +74,8 @@ extension ChannelCatalogue {
         if entry.state != .deleting, entry.mayExist, isExclusive(entry.app) {
             return ask(.listing(key), .list, entry.app)
         }
-        let operation: ChannelOperation =
-            entry.state == .deleting ? .delete(channelID: entry.channelID ?? []) : .create(entry.policy)
+        let id = entry.formerToDelete ?? entry.channelID ?? []
+        let operation: ChannelOperation = entry.state == .deleting ? .delete(channelID: id) : .create(entry.policy)
         let intent = nextIntent()
         lines[entry.app]?.underWay[intent] = key
         effects.append(.manage(intent: intent, app: entry.app, operation))
@@ -232,10 +232,12 @@ extension ChannelCatalogue {
         switch answer {
         case .deleted, .missing:
             finish(app: entry.app)
-            forget(key)
-            for waiter in entry.waiters {
-                effects.append(.answer(origin: waiter.origin, .channelDeleted(wasKnown: true)))
-            }
+            deleteRest(of: key)
+        case .refused(let reason) where entry.formerToDelete != nil:
+            // APNs may never delete it, as when it is of another environment, and the name must become free.
+            finish(app: entry.app)
+            effects.append(.notice(.channelTrouble(app: entry.app, reason: "a former channel is left: \(reason)")))
+            deleteRest(of: key)
         case .refused(let reason):
             finish(app: entry.app)
             refuseAll(entry, reason, retry: false)
@@ -243,6 +245,20 @@ extension ChannelCatalogue {
         default:
             postpone(key, entry, answer, now)
         }
+    }
+
+    /// Goes on with the former channels of a name whose own is gone. The name is forgotten last, so that a failure or
+    /// a change of coordinator leaves none of them at APNs.
+    func deleteRest(of key: Key) {
+        guard let entry = entries[key] else { return }
+        if let done = entry.formerToDelete { formers[key]?.remove(done) }
+        if let next = nextFormerToDelete(of: key) {
+            entries[key]?.formerToDelete = next
+            if entry.formerToDelete != nil { writeBoth(key) }
+            return goOn(with: key, entry)
+        }
+        forget(key)
+        for waiter in entry.waiters { effects.append(.answer(origin: waiter.origin, .channelDeleted(wasKnown: true))) }
     }
 
     private func restoreLive(_ key: Key) {

@@ -63,9 +63,9 @@ final class ChannelCatalogue {
         var notBefore = Int64.min
     }
 
-    /// A channel to delete by ID. `origin` is nil for a former channel of a deleted name: no caller waits for that.
+    /// A channel to delete by ID.
     struct Discard: Hashable {
-        var origin: UInt64?
+        var origin: UInt64
         var channelID: [UInt8]
     }
 
@@ -168,7 +168,7 @@ final class ChannelCatalogue {
         }
         for app in lines.keys.sorted() {
             waiting += lines[app]?.comparers ?? []
-            waiting += lines[app]?.discards.compactMap(\.origin) ?? []
+            waiting += lines[app]?.discards.map(\.origin) ?? []
             waiting += lines[app]?.restorations.map(\.origin) ?? []
             if case .restoring(let wish)? = lines[app]?.step { waiting.append(wish.origin) }
         }
@@ -273,9 +273,10 @@ final class ChannelCatalogue {
             lines[entry.app]?.refused[key] = nil
             // Owners forget a name's events only when they see its channel being deleted.
             entry.state = .deleting
+            entry.waiters.append(ChannelEntry.Waiter(origin: origin))
+            entries[key] = entry
             effects.append(.write(key, entry.row))
-            forget(key)
-            effects.append(.answer(origin: origin, .channelDeleted(wasKnown: true)))
+            deleteRest(of: key)
         case .intended, .replacing:
             refuse(origin, .channelFailed, "the channel is being created", retry: true)
         case .failed:
@@ -345,7 +346,8 @@ final class ChannelCatalogue {
         counts[entry.app, default: 1] -= 1
         uncount(entry)
         effects.append(formers[key] == nil ? .write(key, nil) : .writeBoth(key, nil, formers: nil))
-        forgetFormers(key, app: entry.app)
+        formers[key] = nil
+        lines[entry.app]?.searches[key] = nil
         effects.append(.changed(key))
     }
 

@@ -285,6 +285,12 @@ import Wire
         #expect(own.map(\.operation) == [.delete(channelID: Array("CH2".utf8))])
         let former = answer(&driver, try #require(own.first).intent, .deleted) + driver.wait(milliseconds: 1_000)
         #expect(former.operations.map(\.operation) == [.delete(channelID: Array("CH1".utf8))])
+        let busy = answer(&driver, try #require(former.operations.first).intent, .unavailable(reason: "busy"))
+        let again = (busy + driver.wait(milliseconds: 5_000)).operations
+        #expect(again.map(\.operation) == [.delete(channelID: Array("CH1".utf8))])
+        // One that APNs will never delete does not keep the name.
+        _ = answer(&driver, try #require(again.first).intent, .refused(reason: "BadChannelId"))
+        #expect(driver.manage(.list(origin: 6, app: 0)).replies == [.channels([])])
     }
 
     /// A change of coordinator between two entries would leave the restored channel in no row.
