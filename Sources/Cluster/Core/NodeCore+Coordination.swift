@@ -136,8 +136,10 @@ extension NodeCore {
             case .refused(.removed): noteOwnRemoval()
             case .refused(.clockOff): clock.disprove()
             case .renewed:
-                guard let step = clock.prove() else { continue }
-                effects.append(.clusterNotice(.clockAccepted(milliseconds: step.milliseconds)))
+                if let step = clock.prove() {
+                    effects.append(.clusterNotice(.clockAccepted(milliseconds: step.milliseconds)))
+                }
+                dateRestoredStart()
             case .refused: break
             }
         }

@@ -35,7 +35,7 @@ extension NodeCore {
         disk.write(shards.finishRestore())
         promisedBefore = shards.shards.map(\.promised)
         self.shards = shards
-        if settings.isRestored { owner.retiresBefore = now.wallMilliseconds }
+        if settings.isRestored { (restoredAt, owner.retiresBefore) = (now.bootMilliseconds, .max) }
         // The registry's owner sends only changes, so the stored copy is loaded first.
         observeRegistry()
         alignBatches()
@@ -54,6 +54,17 @@ extension NodeCore {
         }
         settle(now: now)
         return faults
+    }
+
+    /// Whether shards may be given to the owner. A restored node tells a backup's records from later ones by the time
+    /// of its start, so it waits until the coordinator has accepted its clock.
+    var mayAdopt: Bool { restoredAt == nil || clock.isProven }
+
+    /// Dates a restored start by the clock that the coordinator has just accepted. The earliest date counts, because
+    /// records may have been accepted under any clock that had a lease.
+    func dateRestoredStart() {
+        guard let restoredAt, let right = clock.right else { return }
+        owner.retiresBefore = min(owner.retiresBefore, restoredAt &+ right)
     }
 
     /// Clears `record`, which disables the core and keeps its pending writes from reaching the store.

@@ -240,7 +240,7 @@ extension NodeCore {
     /// pings are answered meanwhile.
     func adoptActivated(now: Moment) {
         readRegistry()
-        guard !activated.isEmpty else { return }
+        guard !activated.isEmpty, mayAdopt else { return }
         var adoptions: [Adoption] = []
         var formers: [NodeID: [Progress.ShardEpoch]] = [:]
         var waiting: [OwnerInput] = []

@@ -33,6 +33,8 @@ public final class NodeCore {
     var shards: ShardSet?
     var lease: LeaseClient?
     var clock: NodeClock
+    /// When this run began, in milliseconds since boot, if it began from a backup.
+    var restoredAt: Int64?
     var coordinator: Coordinator?
     var coordinatesTerm: UInt64?
     var channels: ChannelDesk
@@ -194,7 +196,7 @@ public final class NodeCore {
 
     private func forEachDeadline(_ consider: (StaticString, Int64?) -> Void) {
         guard !isOver else { return }
-        guard activated.isEmpty, !isReadingRegistry else { return consider("adoption", .min) }
+        guard activated.isEmpty || !mayAdopt, !isReadingRegistry else { return consider("adoption", .min) }
         consider("owner", owner.nextDeadline)
         consider("coordinator", coordinator?.nextDeadline)
         consider("channels", channels.nextDeadline)

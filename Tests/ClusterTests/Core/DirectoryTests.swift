@@ -88,9 +88,8 @@ import Wire
         #expect(net.begunAnew == 0)
     }
 
-    /// The second event waits for the name's next turn when its owner is killed.
-    @Test(arguments: [false, true]) func aRestoredStartSendsOnlyWhatRunningPeersHaveSeen(restartsAll: Bool) throws {
-        var net = whole()
+    /// Publishes two events, of which the second waits for the name's next turn. Returns their owner.
+    private func leaveAnEventUnsent(_ net: inout NodeNet) throws -> String {
         let key = try #require(Key(app: "cricket", kind: .activity, name: "order/1"))
         let owner = try #require(net.owner(of: key))
         let token = Destination(kind: .token, app: 0, address: Array("ab".utf8))
@@ -104,12 +103,45 @@ import Wire
         }
         #expect(net.offers.count == 1)
         net.offers = []
-        net.restored = restartsAll ? ["n1", "n2", "n3"] : [owner]
-        for name in net.restored.sorted() { net.kill(name) }
-        for name in net.restored.sorted() { net.start(name) }
+        return owner
+    }
+
+    private func startRestored(_ names: Set<String>, _ net: inout NodeNet) {
+        net.restored = names
+        for name in names.sorted() { net.kill(name) }
+        for name in names.sorted() { net.start(name) }
+    }
+
+    @Test(arguments: [false, true]) func aRestoredStartSendsOnlyWhatRunningPeersHaveSeen(restartsAll: Bool) throws {
+        var net = whole()
+        let owner = try leaveAnEventUnsent(&net)
+        startRestored(restartsAll ? ["n1", "n2", "n3"] : [owner], &net)
         #expect(net.until(30_000) { $0.isWhole })
         net.advance(5_000)
         #expect(net.offers.isEmpty == restartsAll)
+    }
+
+    @Test func aRestoredStartUnderASlowClockSendsNothingOfTheBackup() throws {
+        var net = whole()
+        let owner = try leaveAnEventUnsent(&net)
+        net.clocksSet[owner] = -3_600_000
+        startRestored(["n1", "n2", "n3"], &net)
+        net.clocksSet = [:]
+        #expect(net.until(30_000) { $0.isWhole })
+        net.advance(5_000)
+        #expect(net.offers.isEmpty)
+    }
+
+    @Test func aRestoredStartUnderFastClocksRetiresNothingNewer() throws {
+        var net = whole()
+        net.clocksSet = ["n1": 3_600_000, "n2": 3_600_000, "n3": 3_600_000]
+        startRestored(["n1", "n2", "n3"], &net)
+        #expect(net.until(30_000) { $0.isWhole })
+        net.clocksSet = [:]
+        net.advance(5_000)
+        let owner = try leaveAnEventUnsent(&net)
+        net.kill(owner)
+        #expect(net.until(30_000) { !$0.offers.isEmpty })
     }
 
     @Test func aSpoiltRowCostsTheCopyAndNotTheNode() throws {
