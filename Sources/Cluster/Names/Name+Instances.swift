@@ -56,7 +56,10 @@ extension Name {
 
     /// How much of `repetitionMilliseconds` is left after the end that is the newest record.
     private func repetitionLeft(now: Moment) -> Int64 {
-        newest.map { max(0, Self.repetitionMilliseconds - now.age(ofStored: $0.record.acceptedAtMilliseconds)) } ?? 0
+        guard let newest else { return 0 }
+        if let at = newest.acceptedHereAt { return max(0, Self.repetitionMilliseconds - (now.bootMilliseconds - at)) }
+        let stored = newest.record.acceptedAtMilliseconds
+        return now.isFarBefore(stored: stored) ? 0 : max(0, Self.repetitionMilliseconds - now.age(ofStored: stored))
     }
 
     /// Prepares a name that has ended for the first event of its next instance.

@@ -12,10 +12,12 @@ extension Moment {
         return min(max(0, age), .max / 4)
     }
 
-    /// Whether a stored time is within the last `milliseconds`. A time further in the future than clock skew explains
-    /// came from a wrong clock and does not count.
+    /// Whether a stored time is further in the future than clock skew explains, so that a clock was or is wrong.
+    func isFarBefore(stored: Int64) -> Bool { wallMilliseconds &- stored <= -10_000 }
+
+    /// Whether a stored time is within the last `milliseconds`. A time far in the future does not count.
     func isWithin(_ milliseconds: Int64, ofStored stored: Int64) -> Bool {
-        wallMilliseconds &- stored > -10_000 && age(ofStored: stored) < milliseconds
+        !isFarBefore(stored: stored) && age(ofStored: stored) < milliseconds
     }
 
     /// A stored wall-clock time in milliseconds since boot; negative if it is before the boot.

@@ -87,6 +87,19 @@ import Testing
         #expect(driver.core.counters.startsOverdue == 1 && driver.core.startTimeCounts.isEmpty)
     }
 
+    @Test(arguments: [false, true]) func anEndUnderAFastClockFreesItsIDsLikeOthers(restarts: Bool) {
+        var driver = CoreDriver()
+        var first = CoreDriver.event("kick-off")
+        first.begins = true
+        driver.now.wallMilliseconds += Self.hour
+        driver.publishDurably(first)
+        driver.publishDurably(CoreDriver.event("e", .end))
+        driver.now.wallMilliseconds -= Self.hour
+        if restarts { driver.restart() }
+        driver.wait(milliseconds: 60_000)
+        #expect(driver.publishDurably(first).acknowledgements.map(\.instance) == [2])
+    }
+
     @Test func timeLineGivesTheEarliestFirst() {
         var line = TimeLine<Name>()
         let name = Name(key: CoreDriver.activity(), shard: 0, account: Account(app: 0, scope: .activity), ticket: 1)
