@@ -207,7 +207,10 @@ extension OwnerCore {
             report.destination.kind == .token
             ? tokens[report.destination]?.registeredAtMilliseconds
             : deviceTable.token(report.destination)?.registeredAtMilliseconds
-        guard let registeredAt, since.map({ registeredAt <= $0 }) ?? true else { return }
+        guard let registeredAt else { return }
+        // A registration that a fast clock has dated would outweigh every answer. Its time is not rewritten, because
+        // the present clock may be the wrong one, and the time also decides between rows in two shards.
+        if let since, registeredAt > since, !now.isFarBefore(stored: registeredAt) { return }
         if let fault = TokenFault(status: status, reason: reason) {
             return quarantine(report.destination, fault, reason)
         }

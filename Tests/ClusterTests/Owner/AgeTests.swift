@@ -100,6 +100,20 @@ import Testing
         #expect(driver.publishDurably(first).acknowledgements.map(\.instance) == [2])
     }
 
+    @Test func aTokenRegisteredUnderAFastClockCanDie() throws {
+        var driver = CoreDriver()
+        driver.now.wallMilliseconds += 24 * 365 * Self.hour
+        driver.register("t1")
+        driver.now.wallMilliseconds = CoreDriver.start
+        let gone = LaneReport.Outcome.gone(status: 410, reason: "Unregistered", sinceMilliseconds: CoreDriver.start)
+        let first = try #require(driver.publishDurably(CoreDriver.event("a")).offers.first)
+        driver.report(first.item, CoreDriver.token("t1"), gone)
+        #expect(driver.core.tokenCount == 1)
+        let again = try #require(driver.wait(milliseconds: 1_000).offers.first)
+        driver.report(again.item, CoreDriver.token("t1"), gone)
+        #expect(driver.core.tokenCount == 0)
+    }
+
     @Test func timeLineGivesTheEarliestFirst() {
         var line = TimeLine<Name>()
         let name = Name(key: CoreDriver.activity(), shard: 0, account: Account(app: 0, scope: .activity), ticket: 1)
