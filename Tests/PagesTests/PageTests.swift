@@ -130,6 +130,14 @@ import Wire
         #expect(text.contains("Apple does not know this token in the app's environment."))
     }
 
+    @Test(arguments: [0, 4097] as [Int64])
+    func aNameIsUnknownOnlyIfEveryShardWasSearched(active: Int64) {
+        let document: JSONValue = ["is_whole": true, "shards": ["total": 4097, "active": .integer(active)]]
+        let why = PlainAnswer.why("match/7", [NodeAnswer(name: "n1", result: .success(document))])
+        #expect(why.text.contains("Nobody here knows it.") == (active == 4097))
+        #expect(why.text.contains("carillon shards") == (active == 0))
+    }
+
     @Test func anUnknownUserMayLackAStartToken() {
         let document: JSONValue = ["found": [], "is_whole": true]
         let why = PlainAnswer.why("carl", [NodeAnswer(name: "n1", result: .success(document))])

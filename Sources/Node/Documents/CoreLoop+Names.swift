@@ -83,6 +83,8 @@ extension CoreLoop {
         let found = core.owner.phones(text, now: now)
         return document { json in
             json.member("is_whole", found.isWhole)
+            // A node searches only the shards that it serves, so the reader must see whether any were left out.
+            Figures.shards.write(ClusterView(core, settings, nodeName, now: now), &json)
             json.array("names", core.owner.names(called: text, now: now)) { writeJudged($0, &$1) }
             json.array("found", found.rows) { row, json in
                 json.member("app", settings.apps[Int(row.app)].name)

@@ -20,12 +20,18 @@ struct WhyPage {
     let isWhole: Bool
     /// Nodes that did not answer and might know the phone.
     private let silent: [String]
+    /// How many shards none of the answering nodes serves, so that nobody has searched them.
+    private let unserved: Int64
 
     init(_ known: Knowledge, text: String) {
         self.text = text
         let answers = known.answers { $0.subject == .phone(text) }
         let rows = answers.flatMap { $0.document["found"]?.array ?? [] }
         silent = known.silent { $0.subject == .phone(text) }
+        // A node of an older version does not say what it serves.
+        let shards = answers.compactMap { $0.document["shards"] }
+        let total = shards.count == answers.count ? shards.map { $0.figure("total") }.max() ?? 0 : 0
+        unserved = shards.reduce(max(0, total)) { max(0, $0 - max(0, $1.figure("active"))) }
         isWhole = answers.allSatisfy { $0.document["is_whole"]?.bool == true }
         let names: [NameRow] = answers.flatMap { node, document in
             (document["names"]?.array ?? []).map { NameRow($0, node: node) }
@@ -63,14 +69,22 @@ struct WhyPage {
 
     var verdict: (mood: String, fact: HTML, advice: String) {
         guard let first = findings.first else {
-            if let node = silent.first {
-                return ("late", "Not known.", "\(node) did not answer, and the others do not know it. Try again soon.")
-            }
+            if !silent.isEmpty || unserved > 0 { return ("late", "Not known.", unsearched) }
             return ("bad", "Nobody here knows it.", Self.unknown)
         }
         if first.isCause { return ("bad", first.fact, first.advice) }
         let types = isTyped ? "The app's type decodes the newest state." : Self.untyped
         return ("good", "Here all is well with it.", "\(Self.well) \(types)")
+    }
+
+    /// Why finding nothing proves nothing, and what to do.
+    private var unsearched: String {
+        let silence = silent.first.map { "\($0) did not answer. " } ?? ""
+        guard unserved > 0 else { return silence + "It is in no shard that the others serve. Try again soon." }
+        return """
+            \(silence)Its shard may not be served: \(unserved) of the shards could not be searched, because no node \
+            that answered serves them. See why, and what to do: carillon shards
+            """
     }
 
     private static let unknown = """
