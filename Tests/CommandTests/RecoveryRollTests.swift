@@ -28,6 +28,14 @@ import Testing
         #expect(try RecoveryRoll(nodes, stopped: ["n2"], lookUp: failing).unasked == ["n2"])
     }
 
+    @Test func onlyConfiguredNodesCanBeSaidToBeStopped() throws {
+        #expect(try ClusterRecoverCommand.stoppedNodes("n2", among: ["n1", "n2"]) == ["n2"])
+        let fault = #expect(throws: Fault.self) {
+            try ClusterRecoverCommand.stoppedNodes("n2,n9", among: ["n1", "n2"])
+        }
+        #expect(fault?.place == "--stopped" && fault?.code.exit == .usage)
+    }
+
     @Test func aLookUpThatHangsIsRefused() {
         let release = Wakeup()
         defer { release.signal() }

@@ -36,7 +36,7 @@ enum ClusterRecoverCommand {
         let settings = try program.settings()
         let name = invocation.text("name") ?? ""
         let isMeant = invocation.flag("accept-loss")
-        let stopped = invocation.text("stopped")?.split(separator: ",").map(String.init) ?? []
+        let stopped = try stoppedNodes(invocation.text("stopped") ?? "", among: settings.nodes.map(\.name))
         if isMeant { try expectSilence(program, settings, stopped: stopped) }
         let report = try ClusterRescue.recover(settings, name: name, isMeant: isMeant)
         program.console.show(
@@ -63,6 +63,15 @@ enum ClusterRecoverCommand {
                 "\(name) is the only voter now. Start it, then the others, then say: carillon shard recover "
                     + "--all --accept-loss"))
         return .success
+    }
+
+    /// Reads the value of `--stopped`. A slip in a name is refused, because the operator vouches for these nodes.
+    static func stoppedNodes(_ text: String, among nodes: [String]) throws(Fault) -> [String] {
+        let names = text.split(separator: ",").map(String.init)
+        guard let stranger = names.first(where: { !nodes.contains($0) }) else { return names }
+        throw Fault(
+            .badOptionValue, "no node is called \(stranger); there are \(nodes.joined(separator: ", "))",
+            at: "--stopped")
     }
 
     /// Throws if any node still answers: recovery would then create a second cluster, and both would send to APNs.
