@@ -103,7 +103,7 @@ extension OwnerCore {
         return instance(for: event, name)
     }
 
-    /// Promise 8: a repeated event ID gets the same answer and nothing is sent again. The same ID with a different
+    /// Promise 8: a repeated event ID is acknowledged and nothing is sent again. The same ID with a different
     /// payload is refused, because acknowledging it would silently drop a new state.
     private func repeated(_ event: PublishInput, _ name: Name) -> Result<Acknowledgement, Fault>? {
         guard mutant != .repeatsForgotten, let known = name.earlierEvent(withIDOf: event, now: now)
