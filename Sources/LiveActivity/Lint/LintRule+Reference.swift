@@ -41,7 +41,7 @@ extension LintRule {
         5.
 
         ```
-        carillon lint --kind broadcast goal.json
+        carillon lint --kind broadcast --publish goal.json
         carillon lint --kind device --schema schema.json --attributes-type MatchAttributes match.ndjson
         carillon schema MatchAttributes.swift > schema.json
         ```

@@ -42,7 +42,8 @@ enum LintCommand {
             .word("policy", ["0", "1"], "What the channel stores: 0 nothing, 1 the most recent message."),
         ],
         examples: [
-            CommandExample("carillon lint --kind broadcast goal.json", "Checks one payload."),
+            CommandExample("carillon lint --kind broadcast --publish goal.json", "Checks a payload as a node does."),
+            CommandExample("carillon lint --kind broadcast sent.json", "Checks one as APNs gets it, with a timestamp."),
             CommandExample(
                 "carillon lint --kind device --schema schema.json --attributes-type MatchAttributes match.ndjson",
                 "Checks each line against the app's type."),
