@@ -99,7 +99,7 @@ struct StuckShards: Equatable {
         for group in groups {
             table.append([
                 .init("\(group.shards.count)"), .init(group.shards.first.map { "\($0)" } ?? ""),
-                .init(group.living.joined(separator: " ")), .init(group.missing.joined(separator: " ")),
+                .init(group.living.joined(separator: ", ")), .init(group.missing.joined(separator: ", ")),
                 .init(group.reason, .yellow), .init(group.shards.map { "\($0)" }.joined(separator: " ")),
             ])
         }
