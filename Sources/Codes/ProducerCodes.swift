@@ -2,7 +2,8 @@ extension Code {
     /// The message is no Carillon message: frame 0, frame count or header cannot be read.
     public static let malformed = Code(
         "CRL-P100", "malformed", "The message cannot be read.",
-        "Compare the frames with Docs/Protocol/Producer.md.")
+        "Over HTTP, send JSON as in Docs/Protocol/HTTP.md. Over ZeroMQ, compare the frames with "
+            + "Docs/Protocol/Producer.md.")
     /// The protocol version of frame 0 is not spoken here.
     public static let unsupportedVersion = Code(
         "CRL-P101", "unsupported-version", "This protocol version is not spoken here.",
