@@ -32,6 +32,9 @@ public struct TCPEndpoint: Hashable, Sendable {
         self = endpoint
     }
 
+    /// Whether `text` has the form `tcp://HOST:PORT`, with a name or an address.
+    public static func isWellFormed(_ text: String) -> Bool { (try? TCPEndpoint(text)) != nil }
+
     init(host: String, port: UInt16) {
         self.host = host
         self.port = port
