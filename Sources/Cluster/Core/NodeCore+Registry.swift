@@ -44,7 +44,7 @@ extension NodeCore {
     }
 
     /// Whether more of its rows are unread than the adoption takes in its one turn. It is not served meanwhile.
-    public var isReadingRegistry: Bool { registryRows?.unread.count ?? 0 > settings.adoptedRowsPerTurn }
+    var isReadingRegistry: Bool { registryRows?.unread.count ?? 0 > settings.adoptedRowsPerTurn }
 
     /// Reads one turn's rows.
     func readRegistry() {

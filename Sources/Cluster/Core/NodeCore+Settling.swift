@@ -212,7 +212,7 @@ extension NodeCore {
                 owner.renew(shard, epoch: state.placement[shard].epoch, copies: state.placement[shard].copiesNeeded)
             case .deactivated(let shard):
                 gone.append(shard)
-                if shard == Shard.registry { stopReadingRegistry() }
+                if shard == Shard.registry { stopReadingRegistry() } else { stopReadingAudience(of: shard) }
             case .registryChanged(let rows, let isWhole):
                 if gone.contains(Shard.registry) {
                     // Relinquish the registry first: `OwnerCore` ignores observed changes while it still owns it.
@@ -240,6 +240,7 @@ extension NodeCore {
     /// pings are answered meanwhile.
     func adoptActivated(now: Moment) {
         readRegistry()
+        readAudience()
         guard !activated.isEmpty, mayAdopt else { return }
         var adoptions: [Adoption] = []
         var formers: [NodeID: [Progress.ShardEpoch]] = [:]
@@ -248,7 +249,10 @@ extension NodeCore {
         while rowCount + waiting.count < settings.adoptedRowsPerTurn, let step = activated.next() {
             if let request = step.request { waiting.append(request) }
             for shard in step.shards where shards?.isActive(shard) == true {
-                let rows = shard == Shard.registry ? takeRegistryRows() : rows(of: shard)
+                guard let rows = takeRows(of: shard, now: now) else {
+                    rowCount += settings.adoptedRowsPerTurn
+                    continue
+                }
                 rowCount += rows.count
                 let epoch = state.placement[shard].epoch
                 let former = taken.removeValue(forKey: shard)

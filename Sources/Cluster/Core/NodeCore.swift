@@ -70,6 +70,7 @@ public final class NodeCore {
     /// Shards whose take-over is done, not yet given to the owner.
     var activated = ShardQueue()
     var registryRows: RegistryRows?
+    var audienceRows: [UInt16: AudienceRows] = [:]
     /// Shards given to the owner since the last notice of that, and how long the slowest took.
     var takingOver: (shards: Int, milliseconds: Int64) = (0, 0)
     /// Shards that are being taken over, and from whom.
@@ -196,7 +197,9 @@ public final class NodeCore {
 
     private func forEachDeadline(_ consider: (StaticString, Int64?) -> Void) {
         guard !isOver else { return }
-        guard activated.isEmpty || !mayAdopt, !isReadingRegistry else { return consider("adoption", .min) }
+        guard activated.isEmpty || !mayAdopt, !isReadingRegistry, nextAudience == nil else {
+            return consider("adoption", .min)
+        }
         consider("owner", owner.nextDeadline)
         consider("coordinator", coordinator?.nextDeadline)
         consider("channels", channels.nextDeadline)

@@ -27,6 +27,8 @@ public struct NodeCoreSettings: Sendable {
     public var logEntriesKept = 1024
     /// Rows after which a turn takes over no further shard: some 10 ms of work, or 25 with records of 4 KB.
     public var adoptedRowsPerTurn = 1_000
+    /// Most update tokens of one shard that a turn reads: some 10 ms of work.
+    public var adoptedTokensPerTurn = 3_000
     /// Most shards of a node that are on their way to others at once.
     public var handedShardsMax = 128
     /// No further hand-over starts while this many names are in transit. A name is unavailable until all that move with

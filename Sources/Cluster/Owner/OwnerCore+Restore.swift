@@ -122,6 +122,7 @@ extension OwnerCore {
         if adoptions.contains(where: { $0.shard == Shard.registry }) { noteUnusedDeviceTokens() }
         for adoption in adoptions where owns(adoption.shard) {
             for name in shards[Int(adoption.shard)].names where Int(name.account.app) >= firstApp {
+                summary.tokens += name.followers.tokenCount
                 resume(name, adoption, &summary)
                 resumeMiss(name)
                 watchAge(name)
@@ -158,14 +159,30 @@ extension OwnerCore {
         }
     }
 
+    /// Loads update tokens before the shard's other rows. Returns the rows that need those, or that it cannot use.
+    func readAhead(tokens rows: ArraySlice<Adoption.Row>, of shard: UInt16) -> [Adoption.Row] {
+        rows.filter { row in
+            guard let token = TokenRow(bytes: row.value), token.fault == nil,
+                let place = TokenRow.destination(key: row.key, apps: appIndex), tokens[place] == nil,
+                quarantined[place] == nil, let name = name(of: token, in: shard)
+            else { return true }
+            addToken(place, name, token).setServed(true)
+            return false
+        }
+    }
+
+    private func name(of token: TokenRow, in shard: UInt16) -> Name? {
+        let name = name(for: token.activity, in: shard)
+        name?.noteToken(of: token.instance)
+        name?.lifetime.noteUse(stored: token.registeredAtMilliseconds)
+        return name
+    }
+
     private func restoreTokens(
         _ rows: StagedRows, _ summary: inout RecoverySummary
     ) {
         for (shard, destination, row) in rows.tokens {
-            guard let name = name(for: row.activity, in: shard) else { continue }
-            name.noteToken(of: row.instance)
-            name.lifetime.noteUse(stored: row.registeredAtMilliseconds)
-            guard isNewest(destination, name, row) else { continue }
+            guard let name = name(of: row, in: shard), isNewest(destination, name, row) else { continue }
             guard row.fault == nil else {
                 restoreQuarantined(destination, name, row, rows.doubts[destination])
                 summary.tokensQuarantined += 1
@@ -173,7 +190,6 @@ extension OwnerCore {
             }
             // Assume that the token was served. A `behind` row resets this later.
             addToken(destination, name, row).setServed(true)
-            summary.tokens += 1
         }
     }
 

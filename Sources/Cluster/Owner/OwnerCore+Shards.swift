@@ -11,7 +11,7 @@ extension OwnerCore {
         _ adoptions: [Adoption], now: Moment
     ) -> RecoverySummary {
         self.now = now
-        relinquish(adoptions.map(\.shard))
+        relinquish(adoptions.map(\.shard).filter { owns($0) && !shards[Int($0)].isReadAhead })
         var staged = StagedRows()
         var summary = RecoverySummary()
         for adoption in adoptions where open(adoption) {
@@ -26,11 +26,22 @@ extension OwnerCore {
         return summary
     }
 
+    /// Prepares a shard for `readAhead(tokens:of:)`. No request for it may come until `adopt` has had its other rows.
+    func beginAdopting(_ adoption: Adoption, now: Moment) {
+        self.now = now
+        relinquish([adoption.shard])
+        if open(adoption) { shards[Int(adoption.shard)].isReadAhead = true }
+    }
+
     /// How many rows of the served shards were left out, because a newer version has written them.
     public var rowsTooNew: Int { newerRows.values.reduce(0, +) }
 
     private func open(_ adoption: Adoption) -> Bool {
-        guard Int(adoption.shard) < shards.count, !owns(adoption.shard) else { return false }
+        guard Int(adoption.shard) < shards.count else { return false }
+        guard !owns(adoption.shard) else {
+            defer { shards[Int(adoption.shard)].isReadAhead = false }
+            return shards[Int(adoption.shard)].isReadAhead
+        }
         let earlier = shards[Int(adoption.shard)].adoption
         shards[Int(adoption.shard)] = ShardPlace(
             isOwned: true, epoch: adoption.epoch, copies: adoption.copies, adoption: earlier + 1)

@@ -2,6 +2,8 @@
 struct ShardPlace {
     /// Whether it is served here.
     var isOwned = false
+    /// True while it has only tokens that were read ahead of its adoption.
+    var isReadAhead = false
     /// True during a hand-over, when no record of the shard is released.
     var isPaused = false
     /// The batch in which records were last put back. The next owner must find it.

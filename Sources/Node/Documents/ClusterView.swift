@@ -48,7 +48,7 @@ struct ClusterView {
         case .behind: behind += 1
         // Without a lease this node refuses requests for the shard, and another node may own it by now.
         case .active where !core.hasLease(now: now): closed += 1
-        case .active where shard == Shard.registry && core.isReadingRegistry: opening += 1
+        case .active where core.isReadingAhead(shard): opening += 1
         case .active: active += 1
         case .opening, .waiting: opening += 1
         case .closed: closed += 1

@@ -65,6 +65,7 @@ struct Seat: Sendable {
         if hasSmallPieces { (settings.shards.pieceBytes, settings.shards.messageBytes) = (300, 200) }
         settings.logEntriesKept = 64
         settings.adoptedRowsPerTurn = 8
+        settings.adoptedTokensPerTurn = 2
         settings.mutant = mutant
         adjustToPlan(&settings)
         return settings

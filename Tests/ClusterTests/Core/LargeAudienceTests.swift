@@ -1,0 +1,33 @@
+import Delivery
+import Testing
+import Wire
+
+@testable import Cluster
+
+/// The take-over of a shard whose tokens are too many for one turn.
+@Suite struct LargeAudienceTests {
+    @Test func theTokensAreReadOverSeveralTurnsAndThenGetTheStateQuietly() throws {
+        var net = NodeNet(["n1", "n2", "n3"], placedOnly: Set(0..<256).union([Shard.registry]))
+        try #require(net.until(30_000) { $0.key(ownedBy: "n1") != nil })
+        let (key, piece) = (try #require(net.key(ownedBy: "n1")), net.settings("n1").adoptedTokensPerTurn)
+        net.nodes["n1"]!.core.owner.settings.tokensPerActivityMax = .max
+        for number in 0..<4 * piece {
+            let input = RegisterInput(origin: 1, key: key, destination: CoreDriver.token("\(number)"))
+            net.nodes["n1"]!.core.handle(.request(.register(input)), now: net.now)
+        }
+        net.give("n1", .request(.publish(CoreDriver.event("goal", key, rings: true))))
+        try #require(net.until(5_000) { !$0.offers.isEmpty })
+        net.advance(200)
+        net.kill("n1")
+        net.offers = []
+        var counts: Set<Int> = []
+        for _ in 0..<1_000 where net.offers.isEmpty {
+            net.advance(10)
+            let count = net.up.reduce(0) { $0 + net.nodes[$1]!.core.owner.tokenCount }
+            counts.insert(count)
+            if count < 4 * piece { #expect(net.owner(of: key) == nil) }
+        }
+        #expect(counts.count > 2 && counts.max() == 4 * piece)
+        #expect(net.offers.map(\.quiet) == [true] && net.owner(of: key) != nil)
+    }
+}
