@@ -10,10 +10,9 @@ import Wire
         var net = NodeNet(["n1", "n2", "n3"], placedOnly: Set(0..<256).union([Shard.registry]))
         try #require(net.until(30_000) { $0.key(ownedBy: "n1") != nil })
         let (key, piece) = (try #require(net.key(ownedBy: "n1")), net.settings("n1").adoptedTokensPerTurn)
-        net.nodes["n1"]!.core.owner.settings.tokensPerActivityMax = .max
         for number in 0..<4 * piece {
             let input = RegisterInput(origin: 1, key: key, destination: CoreDriver.token("\(number)"))
-            net.nodes["n1"]!.core.handle(.request(.register(input)), now: net.now)
+            net.give("n1", .request(.register(input)))
         }
         net.give("n1", .request(.publish(CoreDriver.event("goal", key, rings: true))))
         try #require(net.until(5_000) { !$0.offers.isEmpty })

@@ -98,6 +98,7 @@ struct NodeNet {
             seeds: seeds.filter { $0 != names[name] ?? name }.map { Seed(name: $0, control: Self.control($0)) })
         if let handedNamesMax { settings.handedNamesMax = handedNamesMax }
         settings.markMilliseconds = markMilliseconds
+        settings.adoptedTokensPerTurn = 8
         settings.coordinator.placedOnly = placedOnly
         if let lease = leaseMilliseconds[name] { settings.coordinator.leaseMilliseconds = lease }
         settings.isRestored = restored.contains(name)
