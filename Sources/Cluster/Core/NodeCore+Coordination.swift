@@ -223,7 +223,7 @@ extension NodeCore {
     /// Where to ask for a name's document. Unlike a request it cannot wait until the name's shard has been read.
     public func routeLook(_ key: Key, now: Moment) -> Routing {
         let way = route(key, now: now)
-        guard way == .here, let shard = shard(of: key), !owner.owns(shard) else { return way }
+        guard way == .here, let shard = shard(of: key), !owner.serves(shard) else { return way }
         return .nowhere(Fault(.shardMoves, "shard \(shard) is being read"))
     }
 

@@ -70,7 +70,7 @@ extension OwnerCore {
     func forget(_ origin: UInt64, _ key: Key) {
         let shard = shard(of: key)
         guard !storeIsFailing else { return refuseNotStored(origin) }
-        guard owns(shard) else { return refuseMoved(origin) }
+        guard serves(shard) else { return refuseMoved(origin) }
         let name = index[key]
         let instance = name?.instance ?? 0
         let reply = Reply.unregistered(wasKnown: name != nil, instance: instance, tokens: 0)

@@ -29,7 +29,7 @@ extension OwnerCore {
     func refuseUnknown(
         _ origin: UInt64, _ key: Key?, _ detail: String = ""
     ) {
-        if let key, !owns(shard(of: key)) { return refuseMoved(origin) }
+        if let key, !serves(shard(of: key)) { return refuseMoved(origin) }
         refuse(origin, .unknownKey, detail)
     }
 

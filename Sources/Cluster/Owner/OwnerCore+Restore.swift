@@ -217,7 +217,9 @@ extension OwnerCore {
         guard let known else { return isNewer }
         let (older, taker) =
             isNewer ? (known.name, name.creator) : (name, known.producer.isEmpty ? known.name.creator : known.producer)
-        let isStolen = !taker.isEmpty && isOfOtherProducer(older, registrant: nil, for: taker)
+        // A name whose tokens were read ahead does not know its creator yet.
+        let registrant = isNewer && !serves(older.shard) ? known.producer : nil
+        let isStolen = !taker.isEmpty && isOfOtherProducer(older, registrant: registrant, for: taker)
         return isNewer != isStolen
     }
 

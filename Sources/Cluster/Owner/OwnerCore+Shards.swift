@@ -11,7 +11,7 @@ extension OwnerCore {
         _ adoptions: [Adoption], now: Moment
     ) -> RecoverySummary {
         self.now = now
-        relinquish(adoptions.map(\.shard).filter { owns($0) && !shards[Int($0)].isReadAhead })
+        relinquish(adoptions.map(\.shard).filter(serves))
         var staged = StagedRows()
         var summary = RecoverySummary()
         for adoption in adoptions where open(adoption) {
@@ -23,10 +23,20 @@ extension OwnerCore {
             }
         }
         resume(staged, adoptions, &summary)
+        for adoption in adoptions where owns(adoption.shard) { forgetDeletedChannels(of: adoption.shard) }
         return summary
     }
 
-    /// Prepares a shard for `readAhead(tokens:of:)`. No request for it may come until `adopt` has had its other rows.
+    private func forgetDeletedChannels(of shard: UInt16) {
+        while let key = shards[Int(shard)].deletedChannels.popLast() {
+            if let name = index[key] { forget(name, unoffered: .failed(reason: "channel-deleted")) }
+        }
+    }
+
+    /// Whether the shard is owned and all its rows are loaded.
+    func serves(_ shard: UInt16) -> Bool { owns(shard) && !shards[Int(shard)].isReadAhead }
+
+    /// Prepares a shard for `readAhead(tokens:of:)`. Its requests are refused until `adopt` has had its other rows.
     func beginAdopting(_ adoption: Adoption, now: Moment) {
         self.now = now
         relinquish([adoption.shard])
@@ -125,7 +135,7 @@ extension OwnerCore {
     }
 
     /// Whether the shard is served here and not paused.
-    func releases(_ shard: UInt16) -> Bool { owns(shard) && !shards[Int(shard)].isPaused }
+    func releases(_ shard: UInt16) -> Bool { serves(shard) && !shards[Int(shard)].isPaused }
 
     /// How many names the shard has here.
     public func nameCount(of shard: UInt16) -> Int { owns(shard) ? shards[Int(shard)].names.count : 0 }

@@ -13,7 +13,7 @@ extension OwnerCore {
             input.deviceName.isShort
         else { return refuse(input.origin, .badField, "not a token of an activity") }
         guard !storeIsFailing else { return refuseNotStored(input.origin) }
-        guard owns(shard(of: key)) else { return refuseMoved(input.origin) }
+        guard serves(shard(of: key)) else { return refuseMoved(input.origin) }
         guard let instance = instance(for: input, index[key]) else { return refuseInstance(input, index[key]) }
         if let known = tokens[destination], known.name == index[key], known.instance == instance {
             renew(destination, known)
@@ -185,7 +185,7 @@ extension OwnerCore {
     ) {
         guard !storeIsFailing else { return refuseNotStored(input.origin) }
         let shard = shard(of: input.key)
-        guard owns(shard) else { return refuseMoved(input.origin) }
+        guard serves(shard) else { return refuseMoved(input.origin) }
         // Leave the token alone if it now follows another activity: the request is late, or the caller has no right to
         // that activity.
         let name = index[input.key.base]

@@ -301,6 +301,9 @@ public final class OwnerCore {
         if channels[key] != nil { channelCounts[key.app, default: 0] -= 1 }
         if entry != nil { channelCounts[key.app, default: 0] += 1 }
         channels[key] = entry
+        if wasDeleted, case let shard = shard(of: key), owns(shard), !serves(shard) {
+            shards[Int(shard)].deletedChannels.append(key)
+        }
         guard let name = index[key] else { return }
         // A new channel of this name has other followers, and begins afresh.
         guard !wasDeleted else { return forget(name, unoffered: .failed(reason: "channel-deleted")) }

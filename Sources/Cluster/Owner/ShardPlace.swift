@@ -1,9 +1,13 @@
+import Wire
+
 /// What the core of an owner knows of one shard.
 struct ShardPlace {
     /// Whether it is served here.
     var isOwned = false
     /// True while it has only tokens that were read ahead of its adoption.
     var isReadAhead = false
+    /// The channels that were deleted during that time, whose records are among the rows still to come.
+    var deletedChannels: [Key] = []
     /// True during a hand-over, when no record of the shard is released.
     var isPaused = false
     /// The batch in which records were last put back. The next owner must find it.

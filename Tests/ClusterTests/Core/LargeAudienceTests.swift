@@ -1,4 +1,5 @@
 import Delivery
+import LiveActivity
 import Testing
 import Wire
 
@@ -28,5 +29,33 @@ import Wire
         }
         #expect(counts.count > 2 && counts.max() == 4 * piece)
         #expect(net.offers.map(\.quiet) == [true] && net.owner(of: key) != nil)
+    }
+
+    @Test func aShardThatIsHalfReadTakesNoEventAndIsNotRenewed() {
+        var driver = OwnerDriver()
+        let shard = driver.shard(CoreDriver.activity())
+        driver.core.beginAdopting(Adoption(shard: shard, epoch: 1, rows: []), now: driver.now)
+        #expect(driver.publish(CoreDriver.event("goal")).writes.isEmpty && !driver.core.releases(shard))
+        driver.adopt([shard])
+        #expect(!driver.publish(CoreDriver.event("goal")).writes.isEmpty && driver.core.releases(shard))
+    }
+
+    @Test func aChannelThatIsDeletedMeanwhileIsForgottenAtTheAdoption() {
+        var driver = OwnerDriver()
+        let key = CoreDriver.channel()
+        let shard = driver.shard(key)
+        var entry = ChannelEntry(app: 0, policy: .mostRecent, state: .live)
+        entry.channelID = Array("CH1".utf8)
+        driver.adopt([shard])
+        driver.send(.channelChanged(key: key, entry))
+        let rows = driver.publish(CoreDriver.event("goal", key)).writes.compactMap { write in
+            write.value.map { (kind: write.kind, key: write.key, value: $0) }
+        }
+        driver.core.beginAdopting(Adoption(shard: shard, epoch: 2, rows: []), now: driver.now)
+        entry.state = .deleting
+        driver.send(.channelChanged(key: key, entry))
+        driver.send(.channelChanged(key: key, nil))
+        let summary = driver.core.adopt([Adoption(shard: shard, epoch: 2, rows: rows)], now: driver.now)
+        #expect(summary.records == 1 && driver.core.keyCount == 0)
     }
 }
