@@ -63,10 +63,10 @@ public struct MutantHunt: Sendable {
         MutantHunt(.ignoreLogFreshness, .none, [.acceptedSurvives], hint: 16),
         MutantHunt(.majorityTooSmall, .none, [.oneLeaderPerTerm, .acceptedSurvives], hint: 1),
         MutantHunt(.staleTailAcknowledged, .tails, [.stateMachineSafety, .acceptedSurvives], hint: 2),
-        MutantHunt(.truncateNotSaved, .tails, [.logMatching], hint: 1),
+        MutantHunt(.truncateNotSaved, .tails, [.logMatching], hint: 3),
         MutantHunt(.commitEarlierTermWithoutNoOp, .tails, [.acceptedSurvives, .stateMachineSafety], hint: 2),
         MutantHunt(.ackBeforeSave, .none, [.acceptedSurvives], hint: 1),
-        MutantHunt(.doubleVote, .none, [.oneVotePerTerm, .oneLeaderPerTerm], hint: 12),
+        MutantHunt(.doubleVote, .none, [.oneVotePerTerm, .oneLeaderPerTerm], hint: 2),
         MutantHunt(.snapshotKeepsConflictingTail, .tails, [.logMatching, .stateMachineSafety], hint: 2),
         MutantHunt(.singleStepRuleDropped, .voters, [.oneLeaderPerTerm], hint: 2),
     ]
@@ -80,12 +80,12 @@ public struct MutantHunt: Sendable {
         MutantHunt(.leaseNotBoundToGeneration, .none, [.restartIsSeen], hint: 1),
         MutantHunt(.reassignWithoutLeaseEnd, .none, [.versionsAreUnique], hint: 3),
         // This mutant breaks liveness, which I6 and I10 check.
-        MutantHunt(.edgeTriggered, .none, [.coordinatorReturns, .restartIsSeen], hint: 20),
-        MutantHunt(.formerNotKept, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 13),
+        MutantHunt(.edgeTriggered, .none, [.coordinatorReturns, .restartIsSeen], hint: 1),
+        MutantHunt(.formerNotKept, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 5),
         MutantHunt(.swapInUnsyncedLearner, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(
             .leaseBeforeState, .none, faults: [.weather, .cuts, .crashes, .restarts, .slowDisks, .aimed],
-            [.versionsAreUnique], hint: 19),
+            [.versionsAreUnique], hint: 18),
         MutantHunt(.clockRuleDropped, .clocks, [.leaseBeforeWrite], hint: 2),
         MutantHunt(.clockStepIgnored, .clocks, [.stampsGrow, .leaseBeforeWrite], hint: 4),
         MutantHunt(.zonesIgnored, .none, nodes: 5, [.oneOwnerPerEpoch], hint: 5),
@@ -107,7 +107,7 @@ public struct MutantHunt: Sendable {
         MutantHunt(.divergentTailKept, .none, [.replicasAgree], hint: 4),
         MutantHunt(.tombstonesDroppedEarly, .gaps, [.deletedStaysDeleted, .replicasAgree], hint: 1),
         MutantHunt(.formerNotRead, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 7),
-        MutantHunt(.countReusedAfterRestart, .none, [.versionsAreUnique], hint: 54),
+        MutantHunt(.countReusedAfterRestart, .none, [.versionsAreUnique], hint: 23),
     ]
 
     private static let owner = [
@@ -115,7 +115,7 @@ public struct MutantHunt: Sendable {
         MutantHunt(.retryLacksRows, .disks, [.replicasAgree, .acknowledgedIsCopied], hint: 14),
         MutantHunt(.sickDiskHidden, .disks, [.sickNodesAreRelieved], hint: 21),
         MutantHunt(.strandingHidden, .links, faults: [.offline], [.strandedNodesAreRelieved], hint: 1),
-        MutantHunt(.sendWithoutLease, .none, [.leaseBeforeWrite, .versionsAreUnique], hint: 1),
+        MutantHunt(.sendWithoutLease, .none, [.leaseBeforeWrite, .versionsAreUnique], hint: 2),
         // This mutant breaks liveness, which I17 checks.
         MutantHunt(.noReassertion, .none, [.lastStateArrives], hint: 1),
         MutantHunt(.timesForgotten, .times, [.nothingIsEarly], hint: 1),
@@ -123,13 +123,13 @@ public struct MutantHunt: Sendable {
         MutantHunt(.stampFromClockOnly, .none, [.stampsGrow, .deviceNeverGoesBack], hint: 1),
         MutantHunt(.staleStampSent, .none, [.stampsGrow], hint: 1),
         MutantHunt(
-            .lostAnswersGivenUp, .none, faults: [.resets, .apple, .outages], [.lastStateArrives], hint: 2),
+            .lostAnswersGivenUp, .none, faults: [.resets, .apple, .outages], [.lastStateArrives], hint: 190),
         MutantHunt(.ackBeforeCommit, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(
             .sendBeforeCommit, .none, [.stampsGrow, .versionsAreUnique, .deviceNeverGoesBack], hint: 1),
         MutantHunt(.endNotFinal, .none, [.deviceNeverGoesBack], hint: 2),
-        MutantHunt(.repeatsForgotten, .none, [.ringsOnce], hint: 12),
-        MutantHunt(.lanesKeepMovedShards, .none, [.leaseBeforeWrite], hint: 6),
+        MutantHunt(.repeatsForgotten, .none, [.ringsOnce], hint: 8),
+        MutantHunt(.lanesKeepMovedShards, .none, [.leaseBeforeWrite], hint: 3),
         MutantHunt(.startSentAgain, .none, [.ringsOnce], hint: 1),
         MutantHunt(.registryForgotten, .none, [.acknowledgedIsCopied], hint: 2),
         MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 1),
@@ -138,11 +138,11 @@ public struct MutantHunt: Sendable {
         MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 9),
         MutantHunt(.importantNotHeld, .followers, [.followersAreServed], hint: 1),
         MutantHunt(.givenBackForgotten, .followers, [.lastStateArrives, .followersAreServed], hint: 3),
-        MutantHunt(.expiryNotPassedOn, .expiry, [.nothingIsLate], hint: 1),
+        MutantHunt(.expiryNotPassedOn, .expiry, [.nothingIsLate], hint: 2),
         MutantHunt(.sickConnectionKept, .none, faults: [.sickConnections], [.lastStateArrives], hint: 1),
         MutantHunt(.startNotPutBack, .drains, faults: [.offline], [.lastStateArrives], hint: 1),
         MutantHunt(.nextEpochRestarts, .drains, nodes: 5, faults: [.offline], [.lastStateArrives], hint: 1),
-        MutantHunt(.receiptWithheld, .none, [.answersAreTrue], hint: 1),
+        MutantHunt(.receiptWithheld, .none, [.answersAreTrue], hint: 2),
         MutantHunt(.receiptUntrue, .none, [.answersAreTrue], hint: 1),
         MutantHunt(.lostEventsStayOpen, .followers, faults: [.crashes, .restarts], [.answersAreTrue], hint: 43),
         // With three nodes all shards have the same replicas, and both halves are mostly copied together.
