@@ -54,8 +54,8 @@ extension OwnerCore {
     /// accepts refused tokens again. Released now, it would reach no device, with no hint why. The wait is bounded
     /// because the name's other events queue behind it.
     func waitsForDevices(_ name: Name) -> Bool {
-        guard let record = name.waiting?.record, record.event == .start else { return false }
-        let app = name.account.app
+        guard let start = name.waiting, start.isStart else { return false }
+        let (record, app) = (start.record, name.account.app)
         let dueAt = max(record.acceptedAtMilliseconds, record.notBeforeMilliseconds ?? .min)
         let waited = now.wallMilliseconds - dueAt
         guard waited < Self.devicesWaitMilliseconds else { return false }
