@@ -33,6 +33,8 @@ final class SimulatedNode {
     var unread: [UInt64] = []
     /// How many turns in a row have ended with the next one already due.
     private(set) var restlessTurns = 0
+    /// The core's update tokens at the end of the last turn.
+    private var tokenCount = 0
     var lines = ProducerLines()
     /// Which kind of name each unanswered publish is for, by origin (plan `pairs`).
     var halves: [UInt64: Key.Kind] = [:]
@@ -163,10 +165,12 @@ final class SimulatedNode {
         return min(first, gateway.nextDeadline ?? .max)
     }
 
-    /// Counts a turn that has ended with the next one already due. Any other turn resets the count.
+    /// Counts a turn that has ended with the next one already due. Any other turn resets the count, and so does
+    /// one that has read more tokens: a large audience takes many turns.
     func countRestlessTurn(now: Moment) {
         let isDue = (nextDeadline ?? .max) <= now.bootMilliseconds
-        restlessTurns = isDue ? restlessTurns + 1 : 0
+        restlessTurns = isDue && core.owner.tokenCount <= tokenCount ? restlessTurns + 1 : 0
+        tokenCount = core.owner.tokenCount
     }
 
     func announce(_ lease: SendingLease, at time: Int64) {
