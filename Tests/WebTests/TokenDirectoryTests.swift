@@ -6,10 +6,14 @@ import Testing
 @testable import Web
 
 @Suite struct TokenDirectoryTests {
-    @Test func theNewerTokenIsAlwaysTheNextOne() throws {
+    private func makeDirectory() throws -> String {
         var template = Array("/var/tmp/carillon-tokens-XXXXXX".utf8CString)
         try #require(mkdtemp(&template) != nil)
-        let directory = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
+        return String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
+    }
+
+    @Test func theNewerTokenIsAlwaysTheNextOne() throws {
+        let directory = try makeDirectory()
         let (first, next) = (directory + "/scores.token", directory + "/scores.next.token")
         defer {
             for file in [first, next] { unlink(file) }
@@ -28,9 +32,7 @@ import Testing
     }
 
     @Test func aDirectoryThatCannotBeListedWithdrawsNoToken() throws {
-        var template = Array("/var/tmp/carillon-tokens-XXXXXX".utf8CString)
-        try #require(mkdtemp(&template) != nil)
-        let directory = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
+        let directory = try makeDirectory()
         defer {
             unlink(directory + "/scores.token")
             rmdir(directory)
@@ -50,9 +52,7 @@ import Testing
     }
 
     @Test func aVolumeThatVanishesWithdrawsNoToken() throws {
-        var template = Array("/var/tmp/carillon-tokens-XXXXXX".utf8CString)
-        try #require(mkdtemp(&template) != nil)
-        let volume = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
+        let volume = try makeDirectory()
         defer { rmdir(volume) }
         let path = volume + "/producer"
         try #require(mkdir(path, 0o700) == 0)
