@@ -16,7 +16,7 @@ extension CoreLoop {
         guard let web else { return }
         web.take { request in
             switch request {
-            case .message(let message, let caller): web.waiting.append((message, caller))
+            case .message(let message, let caller): web.waiting.append((message, caller), from: caller.owner.name)
             case .pulse(let number):
                 // While the node shuts down, stopped sending loops are not a liveness failure.
                 let isLive = phase != .running || apns.loopsTurn(nowMilliseconds: now.bootMilliseconds)
@@ -39,16 +39,16 @@ extension CoreLoop {
     private func takeWaiting(_ web: WebEnd, now: Moment) {
         let end = Clock.monotonicNanoseconds() + Self.ingestNanoseconds
         var taken = 0
-        while let (message, caller) = web.waiting.first {
-            guard taken < Self.ingestBudget, taken % Self.ingestStep > 0 || Clock.monotonicNanoseconds() < end else {
-                return thread.wakeup.signal()
-            }
+        while let (message, caller) = web.waiting.removeFirst() {
             // The process may have been stopped in the middle of this turn.
             if taken % Self.ingestStep == 0 { gateway.noteTime(moment()) }
-            web.waiting.removeFirst()
             taken += 1
             take(message, caller, web, now: now)
+            guard taken < Self.ingestBudget, taken % Self.ingestStep > 0 || Clock.monotonicNanoseconds() < end else {
+                break
+            }
         }
+        if !web.waiting.isEmpty { thread.wakeup.signal() }
     }
 
     private func take(_ message: ProducerMessage, _ caller: DoorCaller, _ web: WebEnd, now: Moment) {

@@ -15,8 +15,8 @@ final class WebEnd {
     /// A random prefix for the identities of HTTP sessions. ZeroMQ clients choose their own and cannot guess it.
     private let mark: [UInt8]
     private var batch: [DoorRequest] = []
-    /// Requests that wait for their turn. Bounded by what callers may have under way.
-    var waiting = FIFO<(message: ProducerMessage, caller: DoorCaller)>()
+    /// Requests that wait for their turn, by their caller's name. Bounded by what callers may have under way.
+    var waiting = FairQueue<String, (message: ProducerMessage, caller: DoorCaller)>()
     /// Access tokens that expire soon, as last reported by the web loop.
     var endingTokens: [TokenTable.End] = []
     /// Why the TLS files cannot be used, if they cannot.
