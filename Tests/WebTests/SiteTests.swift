@@ -78,16 +78,19 @@ import Wire
         #expect(try open[0].client.answer().status == 202)
     }
 
-    @Test func aBurstOfReceiptsDoesNotCutAPromptReader() throws {
+    @Test(arguments: [0, 30]) func aBurstOfReceiptsDoesNotCutAPromptReader(stalled: Int) throws {
         let world = try WebServiceTests.World()
         defer { world.end() }
-        let client = try world.client()
-        client.request("GET", "/v1/receipts")
-        #expect(client.read { $0.contains(": receipts") })
+        let clients = try (0...stalled).map { _ in try world.client() }
+        for client in clients {
+            client.request("GET", "/v1/receipts")
+            #expect(client.read { $0.contains(": receipts") })
+        }
         let key = try #require(Key(app: "cricket", kind: .channel, name: "a"))
         let report = EventReport(key: key, id: try #require(EventID("goal")), outcome: .apnsAccepted)
         let receipt = DoorAnswer.frames(GatewayMessage.receipt(report).frames(), to: "")
-        world.service.answers.post(Array(repeating: receipt, count: 4000))
-        #expect(client.read { $0.utf8.count > 4000 * 100 })
+        world.service.answers.post(Array(repeating: receipt, count: 8000))
+        #expect(clients[0].read { $0.utf8.count > 8000 * 100 })
+        withExtendedLifetime(clients) {}
     }
 }

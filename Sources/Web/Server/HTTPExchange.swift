@@ -169,8 +169,8 @@ public final class HTTPExchange {
     }
 
     /// Answers with a stream that begins with some bytes: from `HTTPHandler.take`, which then returns nil, or later.
-    public func startStream(contentType: String, _ beginning: [UInt8]) -> HTTPStream {
-        let stream = HTTPStream(self, pointer, connection, beginning)
+    func startStream(contentType: String, _ beginning: [UInt8], feed: HTTPFeed = HTTPFeed()) -> HTTPStream {
+        let stream = HTTPStream(self, pointer, connection, beginning, feed)
         self.stream = stream
         if case .waiting = phase {
             phase = .opening(stream, contentType: contentType)

@@ -11,38 +11,44 @@ public final class HTTPStream {
     private weak var exchange: HTTPExchange?
     private let pointer: OpaquePointer
     private let connection: HTTPConnection?
-    /// It is a slice so that taking bytes from its front does not move the rest.
-    private var waiting: ArraySlice<UInt8>
-    /// How many waiting bytes belong to the initial backlog. They do not count towards the limit for slow readers.
-    private var beginningBytes: Int
+    let feed: HTTPFeed
+    /// What is left of the initial backlog. It does not count towards the limit for slow readers.
+    private var beginning: ArraySlice<UInt8>
+    /// The positions in the feed that wait for the reader.
+    private(set) var unread: Range<Int>
     private var isSuspended = false
     private var hasEnded = false
     /// Whether the stream's client is gone.
     var isOver = false
 
     init(
-        _ exchange: HTTPExchange, _ pointer: OpaquePointer, _ connection: HTTPConnection?, _ beginning: [UInt8]
+        _ exchange: HTTPExchange, _ pointer: OpaquePointer, _ connection: HTTPConnection?, _ beginning: [UInt8],
+        _ feed: HTTPFeed
     ) {
         self.exchange = exchange
         self.pointer = pointer
         self.connection = connection
-        (waiting, beginningBytes) = (beginning[...], beginning.count)
+        self.feed = feed
+        self.beginning = beginning[...]
+        unread = feed.end..<feed.end
         if !beginning.isEmpty { connection?.wait(HTTPServer.transferMilliseconds) }
     }
 
-    /// Sends some bytes; false when the reader was too slow, or is gone. `room` lets more bytes wait than usual.
-    @discardableResult
-    public func write(_ bytes: [UInt8], room: Int = 0) -> Bool {
-        guard !isOver, !hasEnded else { return false }
-        guard waiting.count - beginningBytes + bytes.count <= max(room, Self.waitingBytesMax) else {
-            connection?.cut()
-            end()
-            return false
+    /// Sends some bytes on a stream that has its feed to itself.
+    func write(_ bytes: [UInt8]) { feed.write(bytes, to: [self]) }
+
+    /// Lets the reader have the feed up to `position`, or cuts it if that leaves it more than `room` bytes behind.
+    func extend(to position: Int, room: Int) {
+        if !isOver, !hasEnded {
+            if beginning.isEmpty, unread.isEmpty { connection?.wait(HTTPServer.transferMilliseconds) }
+            unread = unread.lowerBound..<position
+            resume()
         }
-        if waiting.isEmpty { connection?.wait(HTTPServer.transferMilliseconds) }
-        waiting += bytes
-        resume()
-        return true
+        // A stream that has ended is cut too, because the feed keeps everything from its position on.
+        guard !unread.isEmpty, position - unread.lowerBound > room else { return }
+        unread = position..<position
+        connection?.cut()
+        end()
     }
 
     /// Ends the answer after the bytes written so far.
@@ -59,6 +65,7 @@ public final class HTTPStream {
 
     /// Gives the library the next bytes.
     fileprivate func read(_ buffer: UnsafeMutableRawBufferPointer) -> Int {
+        let waiting = beginning.isEmpty ? feed.bytes(at: unread) : beginning
         guard !waiting.isEmpty else {
             guard !hasEnded else { return -1 }
             connection?.deadline = .max
@@ -68,8 +75,11 @@ public final class HTTPStream {
         }
         let count = min(buffer.count, waiting.count)
         buffer.copyBytes(from: waiting.prefix(count))
-        waiting = count < waiting.count ? waiting.dropFirst(count) : []
-        beginningBytes = max(0, beginningBytes - count)
+        if beginning.isEmpty {
+            unread = unread.dropFirst(count)
+        } else {
+            beginning = count < beginning.count ? beginning.dropFirst(count) : []
+        }
         // Progress renews the deadline, so a client that keeps reading is not cut even if the buffer never empties.
         connection?.wait(HTTPServer.transferMilliseconds)
         return count

@@ -24,7 +24,7 @@ final class APISite: HTTPHandler {
     private static let bytesMax = 256 << 20
     /// Most callers whose receipts are kept.
     private static let memoriesMax = 1000
-    /// Most bytes that wait in one caller's streams of receipts, which share them evenly. Thousands of receipts may
+    /// Most bytes that wait in one caller's streams of receipts, which share one feed. Thousands of receipts may
     /// come before the server can send the first, and that must not cut a prompt reader.
     private static let receiptBytesMax = 16 << 20
     /// Between two signs of life on a stream, in milliseconds.
@@ -264,7 +264,8 @@ final class APISite: HTTPHandler {
     private func follow(_ exchange: HTTPExchange, _ work: APICall, after id: String) {
         let name = work.owner?.name ?? ""
         let memory = memories[name] ?? ReceiptMemory(run: run)
-        let stream = exchange.startStream(contentType: "text/event-stream", memory.beginning(after: id))
+        let feed = watchers[name]?.first?.stream.feed ?? HTTPFeed(room: Self.receiptBytesMax)
+        let stream = exchange.startStream(contentType: "text/event-stream", memory.beginning(after: id), feed: feed)
         watchers[name, default: []].append(Watcher(exchange: exchange, stream: stream, owner: work.owner))
     }
 
@@ -278,7 +279,7 @@ final class APISite: HTTPHandler {
     }
 
     private func write(_ bytes: [UInt8], to watchers: [Watcher]) {
-        for watcher in watchers { watcher.stream.write(bytes, room: Self.receiptBytesMax / watchers.count) }
+        watchers.first?.stream.feed.write(bytes, to: watchers.lazy.map(\.stream))
     }
 
     // MARK: Time

@@ -1,0 +1,31 @@
+/// The bytes that wait for the readers of some streams. They are held once, however many streams there are, so a
+/// stream that stalls takes no room from the others. A position counts all bytes that were ever written.
+///
+/// Threads: the server's.
+final class HTTPFeed {
+    /// How far a stream may fall behind before it is cut, in bytes.
+    private let room: Int
+    /// It is a slice so that taking bytes from its front does not move the rest.
+    private var kept: ArraySlice<UInt8> = []
+    /// The position of the next byte that is written.
+    private(set) var end = 0
+
+    init(room: Int = HTTPStream.waitingBytesMax) { self.room = room }
+
+    /// Sends some bytes, and forgets those that nobody waits for. `streams` must be all the streams of this feed.
+    func write(_ bytes: [UInt8], to streams: some Sequence<HTTPStream>) {
+        var oldest = end
+        for stream in streams {
+            stream.extend(to: end + bytes.count, room: room)
+            if let position = stream.unread.first { oldest = min(oldest, position) }
+        }
+        kept = oldest < end ? kept.suffix(end - oldest) : []
+        kept += bytes
+        end += bytes.count
+    }
+
+    /// The bytes at these positions, which a stream has not read yet.
+    func bytes(at positions: Range<Int>) -> ArraySlice<UInt8> {
+        kept.suffix(end - positions.lowerBound).prefix(positions.count)
+    }
+}
