@@ -29,6 +29,18 @@ import Wire
         #expect(answer.status == 503 && answer.header.contains("Retry-After: 1"))
     }
 
+    @Test func aPageShowsTheRefusalOfANewerNode() throws {
+        let world = try WebServiceTests.World()
+        defer { world.end() }
+        let client = try world.client()
+        client.request("GET", "/console/cluster")
+        var nack = Nack(.badField, sequence: try world.message().message.sequence, retryMilliseconds: 100)
+        (nack.code, nack.slug) = ("CRL-P999", "something-new")
+        world.say(.nack(nack))
+        let answer = try client.answer()
+        #expect(answer.status == 503 && answer.body.contains("CRL-P999 something-new"))
+    }
+
     @Test func aLoopThatHangsFailsLivenessAlone() throws {
         let world = try WebServiceTests.World()
         defer { world.end() }

@@ -215,7 +215,11 @@ final class ConsoleSite {
 extension Fault {
     /// Converts a node's refusal, leaving out the code's meaning and advice, which the page already shows.
     fileprivate init(_ nack: Nack) {
-        let code = nack.known ?? .internalTrouble
+        guard let code = nack.known else {
+            // The node is newer, so only its own words say what it means.
+            self.init(nack.nearest, "\(nack.code) \(nack.slug): \(nack.text)")
+            return
+        }
         let detail = nack.text.hasSuffix(code.action) ? String(nack.text.dropLast(code.action.count + 1)) : nack.text
         self.init(code, detail == code.meaning ? nack.field : detail)
     }
