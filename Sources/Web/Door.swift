@@ -47,6 +47,8 @@ public struct DoorNode: Sendable {
     public let asked: Mailbox<DoorRequest>
     /// Returns the limit that the named caller would reach with these connections and bytes, or nil.
     public let limitReached: @Sendable (_ name: String, _ connections: Int, _ bytes: Int) -> String?
+    /// Counts a batch that was refused because the named caller has too many lines under way.
+    public let batchRefused: @Sendable (_ name: String) -> Void
     /// Returns the linter for a target's payloads, or a fault if the token's owner may not use the target.
     public let linter: @Sendable (_ owner: TokenTable.Owner, _ target: Target) -> Result<PayloadLinter, Fault>
     /// The status document as figures for Prometheus.
@@ -59,12 +61,14 @@ public struct DoorNode: Sendable {
     /// Creates the value from its mailbox and callbacks.
     public init(
         asked: Mailbox<DoorRequest>, limitReached: @escaping @Sendable (String, Int, Int) -> String?,
+        batchRefused: @escaping @Sendable (String) -> Void,
         linter: @escaping @Sendable (TokenTable.Owner, Target) -> Result<PayloadLinter, Fault>,
         figures: @escaping @Sendable (JSONValue) -> String, refused: @escaping @Sendable (Fault, String) -> Void,
         warn: @escaping @Sendable (Fault) -> Void
     ) {
         self.asked = asked
         self.limitReached = limitReached
+        self.batchRefused = batchRefused
         self.linter = linter
         self.figures = figures
         self.refused = refused

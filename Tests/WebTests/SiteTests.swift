@@ -84,6 +84,7 @@ import Wire
             (client: try post(batch), number: try world.message().message.sequence)
         }
         #expect(try post("x").answer().status == 429)
+        #expect(world.refused.withLock { $0 } == ["batch"])
         world.say(.nack(Nack(.unknownChannel, sequence: open[0].number)))
         _ = try open[0].client.answer()
         open[0].client.request("POST", "/v1/apps/cricket/events", [], "x")

@@ -36,6 +36,7 @@ import Wire
                 DoorNode(
                     asked: asked,
                     limitReached: { _, connections, _ in connections > connectionsMax ? "connections" : nil },
+                    batchRefused: { _ in refused.withLock { $0.append("batch") } },
                     linter: { owner, target in
                         let schemas = try? SchemaSet(reading: Self.schemas, place: "")
                         guard target.name.name != "other", let schemas else { return .failure(Fault(.notAllowed)) }
@@ -442,7 +443,7 @@ import Wire
         settings.identityFiles = (files[2], files[3])
         let warnings = Lock<[String]>([])
         let node = DoorNode(
-            asked: Mailbox(capacity: 64), limitReached: { _, _, _ in nil },
+            asked: Mailbox(capacity: 64), limitReached: { _, _, _ in nil }, batchRefused: { _ in },
             linter: { _, _ in .failure(Fault(.notAllowed)) }, figures: { _ in "" }, refused: { _, _ in },
             warn: { fault in warnings.withLock { $0.append(fault.detail) } })
         let service = try WebService(settings, node)

@@ -18,7 +18,7 @@ public struct BatchLoad: Sendable {
     public func refusal(for name: String) -> HTTPAnswer? {
         guard linesByName[name, default: 0] < Self.nameLinesMax else {
             let text = "\(Self.nameLinesMax) lines of batches are under way; this limit has no setting"
-            return HTTPAnswer(refusing: .producerLimit, text, retryMilliseconds: 1000)
+            return HTTPAnswer(refusing: .producerLimit, text, field: "batch_lines", retryMilliseconds: 1000)
         }
         return lines < Self.linesMax ? nil : HTTPAnswer(refusing: .overloaded, retryMilliseconds: 1000)
     }

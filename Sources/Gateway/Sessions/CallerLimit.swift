@@ -12,6 +12,8 @@ public enum CallerLimit: String, CaseIterable, Sendable {
     case deviceTokens = "device_tokens"
     case updateTokens = "update_tokens"
     case channels
+    /// Lines of HTTP batches that are under way. There is no setting for it.
+    case batchLines = "batch_lines"
     /// Commands that the audit log records. There is no setting for it.
     case commands
     /// Deliberate abuse: flooding a connection with bytes that form no message, or claiming a ZeroMQ identity that the

@@ -62,6 +62,7 @@ extension DoorNode {
                 let now = Clock.bootMilliseconds()
                 return book.withLock { $0.limitReached(by: name, connections: connections, bytes: bytes, now: now) }
             },
+            batchRefused: { name in book.withLock { $0.refused(name, .batchLines) } },
             linter: { owner, target in
                 rules.withLock { $0 }.linter(of: target, user: owner.name, role: Role(rawValue: owner.role))
             },

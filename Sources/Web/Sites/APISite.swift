@@ -153,7 +153,10 @@ final class APISite: HTTPHandler {
         if let owner = work.owner, let fault = recheck(TokenTable.token(in: exchange.request), of: owner, exchange) {
             return HTTPAnswer(unauthorised: fault)
         }
-        if work.call.hasLines, let refusal = batches.refusal(for: work.owner?.name ?? "") { return refusal }
+        if work.call.hasLines, let name = work.owner?.name, let refusal = batches.refusal(for: name) {
+            if refusal.status == Code.producerLimit.httpStatus { node.batchRefused(name) }
+            return refusal
+        }
         let now = Clock.wallMilliseconds()
         switch work.call.order(exchange.request, first: lastNumber + 1, nowMilliseconds: now) {
         case .failure(let refused): return refused.answer
