@@ -55,6 +55,7 @@ extension Gateway {
             guard let (whole, answer) = joints.answer(joint, half, response.message) else { return }
             finish(whole, answer)
         case .newChannel(let key): newChannels.answered(key, response.message)
+        case .movedEvent(let number): hearStatus(response.message, ofMoved: number)
         }
     }
 
@@ -75,9 +76,12 @@ extension Gateway {
     public mutating func tell(_ receipt: Receipt, now: Moment) {
         guard let origin = receipt.origin, RequestTable.wantsReceipts(origin), let id = EventID(bytes: receipt.eventID)
         else { return }
-        let report = EventReport(
-            key: receipt.key, id: id, outcome: Outcome(receipt.outcome), reason: receipt.outcome.reason,
-            atMilliseconds: now.wallMilliseconds, counts: EventReport.Counts(receipt.tally))
+        let report =
+            receipt.outcome == .accepted
+            ? EventReport(key: receipt.key, id: id, outcome: .accepted, reason: EventReport.movedReason)
+            : EventReport(
+                key: receipt.key, id: id, outcome: Outcome(receipt.outcome), reason: receipt.outcome.reason,
+                atMilliseconds: now.wallMilliseconds, counts: EventReport.Counts(receipt.tally))
         let own = RequestTable.session(of: origin)
         if own == 0 {
             guard let call = receiptRoutes[origin] else { return counters.receiptsLost += 1 }
@@ -85,6 +89,7 @@ extension Gateway {
         } else if let session = sessions[own] ?? sessions.newest(user: receipt.producer) {
             effects.append(.receipt(.message(.receipt(report)), to: session.connection))
             if settings.mutant == .receiptToldTwice { effects.append(effects[effects.count - 1]) }
+            if report.isMoved { follow(report, for: session) }
         } else {
             counters.receiptsLost += 1
         }

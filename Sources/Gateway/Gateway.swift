@@ -28,6 +28,7 @@ public struct Gateway {
     var forwards = ForwardTable()
     var joints = JointTable()
     var receiptRoutes = ReceiptRoutes()
+    var movedEvents = MovedEvents()
     var newChannels = NewChannels()
     /// Which living members this node does not reach.
     public var gaps = MeshGaps()
@@ -173,6 +174,7 @@ public struct Gateway {
     public mutating func watch(_ core: NodeCore, now: Moment) {
         watchForwards(core, now: now)
         watchNewChannels(core, now: now)
+        askAboutMovedEvents(core, now: now)
         for request in requests.takeLate(now: now.bootMilliseconds) {
             counters.late += 1
             refuse(request, Fault(.noAnswer, "too few of the key's copies are confirmed; see `carillon status`"))
@@ -189,9 +191,9 @@ public struct Gateway {
 
     /// Open sessions.
     public var sessionCount: Int { sessions.count }
-    /// Requests that were taken and not answered.
-    public var requestCount: Int { requests.count }
-    /// Those of them that other nodes are to answer.
+    /// Requests that were taken and not answered, without the gateway's own questions about moved events.
+    public var requestCount: Int { requests.count - movedEvents.askedCount }
+    /// Requests that other nodes are to answer.
     public var forwardCount: Int { forwards.count }
     /// What each session may have unanswered now.
     public var credit: Int { backpressure.credit }
@@ -215,7 +217,7 @@ public struct GatewayCounters: Hashable, Sendable {
     public var revoked: UInt64 = 0
     /// Changes of the credit.
     public var creditChanges: UInt64 = 0
-    /// Receipts for sessions that are gone.
+    /// Receipts for sessions that are gone, and for moved events that there was no room to follow.
     public var receiptsLost: UInt64 = 0
     /// Requests for this node's own shards that were given up, because too few disks confirmed in time.
     public var late: UInt64 = 0

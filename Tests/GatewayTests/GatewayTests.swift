@@ -31,6 +31,21 @@ import Wire
         #expect(node.gateway.requestCount == 0)
     }
 
+    @Test func anEventWhoseNameMovesGetsOneFinalReceipt() throws {
+        let node = LoneNode()
+        _ = node.take(hello(), scores)
+        guard case .publish(var publish) = try event(2) else { return }
+        publish.receipts = true
+        #expect(node.take(.publish(publish)) == ["1/2 ack"])
+        node.move(publish.target.name)
+        for _ in 0..<20 { node.turn() }
+        let moved = try #require(node.receipts.first)
+        #expect(GatewayMessage.movedReport(GatewayMessage.receipt(moved).frames()) == moved)
+        #expect(node.take(try event(3)) == ["1/3 ack"])
+        for _ in 0..<200 { node.turn() }
+        #expect(node.receipts.map(\.outcome) == [.accepted, .superseded] && node.gateway.requestCount == 0)
+    }
+
     @Test func anEventWhoseCopiesNeverComeIsAnsweredAllTheSame() throws {
         let node = LoneNode()
         _ = node.take(hello(), scores)

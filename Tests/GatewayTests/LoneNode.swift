@@ -26,6 +26,8 @@ final class LoneNode {
     private(set) var commands: [String] = []
     /// The nodes that handed these commands on.
     private(set) var ways: [String] = []
+    /// The receipts that connections were sent.
+    private(set) var receipts: [EventReport] = []
 
     init(_ change: (inout GatewaySettings) -> Void = { _ in }) {
         core = NodeCore(
@@ -170,6 +172,15 @@ final class LoneNode {
         return heard
     }
 
+    /// The owner lets go of a name's shard and loads it again, so that it knows no more than a next owner.
+    func move(_ key: Key) {
+        let shard = core.owner.shard(of: key)
+        let epoch = core.state.placement[shard].epoch
+        _ = core.owner.adopt([Adoption(shard: shard, epoch: epoch, rows: core.rows(of: shard))], now: now)
+        core.translateOwner(now: now)
+        carryOut()
+    }
+
     func newestEventID(of key: Key) -> String? {
         core.owner.index[key]?.newest.map { String(decoding: $0.record.eventID, as: UTF8.self) }
     }
@@ -202,6 +213,8 @@ final class LoneNode {
             switch effect {
             case .answer(let response, let connection):
                 heard.append("\(connection.number)/\(response.message.sequence ?? 0) \(response.message.word)")
+            case .receipt(let response, _):
+                if case .receipt(let report) = response.message { receipts.append(report) }
             case .input(let input):
                 core.handle(input, now: now)
                 carryOut()

@@ -76,7 +76,9 @@ extension OwnerCore {
             unreadRows[number] = nil
             newerRows[number] = nil
             unknownApps.shards[number] = nil
-            for effect in gate.takeAll(number) { drop(effect) }
+            for effect in gate.takeAll(number) {
+                if case .receipt(let receipt) = effect { tellLast(receipt, of: number) } else { drop(effect) }
+            }
             let names = shards[Int(number)].names
             shards[Int(number)].names = []
             for name in names { letGo(name, &tickets) }
@@ -92,11 +94,24 @@ extension OwnerCore {
     }
 
     private func letGo(_ name: Name, _ tickets: inout [UInt64]) {
+        for sending in name.unsettled where sending.wantsReceipts {
+            tellLast(name.receipt(for: sending, .accepted), of: name.shard)
+        }
         tickets += name.ticketsInLanes
         letGoOfTokens(name)
         for destination in quarantinedByName.removeValue(forKey: name) ?? [] { letGo(ofQuarantined: destination) }
         _ = takeStarts(name)
         vacate(name)
+    }
+
+    /// Gives this owner's last receipt of an event, because the next owner does not know where receipts go. Only an
+    /// acceptance by APNs is sure to stay true; any other outcome is left to the next owner.
+    private func tellLast(_ receipt: Receipt, of shard: UInt16) {
+        // An event that is not committed was refused. Its producer sends it again, and may get receipts for that.
+        guard receipt.origin != nil, receipt.batch <= shards[Int(shard)].committed else { return }
+        var receipt = receipt
+        receipt.outcome = receipt.tally.accepted > 0 ? .apnsAccepted : .accepted
+        effects.append(.receipt(receipt))
     }
 
     func letGoOfTokens(_ name: Name) {

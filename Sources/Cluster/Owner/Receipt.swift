@@ -37,8 +37,10 @@ public struct Receipt: Hashable, Sendable {
     public var key: Key
     /// The caller's event ID.
     public var eventID: [UInt8]
-    /// The outcome; its reason is in it.
+    /// The outcome; its reason is in it. `accepted` says that the name has left this node with the event unsettled.
     public var outcome: EventOutcome
     /// The outcomes of the individual destinations, from which `outcome` is derived.
     public var tally: Tally
+    /// The batch whose commit acknowledges the event.
+    var batch: UInt64
 }

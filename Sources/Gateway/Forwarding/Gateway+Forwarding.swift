@@ -120,6 +120,7 @@ extension Gateway {
         let serial = RequestTable.session(of: receipt.request)
         if let session = sessions[serial] {
             effects.append(.receipt(.frames(receipt.frames), to: session.connection))
+            if let report = GatewayMessage.movedReport(receipt.frames) { follow(report, for: session) }
         } else if let call = receiptRoutes[receipt.request] {
             tell(call, .frames(receipt.frames), isAnswer: false)
         } else {

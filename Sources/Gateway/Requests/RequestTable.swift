@@ -10,6 +10,8 @@ enum Caller: Hashable {
     case joint(UInt64, Half)
     /// The gateway itself, for events that wait for this channel; see `NewChannels`.
     case newChannel(Key)
+    /// The gateway itself, which asks what became of this one of its `MovedEvents`.
+    case movedEvent(UInt64)
 
     enum Half: Hashable {
         case channel

@@ -35,6 +35,8 @@ struct ReceiptChecks: Sendable {
 
     private var owners: [EventMark: Owner] = [:]
     private var outcomes: [EventMark: Outcome] = [:]
+    /// Events that their first owner has let go of unsettled, so that a later one gives their outcome.
+    private var moved: Set<EventMark> = []
     /// What APNs has accepted.
     private var taken: Set<EventMark> = []
     /// What APNs has accepted from the event's first owner, for a follower that counts for its receipt.
@@ -114,6 +116,7 @@ struct ReceiptChecks: Sendable {
         isForgotten: Bool = false
     ) -> Checks.Problem? {
         guard Self.areWanted(mark) else { return (.answersAreTrue, "nobody wanted a receipt of \(mark)") }
+        if report.isMoved { moved.insert(mark) }
         guard report.outcome.isFinal else { return nil }
         if let before = outcomes.updateValue(report.outcome, forKey: mark) {
             return (
@@ -122,7 +125,8 @@ struct ReceiptChecks: Sendable {
             )
         }
         if isForgotten, report.outcome == .unknown { return nil }
-        guard !isTrue(report, of: mark, newest: newest, mayHaveExpired: mayHaveExpired, isWitness: true) else {
+        let isWitness = !moved.contains(mark)
+        guard !isTrue(report, of: mark, newest: newest, mayHaveExpired: mayHaveExpired, isWitness: isWitness) else {
             return nil
         }
         return (.answersAreTrue, "\(mark) is said to be \(report.outcome.rawValue) \(report.reason), and it is not")

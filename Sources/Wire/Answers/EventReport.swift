@@ -34,6 +34,12 @@ public struct EventReport: Hashable, Sendable {
     /// How its channel or tokens fared.
     public var counts: Counts
 
+    /// The reason in receipts of an event whose name has left the node that acknowledged it.
+    public static let movedReason = "moved"
+
+    /// Whether it says that the event is not settled, and that its name has left the node that acknowledged it.
+    public var isMoved: Bool { outcome == .accepted && reason == Self.movedReason }
+
     /// Makes a report.
     public init(
         key: Key, id: EventID, outcome: Outcome, reason: String = "", atMilliseconds: Int64 = 0,

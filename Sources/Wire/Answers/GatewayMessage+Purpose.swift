@@ -3,6 +3,17 @@ extension GatewayMessage {
     /// Whether the frames are a receipt, which may arrive unsolicited.
     public static func isReceipt(_ frames: [[UInt8]]) -> Bool { purpose(frames)?.command == "receipt" }
 
+    /// The report of a receipt that says `isMoved`. Such a receipt has neither time nor counts, so its reason comes
+    /// last, and other receipts need not be decoded.
+    public static func movedReport(_ frames: [[UInt8]]) -> EventReport? {
+        guard frames.last?.suffix(movedEnding.count) == movedEnding,
+            case .success(.receipt(let report)) = decode(frames), report.isMoved
+        else { return nil }
+        return report
+    }
+
+    private static let movedEnding = ArraySlice("\"\(EventReport.movedReason)\"}".utf8)
+
     /// Whether the frames answer request `sequence` and are neither a receipt nor a session message.
     public static func isAnswer(_ frames: [[UInt8]], to sequence: Int64) -> Bool {
         guard let purpose = purpose(frames), purpose.sequence == sequence else { return false }

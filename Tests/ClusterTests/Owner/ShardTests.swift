@@ -180,6 +180,14 @@ import Wire
         #expect(driver.commitAll().acknowledgements.map(\.eventID) == [Array("b".utf8)])
     }
 
+    @Test func onlyAcknowledgedEventsAreSaidToHaveMoved() {
+        var driver = owner()
+        driver.publish(CoreDriver.event("a", one, important: true))
+        driver.commitAll()
+        driver.publish(CoreDriver.event("b", one))
+        #expect(driver.relinquish([driver.shard(one)]).outcomes == ["a accepted"])
+    }
+
     @Test func rowsOfTheTurnInWhichAShardGoesAreNotWritten() {
         var driver = owner()
         for (name, key) in [("a", one), ("b", two)] {

@@ -73,7 +73,7 @@ extension FaultScenario {
         try run.waitUntilSaid("APNs has served nothing", "does not reach APNs")
         try run.control.setFaults([.clear, .delayMilliseconds(10)])
         run.ledger.mark()
-        // A node that does not reach APNs hands its names over, and their receipts do not follow them.
+        // A node that does not reach APNs hands its names over, and their receipts may come late.
         _ = await eventually(within: 90_000) { await run.load.askForOutcomes() }
         try run.waitUntilServed()
     }

@@ -1,0 +1,39 @@
+import Cluster
+import Delivery
+import Wire
+
+/// Gets the final receipts of events whose names have moved. The former owner says either the outcome or `moved`, and
+/// only the node of the producer's session follows that up, so no event gets two final receipts.
+extension Gateway {
+    mutating func follow(_ report: EventReport, for session: Session) {
+        if !movedEvents.add(report, session: session.serial) { counters.receiptsLost += 1 }
+    }
+
+    mutating func askAboutMovedEvents(_ core: NodeCore, now: Moment) {
+        for (number, event) in movedEvents.takeDue(now: now.bootMilliseconds, wallMilliseconds: now.wallMilliseconds) {
+            guard let session = sessions[event.session] else {
+                movedEvents.answered(number, isLast: true)
+                counters.receiptsLost += 1
+                continue
+            }
+            let query = StatusQuery(sequence: 1, target: Target(key: event.key), id: event.id)
+            carry(.status(query), Call(caller: .movedEvent(number), user: session.userBytes), core, now: now)
+        }
+    }
+
+    /// Turns a final answer into the event's receipt. After a refusal for good, nobody can tell the outcome any more.
+    mutating func hearStatus(_ answer: GatewayMessage, ofMoved number: UInt64) {
+        let said: (outcome: Outcome, reason: String, counts: EventReport.Counts) =
+            switch answer {
+            case .outcome(_, let report): (report.outcome, report.reason, report.counts)
+            case .nack(let nack) where nack.retryMilliseconds == nil: (.unknown, EventReport.movedReason, .init())
+            default: (.accepted, "", .init())
+            }
+        guard let event = movedEvents.answered(number, isLast: said.outcome.isFinal) else { return }
+        guard let session = sessions[event.session] else { return counters.receiptsLost += 1 }
+        let report = EventReport(
+            key: event.key, id: event.id, outcome: said.outcome, reason: said.reason,
+            atMilliseconds: event.askedAtMilliseconds, counts: said.counts)
+        effects.append(.receipt(.message(.receipt(report)), to: session.connection))
+    }
+}
