@@ -36,6 +36,9 @@ struct Followers {
 
     func tokenCount(of instance: UInt32) -> Int { group(of: instance).map { groups[$0].tokens.count } ?? 0 }
 
+    /// None of these lists is empty.
+    var tokensByInstance: [[Follower]] { groups.map(\.tokens) }
+
     /// An arbitrary token, for a caller that removes all of them one by one.
     var lastToken: Follower? { groups.last?.tokens.last }
 

@@ -72,6 +72,8 @@ final class Name {
     var account: Account
     var recordIsDirty = false
     var settlementIsDirty = false
+    /// True once its shard has moved away. `TokenTable` then hides its tokens.
+    var hasLeft = false
 
     init(key: Key, shard: UInt16, account: Account, ticket: UInt64) {
         self.key = key

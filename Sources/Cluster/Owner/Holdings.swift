@@ -16,6 +16,10 @@ struct Holdings: Sendable {
         counts[producer] = count > 0 ? count : nil
     }
 
+    mutating func remove(_ part: Holdings) {
+        for (producer, count) in part.counts { add(producer, -count) }
+    }
+
     mutating func remove(_ producer: [UInt8]) {
         guard let count = counts[producer] else { return }
         counts[producer] = count > 1 ? count - 1 : nil

@@ -104,8 +104,8 @@ extension OwnerCore {
     private func reportedToken(of start: DeviceStart, _ name: Name) -> Destination? {
         var owner = TokenOwner(name: name, instance: start.instance, user: start.name.user, device: start.name.device)
         // An app may register its token without naming the user.
-        if owners[owner] == nil { owner.user = [] }
-        return owners[owner]
+        if tokens.owners[owner] == nil { owner.user = [] }
+        return tokens.owners[owner]
     }
 
     /// One page of the followers whose user or device holds a text, and where the next page begins (nil at the end).

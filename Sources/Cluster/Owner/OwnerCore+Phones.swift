@@ -36,9 +36,9 @@ extension OwnerCore {
                 rows += tokens(of: device)
             }
         }
-        for (destination, entry) in tokens.prefix(Self.phoneLookMax)
-        where entry.user == wanted || entry.device == wanted {
-            rows.append(row(destination, entry, now))
+        let inUse = tokens.some(lookingAt: Self.phoneLookMax)
+        for entry in inUse.entries where entry.user == wanted || entry.device == wanted {
+            rows.append(row(entry.follower.destination, entry, now))
             if rows.count >= Self.phonesMax { break }
         }
         var startsSeen = 0
@@ -52,8 +52,7 @@ extension OwnerCore {
                 PhoneRow(app: $0.name.app, name: nameRow(name, now), token: nil, start: ActivityStart($0))
             }
         }
-        let isWhole =
-            max(tokens.count, quarantined.count, startsSeen, deviceTable.count) <= Self.phoneLookMax
+        let isWhole = inUse.isWhole && max(quarantined.count, startsSeen, deviceTable.count) <= Self.phoneLookMax
         return (Array(rows.prefix(Self.phonesMax)), isWhole)
     }
 

@@ -82,6 +82,7 @@ extension OwnerCore {
             let names = shards[Int(number)].names
             shards[Int(number)].names = []
             for name in names { letGo(name, &tickets) }
+            uncountTokens(of: number)
             letGoOfTimes(of: number)
         }
         guard count > 0 else { return }
@@ -98,7 +99,7 @@ extension OwnerCore {
             tellLast(name.receipt(for: sending, .accepted), of: name.shard)
         }
         tickets += name.ticketsInLanes
-        letGoOfTokens(name)
+        tokens.letGo(of: name)
         for destination in quarantinedByName.removeValue(forKey: name) ?? [] { letGo(ofQuarantined: destination) }
         _ = takeStarts(name)
         vacate(name)
@@ -114,18 +115,11 @@ extension OwnerCore {
         effects.append(.receipt(receipt))
     }
 
-    func letGoOfTokens(_ name: Name) {
-        for follower in name.followers.all { letGo(of: follower.destination) }
-        name.followers = Followers()
-    }
-
-    /// Removes a token from the owner's tables. Its rows and the name's followers are left to the caller.
-    @discardableResult func letGo(of destination: Destination) -> TokenEntry? {
-        guard let entry = tokens.removeValue(forKey: destination) else { return nil }
-        tokensByProducer.remove(entry.producer)
-        tokenCounts[destination.app]?.all -= 1
-        if !entry.device.isEmpty, owners[entry.owner] == destination { owners[entry.owner] = nil }
-        return entry
+    private func uncountTokens(of shard: UInt16) {
+        tokensByProducer.remove(shards[Int(shard)].tokensByProducer)
+        for (app, count) in shards[Int(shard)].tokensByApp { tokenCounts[app]?.all -= count }
+        shards[Int(shard)].tokensByProducer = Holdings()
+        shards[Int(shard)].tokensByApp = [:]
     }
 
     private func letGoOfTimes(of shard: UInt16) {

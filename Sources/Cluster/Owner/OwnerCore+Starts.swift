@@ -69,7 +69,7 @@ extension OwnerCore {
         // An app may register its token without naming the user.
         [device.user, []].contains { user in
             let owner = TokenOwner(name: name, instance: start.instance, user: user, device: device.device)
-            guard let token = owners[owner].flatMap({ tokens[$0] }),
+            guard let token = tokens.owners[owner].flatMap({ tokens[$0] }),
                 start.acceptedAtMilliseconds - token.registeredAtMilliseconds < Self.runningMilliseconds
             else { return false }
             // A token can only precede the first event of a later instance by naming it, which a restart can see too.

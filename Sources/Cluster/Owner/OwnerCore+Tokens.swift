@@ -66,7 +66,7 @@ extension OwnerCore {
     private func replaces(_ input: RegisterInput, _ name: Name?, _ instance: UInt32) -> Bool {
         if tokens[input.destination] != nil || quarantined[input.destination] != nil { return true }
         guard let name, !input.device.isEmpty else { return false }
-        return owners[TokenOwner(name: name, instance: instance, user: input.user, device: input.device)] != nil
+        return tokens.owners[TokenOwner(name: name, instance: instance, user: input.user, device: input.device)] != nil
     }
 
     private func registered(_ isNew: Bool, _ name: Name, _ instance: UInt32) -> Reply {
@@ -114,7 +114,7 @@ extension OwnerCore {
             knownInstance(input.destination, name) == nil
         else { return false }
         func hasToken(_ instance: UInt32) -> Bool {
-            owners[TokenOwner(name: name, instance: instance, user: input.user, device: input.device)] != nil
+            tokens.owners[TokenOwner(name: name, instance: instance, user: input.user, device: input.device)] != nil
         }
         return hasToken(instance) && !hasToken(instance - 1)
     }
@@ -148,17 +148,23 @@ extension OwnerCore {
         name.followers.add(follower, to: row.instance)
         let entry = TokenEntry(row, of: name, follower: follower)
         entry.setServed(false)
-        tokens[destination] = entry
-        tokensByProducer.add(row.producer)
-        tokenCounts[destination.app, default: (0, 0)].all += 1
-        if !row.device.isEmpty { owners[entry.owner] = destination }
+        tokens.add(entry)
+        count(entry, 1)
         return entry
+    }
+
+    private func count(_ entry: TokenEntry, _ change: Int) {
+        let (app, shard) = (entry.follower.destination.app, Int(entry.name.shard))
+        tokensByProducer.add(entry.producer, change)
+        tokenCounts[app, default: (0, 0)].all += change
+        shards[shard].tokensByProducer.add(entry.producer, change)
+        shards[shard].tokensByApp[app, default: 0] += change
     }
 
     /// A new token of a device makes the one before invalid (Docs/APNs.md 4.5), also one in quarantine.
     private func replaceToken(of owner: TokenOwner) {
         guard !owner.device.isEmpty else { return }
-        if let old = owners[owner] {
+        if let old = tokens.owners[owner] {
             counters.tokensReplaced += 1
             // The name is reviewed once the new token has joined, which may yet take what the old one was owed.
             removeToken(old, reviews: false)
@@ -211,7 +217,8 @@ extension OwnerCore {
 
     /// Forgets a token and its rows; nothing when it is not known.
     func removeToken(_ destination: Destination, reviews: Bool = true) {
-        guard let entry = letGo(of: destination) else { return }
+        guard let entry = tokens.remove(destination) else { return }
+        count(entry, -1)
         if mutant != .tokenStaysStored { write(entry.name, .token, tokenKey(destination), nil) }
         if entry.follower.isBehind { write(entry.name, .behind, tokenKey(destination), nil) }
         entry.name.dismiss(entry.follower, now: now)

@@ -64,10 +64,9 @@ public final class OwnerCore {
     var namesByProducer = Holdings()
     var index: [Key: Name] = [:]
     var lastTicketSerial: UInt64 = 0
-    var tokens: [Destination: TokenEntry] = [:]
+    var tokens = TokenTable()
     /// How many update tokens each app has, and how many of them APNs refuses, without those that it calls dead.
     public internal(set) var tokenCounts: [UInt16: (all: Int, refused: Int)] = [:]
-    var owners: [TokenOwner: Destination] = [:]
     /// How many update tokens each producer has registered since this node adopted their names, including quarantined
     /// tokens.
     var tokensByProducer = Holdings()
@@ -229,6 +228,7 @@ public final class OwnerCore {
         for key in channelWatch.takeReminders(now: now.bootMilliseconds) { effects.append(.channelLost(key)) }
         deleteRemains()
         freeFormerRegistries()
+        tokens.freeSome()
         closeBatch()
     }
 
@@ -240,7 +240,9 @@ public final class OwnerCore {
 
     /// When a turn is due even if nothing happens, in milliseconds since boot.
     public var nextDeadline: Int64? {
-        guard formerRegistries.isEmpty, recalledNames.isEmpty else { return now.bootMilliseconds + 1 }
+        guard formerRegistries.isEmpty, !tokens.hasMoreToFree, recalledNames.isEmpty else {
+            return now.bootMilliseconds + 1
+        }
         let next = min(
             mayRelease ? admission.nextDeadline ?? .max : .max, remainsDeadline ?? .max, settlementsAt,
             startsAwaitingDevices.isEmpty ? .max : max(devicesLookAt, now.bootMilliseconds + 1))

@@ -124,7 +124,7 @@ extension OwnerCore {
             startsByProducer.add(rest.creator, -rest.starts.count)
             if let answer = rest.answer { refuseMoved(answer.origin) }
             guard let name = rest.name, case .all = rest.tokens else { continue }
-            letGoOfTokens(name)
+            tokens.letGo(of: name)
             for destination in rest.quarantined where quarantined[destination]?.name === name {
                 letGo(ofQuarantined: destination)
             }

@@ -1,0 +1,68 @@
+import Delivery
+
+/// The update tokens in use, by destination.
+///
+/// Freeing a million tokens in one turn would cost the node its lease. So the tokens of a name whose shard has moved
+/// away are hidden at once and freed over the next turns. They may be added again meanwhile, under any name.
+struct TokenTable {
+    /// A few milliseconds' work. It is no less than a turn adopts, so that hidden tokens do not pile up.
+    static let freedPerTurn = 4_000
+
+    /// The token of each device that was named. A key holds its name, so no other name finds a hidden token here.
+    private(set) var owners: [TokenOwner: Destination] = [:]
+    private var entries: [Destination: TokenEntry] = [:]
+    private var hiddenCount = 0
+    /// The followers of names that have left, until they are freed.
+    private var leaving: [[Follower]] = []
+
+    var count: Int { entries.count - hiddenCount }
+    var hasMoreToFree: Bool { !leaving.isEmpty }
+
+    subscript(destination: Destination) -> TokenEntry? {
+        guard let entry = entries[destination], hiddenCount == 0 || !entry.name.hasLeft else { return nil }
+        return entry
+    }
+
+    /// The tokens among so many entries in no order, and whether there are no others.
+    func some(lookingAt most: Int) -> (entries: [TokenEntry], isWhole: Bool) {
+        (entries.values.prefix(most).filter { !$0.name.hasLeft }, entries.count <= most)
+    }
+
+    mutating func add(_ entry: TokenEntry) {
+        let destination = entry.follower.destination
+        if let former = entries.updateValue(entry, forKey: destination) { noteRemoval(of: former) }
+        if !entry.device.isEmpty { owners[entry.owner] = destination }
+    }
+
+    mutating func remove(_ destination: Destination) -> TokenEntry? {
+        guard let entry = self[destination] else { return nil }
+        entries[destination] = nil
+        noteRemoval(of: entry)
+        return entry
+    }
+
+    /// Takes a name's followers from it and hides its tokens.
+    mutating func letGo(of name: Name) {
+        name.hasLeft = true
+        hiddenCount += name.followers.tokenCount
+        leaving += name.followers.tokensByInstance
+        name.followers = Followers()
+    }
+
+    /// Frees one turn's share of the hidden tokens.
+    mutating func freeSome() {
+        for _ in 0..<Self.freedPerTurn {
+            guard let last = leaving.indices.last, let follower = leaving[last].popLast() else { return }
+            if leaving[last].isEmpty { leaving.removeLast() }
+            // The token may have been added again, and then has another follower.
+            guard let place = entries.index(forKey: follower.destination), entries.values[place].follower === follower
+            else { continue }
+            noteRemoval(of: entries.remove(at: place).value)
+        }
+    }
+
+    private mutating func noteRemoval(of entry: TokenEntry) {
+        if entry.name.hasLeft { hiddenCount -= 1 }
+        if !entry.device.isEmpty, owners[entry.owner] == entry.follower.destination { owners[entry.owner] = nil }
+    }
+}
