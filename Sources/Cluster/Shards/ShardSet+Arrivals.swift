@@ -119,7 +119,8 @@ extension ShardSet {
         var writes: [StoreWrite] = []
         let surplus = comparison?.surplus(in: shard.table) ?? []
         for row in surplus { shard.table.remove(row.name) }
-        tell(delete(surplus, of: shard, writes: &writes), shard)
+        delete(surplus, of: shard, writes: &writes)
+        tell(deletions(of: surplus), shard)
         for row in rows { put(shard, row, version: row.version, rows: &writes) }
         shard.table.rebuildTombstones()
         drop(shard, upTo: piece.purge, rows: &writes)
@@ -140,12 +141,12 @@ extension ShardSet {
     /// Empties a table whose rows live on elsewhere. The registry's are not told as deletions, which would stop the
     /// starts that are being sent to their tokens.
     func discardCopy(_ shard: HeldShard, writes: inout [StoreWrite]) {
-        _ = delete(shard.table.removeAll(), of: shard, writes: &writes)
+        delete(shard.table.removeAll(), of: shard, writes: &writes)
         if shard.number == Shard.registry { effects.append(.registryChanged([], isWhole: true)) }
     }
 
-    /// Deletes rows on disk that have left the table, and returns those that had a value as deletions.
-    private func delete(_ removed: [ShardTable.Row], of shard: HeldShard, writes: inout [StoreWrite]) -> [ShardRow] {
+    /// Deletes rows on disk that have left the table.
+    private func delete(_ removed: [ShardTable.Row], of shard: HeldShard, writes: inout [StoreWrite]) {
         for row in removed {
             writes.append(
                 StoreWrite(
@@ -153,7 +154,11 @@ extension ShardSet {
                     key: StoredShard.key(shard: shard.number, row.name.key),
                     value: nil))
         }
-        return removed.compactMap {
+    }
+
+    /// The removed rows that had a value, as deletions.
+    private func deletions(of removed: [ShardTable.Row]) -> [ShardRow] {
+        removed.compactMap {
             $0.value == nil ? nil : ShardRow(kind: $0.name.kind, key: $0.name.key, version: $0.version, value: nil)
         }
     }
