@@ -249,7 +249,7 @@ extension ChannelCatalogue {
 
     /// Goes on with the former channels of a name whose own is gone. The name is forgotten last, so that a failure or
     /// a change of coordinator leaves none of them at APNs.
-    func deleteRest(of key: Key) {
+    private func deleteRest(of key: Key) {
         guard let entry = entries[key] else { return }
         if let done = entry.formerToDelete { formers[key]?.remove(done) }
         if let next = nextFormerToDelete(of: key) {

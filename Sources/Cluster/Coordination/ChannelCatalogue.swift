@@ -271,12 +271,13 @@ final class ChannelCatalogue {
         switch entry.state {
         case .replacing where lines[entry.app]?.refused[key] != nil:
             lines[entry.app]?.refused[key] = nil
-            // Owners forget a name's events only when they see its channel being deleted.
+            // APNs may have the lost channel after all. It goes like a former one, so a refusal does not keep the name.
+            entry.formerToDelete = entry.channelID
             entry.state = .deleting
             entry.waiters.append(ChannelEntry.Waiter(origin: origin))
             entries[key] = entry
+            lines[entry.app]?.queue.add(key, of: entry.producer)
             effects.append(.write(key, entry.row))
-            deleteRest(of: key)
         case .intended, .replacing:
             refuse(origin, .channelFailed, "the channel is being created", retry: true)
         case .failed:

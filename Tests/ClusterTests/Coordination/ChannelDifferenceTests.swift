@@ -159,12 +159,16 @@ import Wire
         #expect(offers.map(\.destinations) == [place("CH2")] && offers[0].item.eventName == "b")
     }
 
-    @Test func whoeverWantsANameNoMoreNeedNotWaitForItsChannel() {
+    @Test(arguments: [ChannelAnswer.deleted, .missing, .refused(reason: "FeatureNotEnabled")])
+    func whoeverWantsANameNoMoreNeedNotWaitForItsChannel(deleted: ChannelAnswer) throws {
         var driver = NodeDriver()
         driver.makeChannel(key)
         let making = lost(&driver, "a").operations
         _ = answer(&driver, making[0].intent, .refused(reason: "FeatureNotEnabled"))
-        let out = driver.manage(.delete(origin: 5, app: 0, key: key)) + driver.commit()
+        // APNs may have the lost channel after all.
+        let asked = (driver.manage(.delete(origin: 5, app: 0, key: key)) + driver.commit()).operations
+        #expect(asked.map(\.operation) == [.delete(channelID: Array("CH1".utf8))])
+        let out = answer(&driver, try #require(asked.first).intent, deleted)
         #expect(out.replies == [.channelDeleted(wasKnown: true)])
         // A new channel of the name does not get the old one's state.
         driver.makeChannel(key, id: "CH2")
