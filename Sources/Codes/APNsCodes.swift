@@ -56,7 +56,7 @@ extension Code {
     public static let apnsBusy = Code(
         "CRL-A114", "apns-busy", "APNs asks to try again later.", "Try again later.", retryable: true,
         exit: .temporary)
-    /// The connection was lost after the request had left.
+    /// The connection was lost after the request had left, or a server failed while it made a channel.
     public static let apnsAnswerLost = Code(
         "CRL-A115", "apns-answer-lost", "The connection was lost before APNs answered; what became of it is unknown.",
         "Ask for the state of the channel or list all channels before trying again.", retryable: true,

@@ -31,10 +31,17 @@ extension ChannelJob {
         }
     }
 
+    /// Whether a create may have been carried out although APNs reports an error. Apple does not say that a server
+    /// which fails has done nothing. Only a 503 is taken so, because that server is not serving at all.
+    func mayHaveMadeChannel(despite answer: Answer) -> Bool {
+        !isIdempotent && answer.status >= 500 && answer.status != 503
+    }
+
     /// What a refusal means to the caller.
     func refusal(_ verdict: Verdict, _ context: AppContext) -> Fault {
         let detail = "\(verdict.answer.text) for \(context.app.bundleID) in \(context.app.environment.rawValue)"
         let place = context.app.manage.authority
+        if mayHaveMadeChannel(despite: verdict.answer) { return Fault(.apnsAnswerLost, detail, at: place) }
         return switch verdict.reaction {
         case .later: Fault(.apnsBusy, detail, at: place)
         case .signAgain, .configuration(.credentials): Fault(.providerTokenRefused, detail, at: place)

@@ -379,7 +379,8 @@ final class ManagementSession {
         }
     }
 
-    /// Handles a refusal. After a server error the job is retried on a new connection, which may reach another server.
+    /// Handles a refusal. After a server error the job is retried on a new connection, which may reach another server,
+    /// unless that could make a second channel.
     private func later(_ job: ChannelJob, _ verdict: Verdict, _ context: AppContext, _ now: Moment) {
         if case .later(let wait) = verdict.reaction {
             if verdict.pace == .throttled || wait != nil {
@@ -391,7 +392,8 @@ final class ManagementSession {
                 }
             } else {
                 distrust("it answered \(verdict.answer.text)", now)
-                if endsAt != nil, job.attempts < Self.attemptsMax { return waiting.insert(job, at: 0) }
+                let again = job.attempts < Self.attemptsMax && !job.mayHaveMadeChannel(despite: verdict.answer)
+                if endsAt != nil, again { return waiting.insert(job, at: 0) }
             }
         }
         job.fail(job.refusal(verdict, context))

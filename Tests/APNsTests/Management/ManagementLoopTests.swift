@@ -137,20 +137,23 @@ private struct Bench {
     }
 
     /// Other connections work: a channel can be made although the first one does not serve.
-    @Test(arguments: ["answers 500", "refuses", "is silent"]) func aSickConnectionIsReplaced(fault: String) async throws
-    {
+    @Test(arguments: ["answers 500", "answers 503", "refuses", "is silent"])
+    func aSickConnectionIsReplaced(fault: String) async throws {
         let bench = try Bench(change: { $0.requestTimeoutMilliseconds = 500 }) { turn in
             for request in turn.requests {
                 switch (turn.connection, fault) {
                 case (0, "answers 500"): turn.respond(request, 500, body: #"{"reason":"InternalServerError"}"#)
+                case (0, "answers 503"): turn.respond(request, 503, body: #"{"reason":"ServiceUnavailable"}"#)
                 case (0, "refuses"): turn.reset(request, .refusedStream)
                 case (0, _): break
                 default: turn.respond(request, 201, fields: [("apns-channel-id", channel)])
                 }
             }
         }
-        // The outcome of an unanswered create is unknown, so the caller asks again.
-        if fault == "is silent" { #expect(await bench.fault(.create(.none))?.code == .apnsAnswerLost) }
+        // The outcome of a create is unknown after silence or a 500, so the caller asks again.
+        if fault == "is silent" || fault == "answers 500" {
+            #expect(await bench.fault(.create(.none))?.code == .apnsAnswerLost)
+        }
         #expect(try await bench.loop.perform(.create(.none), app: 0) == .created(channelID: channelID))
         #expect(bench.server.acceptedCount == 2)
         #expect(bench.notices.withLock { $0.map(\.fault.code) }.contains(.apnsConnectionReplaced))
