@@ -124,11 +124,12 @@ extension NodeCore {
         owner.membersCount = max(1, state.members.values.count(where: \.takesShards))
     }
 
-    /// Tells membership which nodes the log has removed. Once a lease has shown the log to be current, also gives it
-    /// the full list of enrolled nodes.
+    /// Tells membership and the shards which nodes the log has removed. Once a lease has shown the log to be current,
+    /// also gives membership the full list of enrolled nodes.
     func noteMembers() {
         let removed = Set(state.members.filter(\.value.isRemoved).keys)
         membership?.setRemoved(removed)
+        shards?.removed = removed
         guard hadLease || membership?.knowsEnrolled == true else { return }
         membership?.setEnrolled(Set(state.members.keys).subtracting(removed))
     }

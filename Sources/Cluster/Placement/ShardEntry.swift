@@ -22,6 +22,9 @@ public struct ShardEntry: Hashable, Sendable {
     /// The replica that assigns versions and sends to APNs.
     public var owner: NodeID? { replicas.first }
 
+    /// Whether the node is a replica, a learner or a former replica.
+    func names(_ node: NodeID) -> Bool { replicas.contains(node) || learners.contains(node) || former.contains(node) }
+
     /// The write quorum, a majority: 1 of 1, 2 of 2, 2 of 3, 3 of 4 and of 5. With a smaller one a new owner would have
     /// to read more replicas, so adding replicas would make a failure worse instead of harmless.
     public var copiesNeeded: Int { Self.writesNeeded(of: replicas.count) }

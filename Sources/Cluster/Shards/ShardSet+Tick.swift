@@ -22,6 +22,7 @@ extension ShardSet {
             repeatAt = now + Self.repeatMilliseconds
             repeatReports()
             reportWaiting()
+            dropRemovedPeers()
         }
         if now >= sweepAt {
             let isFirst = sweepAt == .min

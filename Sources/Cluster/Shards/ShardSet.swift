@@ -35,6 +35,8 @@ public final class ShardSet {
     var renewing: [HeldShard] = []
     var peers: [ShardPeer] = []
     private var peersByNode: [NodeID: ShardPeer] = [:]
+    /// The members that the cluster has removed for good.
+    var removed: Set<NodeID> = []
     /// What the caller has not taken yet.
     var effects: [ShardEffect] = []
     /// Stored rows that could not be read.
@@ -100,6 +102,17 @@ public final class ShardSet {
         peers.append(peer)
         peersByNode[node] = peer
         return peer
+    }
+
+    /// Drops the peers that were removed for good. One that an entry still names is kept: this node may yet lead that
+    /// shard, and would then use the numbers of its stream a second time.
+    func dropRemovedPeers() {
+        for peer in peers where removed.contains(peer.node) {
+            guard !shards.contains(where: { $0.entry.names(peer.node) }) else { continue }
+            forgetProgress(of: peer)
+            peers.removeAll { $0 === peer }
+            peersByNode[peer.node] = nil
+        }
     }
 
     /// Notes that a peer has restarted (with a higher generation) or can be reached again, and sends it the changes

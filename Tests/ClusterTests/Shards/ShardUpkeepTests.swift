@@ -30,6 +30,18 @@ extension ShardSetTests {
         #expect(sets.allSatisfy { $0.rows(of: shard).map(\.value) == [[7]] })
     }
 
+    @Test func aRemovedPeerIsDroppedOnceNoShardNamesIt() {
+        let sets = [set(0), set(1), set(2)]
+        _ = placed(sets, entry(1, [0, 1, 2]))
+        sets[0].removed = [Self.ids[2]]
+        _ = ticked(sets, 0, batch: 10)
+        #expect(sets[0].peers.map(\.node) == [Self.ids[1], Self.ids[2]])
+        let rest = Array(sets.prefix(2))
+        _ = placed(rest, entry(2, [0, 1]), batch: 20)
+        _ = ticked(rest, 1_000, batch: 30)
+        #expect(sets[0].peers.map(\.node) == [Self.ids[1]])
+    }
+
     @Test func aLossIsAcceptedOnlyWhereAShardWaits() {
         let sets = [set(0), set(1), set(2)]
         _ = placed(sets, entry(1, [0, 1, 2]))
