@@ -145,6 +145,17 @@ import Wire
         #expect(other.isDone && other.unanswered.isEmpty)
     }
 
+    @Test func aProducerThatReconnectsOftenIsRefusedOnlyForAWhile() {
+        var lines = ProducerLines()
+        var last: UInt64 = 0
+        for now in stride(from: Int64(1_000), through: 60_000, by: 100) {
+            _ = lines.open(for: 0, last: &last, now: now)
+            lines.close(for: 0, now: now)
+        }
+        #expect((1...124).contains(last))
+        #expect(lines.leak(of: 0, now: 60_000) == nil)
+    }
+
     @Test func marksAreFoundInPayloads() {
         let event = SimulatedEvent(
             mark: EventMark(producer: 3, instance: 2, number: 41), kind: .update, important: false, hasAlert: true)

@@ -25,6 +25,8 @@ struct Seat: Sendable {
 
     /// The name in a producer's certificate.
     static func user(_ producer: Int) -> String { "p\(producer)" }
+    /// The user ID of a producer's key.
+    static func credential(_ producer: Int) -> String { user(producer) + "#key" }
     static func name(_ index: Int) -> String { "n\(index + 1)" }
     static func control(_ index: Int) -> String { "tcp://n\(index + 1):1" }
     static func data(_ index: Int) -> String { "tcp://n\(index + 1):2" }

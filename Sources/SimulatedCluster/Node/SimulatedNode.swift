@@ -116,7 +116,7 @@ final class SimulatedNode {
         outbox = MeshOutbox()
         startGate = StartGate(startedAtMilliseconds: now.bootMilliseconds)
         unread = []
-        lines.closeAll()
+        lines = ProducerLines(seed: UInt64(truncatingIfNeeded: now.bootMilliseconds))
         forgotten = 0
         coreThread.forgetPause()
         loopThread.forgetPause()
@@ -178,9 +178,9 @@ final class SimulatedNode {
         leaseSaidAt = time
     }
 
-    func loseLine(_ line: UInt64, of producer: Int) {
+    func loseLine(_ line: UInt64, of producer: Int, now: Moment) {
         gateway.ended(line)
-        lines.close(for: producer)
+        lines.close(for: producer, now: now.bootMilliseconds)
     }
 
     /// Returns the number of a new stream on the connection for managing channels.

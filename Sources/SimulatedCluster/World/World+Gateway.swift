@@ -14,9 +14,12 @@ extension World {
         let producer = producer(of: attempt.wish).index
         if let line = node.lines[producer], dice.chance(perMille: 2) {
             trace(node, "loses connection \(line)")
-            node.loseLine(line, of: producer)
+            node.loseLine(line, of: producer, now: now)
         }
-        let line = node.lines.open(for: producer, last: &lastLine)
+        guard let line = node.lines.open(for: producer, last: &lastLine, now: now.bootMilliseconds) else {
+            // A producer is not told of a refused handshake, so its attempt times out.
+            return trace(node, "refuses a connection of \(Seat.user(producer))")
+        }
         if node.lines.greet(on: line) { take(.hello(Hello(sequence: 0, client: "world")), from: producer, node, now) }
         attempts[origin]?.line = line
         take(request, from: producer, node, now)
@@ -29,10 +32,9 @@ extension World {
             return fail(.answersAreTrue, node, "a producer's request cannot be read: \(fault.detail)")
         }
         if case .publish = request { checks.receipts.asked(request.sequence, over: node.lines[producer] ?? 0) }
-        let user = Seat.user(producer)
         let connection = Connection(number: node.lines[producer] ?? 0)
         node.gateway.take(read, from: connection, node.core, now: now) {
-            Visitor(user: user, credential: user + "#key", role: .producer)
+            Visitor(user: Seat.user(producer), credential: Seat.credential(producer), role: .producer)
         }
     }
 
@@ -198,6 +200,16 @@ extension World {
     }
 
     // MARK: At rest
+
+    /// I22: a node's book holds nothing of connections that have ended, so no producer is locked out for good.
+    mutating func checkBooks() {
+        for node in nodes where node.isUp {
+            let now = node.now(time).bootMilliseconds
+            for producer in producers {
+                if let leak = node.lines.leak(of: producer.index, now: now) { fail(.queuesAreBounded, node, leak) }
+            }
+        }
+    }
 
     /// Checks that every request was answered, and that every acknowledged event got its final receipt if it asked for
     /// one. An event is exempt if its connection, its owner's run or its epoch has changed, or if the receipt had to
