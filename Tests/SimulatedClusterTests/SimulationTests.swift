@@ -27,6 +27,15 @@ import Testing
         #expect(report.violations.isEmpty, "\(report.violations.map { "\($0.text): \($0.repetition)" })")
     }
 
+    @Test func aChannelThatIsLostForGoodIsReplaced() {
+        var options = options(nodes: 3)
+        (options.plan, options.faults) = (NemesisPlan.none, .lostChannels)
+        var world = World(seed: 1, options: options)
+        let report = world.live()
+        #expect(report.violations.isEmpty, "\(report.violations.map(\.text))")
+        #expect(world.lostChannels[0]?.replacement != nil)
+    }
+
     @Test func aSeedRepeatsExactly() {
         let first = Simulation.run(seed: 7, options: options(nodes: 3))
         let second = Simulation.run(seed: 7, options: options(nodes: 3))

@@ -47,6 +47,8 @@ public struct FaultKinds: OptionSet, Hashable, Sendable {
     public static let sickConnections = FaultKinds(rawValue: 1 << 18)
     /// Wall clocks are set forward or back for some seconds, and machines are paused with their boot clocks.
     public static let steps = FaultKinds(rawValue: 1 << 19)
+    /// APNs denies channels that are in use, for a while or for good.
+    public static let lostChannels = FaultKinds(rawValue: 1 << 20)
 
     /// The faults that can prevent other nodes from taking over a node's shards.
     static let hindering: FaultKinds = [
@@ -60,6 +62,7 @@ public struct FaultKinds: OptionSet, Hashable, Sendable {
         (.failingDisks, "failing-disks"), (.lostDisks, "lost-disks"), (.clocks, "clocks"),
         (.wrongClock, "wrong-clock"), (.apple, "apple"), (.outages, "outages"), (.offline, "offline"),
         (.aimed, "aimed"), (.links, "links"), (.sickConnections, "sick-connections"), (.steps, "steps"),
+        (.lostChannels, "lost-channels"),
     ]
 
     /// All of them.
@@ -78,10 +81,14 @@ public struct FaultKinds: OptionSet, Hashable, Sendable {
     /// The command-line names of these faults, in declaration order.
     public var words: [String] { Self.names.filter { contains($0.0) }.map(\.1) }
 
-    /// Enables each kind with a chance of 50 %, except `aimed` (80 %) and `wrongClock` (5 %).
-    static func drawn(_ dice: inout Dice) -> FaultKinds {
-        var set: FaultKinds = []
-        for (kind, _) in names where dice.chance(perMille: kind == .aimed ? 800 : 500) { set.insert(kind) }
+    /// Enables each kind with a chance of 50 %, except `aimed` (80 %), `wrongClock` (5 %) and `lostChannels` (12.5 %).
+    static func drawn(_ dice: inout Dice, seed: UInt64) -> FaultKinds {
+        // A separate generator keeps this choice from changing the other random numbers.
+        var own = Dice(seed: seed ^ 0x6c6f_7374_5f68_6805)
+        var set: FaultKinds = own.chance(perMille: 125) ? .lostChannels : []
+        for (kind, _) in names where kind != .lostChannels && dice.chance(perMille: kind == .aimed ? 800 : 500) {
+            set.insert(kind)
+        }
         if dice.chance(perMille: 900) { set.remove(.wrongClock) }
         return set
     }

@@ -68,6 +68,8 @@ extension World {
         guard let important = importants[mark.producer], mark.instance == 1, mark >= important.mark,
             important.lacking.contains(place)
         else { return }
+        // A channel that APNs has denied, and the one that replaces it, are promised only the newest state.
+        guard lostChannels[mark.producer] == nil else { return }
         if mark == important.mark {
             // Among faults the node may never hear an answer, and must then assume that the event has arrived.
             if !isCalm { noteReached(place, mark) }

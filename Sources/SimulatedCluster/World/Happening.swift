@@ -151,6 +151,8 @@ enum Fate: Sendable {
     case streamResets(milliseconds: Int64)
     case refusals(Int, overloaded: Bool)
     case appleCut(Int)
+    /// APNs denies a producer's channel, for good if there is no length.
+    case loseChannel(producer: Int, milliseconds: Int64?)
     /// The connections that a node has to APNs stay open and serve no request any more.
     case sickConnections(Int, AppleLink.Sickness)
     /// Somebody sets the wall clock of a node, and puts it right after a while.
@@ -166,7 +168,7 @@ extension Fate {
             .failDisk(_, let length), .sickenDisk(_, _, let length):
             length
         case .crash, .loseDisk, .stallLoop, .mend, .quicken, .reset, .outage, .streamResets, .refusals, .appleCut,
-            .setClock, .sickConnections, .stepClock:
+            .setClock, .sickConnections, .stepClock, .loseChannel:
             0
         }
     }

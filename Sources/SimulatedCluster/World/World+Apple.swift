@@ -21,10 +21,13 @@ extension World {
         if push.isReset, dice.chance(perMille: 500) { return reset(push) }
         guard !isThrottled(push.destination) else { return refuse(push, 429, "TooManyRequests") }
         guard !isPutOff(push.destination) else { return refuse(push, 503, "ServiceUnavailable") }
-        noteArrival(push)
+        if isChannel { noteBroadcast(push) }
+        let isDenied = isChannel && denies(push.destination.address)
+        if !isDenied { noteArrival(push) }
         let effects = apple.push(
             connection: push.appleConnection, stream: push.stream, app: push.destination.app, channel: isChannel,
-            ordinary: push.destination.kind == .ordinaryToken, address: push.destination.address,
+            ordinary: push.destination.kind == .ordinaryToken,
+            address: isDenied ? LostChannel.unknownID : push.destination.address,
             priority: push.item.priority, expiration: push.item.expirationSeconds, body: push.body, now: wall)
         for effect in effects { answer(push, effect) }
         afterDelivery(nodes[push.node])
@@ -155,9 +158,13 @@ extension World {
         let (method, all, body) = Self.words(request.kind)
         let effects = apple.manage(
             connection: node.managing, stream: stream, app: request.app, method: method, all: all,
-            channelID: request.channelID,
+            channelID: denies(request.channelID) ? LostChannel.unknownID : request.channelID,
             body: body, now: wall)
         for effect in effects {
+            // A lost channel is replaced late in a run, when APNs may have ended the first connection.
+            if case .goAway = effect, faults.contains(.lostChannels) {
+                node.managing = apple.open(manage: true, now: wall)
+            }
             guard case .answer(_, _, let answer) = effect else { continue }
             let heard = request.losesAnswer ? nil : answer
             plan(

@@ -139,6 +139,7 @@ extension World {
         case .streamResets(let length): appleWeather.resetsUntil = time + length
         case .refusals(let count, let overloaded): apple.refuse(next: count, overloaded: overloaded)
         case .appleCut(let node): cutAllApple(nodes[node])
+        case .loseChannel(let producer, let length): loseChannel(of: producers[producer], for: length)
         case .sickConnections(let node, let sickness):
             for number in nodes[node].connections.values { links[number]?.sickness = sickness }
         case .stepClock(let node, let step, let length): set(node, by: step, after: 0, for: length)

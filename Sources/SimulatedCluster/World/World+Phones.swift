@@ -24,11 +24,15 @@ extension World {
     mutating func made(_ producer: Producer, _ id: [UInt8]) {
         guard producer.channelID == nil else { return }
         producer.channelID = id
+        if let problem = checks.channels.made(producer.index, id) { return fail(.acceptedSurvives, nil, problem) }
+        addFollowers(of: producer, to: id)
+    }
+
+    mutating func addFollowers(of producer: Producer, to id: [UInt8]) {
         let place = Destination(kind: .channel, app: producer.app, address: id)
         guard !checks.channels.isForeign(id) else {
             return fail(.channelsAreOwn, nil, "name \(producer.index) was given a channel of another system")
         }
-        if let problem = checks.channels.made(producer.index, id) { return fail(.acceptedSurvives, nil, problem) }
         for _ in 0..<2 {
             guard let follower = apple.addFollower(app: producer.app, channelID: id, now: wall) else {
                 return fail(.acceptedSurvives, nil, "a channel was answered that APNs does not have")

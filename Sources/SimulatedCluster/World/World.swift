@@ -40,6 +40,8 @@ struct World {
     var links: [UInt64: AppleLink] = [:]
     var appleWeather = AppleWeather()
     var deliveryAt = Int64.max
+    /// The channels that APNs has denied, by producer.
+    var lostChannels: [Int: LostChannel] = [:]
 
     var producers: [Producer] = []
     var phones: [Phone] = []
@@ -68,7 +70,7 @@ struct World {
         var dice = Dice(seed: seed)
         let nodes = min(max(options.nodes, 1), 9)
         var scheme = Scheme(plan: options.plan ?? NemesisPlan.drawn(seed: seed, nodes: nodes), seed: seed)
-        var drawn = FaultKinds.drawn(&dice)
+        var drawn = FaultKinds.drawn(&dice, seed: seed)
         if scheme.dice.chance(perMille: 500) { drawn.subtract(scheme.plan.disturbing) }
         if scheme.plan == .drains, scheme.dice.chance(perMille: 300) { drawn.subtract(Self.ungentle) }
         faults = options.faults ?? drawn
@@ -102,6 +104,7 @@ struct World {
         makeProducers()
         setWeather()
         planFaults()
+        planLostChannels()
         beginPlan()
     }
 
@@ -196,6 +199,7 @@ struct World {
         advance(to: options.chaosMilliseconds)
         if violation == nil { heal() }
         rest(until: options.chaosMilliseconds + options.restMilliseconds)
+        awaitLostChannels()
         // A change that the owner has just made, such as dropping tombstones, is given time to reach its replicas.
         for _ in 0..<10 where violation == nil && isCopyUnderWay { advance(to: time + 100) }
         if violation == nil { checkRest() }
