@@ -36,6 +36,15 @@ import Testing
         #expect(world.lostChannels[0]?.replacement != nil)
     }
 
+    /// A node stands still for 682 ms, and its clock is set back by a second before its core looks.
+    @Test func aPauseThatNoClockShowsIsExcused() {
+        var world = World(seed: 33_851, options: options(nodes: 3, chaos: 60_000))
+        world.advance(to: 10_000)
+        #expect(world.violation == nil)
+        #expect(world.nodes[0].hiddenPause.explains(682, at: 10_000))
+        #expect(!world.nodes[0].hiddenPause.explains(683, at: 10_000))
+    }
+
     @Test func aSeedRepeatsExactly() {
         let first = Simulation.run(seed: 7, options: options(nodes: 3))
         let second = Simulation.run(seed: 7, options: options(nodes: 3))

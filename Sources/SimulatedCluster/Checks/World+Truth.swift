@@ -116,7 +116,7 @@ extension World {
             node.core.role(of: item.shard) == .owner(.active)
         else { return }
         let now = node.now(time)
-        guard node.lease.isHeld(at: now) else { return }
+        guard node.lease.isHeld(at: now), !node.overstaysUnawares(at: time) else { return }
         let rest = node.lease.untilBootMilliseconds - now.bootMilliseconds
         fail(
             .versionsAreUnique, coordinator,
@@ -166,6 +166,7 @@ extension World {
         for shard in checks.copies.watched where node.core.role(of: shard) == .owner(.active) {
             for other in nodes where other !== node && other.mayServe(at: time) {
                 guard other.core.role(of: shard) == .owner(.active) else { continue }
+                if node.overstaysUnawares(at: time) || other.overstaysUnawares(at: time) { continue }
                 return fail(
                     .versionsAreUnique, node,
                     "it serves shard \(shard), and so does \(other.name): both have a lease")

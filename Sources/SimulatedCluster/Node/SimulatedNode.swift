@@ -45,6 +45,7 @@ final class SimulatedNode {
     private(set) var loop: SendingLoop
     var disk = SimulatedDisk()
     var clock: SimulatedClock
+    var hiddenPause = HiddenPause()
     var inbox: [CoreMail] = []
     private var mail: [SendingMail] = []
     var coreThread = SimulatedThread()
@@ -100,6 +101,12 @@ final class SimulatedNode {
     func isRunning(_ run: Int) -> Bool { isUp && self.run == run }
 
     func mayServe(at time: Int64) -> Bool { isUp && core.hasLease(now: now(time)) }
+
+    /// Whether its lease would be over, had a step of the wall clock not hidden a pause.
+    func overstaysUnawares(at time: Int64) -> Bool {
+        let (until, boot) = (lease.untilBootMilliseconds, now(time).bootMilliseconds)
+        return until > boot && hiddenPause.explains(until - boot, at: time)
+    }
 
     // MARK: The process
 
@@ -262,6 +269,8 @@ final class SimulatedNode {
         coreThread.resume(at: time)
         loopThread.resume(at: time)
         clock.wake(at: time)
+        let before = now(time).wallMilliseconds
         clock.set(at: time, skewMilliseconds: dice.between(-50, 50), ratePPM: dice.between(-100, 100))
+        hiddenPause.note(stepped: now(time).wallMilliseconds - before, at: time, leaseSaidAt: leaseSaidAt)
     }
 }

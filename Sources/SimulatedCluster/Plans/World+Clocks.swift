@@ -54,6 +54,7 @@ extension World {
         }
         scheme.clockSetAt = time
         node.clock.step(at: time, byMilliseconds: step)
+        node.hiddenPause.note(stepped: step, at: time, leaseSaidAt: node.leaseSaidAt)
     }
 
     mutating func suspend(_ node: SimulatedNode, _ milliseconds: Int64) {
@@ -63,5 +64,6 @@ extension World {
         node.freeze(at: time, for: milliseconds)
         scheme.clockSetAt = end
         node.clock.pause(from: time, until: end)
+        node.hiddenPause.note(paused: milliseconds, at: time, leaseSaidAt: node.leaseSaidAt)
     }
 }

@@ -134,6 +134,7 @@ extension World {
     private mutating func checkGrant(_ node: SimulatedNode) {
         let voters = node.core.voters.count
         guard let over = checks.leases.excess(node.index, voters: voters, at: time) else { return }
+        guard !node.hiddenPause.explains(over, at: time) else { return }
         fail(.leaseBeforeWrite, node, "writes to APNs \(over) ms after what the coordinator granted it")
     }
 }
