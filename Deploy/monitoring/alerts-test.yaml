@@ -80,3 +80,14 @@ tests:
         exp_alerts:
           - exp_labels: {job: forgotten, severity: warning}
             exp_annotations: {summary: "The nodes run with 2 different configurations"}
+  - name: alerts cut short at a take-over, and long ago
+    interval: 1m
+    input_series:
+      - {series: 'carillon_cluster_alerts_cut_short_total{job="taken",instance="n1"}', values: "0x4 1x30"}
+      - {series: 'carillon_cluster_alerts_cut_short_total{job="old",instance="n1"}', values: "7x35"}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="CarillonAlertsCutShort",alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{labels: '{job="taken"}', value: 1}]
+    alert_rule_test:
+      - {eval_time: 30m, alertname: CarillonAlertsCutShort}

@@ -107,3 +107,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "There are {{ $value }} channels; APNs makes no more than 10,000 for an app"
+      - alert: CarillonAlertsCutShort
+        expr: sum by (job) (increase(carillon_cluster_alerts_cut_short_total[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A crash or a hand-over has cut alerts short: some phones may have got the state without ringing"

@@ -20,6 +20,10 @@ import Wire
         return (net, key, net.offers[0])
     }
 
+    private func alertsCutShort(_ net: NodeNet) -> UInt64 {
+        net.nodes.values.reduce(0) { $0 + $1.core.counters.alertsCutShort }
+    }
+
     @Test func aShardIsServedUntilItsAlertIsAnswered() throws {
         var (net, key, goal) = try sendGoal()
         net.give("n1", .drain(isFinal: false))
@@ -35,6 +39,7 @@ import Wire
         net.give("n1", .drain(isFinal: false))
         #expect(net.until(milliseconds) { $0.drained.contains("n1") })
         #expect(![nil, "n1"].contains(net.owner(of: key)))
+        #expect(alertsCutShort(net) == (rings ? 1 : 0))
     }
 
     @Test func shardsThatHaveLingeredAllLeaveBeforeTheDrainIsGivenUp() throws {
