@@ -17,6 +17,8 @@ struct Handing: Sendable {
         /// flight; in `unserved`, it is then assumed to be served.
         let until: Int64
         let names: Int
+        /// Until when the shard waits for the alerts that it passes on; nil before they are recalled.
+        var passesOnUntil: Int64?
     }
 
     /// The coordinator's request to release a shard.
@@ -78,6 +80,8 @@ struct Handing: Sendable {
         noteServed(shard)
         shards[shard] = Item(until: until, names: names)
     }
+
+    mutating func notePassingOn(_ shard: UInt16, until: Int64) { shards[shard]?.passesOnUntil = until }
 
     /// Records that the shard has a new owner, and waits for that owner to confirm that it serves the shard.
     mutating func moveOn(_ shard: UInt16, now: Int64) {

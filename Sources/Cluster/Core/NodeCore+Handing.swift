@@ -50,7 +50,7 @@ extension NodeCore {
                 handing.moveOn(shard, now: now.bootMilliseconds)
                 continue
             }
-            guard hasWaited(for: shard, until: item.until, now: now) || isQuiet(shard) else { continue }
+            guard mayGo(shard, item, now: now) else { continue }
             // Release a shard that is still being taken over too, or it would become active later.
             gone.append(shard)
             released.append(Progress.ShardEpoch(shard: shard, epoch: state.placement[shard].epoch))
@@ -71,6 +71,23 @@ extension NodeCore {
         let isOut = hasHanded && (!handing.isFinal || handing.isRemoved)
         let isOver = isOut || now.bootMilliseconds >= handing.giveUpAt || !hasSomeoneElse
         if isOver { endDrain(now: now) }
+    }
+
+    /// Whether a paused shard is let go now. Its alerts are passed on at the last moment, because a recall holds up the
+    /// phones that this node could still reach.
+    private func mayGo(_ shard: UInt16, _ item: Handing.Item, now: Moment) -> Bool {
+        let isQuiet = isQuiet(shard)
+        guard isQuiet || now.bootMilliseconds >= item.until else { return false }
+        if item.passesOnUntil == nil {
+            let passesOn = !isHindered && owner.passOnAlerts(of: shard)
+            handing.notePassingOn(shard, until: passesOn ? now.bootMilliseconds + settings.passOnMilliseconds : .min)
+            if passesOn {
+                translateOwner(now: now)
+                return false
+            }
+        }
+        return isQuiet
+            || now.bootMilliseconds >= item.passesOnUntil ?? .min && hasWaited(for: shard, until: item.until, now: now)
     }
 
     /// Whether the shard can be let go without losing anything. The writes of a renewal are not in its table yet.

@@ -38,6 +38,8 @@ public struct NodeCoreSettings: Sendable {
     public var drainMilliseconds: Int64 = 1_500
     /// How much longer it waits for a record that APNs has put off and whose next request is out, in milliseconds.
     public var recallMilliseconds: Int64 = 3_000
+    /// How long it waits for the alerts that it passes on to come back and for their rows, in milliseconds.
+    public var passOnMilliseconds: Int64 = 500
     /// How long a shard stays in service before its hand-over while it sends alerts or important events, in
     /// milliseconds.
     public var lingerMilliseconds: Int64 = 8_000

@@ -31,8 +31,8 @@ final class Follower {
     private var holds = false
     /// Whether it is in `Name.owed`.
     var isOwed = false
-    /// Whether a row says that the token has had no state since it registered. A settled record means that all other
-    /// followers have it.
+    /// Whether a row says that the token has had no state since it registered, or that it lacks a passed-on alert. A
+    /// settled record means that all other followers have it.
     var isBehind = false
 
     init(_ destination: Destination, instance: UInt32?, since: UInt64) {

@@ -63,7 +63,7 @@ extension Name {
 
     /// The start or recalled record that a lane has given back, and that is yet to be offered again.
     var owedBeforeHandOver: Sending? {
-        owed.isEmpty ? nil : unsettled.first { ($0.isStart || $0.isRecalled) && $0.waitingCount > 0 }
+        owed.isEmpty ? nil : unsettled.first { ($0.isStart || $0.isRecalled && !$0.isPassedOn) && $0.waitingCount > 0 }
     }
 
     // MARK: The unsent mark

@@ -41,8 +41,10 @@ final class Sending {
     var isStored = false
     /// Whether its lanes were asked to give it back for a hand-over.
     var isRecalled = false
-    /// Whether it was offered to a follower that does not count, whose lane `inLanes` knows nothing of.
-    var wentToLatecomers = false
+    /// Whether it was recalled so that the next owner rings where it has not. It is then never offered here again.
+    var isPassedOn = false
+    /// Whether it was offered to followers that `tally` knows nothing of: to latecomers, or by a former owner.
+    var wentToOthers = false
 
     /// The request that published it, if that came to this run of the node.
     let origin: UInt64?

@@ -13,9 +13,12 @@ extension OwnerCore {
         owns(shard) && shards[Int(shard)].names.contains { $0.isSendingFragile }
     }
 
-    /// Whether a lane has yet to give back a recalled record of the shard. It does so at once, unless a request is out.
+    /// Whether a lane has yet to give back a record for putting back. It does so at once, unless a request is out.
     func awaitsRecalled(in shard: UInt16) -> Bool {
-        owns(shard) && shards[Int(shard)].names.contains { $0.unsettled.contains { $0.isRecalled && $0.inLanes > 0 } }
+        guard owns(shard) else { return false }
+        return shards[Int(shard)].names.contains {
+            $0.unsettled.contains { $0.isRecalled && !$0.isPassedOn && $0.inLanes > 0 }
+        }
     }
 
     /// Asks the lanes for the shard's records that can be put back. Returns whether there were any.
@@ -29,7 +32,7 @@ extension OwnerCore {
         return recalledNames.count > before
     }
 
-    private func recall(_ sending: Sending, of name: Name) {
+    func recall(_ sending: Sending, of name: Name) {
         guard !sending.isRecalled else { return }
         sending.isRecalled = true
         for recall in name.audience(of: sending).compactMap(name.recall) {
@@ -43,7 +46,11 @@ extension OwnerCore {
     /// Puts back the records that lanes had given back before their shard was paused. It happens at the end of a turn,
     /// where the rows get into a batch.
     func putRecalledBack() {
-        while let name = recalledNames.popLast() { putBack(name) }
+        while let name = recalledNames.popLast() {
+            putBack(name)
+            guard let alert = name.newest, alert.isPassedOn else { continue }
+            for follower in name.audience(of: alert) { noteUnrung(follower, of: name) }
+        }
     }
 
     /// Recalls what a name of a paused shard can put back, and takes its release back once no lane has it any more.
@@ -104,7 +111,7 @@ extension Name {
     /// Whether APNs has put off a record that a hand-over would harm, or an older one that it waits behind. A record
     /// with several followers is left alone, because a recall would hold up those that APNs does serve.
     private func isPutOffForOnlyFollower(_ sending: Sending) -> Bool {
-        guard sending.isFragile, sending.tally.offered == 1, !sending.wentToLatecomers,
+        guard sending.isFragile, sending.tally.offered == 1, !sending.wentToOthers, !sending.isPassedOn,
             sending.isRecalled || unsettled.contains(where: { $0.isDeferred && $0.ticket == sending.ticket })
         else { return false }
         let audience = audience(of: sending)

@@ -136,7 +136,7 @@ extension OwnerCore {
             } else {
                 groups.append((treatment, [follower.destination]))
             }
-            if treatment.counts { sending.inLanes += 1 } else { sending.wentToLatecomers = true }
+            if treatment.counts { sending.inLanes += 1 } else { sending.wentToOthers = true }
             follower.noteOffer(of: sending, number: name.offerCount)
             if mutant == .importantNotHeld { follower.giveWay() }
         }

@@ -10,6 +10,7 @@ struct StagedRows: Sendable {
     var settlements: [(shard: UInt16, key: [UInt8], outcomes: [(sequence: UInt64, outcome: EventOutcome)])] = []
     var tokens: [(shard: UInt16, destination: Destination, row: TokenRow)] = []
     var behind: [(shard: UInt16, destination: Destination)] = []
+    var unrung: [UInt16: [Destination: UnrungRow]] = [:]
     var doubts: [Destination: TokenDoubt] = [:]
     var starts: [(shard: UInt16, activity: [UInt8], start: DeviceStart)] = []
     var startTimes: [(name: DeviceName, times: [StartTime])] = []
@@ -43,6 +44,7 @@ extension OwnerCore {
                 staged.doubts[place] = doubt
             } else {
                 staged.behind.append((shard, place))
+                if let row = UnrungRow(bytes: value) { staged.unrung[shard, default: [:]][place] = row }
             }
         case .start:
             guard let row = DeviceRows.decodeStart(key: key, value: value) else { return unreadable(kind, value) }
@@ -73,7 +75,7 @@ extension OwnerCore {
         case .record, .beside: RecordCodec.startLayoutVersion
         case .intent, .settlement: SmallRows.layoutVersion
         case .token: TokenRow.layoutVersion
-        case .behind: TokenDoubt.layoutVersion
+        case .behind: UnrungRow.layoutVersion
         case .deviceToken: DeviceRows.tokenLayoutVersion
         case .start: DeviceRows.layoutVersion
         case .startTimes: DeviceRows.timesLayoutVersion
@@ -123,7 +125,7 @@ extension OwnerCore {
         for adoption in adoptions where owns(adoption.shard) {
             for name in shards[Int(adoption.shard)].names where Int(name.account.app) >= firstApp {
                 summary.tokens += name.followers.tokenCount
-                resume(name, adoption, &summary)
+                resume(name, adoption, rows.unrung[adoption.shard] ?? [:], &summary)
                 resumeMiss(name)
                 watchAge(name)
                 // The time of the previous instance's end is unknown, and producers resend unanswered events.
@@ -224,7 +226,9 @@ extension OwnerCore {
     }
 
     /// Decides what a loaded name's followers lack. The usual rules do the rest.
-    private func resume(_ name: Name, _ adoption: Adoption, _ summary: inout RecoverySummary) {
+    private func resume(
+        _ name: Name, _ adoption: Adoption, _ unrung: [Destination: UnrungRow], _ summary: inout RecoverySummary
+    ) {
         guard let newest = name.newest else { return }
         summary.records += 1
         if adoption.isPartial || newest.record.acceptedAtMilliseconds < retiresBefore { retire(name) }
@@ -248,7 +252,8 @@ extension OwnerCore {
         let sendsAgain = adoption.isReassertion && mutant != .noReassertion && mayBeOvertaken(name)
         summary.tokensBehind += name.resumeFollowers(sendsAgain: sendsAgain, now: now)
         if mutant == .reassertionRings { for follower in name.followers.all { follower.sent = 0 } }
-        summary.count(name, isSentAgain: sendsAgain, now: now)
+        let rings = resumeAlert(of: name, unrung)
+        summary.count(name, isSentAgain: sendsAgain, rings: rings, now: now)
         if !newest.isSettled {
             noteUnsent(name, since: now.bootMilliseconds(ofStored: newest.record.acceptedAtMilliseconds))
         }
@@ -289,12 +294,12 @@ extension OwnerCore {
 }
 
 extension RecoverySummary {
-    fileprivate mutating func count(_ name: Name, isSentAgain: Bool, now: Moment) {
+    fileprivate mutating func count(_ name: Name, isSentAgain: Bool, rings: Bool, now: Moment) {
         if name.beside?.stands == false { importants += 1 }
         guard let newest = name.newest, newest.isDue(now: now) else { return }
         if isSentAgain { reasserted += 1 }
         guard !newest.isSettled else { return }
         unsettled += 1
-        if newest.record.layout.hasAlert, name.hasIntent(for: newest) { quieted += 1 }
+        if newest.record.layout.hasAlert, name.hasIntent(for: newest), !rings { quieted += 1 }
     }
 }

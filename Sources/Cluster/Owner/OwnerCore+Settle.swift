@@ -31,6 +31,7 @@ extension OwnerCore {
         } else {
             counters.reportsUnmatched += 1
         }
+        if let follower, sending?.isPassedOn == true { noteUnrung(follower, of: name) }
         putBack(name)
         review(name)
     }

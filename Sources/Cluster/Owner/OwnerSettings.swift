@@ -6,6 +6,8 @@ public struct OwnerSettings: Hashable, Sendable {
     public var keysMax = 1_000_000
     /// Most tokens of one activity; one more is refused as overloaded.
     public var tokensPerActivityMax = 10_000
+    /// Most tokens of a shard whose alerts a hand-over passes on. Each costs a recall and a row, all in a few turns.
+    public var passedOnTokensMax = 4_096
     /// Most update tokens of the node; one more is refused as overloaded.
     public var tokensMax = 1_000_000
     /// Most push-to-start and ordinary tokens, which every node knows; one more is refused as overloaded.

@@ -33,7 +33,7 @@ import Wire
         #expect(net.until(1_000) { $0.drained.contains("n1") })
     }
 
-    @Test(arguments: [(true, 10_000), (false, 2_000)])
+    @Test(arguments: [(true, 10_500), (false, 2_000)])
     func anAnswerThatNeverComesDelaysTheDrainOnlySoLong(rings: Bool, milliseconds: Int64) throws {
         var (net, key, _) = try sendGoal(rings: rings)
         net.give("n1", .drain(isFinal: false))
@@ -56,6 +56,16 @@ import Wire
         net.give("n1", .drain(isFinal: false))
         #expect(net.until(16_000) { $0.drained.contains("n1") })
         #expect(keys.allSatisfy { ![nil, "n1"].contains(net.owner(of: $0)) })
+    }
+
+    @Test func anAlertThatIsStillInItsLaneAtTheDeadlineRingsAtTheNextOwner() throws {
+        var (net, _, goal) = try sendGoal()
+        net.give("n1", .drain(isFinal: false))
+        try #require(net.until(10_000) { $0.offers.last?.isRecall == true })
+        net.offers = []
+        net.give("n1", .report([LaneReport(goal, to: phone, .superseded)]))
+        #expect(net.until(2_000) { $0.drained.contains("n1") && !$0.offers.isEmpty })
+        #expect(net.offers.map(\.quiet) == [false] && alertsCutShort(net) == 0)
     }
 
     @Test func aPutOffAlertWhoseNextRequestIsOutRingsAtTheNextOwner() throws {

@@ -1,0 +1,84 @@
+import Delivery
+import Testing
+
+@testable import Cluster
+
+/// A shard is handed over while an alert has reached only some tokens. A restart stands for the next owner.
+@Suite struct PassedOnAlertTests {
+    private func passOn(_ driver: inout CoreDriver) -> Bool {
+        let shard = driver.core.shard(of: CoreDriver.activity())
+        driver.core.pause(shard)
+        let passesOn = driver.core.passOnAlerts(of: shard)
+        driver.endTurn()
+        driver.commit()
+        return passesOn
+    }
+
+    /// The alert has rung on one token and may have on two. Two lanes give it back, one of them before the recall.
+    private func handOver(tokensMax: Int = 4) throws -> CoreDriver {
+        var settings = OwnerSettings(apps: ["shop"])
+        settings.passedOnTokensMax = tokensMax
+        var driver = CoreDriver(settings: settings)
+        for token in ["rung", "lost", "flying", "early", "late"] { driver.register(token) }
+        let goal = try #require(driver.publishDurably(CoreDriver.event("goal", rings: true)).offers.first).item
+        driver.report(goal, CoreDriver.token("rung"), .accepted)
+        driver.core.pause(driver.core.shard(of: CoreDriver.activity()))
+        driver.report(goal, CoreDriver.token("early"), .overloaded)
+        #expect(passOn(&driver) == (tokensMax >= 4))
+        driver.report(goal, CoreDriver.token("lost"), .unknown, mayHaveArrived: true)
+        driver.report(goal, CoreDriver.token("late"), .superseded)
+        #expect(driver.wait(milliseconds: 2_000).offers.isEmpty)
+        return driver
+    }
+
+    private func ringing(_ effects: [OwnerEffect]) -> [String] {
+        let destinations = effects.offers.filter { !$0.item.quiet && !$0.item.isRecall }.flatMap(\.destinations)
+        return destinations.map { String(decoding: $0.address, as: UTF8.self) }.sorted()
+    }
+
+    private func ringingAtNextOwner(_ driver: inout CoreDriver) -> [String] {
+        driver.restart()
+        #expect(ringing(driver.effects).isEmpty, "nothing rings before the rows are replaced")
+        return ringing(driver.commit() + driver.wait(milliseconds: 2_000))
+    }
+
+    @Test func onlyTheNextOwnerRingsAndOnlyWhereTheAlertHasNotArrived() throws {
+        var driver = try handOver()
+        #expect(ringingAtNextOwner(&driver) == ["early", "late"] && driver.summary.quieted == 0)
+        #expect(ringingAtNextOwner(&driver).isEmpty && driver.summary.quieted == 1)
+    }
+
+    @Test func aCrashBeforeTheRowsAreReplacedLosesNothing() throws {
+        var driver = try handOver()
+        driver.restart()
+        #expect(ringingAtNextOwner(&driver) == ["early", "late"])
+    }
+
+    @Test func aSecondHandOverPassesOnWhatIsLeft() throws {
+        var driver = try handOver()
+        driver.restart()
+        let offers = (driver.commit() + driver.wait(milliseconds: 2_000)).offers
+        let goal = try #require(offers.first { !$0.item.quiet }).item
+        #expect(passOn(&driver) == false, "five tokens lack the state, which is beyond the bound")
+        driver.report(goal, CoreDriver.token("early"), .accepted)
+        #expect(passOn(&driver))
+        driver.report(goal, CoreDriver.token("late"), .superseded)
+        #expect(ringingAtNextOwner(&driver) == ["late"])
+    }
+
+    @Test func anAlertBeyondTheBoundIsCutShort() throws {
+        var driver = try handOver(tokensMax: 3)
+        #expect(ringingAtNextOwner(&driver).isEmpty && driver.summary.quieted == 1)
+    }
+
+    @Test func aRowThatWasLeftOverSaysNothingOfALaterAlert() throws {
+        var driver = try handOver()
+        let rows = driver.disk.filter { $0.key.kind == StoredKind.behind.rawValue }
+        #expect(rows.count == 2 && rows.values.allSatisfy { TokenDoubt(bytes: $0) == nil })
+        driver.restart()
+        let first = driver.publishDurably(CoreDriver.event("second", rings: true))
+        #expect(ringing(first + driver.wait(milliseconds: 2_000)).contains("rung"))
+        driver.disk.merge(rows) { $1 }
+        #expect(ringingAtNextOwner(&driver).isEmpty)
+    }
+}
