@@ -64,7 +64,7 @@ extension NodeCore {
         let name = FormerChannels.name(besideKey: row) ?? row
         guard let key = Key(bytes: name + Key.firstInstance) else { return }
         guard let app = owner.appIndex[key.app] else {
-            return owner.noteUnknownChannel(key, exists: state.channels[name] != nil)
+            return owner.unread.noteChannel(key, exists: state.channels[name] != nil)
         }
         var entry = state.channels[name].flatMap { ChannelEntry(row: $0, app: app) }
         let former = state.channels[FormerChannels.key(beside: name)].flatMap { FormerChannels(row: $0) }

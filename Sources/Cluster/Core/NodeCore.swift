@@ -176,9 +176,9 @@ public final class NodeCore {
 
     /// Gives `OwnerCore` and `Disk` the same open batch number, so that changes name the batch that stores their rows.
     func alignBatches() {
-        let batch = max(disk.openBatch, owner.openBatch)
+        let batch = max(disk.openBatch, owner.openBatch.number)
         disk.open(batch: batch)
-        owner.open(batch: batch)
+        owner.openBatch.raiseNumber(to: batch)
     }
 
     /// When a turn is due even if nothing happens, in milliseconds since boot.

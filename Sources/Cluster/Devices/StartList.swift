@@ -41,7 +41,7 @@ struct StartList: Sendable {
     }
 
     /// Replaces an entry. `start` must be of the same device.
-    mutating func change(_ place: Int, to start: DeviceStart) {
+    private mutating func change(_ place: Int, to start: DeviceStart) {
         if all[place].state == .dismissed { dismissals -= 1 }
         if start.state == .dismissed { dismissals += 1 }
         if all[place].state.awaitsToken { awaited -= 1 }
@@ -59,8 +59,17 @@ struct StartList: Sendable {
         if index != nil { makeIndex() }
     }
 
-    mutating func sort(by isBefore: (DeviceStart, DeviceStart) -> Bool) {
-        all.sort(by: isBefore)
+    /// Puts entries that were loaded in no order into a deterministic one: by time, then by device.
+    mutating func sort() {
+        all.sort { left, right in
+            let (device, other) = (left.name, right.name)
+            guard left.sinceMilliseconds == right.sinceMilliseconds else {
+                return left.sinceMilliseconds < right.sinceMilliseconds
+            }
+            guard device.app == other.app else { return device.app < other.app }
+            guard device.user == other.user else { return device.user.lexicographicallyPrecedes(other.user) }
+            return device.device.lexicographicallyPrecedes(other.device)
+        }
         if index != nil { makeIndex() }
     }
 

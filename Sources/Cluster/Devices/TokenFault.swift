@@ -36,15 +36,3 @@ public enum ActivityEnd: UInt8, Hashable, Sendable {
     /// The activity ended.
     case ended
 }
-
-/// A token that APNs does not take for this app and environment.
-struct QuarantinedToken {
-    var name: Name
-    var row: TokenRow
-    var doubt: TokenDoubt
-    /// The token's index in its name's list in `quarantinedByName`.
-    var position: Int
-
-    /// The device that it belongs to.
-    var owner: TokenOwner { TokenOwner(name: name, instance: row.instance, user: row.user, device: row.device) }
-}

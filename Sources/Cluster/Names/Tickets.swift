@@ -16,7 +16,7 @@ struct Tickets: Sendable {
         current = first
     }
 
-    /// The name's index in `OwnerCore.slots`, which is the low half of each of its tickets.
+    /// The name's index in `NameTable.slots`, which is the low half of each of its tickets.
     static func slot(of ticket: UInt64) -> Int { Int(ticket & 0xffff_ffff) }
 
     var all: [UInt64] { former + [current] }

@@ -52,7 +52,7 @@ public struct ActivityStart: Hashable, Sendable {
 
 extension OwnerCore {
     func showActivity(_ origin: UInt64, _ key: Key) {
-        guard let name = index[key.base], key.kind == .activity else {
+        guard let name = names[key.base], key.kind == .activity else {
             return refuseUnknown(origin, key)
         }
         answerAfterWrites(name.shard, origin, .activity(activity(name)))
@@ -72,8 +72,8 @@ extension OwnerCore {
     /// Quarantined tokens come first, since they are the likely reason for the query.
     private func views(_ name: Name) -> [ActivityToken] {
         let app = name.account.app
-        var views = (quarantinedByName[name] ?? []).prefix(ActivityAnswer.entriesMax).compactMap { destination in
-            quarantined[destination].map { view(destination, $0.row, app) }
+        var views = (quarantine.destinations(of: name)).prefix(ActivityAnswer.entriesMax).compactMap { destination in
+            quarantine[destination].map { view(destination, $0.row, app) }
         }
         for start in (starts[name]?.all ?? []).suffix(ActivityAnswer.entriesMax) {
             views += deviceTable.tokens(of: start.name).map { token in

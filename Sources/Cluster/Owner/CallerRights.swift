@@ -117,7 +117,7 @@ extension OwnerCore {
     /// has its own token, so a token never needs to change producers. Without this check, any caller that learned a
     /// token could take the phone over.
     func belongsToOtherProducer(_ destination: Destination, for producer: [UInt8]) -> Bool {
-        let held = quarantined[destination]
+        let held = quarantine[destination]
         guard let name = tokens[destination]?.name ?? held?.name else { return false }
         return isOfOtherProducer(name, registrant: tokens[destination]?.producer ?? held?.row.producer, for: producer)
     }

@@ -107,6 +107,6 @@ struct ChannelWatch: Sendable {
 extension OwnerCore {
     /// What is wrong with the cluster's channels, by app.
     public func channelTroubles(now: Moment) -> [ChannelTroubles] {
-        channelWatch.troubles(now: now.bootMilliseconds)
+        channels.watch.troubles(now: now.bootMilliseconds)
     }
 }

@@ -1,5 +1,5 @@
 import Codes
-import Delivery
+public import Delivery
 import Wire
 
 /// Apps are added and changed while the node runs. Nodes learn of an app one after the other, so this one may already
@@ -12,7 +12,7 @@ extension OwnerCore {
         let changed = settings.appsWithOtherChecksum(in: new)
         for number in settings.apps.count..<new.apps.count {
             appIndex[new.apps[number]] = UInt16(truncatingIfNeeded: number)
-            unknownApps.channels[new.apps[number]] = nil
+            unread.dropChannels(of: new.apps[number])
         }
         settings.apps = new.apps
         settings.startsPerProducerMax = new.startsPerProducerMax
@@ -22,23 +22,26 @@ extension OwnerCore {
         retryQuarantined(of: changed)
     }
 
+    /// The apps that have rows or channels here and are not configured, sorted by name.
+    public func appsWithoutSettings(now: Moment) -> [UnknownApp] {
+        // Rows of a configured app are left out too when they are spoilt.
+        unread.apps(now: now).filter { appIndex[$0.name] == nil }.sorted { $0.name < $1.name }
+    }
+
     /// Completes earlier take-overs for the apps from `firstApp` on. Their rows are still as they were then, because
     /// the owner has refused every request for these apps.
     func adoptUnread(firstApp: Int, now: Moment) {
         self.now = now
-        let devices = unreadDevices.sorted { $0.key.lexicographicallyPrecedes($1.key) }
-        dropUnreadDevices()
-        for (key, value) in devices { _ = observe(key, value) }
-        let adoptions = unreadRows.values.sorted { $0.shard < $1.shard }
+        for (key, value) in unread.takeDevices() { _ = observe(key, value) }
+        let adoptions = unread.takeAdoptions()
         guard !adoptions.isEmpty else { return }
-        (unreadRows, unknownApps.shards) = ([:], [:])
         var staged = StagedRows()
         var summary = RecoverySummary()
         for adoption in adoptions { summary.rowsUnreadable += restoreRows(of: adoption, &staged).count }
         resume(staged, adoptions, &summary, firstApp: firstApp)
     }
 
-    /// Takes the rows of a shard. Those that cannot be used are kept in `unreadRows`, and their faults returned.
+    /// Takes the rows of a shard. Those that cannot be used are kept in `unread`, and their faults returned.
     func restoreRows(of adoption: Adoption, _ staged: inout StagedRows) -> [Fault] {
         var faults: [Fault] = []
         var refused: Set<Int> = []
@@ -48,14 +51,13 @@ extension OwnerCore {
             if row.kind != StoredKind.deviceToken.rawValue { refused.insert(place) }
         }
         guard !refused.isEmpty else { return faults }
-        var unread = adoption
-        unread.rows = []
+        var rest = adoption
+        rest.rows = []
         for (place, row) in adoption.rows.enumerated()
         where refused.contains(place) || isStagedForUnknownApp(row.kind, row.key, row.value) {
-            unread.rows.append(row)
+            rest.rows.append(row)
         }
-        unreadRows[adoption.shard] = unread
-        countUnread(unread)
+        unread.keep(rest, now: now)
         return faults
     }
 

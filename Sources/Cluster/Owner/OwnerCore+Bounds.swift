@@ -6,8 +6,8 @@ extension OwnerCore {
     /// The current use of each `[limits]` setting at which this node refuses new entries.
     public var fillings: [(setting: String, count: Int, most: Int)] {
         var all: [(setting: String, count: Int, most: Int)] = [
-            ("keys", index.count, settings.keysMax),
-            ("update_tokens", tokens.count + quarantined.count, settings.tokensMax),
+            ("keys", names.count, settings.keysMax),
+            ("update_tokens", tokens.count + quarantine.count, settings.tokensMax),
         ]
         if owns(Shard.registry) { all.append(("device_tokens", deviceTable.count, settings.deviceTokensMax)) }
         return all

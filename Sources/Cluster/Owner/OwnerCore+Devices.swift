@@ -145,46 +145,13 @@ extension OwnerCore {
         write(renewed, of: name)
     }
 
-    /// Begins a scan for long-unused tokens when the registry is adopted. They are checked again some minutes later, by
-    /// when a wrong clock has been corrected or has cost the node its lease.
-    func noteUnusedDeviceTokens() {
-        unusedDeviceTokens.list = []
-        deviceSearch = (deviceTable.count, now.bootMilliseconds + Self.deviceSearchMilliseconds)
-    }
-
-    private static let deviceLookMilliseconds: Int64 = 600_000
-    private static let deviceSearchMilliseconds: Int64 = 86_400_000
-
-    /// Scans for unused tokens once a day, a piece per turn, since a node may own the registry for longer than tokens
-    /// are kept.
-    func searchUnusedDeviceTokens(atMost count: Int) {
-        if deviceSearch.left == 0, deviceSearch.nextAt <= now.bootMilliseconds, unusedDeviceTokens.list.isEmpty {
-            deviceSearch = (deviceTable.count, now.bootMilliseconds + Self.deviceSearchMilliseconds)
-        }
-        guard deviceSearch.left > 0, owns(Shard.registry) else { return }
-        let end = min(deviceSearch.left, deviceTable.count)
-        let begin = max(0, end - count)
-        deviceSearch.left = begin
-        let old = deviceTable.destinations(at: begin..<end) { isUnused($0) }
-        guard !old.isEmpty else { return }
-        unusedDeviceTokens.list += old
-        unusedDeviceTokens.lookAt = now.bootMilliseconds + Self.deviceLookMilliseconds
-    }
-
-    private func isUnused(_ token: DeviceToken) -> Bool {
-        now.age(ofStored: token.registeredAtMilliseconds) >= settings.deviceTokenKeepMilliseconds
-    }
-
     /// Forgets tokens of devices that are long gone.
     func forgetUnusedDeviceTokens(atMost count: Int) {
-        guard !unusedDeviceTokens.list.isEmpty, unusedDeviceTokens.lookAt <= now.bootMilliseconds,
-            owns(Shard.registry)
-        else { return }
-        for destination in unusedDeviceTokens.list.suffix(count) {
-            guard let token = deviceTable.token(destination), isUnused(token) else { continue }
+        guard owns(Shard.registry) else { return }
+        unusedDeviceTokens.search(deviceTable, atMost: count, now: now)
+        for destination in unusedDeviceTokens.takeDue(of: deviceTable, atMost: count, now: now) {
             removeDeviceToken(destination)
         }
-        unusedDeviceTokens.list.removeLast(min(count, unusedDeviceTokens.list.count))
     }
 
     // MARK: Quarantine

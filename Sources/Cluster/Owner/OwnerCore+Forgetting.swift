@@ -31,7 +31,7 @@ extension OwnerCore {
     func watchAge(_ name: Name) {
         name.lifetime.isWatched = true
         // Drop obsolete entries, left by names that were handed over and adopted again.
-        if aging.count > 2 * index.count + 1024 { aging.keep { $0.name.isUsed } }
+        if aging.count > 2 * names.count + 1024 { aging.keep { $0.name.isUsed } }
         var wait =
             keepMilliseconds(name).map { $0 - name.lifetime.idleMilliseconds(now: now) }
             ?? min(3_600_000, settings.endedChannelMilliseconds[name.account.app] ?? .max)
@@ -42,7 +42,6 @@ extension OwnerCore {
     /// Forgets unused names and device tokens. A node without a lease forgets nothing, because its clock may be wrong.
     func forgetUnused() {
         guard maySend, !storeIsFailing else { return }
-        searchUnusedDeviceTokens(atMost: Self.forgottenPerTurn)
         forgetUnusedDeviceTokens(atMost: Self.forgottenPerTurn)
         for _ in 0..<Self.forgottenPerTurn {
             guard let first = aging.first, first.milliseconds <= now.bootMilliseconds else { return }
@@ -71,7 +70,7 @@ extension OwnerCore {
         let shard = shard(of: key)
         guard !storeIsFailing else { return refuseNotStored(origin) }
         guard serves(shard) else { return refuseMoved(origin) }
-        let name = index[key]
+        let name = names[key]
         let instance = name?.instance ?? 0
         let reply = Reply.unregistered(wasKnown: name != nil, instance: instance, tokens: 0)
         guard let name else { return answerAfterWrites(shard, origin, reply) }
@@ -93,8 +92,8 @@ extension OwnerCore {
         shards[Int(name.shard)].remove(name)
         var rest = Remains(of: name)
         rest.tokens = .all
-        rest.quarantined = quarantinedByName.removeValue(forKey: name) ?? []
-        rest.starts = takeStarts(name)
+        rest.quarantined = quarantine.unlist(name)
+        rest.starts = starts.take(name)
         rest.answer = answer
         vacate(name)
         scheduleDeletion(rest)
@@ -132,7 +131,7 @@ extension OwnerCore {
     func forgetStarts(_ name: Name) {
         guard starts[name] != nil else { return }
         var rest = Remains(of: name)
-        rest.starts = takeStarts(name)
+        rest.starts = starts.take(name)
         scheduleDeletion(rest)
     }
 }

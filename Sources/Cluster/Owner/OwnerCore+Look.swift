@@ -61,13 +61,13 @@ extension OwnerCore {
         holding text: [UInt8], from first: Int, atMost count: Int, now: Moment
     ) -> (rows: [NameRow], next: Int?) {
         var rows: [NameRow] = []
-        var slot = min(max(0, first), slots.count)
-        let end = min(slots.count, slot + Self.lookMax)
+        var slot = min(max(0, first), names.slots.count)
+        let end = min(names.slots.count, slot + Self.lookMax)
         while slot < end, rows.count < count {
-            if let name = slots[slot], name.key.ownNameBytes.holds(text) { rows.append(nameRow(name, now)) }
+            if let name = names.slots[slot], name.key.ownNameBytes.holds(text) { rows.append(nameRow(name, now)) }
             slot += 1
         }
-        return (rows, slot < slots.count ? slot : nil)
+        return (rows, slot < names.slots.count ? slot : nil)
     }
 
     /// The channels and activities of all apps that have exactly this name.
@@ -75,7 +75,7 @@ extension OwnerCore {
         var rows: [NameRow] = []
         for app in settings.apps {
             for kind in Key.Kind.allCases {
-                guard let key = Key(app: app, kind: kind, name: text), let name = index[key] else { continue }
+                guard let key = Key(app: app, kind: kind, name: text), let name = names[key] else { continue }
                 rows.append(nameRow(name, now))
             }
         }
@@ -83,12 +83,12 @@ extension OwnerCore {
     }
 
     /// The newest record of a name.
-    public func newestRecord(of key: Key) -> Record? { index[key.base]?.newest?.record }
+    public func newestRecord(of key: Key) -> Record? { names[key.base]?.newest?.record }
 
     /// Counts a name's starts by `StartState.name`. In addition, `updated` counts starts for whose update token APNs
     /// has accepted a state, `counted` the starts scanned, and `known` all starts.
     public func startCounts(of key: Key) -> [String: Int] {
-        guard let name = index[key.base], let all = starts[name]?.all else { return [:] }
+        guard let name = names[key.base], let all = starts[name]?.all else { return [:] }
         var counts = ["known": all.count, "counted": min(all.count, Self.lookMax)]
         for start in all.suffix(Self.lookMax) {
             counts[start.state.name, default: 0] += 1
@@ -113,9 +113,9 @@ extension OwnerCore {
     public func followerPage(
         of key: Key, holding text: [UInt8], from first: Int, atMost count: Int
     ) -> (rows: [ActivityToken], next: Int?) {
-        guard let name = index[key.base] else { return ([], nil) }
+        guard let name = names[key.base] else { return ([], nil) }
         let app = name.account.app
-        let held: [Destination] = quarantinedByName[name] ?? []
+        let held: [Destination] = quarantine.destinations(of: name)
         let used: [Follower] = name.tokens
         let started: [DeviceStart] = starts[name]?.all ?? []
         let total: Int = held.count + used.count + started.count
@@ -125,7 +125,7 @@ extension OwnerCore {
         while place < end {
             var found: ActivityToken?
             if place < held.count {
-                if let entry = quarantined[held[place]] { found = view(held[place], entry.row, app) }
+                if let entry = quarantine[held[place]] { found = view(held[place], entry.row, app) }
             } else if place < held.count + used.count {
                 let destination = used[place - held.count].destination
                 if let entry = tokens[destination] { found = view(destination, entry, app) }
@@ -146,7 +146,7 @@ extension OwnerCore {
 
     /// One name; nil when nothing is known of it here.
     public func view(of key: Key, now: Moment) -> NameView? {
-        guard let name = index[key.base] else { return nil }
+        guard let name = names[key.base] else { return nil }
         return NameView(
             row: nameRow(name, now), record: name.newest?.record, ticket: name.tickets.current,
             events: zip(name.recent.items, name.recent.entries).map {
@@ -158,12 +158,13 @@ extension OwnerCore {
 
     func nameRow(_ name: Name, _ now: Moment) -> NameRow {
         let since = name.unsentSinceMilliseconds
-        let isReplaced = channelWatch.wasReplaced(name.key, now: now.bootMilliseconds)
+        let isReplaced = channels.watch.wasReplaced(name.key, now: now.bootMilliseconds)
         return NameRow(
             key: name.instanceKey, event: name.newest?.record.event,
             acceptedAtMilliseconds: name.newest?.record.acceptedAtMilliseconds,
             unsentMilliseconds: since.map { max(0, now.bootMilliseconds - $0) },
-            delay: since == nil ? nil : delay(name), outcome: lastOutcome(name), isTokenless: tokenless.contains(name),
+            delay: since == nil ? nil : delay(name), outcome: lastOutcome(name),
+            isTokenless: misses.tokenless.contains(name),
             isPartial: misses[name]?.isPartial ?? false, deferral: name.deferral ?? "",
             newChannelID: isReplaced ? channels[name.key]?.channelID : nil)
     }

@@ -1,55 +1,35 @@
 public import Delivery
 import Wire
 
-/// A state that was refused or has expired, and so will not reach its devices.
-struct Miss: Sendable {
-    var sequence: UInt64
-    var outcome: EventOutcome
-    /// In milliseconds since 1970.
-    var at: Int64
-    /// APNs took it for other devices. That is not stored, so a new owner does not know of it.
-    var isPartial = false
-}
-
-/// Records misses as they happen, so that status queries need not scan all names.
+/// Decides which outcomes are misses, and answers the status' questions about them.
 extension OwnerCore {
     /// Names whose last state was refused or has expired for a device, and of which APNs has taken none since.
     public var missedCount: Int { misses.count }
     /// Activities whose last state found no token to go to.
-    public var tokenlessCount: Int { tokenless.count }
-
-    /// How long a miss counts as recent. It needs a time limit, because no later event clears a refused end.
-    private static let missNewsMilliseconds: Int64 = 900_000
-    /// Most misses that one question looks at.
-    private static let missLookMax = 20_000
+    public var tokenlessCount: Int { misses.tokenless.count }
 
     /// How many of the names that `missedCount` counts had their miss in the last 15 minutes, and some of them.
     public func recentMisses(atMost count: Int, now: Moment) -> (count: Int, rows: [NameRow]) {
-        let since = now.wallMilliseconds - Self.missNewsMilliseconds
-        var found: [Name] = []
-        for (name, miss) in misses.prefix(Self.missLookMax) where miss.at > since { found.append(name) }
-        // Very many old ones must not hide the latest.
-        if found.isEmpty, let latestMiss, let miss = misses[latestMiss], miss.at > since { found.append(latestMiss) }
+        let found = misses.recent(now: now)
         let rows: [NameRow] = found.prefix(count).map { nameRow($0, now) }
         return (found.count, rows)
     }
 
     /// Some of the names that `tokenlessCount` counts.
     public func tokenlessNames(atMost count: Int, now: Moment) -> [NameRow] {
-        tokenless.prefix(count).map { nameRow($0, now) }
+        misses.tokenless.prefix(count).map { nameRow($0, now) }
     }
 
     /// `isRefusal` says that APNs objected to the request, and not to its destination.
     func noteOutcome(_ name: Name, _ sequence: UInt64, _ outcome: EventOutcome, isRefusal: Bool = false) {
-        if outcome == .apnsAccepted { return clearMiss(name, upTo: sequence) }
+        if outcome == .apnsAccepted { return misses.clear(name, upTo: sequence) }
         guard outcome.isMiss, sequence >= (misses[name]?.sequence ?? 0) else { return }
         if name.recent.hasAccepted(where: { $0 >= sequence }) { return }
         // Tokens die whenever users close activities, and then no phone shows anything wrong.
         guard isRefusal || outcome.blamesSettings || name.tokenCount > 0 || name.isChannel else {
             return noteTokenless(name)
         }
-        misses[name] = Miss(sequence: sequence, outcome: outcome, at: now.wallMilliseconds)
-        latestMiss = name
+        misses.add(Miss(sequence: sequence, outcome: outcome, at: now.wallMilliseconds), of: name)
     }
 
     /// An event counts as accepted when APNs took it for one device, which says nothing of the others.
@@ -57,23 +37,15 @@ extension OwnerCore {
         guard event.tally.failed > 0 || event.tally.expired > 0, misses[name] == nil else { return }
         if name.recent.hasAccepted(where: { $0 > event.sequence }) { return }
         let outcome: EventOutcome = event.tally.failed > 0 ? .failed(reason: event.refusal) : .expired
-        misses[name] = Miss(sequence: event.sequence, outcome: outcome, at: now.wallMilliseconds, isPartial: true)
-        latestMiss = name
+        misses.add(
+            Miss(sequence: event.sequence, outcome: outcome, at: now.wallMilliseconds, isPartial: true), of: name)
     }
 
     func noteTokenless(_ name: Name) {
         guard name.key.kind == .activity else { return }
         // Later states find no token because APNs has refused them all, so that refusal is still the reason.
-        if misses[name]?.outcome.blamesSettings == true, quarantinedByName[name] != nil { return }
-        clearMiss(name, upTo: .max)
-        tokenless.insert(name)
-    }
-
-    func clearMiss(_ name: Name, upTo sequence: UInt64) {
-        guard !misses.isEmpty, let miss = misses[name], miss.sequence <= sequence else { return }
-        // Delivering the same state to a new token does not help the devices that missed it.
-        if miss.isPartial, miss.sequence == sequence { return }
-        misses[name] = nil
+        if misses[name]?.outcome.blamesSettings == true, quarantine.byName[name] != nil { return }
+        misses.markTokenless(name)
     }
 
     /// Rebuilds a name's miss from its stored outcome after a take-over.
@@ -82,7 +54,7 @@ extension OwnerCore {
         noteOutcome(name, last.sequence, last.outcome)
         // The time of the miss is not stored. Use the record's, so that a take-over does not make the miss recent
         // again.
-        if let accepted = name.newest?.record.acceptedAtMilliseconds { misses[name]?.at = accepted }
+        if let accepted = name.newest?.record.acceptedAtMilliseconds { misses.backdate(name, to: accepted) }
     }
 
     func lastOutcome(_ name: Name) -> EventOutcome? {
@@ -90,7 +62,7 @@ extension OwnerCore {
         guard let outcome = name.recent.last?.outcome else { return nil }
         // An event's outcome stays a miss even if its state later reaches a new token or channel, so do not show it
         // then.
-        return outcome.isMiss && !tokenless.contains(name) ? nil : outcome
+        return outcome.isMiss && !misses.tokenless.contains(name) ? nil : outcome
     }
 }
 

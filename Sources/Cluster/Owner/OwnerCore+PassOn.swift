@@ -31,7 +31,7 @@ extension OwnerCore {
         follower.sent = alert.born
         name.followers.setBehind(follower, true)
         write(name, .behind, tokenKey(follower.destination), UnrungRow(alert.record, wasServed: token.wasServed).bytes)
-        shards[Int(name.shard)].putBack = openBatch
+        shards[Int(name.shard)].putBack = openBatch.number
     }
 
     /// Lets a loaded alert ring for the tokens whose rows say that it has not. Returns whether there were any.
@@ -46,7 +46,7 @@ extension OwnerCore {
             isResumed = true
         }
         guard isResumed else { return false }
-        name.queueOffer(after: openBatch)
+        name.queueOffer(after: openBatch.number)
         // The intent must never be taken back, because the alert may have rung on tokens that have left since.
         alert.wentToOthers = true
         return true

@@ -28,7 +28,7 @@ extension OwnerCore {
         }
         let wanted = Array(text.utf8)
         // Quarantined tokens come first, since they are the likely reason for the query.
-        var rows = quarantined.prefix(Self.phoneLookMax).filter {
+        var rows = quarantine.tokens.prefix(Self.phoneLookMax).filter {
             $0.value.row.user == wanted || $0.value.row.device == wanted
         }.map { row($0.key, $0.value, now) }
         if owns(Shard.registry) {
@@ -42,7 +42,7 @@ extension OwnerCore {
             if rows.count >= Self.phonesMax { break }
         }
         var startsSeen = 0
-        for (name, list) in starts {
+        for (name, list) in starts.lists {
             startsSeen += max(1, min(list.all.count, ActivityAnswer.entriesMax))
             guard startsSeen <= Self.phoneLookMax, rows.count < Self.phonesMax else { break }
             rows += list.all.suffix(ActivityAnswer.entriesMax).filter {
@@ -52,14 +52,14 @@ extension OwnerCore {
                 PhoneRow(app: $0.name.app, name: nameRow(name, now), token: nil, start: ActivityStart($0))
             }
         }
-        let isWhole = inUse.isWhole && max(quarantined.count, startsSeen, deviceTable.count) <= Self.phoneLookMax
+        let isWhole = inUse.isWhole && max(quarantine.count, startsSeen, deviceTable.count) <= Self.phoneLookMax
         return (Array(rows.prefix(Self.phonesMax)), isWhole)
     }
 
     private func phone(_ token: PushToken, _ app: UInt16, _ now: Moment) -> [PhoneRow] {
         let update = Destination(kind: .token, app: app, address: token.digits)
         var rows = tokens[update].map { [row(update, $0, now)] } ?? []
-        if let held = quarantined[update] { rows.append(row(update, held, now)) }
+        if let held = quarantine[update] { rows.append(row(update, held, now)) }
         guard owns(Shard.registry) else { return rows }
         for kind in [Destination.Kind.startToken, .ordinaryToken] {
             let destination = Destination(kind: kind, app: app, address: token.digits)

@@ -7,7 +7,7 @@ import Wire
 extension OwnerCore {
     func publish(_ event: PublishInput) {
         let key = event.key.base
-        let name = index[key]
+        let name = names[key]
         if let name, let known = repeated(event, name) {
             guard case .success(let answer) = known else {
                 return refuse(event.origin, .reusedID, at: "id")
@@ -36,7 +36,7 @@ extension OwnerCore {
         var halves: [(event: PublishInput, name: Name?, instance: UInt32)] = []
         for event in [channel, activity] {
             let key = event.key.base
-            let name = index[key]
+            let name = names[key]
             if let name, let known = repeated(event, name) {
                 guard case .success(let answer) = known else {
                     return refuse(channel.origin, .reusedID, at: "id")
@@ -52,7 +52,7 @@ extension OwnerCore {
             }
         }
         guard !storeIsFailing else { return refuseNotStored(channel.origin) }
-        guard index.count + halves.count(where: { $0.name == nil }) <= settings.keysMax else {
+        guard names.count + halves.count(where: { $0.name == nil }) <= settings.keysMax else {
             return refuse(channel.origin, .overloaded, Self.full)
         }
         counters.repeated += UInt64(answers.count)
@@ -61,7 +61,7 @@ extension OwnerCore {
             let answer = accept(half.event, name, instance: half.instance)
             if half.event.key.kind == .channel { answers.insert(answer, at: 0) } else { answers.append(answer) }
         }
-        guard answers.count == 2, let first = index[channel.key.base], let second = index[activity.key.base] else {
+        guard answers.count == 2, let first = names[channel.key.base], let second = names[activity.key.base] else {
             return
         }
         for name in [first, second] { awaitSettlement(of: name) }
@@ -149,7 +149,7 @@ extension OwnerCore {
         let stamp = nextStamp(name, unused: makeWay(name, for: event))
         counters.accepted += 1
         noteCreator(name, event.producer)
-        if isNext { name.closeInstance(nextTicket: makeTicket(slot: Tickets.slot(of: name.tickets.first)), now: now) }
+        if isNext { name.closeInstance(nextTicket: names.makeTicket(for: name), now: now) }
         let (epoch, copies) = (shards[Int(name.shard)].epoch, shards[Int(name.shard)].copies)
         let sending = name.accept(event, instance: instance, epoch: epoch, stamp: stamp, now: now)
         // The name remembers no more events than these, so it cannot follow more either.

@@ -6,7 +6,7 @@ import LiveActivity
 /// are put back as if they had never been released.
 extension OwnerCore {
     /// The shards whose starts are being sent.
-    var shardsWithStarts: [UInt16] { Set(startingNames.values.joined().map(\.shard)).sorted() }
+    var shardsWithStarts: [UInt16] { starts.shardsSending }
 
     /// Whether an alert or important event of the shard is on its way, which a hand-over now could cut short.
     func isSendingFragile(in shard: UInt16) -> Bool {
@@ -67,7 +67,7 @@ extension OwnerCore {
         if sending.isStart { removeStartsUnderWay(name) }
         name.takeBackRelease(of: sending, now: now)
         writeNamed(name, .intent, SmallRows.encodeIntent(born: name.intended))
-        shards[Int(name.shard)].putBack = openBatch
+        shards[Int(name.shard)].putBack = openBatch.number
         guard sending === name.beside else { return }
         // An end waits for nothing that APNs has put off, and an instance that ends before its start is not started.
         let isPassed = name.isPassed(sending) && name.newest?.isDue(now: now) == true

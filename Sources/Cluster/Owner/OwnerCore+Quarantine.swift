@@ -4,9 +4,7 @@ import LiveActivity
 /// Quarantines tokens that APNs has refused, and tries them again later.
 extension OwnerCore {
     /// A token that is not of this app's environment or topic is kept, shown and not sent to.
-    func quarantine(
-        _ destination: Destination, _ fault: TokenFault, _ reason: String
-    ) {
+    func putInQuarantine(_ destination: Destination, _ fault: TokenFault, _ reason: String) {
         if destination.kind == .token {
             guard let doubt = takeOut(destination, fault) else { return }
             wait(for: destination, doubt)
@@ -44,58 +42,22 @@ extension OwnerCore {
         var row = row(of: entry)
         row.fault = fault
         removeToken(destination)
-        holdInQuarantine(destination, entry.name, row, doubt)
+        quarantine.add(destination, of: entry.name, row: row, doubt: doubt)
         write(entry.name, .token, tokenKey(destination), row.bytes)
         write(entry.name, .behind, tokenKey(destination), doubt.bytes)
         return doubt
     }
 
-    func holdInQuarantine(_ destination: Destination, _ name: Name, _ row: TokenRow, _ doubt: TokenDoubt) {
-        let held = QuarantinedToken(
-            name: name, row: row, doubt: doubt, position: quarantinedByName[name]?.count ?? 0)
-        quarantined[destination] = held
-        if !row.device.isEmpty { quarantinedOwners[held.owner, default: []].append(destination) }
-        count(quarantined: doubt.fault, of: destination.app, 1)
-        tokensByProducer.add(row.producer)
-        quarantinedByName[name, default: []].append(destination)
-    }
-
-    /// Removes a token from the quarantine in memory. Its rows and `quarantinedByName` are left to the caller.
-    @discardableResult func letGo(ofQuarantined destination: Destination) -> QuarantinedToken? {
-        guard let token = quarantined.removeValue(forKey: destination) else { return nil }
-        tokensByProducer.remove(token.row.producer)
-        if !token.row.device.isEmpty {
-            quarantinedOwners[token.owner]?.removeAll { $0 == destination }
-            if quarantinedOwners[token.owner]?.isEmpty == true { quarantinedOwners[token.owner] = nil }
-        }
-        count(quarantined: token.doubt.fault, of: destination.app, -1)
-        return token
-    }
-
-    private func count(quarantined fault: TokenFault, of app: UInt16, _ change: Int) {
-        guard fault != .dead else { return deadKept[app, default: 0] += change }
-        tokenCounts[app, default: (0, 0)].all += change
-        tokenCounts[app]?.refused += change
-    }
-
     /// Takes a token out of quarantine, as when it is registered again or put on trial. The caller rewrites or deletes
     /// the token's row.
     func leaveQuarantine(_ destination: Destination) {
-        guard let token = letGo(ofQuarantined: destination) else { return }
+        guard let token = quarantine.remove(destination) else { return }
         write(token.name, .behind, tokenKey(destination), nil)
-        // A forgotten name has no list any more.
-        guard let last = quarantinedByName[token.name]?.popLast() else { return }
-        if last != destination {
-            quarantinedByName[token.name]![token.position] = last
-            quarantined[last]?.position = token.position
-        } else if quarantinedByName[token.name]?.isEmpty == true {
-            quarantinedByName[token.name] = nil
-        }
     }
 
     /// Forgets a token in quarantine and its row; nothing when it is not there.
     func removeQuarantined(_ destination: Destination) {
-        guard let name = quarantined[destination]?.name else { return }
+        guard let name = quarantine[destination]?.name else { return }
         leaveQuarantine(destination)
         write(name, .token, tokenKey(destination), nil)
     }
@@ -103,9 +65,10 @@ extension OwnerCore {
     /// Forgets the quarantined tokens of instances before the one that has just ended, which no trial may ever remove.
     /// While deletions are queued it leaves them to the next instance, so that no token is queued twice.
     func forgetOldQuarantined(_ name: Name) {
-        guard let held = quarantinedByName[name], !hasRemains(of: name.shard) else { return }
+        let held = quarantine.destinations(of: name)
+        guard !held.isEmpty, !deletions.hasAny(of: name.shard) else { return }
         var rest = Remains(of: name)
-        rest.quarantined = held.filter { quarantined[$0].map { $0.row.instance < name.instance } ?? false }
+        rest.quarantined = held.filter { quarantine[$0].map { $0.row.instance < name.instance } ?? false }
         scheduleDeletion(rest)
     }
 
@@ -123,8 +86,8 @@ extension OwnerCore {
         let (boot, age) = (now.bootMilliseconds, now.age(ofStored: doubt.sinceMilliseconds))
         let pause = TokenTrials.pauses.lowerBound
         // A producer that registers one bad token again and again must not fill the queues. There are five of them.
-        if trials[destination.app]?.queuedCount ?? 0 > 6 * quarantined.count + 64 {
-            trials[destination.app]?.dropObsolete { quarantined[$0] != nil }
+        if trials[destination.app]?.queuedCount ?? 0 > 6 * quarantine.count + 64 {
+            trials[destination.app]?.dropObsolete { quarantine[$0] != nil }
         }
         if doubt.fault == .dead {
             let end = boot + max(0, TokenTrials.deadMilliseconds - age)
@@ -142,9 +105,9 @@ extension OwnerCore {
     /// The settings of these apps have changed, so APNs may take the tokens now that it called foreign.
     func retryQuarantined(of apps: Set<UInt16>) {
         guard !apps.isEmpty else { return }
-        for (_, destinations) in quarantinedByName.sorted(by: { $0.key < $1.key }) {
+        for (_, destinations) in quarantine.byName.sorted(by: { $0.key < $1.key }) {
             for destination in destinations where apps.contains(destination.app) {
-                guard let doubt = quarantined[destination]?.doubt, doubt.fault != .dead else { continue }
+                guard let doubt = quarantine[destination]?.doubt, doubt.fault != .dead else { continue }
                 if doubt.appChecksum != appChecksum(destination) { wait(for: destination, doubt) }
             }
         }
@@ -162,7 +125,7 @@ extension OwnerCore {
                 sinceMilliseconds: row.registeredAtMilliseconds)
         var row = row
         row.fault = doubt.fault
-        holdInQuarantine(destination, name, row, doubt)
+        quarantine.add(destination, of: name, row: row, doubt: doubt)
         wait(for: destination, doubt)
     }
 
@@ -176,11 +139,11 @@ extension OwnerCore {
             }
             for destination in trials[app]!.takeDoubted() { doubt(ofDevice: destination) }
             for destination in trials[app]!.takeDead(now: now.bootMilliseconds) {
-                if quarantined[destination]?.doubt.fault == .dead { removeQuarantined(destination) }
+                if quarantine[destination]?.doubt.fault == .dead { removeQuarantined(destination) }
                 removeIfStillDead(deviceToken: destination)
             }
             var due = trials[app]!
-            let chosen = due.takeDue(now: now.bootMilliseconds) { quarantined[$0] != nil }
+            let chosen = due.takeDue(now: now.bootMilliseconds) { quarantine[$0] != nil }
             trials[app] = due
             for destination in chosen { putOnTrial(destination) }
         }
@@ -188,7 +151,7 @@ extension OwnerCore {
 
     /// A token on trial is in use like any other: it gets the newest state, and the answer says whether it stays.
     private func putOnTrial(_ destination: Destination) {
-        guard let held = quarantined[destination], held.name.isUsed else { return }
+        guard let held = quarantine[destination], held.name.isUsed else { return }
         // No phone shows that instance any more.
         if held.name.newest != nil, held.name.instance > held.row.instance { return removeQuarantined(destination) }
         leaveQuarantine(destination)
@@ -240,7 +203,7 @@ extension OwnerCore {
 
     /// How many dead tokens of an app are kept because most died at once; 0 if that has not happened recently.
     public func tokensDoubted(app: UInt16, now: Moment) -> Int {
-        guard let trials = trials[app], let kept = deadKept[app] else { return 0 }
+        guard let trials = trials[app], let kept = quarantine.deadCounts[app] else { return 0 }
         let goesOn = trials.areAllScoutsRefused && kept >= TokenTrials.deathsMin
         return goesOn || trials.haveManyDied(now: now.bootMilliseconds) ? kept : 0
     }

@@ -5,7 +5,7 @@ import Wire
 /// a crash could undo.
 extension OwnerCore {
     func get(_ origin: UInt64, _ key: Key, _ instance: UInt32?) {
-        guard let name = index[key.base], let record = name.newest?.record,
+        guard let name = names[key.base], let record = name.newest?.record,
             instance == nil || instance == record.instance
         else { return refuseUnknown(origin, key) }
         let current = name.standing?.record ?? record
@@ -35,7 +35,7 @@ extension OwnerCore {
 
     private func find(_ eventID: [UInt8], _ key: Key?) -> Name? {
         guard !eventID.isEmpty else { return nil }
-        if let key { return index[key.base] }
-        return slots.lazy.compactMap(\.self).first { $0.recent.find(id: eventID) != nil }
+        if let key { return names[key.base] }
+        return names.slots.lazy.compactMap(\.self).first { $0.recent.find(id: eventID) != nil }
     }
 }

@@ -12,9 +12,9 @@ extension OwnerCore {
         guard !owns(Shard.registry), mutant != .registryNotHeard else { return }
         if isWhole {
             deviceTable = DeviceTable()
-            dropUnreadDevices()
+            unread.dropDevices()
         }
-        let hasUnderWay = !startingNames.isEmpty || !fallbacks.isEmpty
+        let hasUnderWay = starts.isSending || !fallbacks.isEmpty
         let deleted = !hasUnderWay ? [] : rows.filter { $0.value == nil }.compactMap { registration(ofRow: $0.key) }
         let written = deleted.isEmpty ? [] : rows.filter { $0.value != nil }
         defer {
@@ -54,7 +54,7 @@ extension OwnerCore {
     /// Applies one registry row. Its key names the device, kind and attributes type; its value is the token.
     func observe(_ key: [UInt8], _ value: [UInt8]?) -> Fault? {
         guard let (name, kind, type) = DeviceRows.decodeTokenKey(key, apps: appIndex) else {
-            keepUnreadDevice(key, value)
+            unread.keepDevice(key, value)
             return unreadable(.deviceToken, value ?? [])
         }
         var token: DeviceToken?
@@ -109,7 +109,7 @@ extension OwnerCore {
     func useRegistryReadAhead() {
         discard(deviceTable)
         deviceTable = nextRegistry.take() ?? DeviceTable()
-        dropUnreadDevices()
+        unread.dropDevices()
     }
 
     private static let freedPerTurn = 2_000

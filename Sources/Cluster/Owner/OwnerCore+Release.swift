@@ -96,7 +96,7 @@ extension OwnerCore {
         if sending.record.expiresAtMilliseconds != nil { expiries.watch(name) }
         guard sending === name.newest else { return }
         if sending.record.event == .update { noteTokenless(name) }
-        if !awaitsChannel(name) { name.unsentSinceMilliseconds = nil }
+        if !channels.isAwaited(by: name) { name.unsentSinceMilliseconds = nil }
     }
 
     func serveOwed(_ sending: Sending, of name: Name) {
@@ -123,7 +123,7 @@ extension OwnerCore {
     private func offer(_ sending: Sending, of name: Name, to followers: [Follower]) {
         guard !followers.isEmpty else { return }
         // A settled event gets no second outcome that would set the mark again, so only APNs' acceptance clears it.
-        if !tokenless.isEmpty, !sending.isSettled { tokenless.remove(name) }
+        if !sending.isSettled { misses.unmarkTokenless(name) }
         counters.offered += UInt64(followers.count)
         name.offerCount += 1
         var groups: [(treatment: Treatment, destinations: [Destination])] = []
@@ -144,7 +144,7 @@ extension OwnerCore {
         var batch = sending.batch
         if rings || name.beside != nil, !name.hasIntent(for: sending) {
             writeIntent(for: sending, of: name)
-            batch = openBatch
+            batch = openBatch.number
         }
         batch = name.queueOffer(after: batch)
         var item = item(sending, of: name, payload: Array(sending.record.payload), layout: sending.record.layout)
@@ -213,7 +213,7 @@ extension OwnerCore {
         counters.restamped += 1
         let former = sending.sequence
         name.restamp(sending, stamp, epoch: shards[Int(name.shard)].epoch)
-        if !misses.isEmpty, misses[name]?.sequence == former { misses[name]?.sequence = sending.sequence }
+        misses.renumber(former, to: sending.sequence, of: name)
         if sending === name.newest { touchRecord(name) } else { writeBeside(name) }
     }
 }

@@ -90,13 +90,13 @@ extension OwnerCore {
 
     /// The name of this shard that a row's key stands for.
     func name(stored rowKey: [UInt8], in shard: UInt16) -> Name? {
-        key(stored: rowKey).flatMap { index[$0.key] }.flatMap { $0.shard == shard ? $0 : nil }
+        key(stored: rowKey).flatMap { names[$0.key] }.flatMap { $0.shard == shard ? $0 : nil }
     }
 
     /// Finds or makes a stored name. `keysMax` does not apply, since the name was already acknowledged.
     private func name(for rowKey: [UInt8], in shard: UInt16) -> Name? {
         guard let (key, app) = key(stored: rowKey) else { return nil }
-        if let known = index[key] { return known.shard == shard ? known : nil }
+        if let known = names[key] { return known.shard == shard ? known : nil }
         return self.shard(of: key) == shard ? makeName(key, app: app, shard) : nil
     }
 
@@ -121,7 +121,9 @@ extension OwnerCore {
             token.name.followers.setBehind(token.follower, true)
             token.setServed(false)
         }
-        if adoptions.contains(where: { $0.shard == Shard.registry }) { noteUnusedDeviceTokens() }
+        if adoptions.contains(where: { $0.shard == Shard.registry }) {
+            unusedDeviceTokens.beginSearch(of: deviceTable, now: now)
+        }
         for adoption in adoptions where owns(adoption.shard) {
             for name in shards[Int(adoption.shard)].names where Int(name.account.app) >= firstApp {
                 summary.tokens += name.followers.tokenCount
@@ -140,7 +142,7 @@ extension OwnerCore {
     /// Deletes the rows that call a token behind although it is gone or has no state to catch up with. Nothing else
     /// would delete them. The row of a token in quarantine goes when the token leaves it.
     private func removeObsoleteBehindRows(_ rows: StagedRows) {
-        for (shard, destination) in rows.behind where owns(shard) && quarantined[destination]?.name.shard != shard {
+        for (shard, destination) in rows.behind where owns(shard) && quarantine[destination]?.name.shard != shard {
             if let token = tokens[destination], token.name.shard == shard, token.follower.isBehind { continue }
             write(shard, .behind, tokenKey(destination), nil)
         }
@@ -166,7 +168,7 @@ extension OwnerCore {
         rows.filter { row in
             guard let token = TokenRow(bytes: row.value), token.fault == nil,
                 let place = TokenRow.destination(key: row.key, apps: appIndex), tokens[place] == nil,
-                quarantined[place] == nil, let name = name(of: token, in: shard)
+                quarantine[place] == nil, let name = name(of: token, in: shard)
             else { return true }
             addToken(place, name, token).setServed(true)
             return false
@@ -201,7 +203,7 @@ extension OwnerCore {
         _ destination: Destination, _ name: Name, _ row: TokenRow
     ) -> Bool {
         let known = tokens[destination]?.registeredAtMilliseconds
-        let faulty = quarantined[destination]?.row.registeredAtMilliseconds
+        let faulty = quarantine[destination]?.row.registeredAtMilliseconds
         guard let other = known ?? faulty else { return true }
         guard prevails(name, over: tokens[destination], isNewer: other < row.registeredAtMilliseconds) else {
             write(name, .token, tokenKey(destination), nil)
@@ -245,7 +247,7 @@ extension OwnerCore {
         }
         if !name.needsLoadedBeside { clearLoadedBeside(name) }
         if let beside = name.beside, beside.record.instance != name.instance {
-            name.tickets.renew(makeTicket(slot: Tickets.slot(of: name.tickets.first)))
+            name.tickets.renew(names.makeTicket(for: name))
             newest.ticket = name.tickets.current
         }
         if name.resumeEvents(mutant: mutant) { touchSettlement(name) }

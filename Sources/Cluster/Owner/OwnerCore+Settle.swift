@@ -6,7 +6,7 @@ import Wire
 extension OwnerCore {
     func settle(_ report: LaneReport) {
         counters.reports += 1
-        guard let name = name(ticket: report.ticket) else { return counters.reportsUnmatched += 1 }
+        guard let name = names[ticket: report.ticket] else { return counters.reportsUnmatched += 1 }
         watchStragglers(report, name)
         var report = report
         // The destination still lacks the record. Reporting it as stale resends it as a new version.
@@ -77,8 +77,8 @@ extension OwnerCore {
         let isNewest = report.offer.event == name.newest?.born
         switch report.outcome {
         case .accepted:
-            clearMiss(name, upTo: report.sequence)
-            if isNewest, !tokenless.isEmpty { tokenless.remove(name) }
+            misses.clear(name, upTo: report.sequence)
+            if isNewest { misses.unmarkTokenless(name) }
             // An event that failed because APNs did not know its channel is sent again when there is one.
             guard name.isChannel, name.recent.outcome(ofSequence: report.sequence)?.isFailure == true else { break }
             name.recent.settle(report.sequence, .apnsAccepted)
@@ -146,7 +146,7 @@ extension OwnerCore {
         guard beside.isStored else { return }
         writeNamed(name, .beside, nil)
         // From now on the newest record gets no intent, so it must not leave while a restart would still find this row.
-        name.queueOffer(after: openBatch)
+        name.queueOffer(after: openBatch.number)
     }
 
     /// Settles an event. `afterWrites` holds the receipt back until the shard's pending writes are committed.
@@ -201,7 +201,7 @@ extension OwnerCore {
         guard case .gone(let status, let reason, let since) = report.outcome else { return }
         guard report.destination.kind != .channel else {
             guard name.followers.channel(report.destination) != nil else { return }
-            channelWatch.noteDoubted(name.key, now: now.bootMilliseconds)
+            channels.watch.noteDoubted(name.key, now: now.bootMilliseconds)
             return effects.append(.channelLost(name.key))
         }
         let registeredAt =
@@ -213,7 +213,7 @@ extension OwnerCore {
         // the present clock may be the wrong one, and the time also decides between rows in two shards.
         if let since, registeredAt > since, !now.isFarBefore(stored: registeredAt) { return }
         if let fault = TokenFault(status: status, reason: reason) {
-            return quarantine(report.destination, fault, reason)
+            return putInQuarantine(report.destination, fault, reason)
         }
         counters.tokensGone += 1
         if reason == "ExpiredToken" { counters.tokensExpired += 1 }

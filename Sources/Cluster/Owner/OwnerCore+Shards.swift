@@ -18,7 +18,7 @@ extension OwnerCore {
             summary.shards += 1
             for fault in restoreRows(of: adoption, &staged) {
                 summary.rowsUnreadable += 1
-                if fault.code == .rowTooNew { newerRows[adoption.shard, default: 0] += 1 }
+                if fault.code == .rowTooNew { unread.countNewerRow(of: adoption.shard) }
                 effects.append(.notice(.rowLeftOut(shard: adoption.shard, fault)))
             }
         }
@@ -29,7 +29,7 @@ extension OwnerCore {
 
     private func forgetDeletedChannels(of shard: UInt16) {
         while let key = shards[Int(shard)].deletedChannels.popLast() {
-            if let name = index[key] { forget(name, unoffered: .failed(reason: "channel-deleted")) }
+            if let name = names[key] { forget(name, unoffered: .failed(reason: "channel-deleted")) }
         }
     }
 
@@ -44,7 +44,7 @@ extension OwnerCore {
     }
 
     /// How many rows of the served shards were left out, because a newer version has written them.
-    public var rowsTooNew: Int { newerRows.values.reduce(0, +) }
+    public var rowsTooNew: Int { unread.newerCount }
 
     private func open(_ adoption: Adoption) -> Bool {
         guard Int(adoption.shard) < shards.count else { return false }
@@ -69,26 +69,22 @@ extension OwnerCore {
     /// retry, and nothing more is sent for them. The registry's tokens remain readable.
     public func relinquish(_ numbers: [UInt16]) {
         var tickets: [UInt64] = []
-        var count = 0
+        var gone: Set<UInt16> = []
         for number in numbers where owns(number) {
-            count += 1
+            gone.insert(number)
             shards[Int(number)].isOwned = false
-            unreadRows[number] = nil
-            newerRows[number] = nil
-            unknownApps.shards[number] = nil
+            unread.letGo(of: number)
             for effect in gate.takeAll(number) {
                 if case .receipt(let receipt) = effect { tellLast(receipt, of: number) } else { drop(effect) }
             }
             let names = shards[Int(number)].names
             shards[Int(number)].names = []
             for name in names { letGo(name, &tickets) }
-            uncountTokens(of: number)
-            letGoOfTimes(of: number)
+            tokens.uncount(shard: number)
+            startHistory.letGo(of: number)
         }
-        guard count > 0 else { return }
-        openWrites = openWrites.filter { owns($0.shard) }
-        dirtyRecords = dirtyRecords.filter { $0.isUsed }
-        dirtySettlements = dirtySettlements.filter { $0.isUsed }
+        guard !gone.isEmpty else { return }
+        openBatch.drop(shards: gone)
         fallbacks.dropUnserved()
         letGoOfRemains()
         if !tickets.isEmpty { effects.append(.withdraw(tickets: tickets)) }
@@ -100,8 +96,8 @@ extension OwnerCore {
         }
         tickets += name.ticketsInLanes
         tokens.letGo(of: name)
-        for destination in quarantinedByName.removeValue(forKey: name) ?? [] { letGo(ofQuarantined: destination) }
-        _ = takeStarts(name)
+        for destination in quarantine.unlist(name) { quarantine.remove(destination) }
+        _ = starts.take(name)
         vacate(name)
     }
 
@@ -115,23 +111,6 @@ extension OwnerCore {
         effects.append(.receipt(receipt))
     }
 
-    private func uncountTokens(of shard: UInt16) {
-        tokensByProducer.remove(shards[Int(shard)].tokensByProducer)
-        for (app, count) in shards[Int(shard)].tokensByApp { tokenCounts[app]?.all -= count }
-        shards[Int(shard)].tokensByProducer = Holdings()
-        shards[Int(shard)].tokensByApp = [:]
-    }
-
-    private func letGoOfTimes(of shard: UInt16) {
-        for device in shards[Int(shard)].startedDevices {
-            let times = startTimes[device] ?? []
-            uncount(times.filter { $0.shard == shard })
-            let kept = times.filter { $0.shard != shard }
-            startTimes[device] = kept.isEmpty ? nil : kept
-        }
-        shards[Int(shard)].startedDevices = []
-    }
-
     // MARK: Handing over
 
     /// Stops releasing the shard's records until `relinquish`. Records that are already in lanes are still sent, except
@@ -139,7 +118,7 @@ extension OwnerCore {
     @discardableResult public func pause(_ shard: UInt16) -> Bool {
         guard owns(shard) else { return false }
         shards[Int(shard)].isPaused = true
-        hurrySettlements()
+        openBatch.hurrySettlements(now: now.bootMilliseconds)
         return recallRecords(of: shard)
     }
 
@@ -153,13 +132,12 @@ extension OwnerCore {
     /// start, recalled record or fallback alert is unfinished.
     public func isQuiet(_ shard: UInt16) -> Bool {
         guard owns(shard) else { return true }
-        guard gate.count(of: shard) == 0, !hasRemains(of: shard), !fallbacks.hasAny(of: shard) else { return false }
+        guard gate.count(of: shard) == 0, !deletions.hasAny(of: shard), !fallbacks.hasAny(of: shard) else {
+            return false
+        }
         guard shards[Int(shard)].putBack <= shards[Int(shard)].committed else { return false }
         return shards[Int(shard)].names.allSatisfy {
             !$0.awaitsReports && !$0.settlementIsDirty && $0.owedBeforeHandOver == nil
         }
     }
-
-    /// Raises the number of the open batch to at least `batch`.
-    func open(batch: UInt64) { openBatch = max(openBatch, batch) }
 }

@@ -16,7 +16,8 @@ extension OwnerCore {
         let most = sending.startsMax ?? settings.startsPerProducerMax
         let isAtLimit = hasReached(most, startCount(of: record.producer, name))
         for device in deviceTable.devices(of: audience, app: name.account.app) {
-            if let known = startIndex(name, device, record.instance), let state = starts[name]?.all[known].state {
+            if let known = starts[name]?.place(of: device, record.instance), let state = starts[name]?.all[known].state
+            {
                 if state == .joined { sending.foundRunning = true }
                 firstFailure = firstFailure ?? state
                 continue
@@ -107,14 +108,10 @@ extension OwnerCore {
         return start
     }
 
-    func startIndex(_ name: Name, _ device: DeviceName, _ instance: UInt32) -> Int? {
-        starts[name]?.place(of: device, instance)
-    }
-
     /// The number of starts that count against a producer's limit: those remembered with the names of the name's
     /// creator, or those that the producer has sent in the last hour, whichever are more.
     func startCount(of producer: [UInt8], _ name: Name?) -> Int {
-        max(startsByProducer[name?.creator ?? producer], startTimeCounts[StartTime.number(of: producer)] ?? 0)
+        max(starts.countsByCreator[name?.creator ?? producer], startHistory.count(of: StartTime.number(of: producer)))
     }
 
     private func hasRoomForStart(_ name: Name) -> Bool {
@@ -124,21 +121,8 @@ extension OwnerCore {
     }
 
     private func putStart(_ name: Name, _ start: DeviceStart) {
-        if let place = starts[name]?.place(of: start.name), let former = starts[name]?.all[place] {
-            endSending(former, name)
-        }
-        if start.state == .sending, let token = start.destination { startingNames[token, default: []].append(name) }
-        changeStarts(name) { $0.put(start) }
+        starts.put(start, of: name)
         writeStart(name, start)
-    }
-
-    /// Takes a start out of `startingNames`, because it is about to change or to go.
-    private func endSending(_ start: DeviceStart, _ name: Name) {
-        guard start.state == .sending, let token = start.destination, var names = startingNames[token],
-            let place = names.firstIndex(of: name)
-        else { return }
-        names.remove(at: place)
-        startingNames[token] = names.isEmpty ? nil : names
     }
 
     /// Stops the starts and fallback alerts that are still being tried for a token that was unregistered. Its user may
@@ -147,7 +131,7 @@ extension OwnerCore {
         for fallback in fallbacks.remove(token) {
             afterWrites(fallback.name.shard, .offer(PushItem(recalling: fallback.item.ticket, upTo: .max), [token]))
         }
-        for name in startingNames[token] ?? [] {
+        for name in starts.names(sendingTo: token) {
             for sending in name.unsettled { recall(sending, from: token, name) }
             review(name)
         }
@@ -167,64 +151,23 @@ extension OwnerCore {
     /// The reason of a start whose token was unregistered before APNs had taken it.
     private static var unregistered: String { "unregistered" }
 
-    /// Changes a name's starts, and updates the counts of pending starts and of what its producer holds.
-    private func changeStarts(_ name: Name, _ change: (inout StartList) -> Void) {
-        let before = starts[name]?.dismissals ?? 0
-        let (awaited, count) = (starts[name]?.awaited ?? 0, starts[name]?.all.count ?? 0)
-        change(&starts[name, default: StartList()])
-        startsByProducer.add(name.creator, (starts[name]?.all.count ?? 0) - count)
-        startsPendingCount += (starts[name]?.awaited ?? 0) - awaited
-        dismissalsByProducer.add(name.creator, (starts[name]?.dismissals ?? 0) - before)
-    }
-
     private func writeStart(_ name: Name, _ start: DeviceStart) {
-        write(
-            name, .start, DeviceRows.startKey(name.rowKey, start.name),
-            DeviceRows.startValue(start))
+        write(name, .start, DeviceRows.startKey(name.rowKey, start.name), DeviceRows.startValue(start))
     }
 
-    private func setStart(
-        _ name: Name, _ place: Int, _ state: StartState, reason: String = ""
-    ) {
+    private func setStart(_ name: Name, _ place: Int, _ state: StartState, reason: String = "") {
         guard var start = starts[name]?.all[place] else { return }
-        endSending(start, name)
-        start.state = state
-        start.reason = reason
-        start.sinceMilliseconds = now.wallMilliseconds
-        changeStarts(name) { $0.change(place, to: start) }
-        writeStart(name, start)
-        if state.awaitsToken { awaitToken(name, start) }
-    }
-
-    private func awaitToken(_ name: Name, _ start: DeviceStart) {
-        let since = start.sinceMilliseconds
-        startWaits.append(
-            .init(name: (name, start.name, start.instance, since), milliseconds: now.bootMilliseconds(ofStored: since)))
-    }
-
-    /// Removes and returns a name's starts. Deleting their rows is up to the caller.
-    func takeStarts(_ name: Name) -> [DeviceStart] {
-        guard let list = starts.removeValue(forKey: name) else { return [] }
-        dismissalsByProducer.add(name.creator, -list.dismissals)
-        startsByProducer.add(name.creator, -list.all.count)
-        startsPendingCount -= list.awaited
-        for start in list.all { endSending(start, name) }
-        return list.all
+        (start.state, start.reason, start.sinceMilliseconds) = (state, reason, now.wallMilliseconds)
+        putStart(name, start)
+        starts.watchForToken(of: start, name, now: now)
     }
 
     /// Deletes the rows of the starts that were being sent, which then do not count towards the hourly limit either.
     func removeStartsUnderWay(_ name: Name) {
-        for start in starts[name]?.all ?? [] where start.state == .sending {
-            endSending(start, name)
+        for start in starts.takeUnderWay(of: name) {
             write(name, .start, DeviceRows.startKey(name.rowKey, start.name), nil)
-            guard let place = startTimes[start.name]?.lastIndex(where: { $0.shard == name.shard }),
-                let time = startTimes[start.name]?.remove(at: place)
-            else { continue }
-            if startTimes[start.name]?.isEmpty == true { startTimes[start.name] = nil }
-            uncount([time])
-            writeTimes(name.shard, start.name)
+            if startHistory.removeLast(of: start.name, in: name.shard) { writeTimes(name.shard, start.name) }
         }
-        changeStarts(name) { $0.removeUnderWay() }
     }
 
     // MARK: Outcomes of starts
@@ -296,7 +239,7 @@ extension OwnerCore {
     /// Records the app's report that the activity is over on a device, which a dead token alone would not prove.
     /// `known` is the owner of the token just removed; nil if the token was unknown.
     func noteEnd(_ end: ActivityEnd, _ input: RegisterInput, _ known: TokenOwner?) {
-        guard let name = known?.name ?? index[input.key.base] else { return }
+        guard let name = known?.name ?? names[input.key.base] else { return }
         // An app may report a dismissal hours after the end, so an unknown token need not be of the newest instance.
         guard let instance = known?.instance ?? input.instance ?? (name.instance == 1 ? 1 : nil) else { return }
         var device = input.deviceName
@@ -306,7 +249,7 @@ extension OwnerCore {
         }
         guard device.isNamed, device.isShort else { return }
         let state: StartState = end == .dismissed ? .dismissed : .ended
-        var place = startIndex(name, device, instance)
+        var place = starts[name]?.place(of: device, instance)
         if place == nil, device.user.isEmpty {
             place = starts[name]?.placeOfStart { $0.instance == instance && device.mayMean($0.name) }
         }
@@ -324,10 +267,10 @@ extension OwnerCore {
         noteCreator(name, input.producer)
         let creator = name.creator
         // A dismissal that was turned into an end is still remembered.
-        guard !hasReached(input.tokensMax, startsByProducer[creator]) else { return false }
-        let count = dismissalsByProducer[creator]
+        guard !hasReached(input.tokensMax, starts.countsByCreator[creator]) else { return false }
+        let count = starts.dismissalsByCreator[creator]
         guard hadToken else { return count < settings.unknownDeviceDismissalsMax }
-        return !hasReached(input.tokensMax, tokensByProducer[creator] + count)
+        return !hasReached(input.tokensMax, tokenCount(of: creator) + count)
     }
 
     /// Whether the user took this instance off the screen of a device that the start is for.
@@ -346,80 +289,39 @@ extension OwnerCore {
 
     /// Reports starts whose update token is overdue, and drops start times older than an hour.
     func watchStarts() {
-        while let first = startWaits.first,
-            first.milliseconds + settings.startTokenWaitMilliseconds <= now.bootMilliseconds
-        {
-            startWaits.removeFirst()
-            let (name, device, instance, since) = first.name
-            guard let place = startIndex(name, device, instance), let start = starts[name]?.all[place],
-                start.state.awaitsToken, start.sinceMilliseconds == since
-            else { continue }
+        while let (name, place, waited) = starts.takeOverdue(after: settings.startTokenWaitMilliseconds, now: now) {
+            guard let start = starts[name]?.all[place] else { continue }
             setStart(name, place, .overdue)
             counters.startsOverdue += 1
-            counters.startsByType.overdue(app: device.app, start.attributesType, now: now)
-            let waited = now.bootMilliseconds - first.milliseconds
-            effects.append(.notice(.startOverdue(app: device.app, waitedMilliseconds: waited)))
+            counters.startsByType.overdue(app: start.name.app, start.attributesType, now: now)
+            effects.append(.notice(.startOverdue(app: start.name.app, waitedMilliseconds: waited)))
         }
-        while let first = startHours.first, first.milliseconds + Self.hour <= now.bootMilliseconds {
-            startHours.removeFirst()
-            let (device, since) = first.name
-            dropOldTimes(device)
-            // The time still counts if the wall clock was set back, or is behind that of the former owner.
-            if now.isWithin(Self.hour, ofStored: since) { watchHour(of: device, since: since) }
-        }
-    }
-
-    private func watchHour(of device: DeviceName, since: Int64) {
-        startHours.append(.init(name: (device, since), milliseconds: now.bootMilliseconds(ofStored: since)))
+        while let device = startHistory.takeDue(now: now) { dropOldTimes(device) }
     }
 
     // MARK: The limit of a device
 
-    private static var hour: Int64 { 3_600_000 }
-
     /// Whether the device has reached its hourly limit. Starts are counted per producer, so that one cannot use up
     /// another's allowance, and per owner. With several producers or owners a device may get more in total.
     private func isLimited(_ device: DeviceName, _ producer: UInt32) -> Bool {
-        let recent = (startTimes[device] ?? []).count { time in
-            (time.producer == producer || time.producer == 0) && now.isWithin(Self.hour, ofStored: time.milliseconds)
-        }
-        return recent >= min(settings.startsPerDeviceHourMax, DeviceRows.timesMax)
+        startHistory.count(of: producer, on: device, now: now)
+            >= min(settings.startsPerDeviceHourMax, DeviceRows.timesMax)
     }
 
     private func countStart(_ shard: UInt16, _ device: DeviceName, _ producer: UInt32) {
         dropOldTimes(device)
-        startTimes[device, default: []].append(
-            StartTime(shard: shard, milliseconds: now.wallMilliseconds, producer: producer))
-        startTimeCounts[producer, default: 0] += 1
+        startHistory.add(
+            StartTime(shard: shard, milliseconds: now.wallMilliseconds, producer: producer), of: device, now: now)
         writeTimes(shard, device)
-        watchHour(of: device, since: now.wallMilliseconds)
     }
 
     private func dropOldTimes(_ device: DeviceName) {
-        guard let times = startTimes[device] else { return }
-        let old = times.filter { !now.isWithin(Self.hour, ofStored: $0.milliseconds) }
-        guard !old.isEmpty else { return }
-        let kept = times.filter { now.isWithin(Self.hour, ofStored: $0.milliseconds) }
-        startTimes[device] = kept.isEmpty ? nil : kept
-        uncount(old)
-        for shard in Set(old.map(\.shard)).sorted() { writeTimes(shard, device) }
-    }
-
-    func uncount(_ times: [StartTime]) {
-        for time in times {
-            let left = startTimeCounts[time.producer, default: 1] - 1
-            startTimeCounts[time.producer] = left > 0 ? left : nil
-        }
+        for shard in startHistory.dropOld(of: device, now: now) { writeTimes(shard, device) }
     }
 
     /// A shard's row holds the times of its own starts.
     private func writeTimes(_ shard: UInt16, _ device: DeviceName) {
-        let times = (startTimes[device] ?? []).filter { $0.shard == shard }
-        if times.isEmpty {
-            shards[Int(shard)].startedDevices.remove(device)
-        } else {
-            shards[Int(shard)].startedDevices.insert(device)
-        }
+        let times = startHistory.times(of: device, in: shard)
         write(
             shard, .startTimes, DeviceRows.timesKey(device, app: settings.apps[Int(device.app)]),
             times.isEmpty ? nil : DeviceRows.timesValue(times))
@@ -446,39 +348,20 @@ extension OwnerCore {
                 start.state = .unknown
                 writeStart(name, start)
             }
-            changeStarts(name) { $0.put(start) }
+            starts.put(start, of: name)
             touched.insert(name)
             count += 1
-            if start.state.awaitsToken { awaitToken(name, start) }
+            starts.watchForToken(of: start, name, now: now)
         }
-        for name in touched {
-            starts[name]?.sort { Self.isBefore($0.sinceMilliseconds, $0.name, $1.sinceMilliseconds, $1.name) }
+        for name in touched { starts.sort(name) }
+        for row in rows.startTimes {
+            for time in row.times { startHistory.add(time, of: row.name, now: now) }
         }
-        resumeTimes(rows)
         guard isWhole else { return count }
         // The former owner stopped before it had finished deleting these starts.
         for key in ownerless.keys.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
             scheduleDeletion(ownerless[key]!)
         }
         return count
-    }
-
-    private func resumeTimes(_ rows: StagedRows) {
-        for row in rows.startTimes {
-            for time in row.times {
-                startTimes[row.name, default: []].append(time)
-                startTimeCounts[time.producer, default: 0] += 1
-                shards[Int(time.shard)].startedDevices.insert(row.name)
-                watchHour(of: row.name, since: time.milliseconds)
-            }
-        }
-    }
-
-    /// A deterministic order: by time, then by name.
-    private static func isBefore(_ left: Int64, _ device: DeviceName, _ right: Int64, _ other: DeviceName) -> Bool {
-        guard left == right else { return left < right }
-        guard device.app == other.app else { return device.app < other.app }
-        guard device.user == other.user else { return device.user.lexicographicallyPrecedes(other.user) }
-        return device.device.lexicographicallyPrecedes(other.device)
     }
 }

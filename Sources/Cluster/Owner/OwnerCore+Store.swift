@@ -14,8 +14,8 @@ extension OwnerCore {
     }
 
     func write(_ shard: UInt16, _ kind: StoredKind, _ key: [UInt8], _ value: [UInt8]?) {
-        shards[Int(shard)].written = openBatch
-        openWrites.append(ShardWrite(shard: shard, kind: kind.rawValue, key: key, value: value))
+        shards[Int(shard)].written = openBatch.number
+        openBatch.write(shard, kind, key, value)
     }
 
     /// Whether nothing of the shard waits for copies.
@@ -66,18 +66,16 @@ extension OwnerCore {
 
     /// The newest record of a name is to be written in this batch.
     func touchRecord(_ name: Name) {
-        name.newest?.batch = openBatch
-        shards[Int(name.shard)].written = openBatch
-        guard !name.recordIsDirty else { return }
-        name.recordIsDirty = true
-        dirtyRecords.append(name)
+        name.newest?.batch = openBatch.number
+        shards[Int(name.shard)].written = openBatch.number
+        openBatch.addRecord(of: name)
     }
 
     /// Writes the record beside the newest, if it is of use after a restart. Its offers wait for this batch anyway,
     /// which holds the newest record's row.
     func writeBeside(_ name: Name) {
         guard let beside = name.beside else { return }
-        beside.batch = openBatch
+        beside.batch = openBatch.number
         guard beside.isStored else { return }
         writeNamed(name, .beside, RecordCodec.encode(sharing: &beside.record, recent: RecentEvents()))
         // Without an intent a restart would take it for unsent, and might send it after the newest.
@@ -95,10 +93,7 @@ extension OwnerCore {
     /// lost, the event is sent once more, without its alert.
     func touchSettlement(_ name: Name) {
         let wait = isStopping || shards[Int(name.shard)].isPaused ? 0 : settings.settlementMilliseconds
-        settlementsAt = min(settlementsAt, now.bootMilliseconds + wait)
-        guard !name.settlementIsDirty else { return }
-        name.settlementIsDirty = true
-        dirtySettlements.append(name)
+        openBatch.addSettlement(of: name, by: now.bootMilliseconds + wait)
     }
 
     /// Emits an effect once everything that is known of a name is committed, its outcomes too.
@@ -110,45 +105,20 @@ extension OwnerCore {
     /// Counts the name's unwritten outcomes among the writes of its shard that effects wait for.
     func awaitSettlement(of name: Name) {
         guard name.settlementIsDirty else { return }
-        shards[Int(name.shard)].written = openBatch
-        hurrySettlements()
-    }
-
-    func hurrySettlements() {
-        if !dirtySettlements.isEmpty { settlementsAt = min(settlementsAt, now.bootMilliseconds) }
+        shards[Int(name.shard)].written = openBatch.number
+        openBatch.hurrySettlements(now: now.bootMilliseconds)
     }
 
     /// The node is about to stop, so no outcome waits to be written any more.
     func prepareToStop() {
         isStopping = true
-        hurrySettlements()
+        openBatch.hurrySettlements(now: now.bootMilliseconds)
     }
 
     func closeBatch() {
-        guard !openWrites.isEmpty || !dirtyRecords.isEmpty || settlementsAt <= now.bootMilliseconds else { return }
-        settlementsAt = .max
-        encodeDirty()
-        guard !openWrites.isEmpty else { return }
-        let writes = openWrites
-        openWrites = []
-        effects.append(.write(writes, batch: openBatch))
-        openBatch += 1
-    }
-
-    private func encodeDirty() {
-        // Settlements go first, while `recordIsDirty` still shows which can be skipped: a record's row includes them.
-        for name in dirtySettlements {
-            name.settlementIsDirty = false
-            guard name.isUsed, !name.recordIsDirty else { continue }
-            writeNamed(name, .settlement, SmallRows.encodeSettlement(name.recent))
-        }
-        for name in dirtyRecords {
-            name.recordIsDirty = false
-            guard let newest = name.newest else { continue }
-            writeNamed(name, .record, RecordCodec.encode(sharing: &newest.record, recent: name.recent))
-        }
-        dirtyRecords.removeAll(keepingCapacity: true)
-        dirtySettlements.removeAll(keepingCapacity: true)
+        guard let (number, writes) = openBatch.close(now: now.bootMilliseconds) else { return }
+        for write in writes { shards[Int(write.shard)].written = number }
+        effects.append(.write(writes, batch: number))
     }
 
     // MARK: Commits

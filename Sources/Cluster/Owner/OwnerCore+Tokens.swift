@@ -14,19 +14,19 @@ extension OwnerCore {
         else { return refuse(input.origin, .badField, "not a token of an activity") }
         guard !storeIsFailing else { return refuseNotStored(input.origin) }
         guard serves(shard(of: key)) else { return refuseMoved(input.origin) }
-        guard let instance = instance(for: input, index[key]) else { return refuseInstance(input, index[key]) }
-        if let known = tokens[destination], known.name == index[key], known.instance == instance {
+        guard let instance = instance(for: input, names[key]) else { return refuseInstance(input, names[key]) }
+        if let known = tokens[destination], known.name == names[key], known.instance == instance {
             renew(destination, known)
             let reply = registered(false, known.name, instance)
             return answerAfterWrites(known.name.shard, input.origin, reply)
         }
-        let mayBeLate = mayBeLate(input, index[key], instance)
-        if index[key] == nil, let fault = refusalToBegin(input.producer, input.namesMax) {
+        let mayBeLate = mayBeLate(input, names[key], instance)
+        if names[key] == nil, let fault = refusalToBegin(input.producer, input.namesMax) {
             return refuse(input.origin, fault.code, fault.detail, at: fault.place)
         }
         guard
-            !hasReached(input.tokensMax, tokensByProducer[input.producer])
-                || !mayBeLate && replaces(input, index[key], instance)
+            !hasReached(input.tokensMax, tokenCount(of: input.producer))
+                || !mayBeLate && replaces(input, names[key], instance)
         else {
             let detail = "it has registered \(input.tokensMax) update tokens that are kept here"
             return refuse(input.origin, .producerLimit, detail, at: "update_tokens")
@@ -35,11 +35,11 @@ extension OwnerCore {
             let detail = "the token follows a name of another producer"
             return refuse(input.origin, .notAllowed, detail, at: "token")
         }
-        if let name = index[key] { evictOldestInstance(name, for: instance) }
-        guard hasRoom(for: destination, index[key], instance) else {
+        if let name = names[key] { evictOldestInstance(name, for: instance) }
+        guard hasRoom(for: destination, names[key], instance) else {
             return refuse(input.origin, .overloaded, "as many tokens as may be")
         }
-        guard let name = index[key] ?? makeName(key, app: destination.app) else {
+        guard let name = names[key] ?? makeName(key, app: destination.app) else {
             return refuse(input.origin, .overloaded, Self.full)
         }
         leaveQuarantine(destination)
@@ -64,7 +64,7 @@ extension OwnerCore {
 
     /// Whether the registration replaces an existing token, so that the number of tokens does not grow.
     private func replaces(_ input: RegisterInput, _ name: Name?, _ instance: UInt32) -> Bool {
-        if tokens[input.destination] != nil || quarantined[input.destination] != nil { return true }
+        if tokens[input.destination] != nil || quarantine[input.destination] != nil { return true }
         guard let name, !input.device.isEmpty else { return false }
         return tokens.owners[TokenOwner(name: name, instance: instance, user: input.user, device: input.device)] != nil
     }
@@ -121,7 +121,7 @@ extension OwnerCore {
 
     private func knownInstance(_ destination: Destination, _ name: Name) -> UInt32? {
         if let known = tokens[destination] { return known.name == name ? known.instance : nil }
-        guard let known = quarantined[destination], known.name == name else { return nil }
+        guard let known = quarantine[destination], known.name == name else { return nil }
         return known.row.instance
     }
 
@@ -137,7 +137,7 @@ extension OwnerCore {
     }
 
     private func hasRoom(for destination: Destination, _ name: Name?, _ instance: UInt32) -> Bool {
-        let others = tokens.count + quarantined.count - (quarantined[destination] == nil ? 0 : 1)
+        let others = tokens.count + quarantine.count - (quarantine[destination] == nil ? 0 : 1)
         guard others < settings.tokensMax else { return false }
         guard let name else { return true }
         return name.followers.hasRoom(in: instance, tokensMax: settings.tokensPerActivityMax)
@@ -149,16 +149,12 @@ extension OwnerCore {
         let entry = TokenEntry(row, of: name, follower: follower)
         entry.setServed(false)
         tokens.add(entry)
-        count(entry, 1)
         return entry
     }
 
-    private func count(_ entry: TokenEntry, _ change: Int) {
-        let (app, shard) = (entry.follower.destination.app, Int(entry.name.shard))
-        tokensByProducer.add(entry.producer, change)
-        tokenCounts[app, default: (0, 0)].all += change
-        shards[shard].tokensByProducer.add(entry.producer, change)
-        shards[shard].tokensByApp[app, default: 0] += change
+    /// How many update tokens a producer has registered since this node adopted their names, in use or in quarantine.
+    func tokenCount(of producer: [UInt8]) -> Int {
+        tokens.counts.byProducer[producer] + quarantine.countsByProducer[producer]
     }
 
     /// A new token of a device makes the one before invalid (Docs/APNs.md 4.5), also one in quarantine.
@@ -169,7 +165,7 @@ extension OwnerCore {
             // The name is reviewed once the new token has joined, which may yet take what the old one was owed.
             removeToken(old, reviews: false)
         }
-        for old in quarantinedOwners[owner] ?? [] { removeQuarantined(old) }
+        for old in quarantine.destinations(of: owner) { removeQuarantined(old) }
     }
 
     /// Notes, also on disk, that a token which has just joined lacks the state. It gets that at the name's next turn.
@@ -194,10 +190,10 @@ extension OwnerCore {
         guard serves(shard) else { return refuseMoved(input.origin) }
         // Leave the token alone if it now follows another activity: the request is late, or the caller has no right to
         // that activity.
-        let name = index[input.key.base]
+        let name = names[input.key.base]
         let known = tokens[input.destination].flatMap { $0.name == name ? $0 : nil }
-        let isQuarantined = quarantined[input.destination].map { $0.name == name } ?? false
-        let owner = known?.owner ?? (isQuarantined ? quarantined[input.destination]?.owner : nil)
+        let isQuarantined = quarantine[input.destination].map { $0.name == name } ?? false
+        let owner = known?.owner ?? (isQuarantined ? quarantine[input.destination]?.owner : nil)
         if let known {
             recall(from: known.follower, of: known.name)
             removeToken(input.destination)
@@ -218,7 +214,6 @@ extension OwnerCore {
     /// Forgets a token and its rows; nothing when it is not known.
     func removeToken(_ destination: Destination, reviews: Bool = true) {
         guard let entry = tokens.remove(destination) else { return }
-        count(entry, -1)
         if mutant != .tokenStaysStored { write(entry.name, .token, tokenKey(destination), nil) }
         if entry.follower.isBehind { write(entry.name, .behind, tokenKey(destination), nil) }
         entry.name.dismiss(entry.follower, now: now)

@@ -10,6 +10,9 @@ public import Wire
 /// One turn is any number of `handle`, `adopt` and `relinquish` calls and one `endTurn`, which closes the turn's batch
 /// of rows; `takeEffects` then says what is to be done. A take-over works like a restart of one shard: `adopt` loads
 /// its rows, and the same rules decide what is sent again.
+///
+/// Each folder beside this file has the tables of one subject, which keep their own indexes and counts, and the
+/// extensions that join them with rows, budgets and answers.
 public final class OwnerCore {
     /// The settings at startup, with the apps as last reloaded.
     public internal(set) var settings: OwnerSettings
@@ -29,128 +32,86 @@ public final class OwnerCore {
     /// conflate.
     public var lanesAreFull = false
 
-    var shardSeed: (UInt64, UInt64)
-    var shards = [ShardPlace](repeating: ShardPlace(), count: Int(Shard.registry) + 1)
-    var admission: Admission
-    /// The channels of the cluster.
-    var channels: [Key: ChannelEntry] = [:]
-    /// Tracks lost and recently replaced channels.
-    var channelWatch = ChannelWatch()
-    var appIndex: [String: UInt16]
-    /// Rows of owned shards that were left out, kept for when their app is added.
-    var unreadRows: [UInt16: Adoption] = [:]
-    /// The same for the tokens of the registry, by the keys of their rows.
-    var unreadDevices: [[UInt8]: [UInt8]] = [:]
-    /// How many rows of each served shard were left out at its adoption, because their form is newer.
-    var newerRows: [UInt16: Int] = [:]
-    var unknownApps = UnknownApps()
-
-    /// What has been read of the registry ahead of its adoption.
-    var nextRegistry: DeviceTable?
-    /// Tables that are not used any more. Freeing a million tokens in one turn would take a second.
-    var formerRegistries: [DeviceTable] = []
-
     /// The time of the input that is being handled.
     var now = Moment(wallMilliseconds: 0, bootMilliseconds: 0)
     /// What the caller has not taken yet.
     var effects: [OwnerEffect] = []
     /// `settings.mutant`, which is read on the way of every event.
     let mutant: Mutant?
+    var appIndex: [String: UInt16]
 
-    /// The names by the slots in their tickets.
-    var slots: [Name?] = []
-    var freeSlots: [Int] = []
-    /// How many names each producer has created. After a restart a name counts against its last publisher.
-    var namesByProducer = Holdings()
-    var index: [Key: Name] = [:]
-    var lastTicketSerial: UInt64 = 0
-    var tokens = TokenTable()
-    /// How many update tokens each app has, and how many of them APNs refuses, without those that it calls dead.
-    public internal(set) var tokenCounts: [UInt16: (all: Int, refused: Int)] = [:]
-    /// How many update tokens each producer has registered since this node adopted their names, including quarantined
-    /// tokens.
-    var tokensByProducer = Holdings()
-    /// Update tokens that APNs has refused, and an index of them by name.
-    var quarantined: [Destination: QuarantinedToken] = [:]
-    var quarantinedByName: [Name: [Destination]] = [:]
-    /// Quarantined tokens by device, if the registration named a device.
-    var quarantinedOwners: [TokenOwner: [Destination]] = [:]
-    /// The retry schedule of refused tokens, by app.
-    var trials: [UInt16: TokenTrials] = [:]
-    /// How many quarantined tokens APNs has reported dead, by app.
-    var deadKept: [UInt16: Int] = [:]
-    var deviceTable = DeviceTable()
-    /// Limits how many refused device tokens the next starts may try, by app.
-    var startTrials: [UInt16: StartTrials] = [:]
-    /// Device tokens that were found long unused, and when to check them again, in milliseconds since boot.
-    var unusedDeviceTokens: (list: [Destination], lookAt: Int64) = ([], 0)
-    /// How many tokens the daily scan for unused ones has left to check, and when the next scan begins.
-    var deviceSearch: (left: Int, nextAt: Int64) = (0, 0)
-    /// On which devices a name was started.
-    var starts: [Name: StartList] = [:]
-    /// The names whose start is being sent to each push-to-start token.
-    var startingNames: [Destination: [Name]] = [:]
+    // MARK: Shards/: adopting and handing over
+
+    var shardSeed: (UInt64, UInt64)
+    var shards = [ShardPlace](repeating: ShardPlace(), count: Int(Shard.registry) + 1)
+    var unread = UnreadRows()
     /// The names whose records were recalled for a hand-over since the last turn ended.
     var recalledNames: [Name] = []
-    /// How many starts and dismissals are recorded on the names that each producer has created, and the latter alone.
-    var startsByProducer = Holdings()
-    var dismissalsByProducer = Holdings()
-    /// Deletions queued for later turns, the one in progress, and when the next piece is due.
-    var remains = FIFO<Remains>()
-    var openRemains: Remains?
-    var remainsAt = Int64.min
-    /// How many rows this turn may still delete at once.
-    var deletionsLeft = OwnerCore.deletionsPerTurn
+    /// Records accepted before this time (milliseconds since 1970) come from a backup. They are not sent again, because
+    /// devices may show newer ones.
+    var retiresBefore = Int64.min
+
+    // MARK: Names/: making and forgetting
+
+    var names = NameTable()
+    var channels = KnownChannels()
+    /// When names may be old enough to be forgotten.
+    var aging = TimeLine<Name>()
+    var deletions = Deletions()
+    /// The tickets of names that were forgotten in this turn, if lanes may have their offers.
+    var forgottenTickets: [UInt64] = []
+
+    // MARK: Events/: publishing, storing, releasing and settling
+
+    var openBatch = OpenBatch()
+    var gate = Gate()
+    var admission: Admission
+    var expiries = Expiries()
+    var isStopping = false
+    /// True while disk writes fail. Events are refused meanwhile.
+    var storeIsFailing = false
     /// The callers' current rights (nil allows everything), and when they took effect, in milliseconds since boot.
     var rights: (any CallerRights)?
     var rightsSince = Int64.min
     /// Names with an event held back because its producer lacks the right to publish it, and when the hold began.
     var withheld: [Name: Int64] = [:]
+    /// A reused buffer for the tickets that Admit releases.
+    private var released: [UInt64] = []
+
+    // MARK: Tokens/: update tokens
+
+    var tokens = TokenTable()
+    var quarantine = Quarantine()
+    /// The retry schedule of refused tokens, by app.
+    var trials: [UInt16: TokenTrials] = [:]
+
+    // MARK: Starts/: the registry of devices, and push-to-start
+
+    var deviceTable = DeviceTable()
+    /// What has been read of the registry ahead of its adoption.
+    var nextRegistry: DeviceTable?
+    /// Tables that are not used any more. Freeing a million tokens in one turn would take a second.
+    var formerRegistries: [DeviceTable] = []
+    var unusedDeviceTokens: UnusedDeviceTokens
+    /// Limits how many refused device tokens the next starts may try, by app.
+    var startTrials: [UInt16: StartTrials] = [:]
+    var starts = StartTable()
+    var startHistory = StartHistory()
     /// Names whose start waits for the tokens of devices, and the next look at them, in milliseconds since boot.
     var startsAwaitingDevices: Set<Name> = []
     var devicesLookAt = Int64.min
-    /// The starts that this node sent to each device in the last hour. Each owner applies the hourly limit separately.
-    var startTimes: [DeviceName: [StartTime]] = [:]
-    /// How many of those times each producer has caused, by `StartTime.producer`. They outlive names and devices.
-    var startTimeCounts: [UInt32: Int] = [:]
     /// Alerts that ordinary tokens get in the place of a start, until their lanes have settled them.
     var fallbacks = Fallbacks()
-    /// Starts that await their update token, and those that count for the hourly limit, by their times since boot.
-    /// `since` is the stored time, in milliseconds since 1970.
-    var startWaits = TimeLine<(name: Name, device: DeviceName, instance: UInt32, since: Int64)>()
-    var startHours = TimeLine<(device: DeviceName, since: Int64)>()
-    /// When names may be old enough to be forgotten.
-    var aging = TimeLine<Name>()
-    /// The tickets of names that were forgotten in this turn, if lanes may have their offers.
-    var forgottenTickets: [UInt64] = []
+
+    // MARK: Status/: what operators are told
+
+    /// The names whose devices lack the newest state, by when that began.
     var unsent = TimeLine<Name>()
-    var expiries = Expiries()
-    /// Names whose stamps were far in the future at take-over.
-    var futureStamped: Set<Name> = []
-    /// Names whose devices lack a state that is not sent again.
-    var misses: [Name: Miss] = [:]
+    var misses = Misses()
     /// The destinations whose pushes are being retried, by name.
     var stragglers: [Name: Stragglers] = [:]
-    /// The name that was put into `misses` last.
-    var latestMiss: Name?
-    /// Activities whose last state found no token.
-    var tokenless: Set<Name> = []
-
-    var gate = Gate()
-    var openWrites: [ShardWrite] = []
-    var dirtyRecords: [Name] = []
-    var dirtySettlements: [Name] = []
-    /// When `dirtySettlements` get a batch of their own, in milliseconds since boot.
-    var settlementsAt = Int64.max
-    var isStopping = false
-    var openBatch: UInt64 = 1
-    /// True while disk writes fail. Events are refused meanwhile.
-    var storeIsFailing = false
-    /// Records accepted before this time (milliseconds since 1970) come from a backup. They are not sent again, because
-    /// devices may show newer ones.
-    var retiresBefore = Int64.min
-
-    private var released: [UInt64] = []
+    /// Names whose stamps were far in the future at take-over.
+    var futureStamped: Set<Name> = []
 
     /// Makes a core that owns nothing. `shardSeed` is the cluster's.
     public init(
@@ -160,6 +121,7 @@ public final class OwnerCore {
         self.settings = settings
         self.shardSeed = shardSeed
         mutant = settings.mutant
+        unusedDeviceTokens = UnusedDeviceTokens(keepMilliseconds: settings.deviceTokenKeepMilliseconds)
         var admission = admission
         // Leave room for every name, even adopted ones beyond `keysMax`, so that a release request never fails.
         admission.ticketsMax = Int(Int32.max)
@@ -225,7 +187,7 @@ public final class OwnerCore {
         withdrawForgotten()
         if mayRelease { offerFallbacksAgain() }
         watchStarts()
-        for key in channelWatch.takeReminders(now: now.bootMilliseconds) { effects.append(.channelLost(key)) }
+        for key in channels.watch.takeReminders(now: now.bootMilliseconds) { effects.append(.channelLost(key)) }
         deleteRemains()
         freeFormerRegistries()
         tokens.freeSome()
@@ -244,7 +206,7 @@ public final class OwnerCore {
             return now.bootMilliseconds + 1
         }
         let next = min(
-            mayRelease ? admission.nextDeadline ?? .max : .max, remainsDeadline ?? .max, settlementsAt,
+            mayRelease ? admission.nextDeadline ?? .max : .max, remainsDeadline ?? .max, openBatch.settlementsAt,
             startsAwaitingDevices.isEmpty ? .max : max(devicesLookAt, now.bootMilliseconds + 1))
         return next == .max ? nil : next
     }
@@ -259,7 +221,7 @@ public final class OwnerCore {
         var due = released
         released = []
         admission.release(now: now, atMost: settings.releasesPerTurn, into: &due)
-        for ticket in due { if let name = name(ticket: ticket) { takeTurn(name) } }
+        for ticket in due { if let name = names[ticket: ticket] { takeTurn(name) } }
         due.removeAll(keepingCapacity: true)
         released = due
     }
@@ -267,19 +229,24 @@ public final class OwnerCore {
     // MARK: Status
 
     /// Names in memory.
-    public var keyCount: Int { index.count }
+    public var keyCount: Int { names.count }
     /// Registered update tokens.
     public var tokenCount: Int { tokens.count }
     /// Push-to-start and ordinary tokens of devices.
     public var deviceTokenCount: Int { deviceTable.count }
     /// Update tokens in quarantine, without those that APNs calls dead.
-    public var quarantinedCount: Int { quarantined.count - deadKeptCount }
+    public var quarantinedCount: Int { quarantine.count - deadKeptCount }
     /// Update tokens that are kept for a while although APNs calls them dead.
-    public var deadKeptCount: Int { deadKept.values.reduce(0, +) }
+    public var deadKeptCount: Int { quarantine.deadCounts.values.reduce(0, +) }
+    /// How many update tokens an app has, and how many of them APNs refuses, without those that it calls dead.
+    public func tokenCounts(app: UInt16) -> (all: Int, refused: Int) {
+        let refused = quarantine.refusedCounts[app] ?? 0
+        return (refused + (tokens.counts.byApp[app] ?? 0), refused)
+    }
     /// Starts whose update token is awaited.
-    public internal(set) var startsPendingCount = 0
+    public var startsPendingCount: Int { starts.awaitedCount }
     /// The channels of the cluster, by the name of their app.
-    public private(set) var channelCounts: [String: Int] = [:]
+    public var channelCounts: [String: Int] { channels.countsByApp }
     /// Shards that are served here, the registry among them.
     public var shardCount: Int { shards.count { $0.isOwned } }
     /// Names that wait for Admit.
@@ -294,46 +261,22 @@ public final class OwnerCore {
 
     // MARK: Channels
 
-    private func setChannel(
-        _ key: Key, _ entry: ChannelEntry?
-    ) {
+    private func setChannel(_ key: Key, _ entry: ChannelEntry?) {
         let isRevised = channels[key].map { $0.revision != entry?.revision } ?? false
         let wasDeleted = entry == nil && channels[key]?.state == .deleting
-        channelWatch.note(key, from: channels[key], to: entry, now: now.bootMilliseconds)
-        if channels[key] != nil { channelCounts[key.app, default: 0] -= 1 }
-        if entry != nil { channelCounts[key.app, default: 0] += 1 }
-        channels[key] = entry
+        channels.set(key, to: entry, now: now.bootMilliseconds)
         if wasDeleted, case let shard = shard(of: key), owns(shard), !serves(shard) {
             shards[Int(shard)].deletedChannels.append(key)
         }
-        guard let name = index[key] else { return }
+        guard let name = names[key] else { return }
         // A new channel of this name has other followers, and begins afresh.
         guard !wasDeleted else { return forget(name, unoffered: .failed(reason: "channel-deleted")) }
         let app = name.account.app
-        name.account = account(of: key, app: app)
-        name.setChannels(destinations(ofChannel: key, app: app), isRevised: isRevised, now: now)
+        name.account = channels.account(of: key, app: app)
+        name.setChannels(channels.destinations(of: key, app: app), isRevised: isRevised, now: now)
         // A channel that has left the catalogue has no followers to be late for.
         if entry == nil { name.unsentSinceMilliseconds = nil }
         review(name)
-    }
-
-    /// Whether the name's channel is being made, or made again because APNs has lost it: devices lack what is released
-    /// meanwhile.
-    func awaitsChannel(_ name: Name) -> Bool {
-        guard name.lacksChannel else { return false }
-        return channels[name.key].map { $0.state != .deleting } ?? false
-    }
-
-    /// The name's channel, and those that it had before and that devices may follow; none unless it is live.
-    func destinations(ofChannel key: Key, app: UInt16) -> [Destination] {
-        guard let entry = channels[key], entry.state == .live, let id = entry.channelID else { return [] }
-        return ([id] + entry.alsoServed).map { Destination(kind: .channel, app: app, address: $0) }
-    }
-
-    func account(of key: Key, app: UInt16) -> Account {
-        guard key.kind == .channel else { return Account(app: app, scope: .activity) }
-        let policy = channels[key]?.policy ?? .none
-        return Account(app: app, scope: policy == .none ? .channelUnstored : .channelStored)
     }
 
     // MARK: Answers

@@ -26,11 +26,6 @@ struct ShardPlace {
     /// The batch up to which the shard's rows are committed.
     var committed: UInt64 = 0
     var names: [Name] = []
-    /// The shard's part of the counts of update tokens in use, so that a hand-over need not look at each token.
-    var tokensByApp: [UInt16: Int] = [:]
-    var tokensByProducer = Holdings()
-    /// The devices that have times of this shard in `OwnerCore.startTimes`, so that a hand-over looks at no others.
-    var startedDevices: Set<DeviceName> = []
 
     mutating func remove(_ name: Name) {
         guard let last = names.popLast(), last !== name else { return }

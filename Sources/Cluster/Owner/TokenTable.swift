@@ -5,11 +5,25 @@ import Delivery
 /// Freeing a million tokens in one turn would cost the node its lease. So the tokens of a name whose shard has moved
 /// away are hidden at once and freed over the next turns. They may be added again meanwhile, under any name.
 struct TokenTable {
+    /// How many tokens each app and each producer has. A token counts against the producer that registered it here.
+    struct Counts {
+        var byApp: [UInt16: Int] = [:]
+        var byProducer = Holdings()
+
+        fileprivate mutating func add(_ entry: TokenEntry, _ change: Int) {
+            byApp[entry.follower.destination.app, default: 0] += change
+            byProducer.add(entry.producer, change)
+        }
+    }
+
     /// A few milliseconds' work. It is no less than a turn adopts, so that hidden tokens do not pile up.
     static let freedPerTurn = 4_000
 
     /// The token of each device that was named. A key holds its name, so no other name finds a hidden token here.
     private(set) var owners: [TokenOwner: Destination] = [:]
+    private(set) var counts = Counts()
+    /// Each shard's part of `counts`, so that a hand-over need not look at each token.
+    private var countsByShard: [UInt16: Counts] = [:]
     private var entries: [Destination: TokenEntry] = [:]
     private var hiddenCount = 0
     /// The followers of names that have left, until they are freed.
@@ -32,13 +46,27 @@ struct TokenTable {
         let destination = entry.follower.destination
         if let former = entries.updateValue(entry, forKey: destination) { noteRemoval(of: former) }
         if !entry.device.isEmpty { owners[entry.owner] = destination }
+        count(entry, 1)
     }
 
     mutating func remove(_ destination: Destination) -> TokenEntry? {
         guard let entry = self[destination] else { return nil }
         entries[destination] = nil
         noteRemoval(of: entry)
+        count(entry, -1)
         return entry
+    }
+
+    private mutating func count(_ entry: TokenEntry, _ change: Int) {
+        counts.add(entry, change)
+        countsByShard[entry.name.shard, default: Counts()].add(entry, change)
+    }
+
+    /// Stops counting the tokens of a shard, whose names the caller lets go of.
+    mutating func uncount(shard: UInt16) {
+        guard let part = countsByShard.removeValue(forKey: shard) else { return }
+        counts.byProducer.remove(part.byProducer)
+        for (app, count) in part.byApp { counts.byApp[app]? -= count }
     }
 
     /// Takes a name's followers from it and hides its tokens.

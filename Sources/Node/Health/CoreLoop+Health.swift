@@ -34,7 +34,8 @@ extension CoreLoop {
         facts.identityFault = web?.identityFault
         facts.certificate = web?.certificateValidity.map { CertificateAge($0, now: now.wallMilliseconds) }
         facts.tokens = core.owner.settings.apps.enumerated().compactMap { index, app in
-            core.owner.tokenCounts[UInt16(index)].map { (app, $0.refused, $0.all) }
+            let (all, refused) = core.owner.tokenCounts(app: UInt16(index))
+            return all > 0 ? (app, refused, all) : nil
         }
         let missed = core.owner.recentMisses(atMost: 3, now: now)
         facts.missed = (missed.count, missed.rows.map { $0.key.name })

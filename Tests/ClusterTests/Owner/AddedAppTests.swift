@@ -25,7 +25,7 @@ import Wire
         #expect(sent == [[], ["1"], []])
         let start = Destination(kind: .startToken, app: 2, address: Array("s1".utf8))
         #expect(driver.core.deviceTable.token(start) != nil)
-        #expect(driver.core.unreadRows.isEmpty && driver.core.unreadDevices.isEmpty)
+        #expect(driver.core.unread.isEmpty)
         #expect(driver.core.appsWithoutSettings(now: driver.now).isEmpty)
     }
 

@@ -84,7 +84,7 @@ import Testing
         if restarts { driver.restart() }
         driver.wait(milliseconds: Self.hour)
         driver.wait(milliseconds: 5_000)
-        #expect(driver.core.counters.startsOverdue == 1 && driver.core.startTimeCounts.isEmpty)
+        #expect(driver.core.counters.startsOverdue == 1 && driver.core.startHistory.counts.isEmpty)
     }
 
     @Test(arguments: [false, true]) func anEndUnderAFastClockFreesItsIDsLikeOthers(restarts: Bool) {

@@ -146,7 +146,7 @@ import Testing
         }
         #expect(outcomes == ["e failed"])
         driver.publishDurably(CoreDriver.event("n", instance: 2))
-        #expect(driver.core.index[CoreDriver.activity()]?.beside == nil)
+        #expect(driver.core.names[CoreDriver.activity()]?.beside == nil)
     }
 
     @Test func aStandingEventThatHasLeftDoesNotFollowANewerOneAfterARestart() {

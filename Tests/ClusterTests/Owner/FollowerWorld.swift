@@ -83,7 +83,7 @@ struct FollowerWorld {
 
     private mutating func pass(_ milliseconds: Int64, isKind: Bool) {
         take(driver.wait(milliseconds: milliseconds))
-        if (driver.core.index[key]?.heldCount ?? 0) > 0 { heldBack += 1 }
+        if (driver.core.names[key]?.heldCount ?? 0) > 0 { heldBack += 1 }
         var out: [LaneEffect] = []
         lanes.tick(now: driver.now)
         out += lanes.takeEffects()
@@ -174,7 +174,7 @@ struct FollowerWorld {
     }
 
     private mutating func checkRest() {
-        guard problems.isEmpty, let name = driver.core.index[key], let newest = name.newest else { return }
+        guard problems.isEmpty, let name = driver.core.names[key], let newest = name.newest else { return }
         // An event that found no follower stays open for the first one that comes.
         let open = acknowledged.filter { outcomes[$0] == nil && !($0 == last && name.audience(of: newest).isEmpty) }
         if !open.isEmpty { problems.append("\(open) have no outcome") }

@@ -21,7 +21,7 @@ import Testing
         }
         out += driver.wait(milliseconds: 2_000) + driver.wait(milliseconds: 20_000)
         #expect(out.offers.isEmpty && out.receipts.map(\.outcome) == [.failed(reason: "followers-left")])
-        #expect(driver.core.startCounts(of: CoreDriver.activity())["refused"] == 1 && driver.core.startingNames.isEmpty)
+        #expect(driver.core.startCounts(of: CoreDriver.activity())["refused"] == 1 && !driver.core.starts.isSending)
     }
 
     @Test func anOfferThatWaitsForItsBatchIsWithdrawnWithItsName() {

@@ -159,6 +159,6 @@ import Wire
     }
 
     private func isUnsent(_ driver: CoreDriver) -> Bool {
-        driver.core.index[CoreDriver.activity()]?.unsentSinceMilliseconds != nil
+        driver.core.names[CoreDriver.activity()]?.unsentSinceMilliseconds != nil
     }
 }

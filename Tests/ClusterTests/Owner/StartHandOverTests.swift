@@ -33,7 +33,7 @@ import Testing
         out += driver.wait(milliseconds: 2_000)
         #expect(out.offers.isEmpty && out.receipts.isEmpty && isQuiet(driver))
         #expect(offersOfNextOwner(&driver) == [[phone]])
-        #expect(driver.core.startTimes.values.map(\.count) == [1])
+        #expect(driver.core.startHistory.times.values.map(\.count) == [1])
     }
 
     @Test(arguments: [false, true]) func aShardKnowsTheDevicesWhoseTimesLeaveWithIt(restarts: Bool) {
@@ -44,7 +44,7 @@ import Testing
         let shard = driver.core.shard(of: CoreDriver.activity())
         #expect(driver.core.shards[Int(shard)].startedDevices.count == 1)
         driver.core.relinquish([shard])
-        #expect(driver.core.startTimes.isEmpty && driver.core.startTimeCounts.isEmpty)
+        #expect(driver.core.startHistory.times.isEmpty && driver.core.startHistory.counts.isEmpty)
     }
 
     @Test func aStartThatWasGivenBackBeforeHoldsTheShardUntilItsRowsAreCommitted() throws {

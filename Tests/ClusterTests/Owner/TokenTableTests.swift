@@ -22,7 +22,7 @@ import Wire
 
         driver.relinquish([shard])
         #expect(core.tokens.hasMoreToFree && core.nextDeadline == driver.now.bootMilliseconds + 1)
-        #expect(core.tokenCount == 0 && core.tokenCounts[0]?.all == 0 && core.tokensByProducer[producer] == 0)
+        #expect(core.tokenCount == 0 && core.tokenCounts(app: 0).all == 0 && core.tokenCount(of: producer) == 0)
         #expect(core.tokens[CoreDriver.token("t0")] == nil && core.phones("d0", now: driver.now).rows.isEmpty)
 
         driver.adopt([shard], epoch: 2)
@@ -30,7 +30,7 @@ import Wire
         register(0)
         driver.endTurn()
         #expect(!core.tokens.hasMoreToFree && core.tokens.owners.count == 1)
-        #expect(core.tokenCount == 1 && core.tokenCounts[0]?.all == 1 && core.tokensByProducer[producer] == 1)
+        #expect(core.tokenCount == 1 && core.tokenCounts(app: 0).all == 1 && core.tokenCount(of: producer) == 1)
         #expect(core.tokens[CoreDriver.token("t0")]?.name.isUsed == true)
     }
 }

@@ -1,0 +1,50 @@
+import Delivery
+
+/// The `Remains` that wait to be deleted, and the pace of that. Every replica repeats each deletion, so deleting a
+/// hundred thousand rows in one turn would cost every node its lease.
+struct Deletions {
+    /// Most rows deleted immediately in one turn, a few milliseconds' work. Larger deletions are done in pieces.
+    static let rowsPerTurn = 1_000
+    /// Rows of a piece, and the pause after it in milliseconds.
+    private static let rowsPerPiece = 500
+    private static let pauseMilliseconds: Int64 = 20
+
+    /// The one that the last piece did not finish, and those behind it.
+    private var open: Remains?
+    private var queue = FIFO<Remains>()
+    private var pieceAt = Int64.min
+    private var rowsLeftInTurn = Self.rowsPerTurn
+
+    /// When the next piece is due, in milliseconds since boot.
+    var nextDeadline: Int64? { queue.isEmpty && open == nil ? nil : pieceAt }
+
+    func hasAny(of shard: UInt16) -> Bool {
+        open?.shard == shard || !queue.isEmpty && queue.all.contains { $0.shard == shard }
+    }
+
+    /// Whether this turn may delete so many rows more. If so, they are counted.
+    mutating func allowsAtOnce(_ rows: Int) -> Bool {
+        guard rows <= rowsLeftInTurn else { return false }
+        rowsLeftInTurn -= rows
+        return true
+    }
+
+    mutating func endTurn() { rowsLeftInTurn = Self.rowsPerTurn }
+
+    /// Returns how many rows the piece may delete.
+    mutating func beginPiece(now: Int64) -> Int {
+        pieceAt = now + Self.pauseMilliseconds
+        return Self.rowsPerPiece
+    }
+
+    mutating func append(_ rest: Remains) { queue.append(rest) }
+    mutating func takeFirst() -> Remains? { open.take() ?? queue.removeFirst() }
+    /// Returns what `takeFirst` gave to the front of the queue.
+    mutating func putBack(_ rest: Remains) { open = rest }
+
+    mutating func takeAll() -> [Remains] {
+        var all: [Remains] = []
+        while let rest = takeFirst() { all.append(rest) }
+        return all
+    }
+}

@@ -1,0 +1,41 @@
+import Delivery
+import LiveActivity
+import Wire
+
+/// The channels of the whole cluster, as this node has them from the log.
+struct KnownChannels {
+    var watch = ChannelWatch()
+    /// How many there are, by the name of their app.
+    private(set) var countsByApp: [String: Int] = [:]
+    private var entries: [Key: ChannelEntry] = [:]
+
+    subscript(key: Key) -> ChannelEntry? { entries[key] }
+
+    /// `now` is in milliseconds since boot.
+    mutating func set(_ key: Key, to entry: ChannelEntry?, now: Int64) {
+        watch.note(key, from: entries[key], to: entry, now: now)
+        if entries[key] != nil { countsByApp[key.app, default: 0] -= 1 }
+        if entry != nil { countsByApp[key.app, default: 0] += 1 }
+        entries[key] = entry
+    }
+
+    /// Whether the name's channel is being made, or made again because APNs has lost it: devices lack what is released
+    /// meanwhile.
+    func isAwaited(by name: Name) -> Bool {
+        guard name.lacksChannel else { return false }
+        return entries[name.key].map { $0.state != .deleting } ?? false
+    }
+
+    /// The name's channel, and those that it had before and that devices may follow; none unless it is live.
+    func destinations(of key: Key, app: UInt16) -> [Destination] {
+        guard let entry = entries[key], entry.state == .live, let id = entry.channelID else { return [] }
+        return ([id] + entry.alsoServed).map { Destination(kind: .channel, app: app, address: $0) }
+    }
+
+    /// The budgets that the events of a channel or an activity are charged to.
+    func account(of key: Key, app: UInt16) -> Account {
+        guard key.kind == .channel else { return Account(app: app, scope: .activity) }
+        let policy = entries[key]?.policy ?? .none
+        return Account(app: app, scope: policy == .none ? .channelUnstored : .channelStored)
+    }
+}

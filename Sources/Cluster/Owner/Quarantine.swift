@@ -1,0 +1,70 @@
+import Delivery
+
+/// A token that APNs does not take for this app and environment.
+struct QuarantinedToken {
+    var name: Name
+    var row: TokenRow
+    var doubt: TokenDoubt
+    /// The token's index in its name's list in `Quarantine.byName`.
+    fileprivate var position: Int
+
+    /// The device that it belongs to.
+    var owner: TokenOwner { TokenOwner(name: name, instance: row.instance, user: row.user, device: row.device) }
+}
+
+/// The update tokens that APNs has refused. They are kept and shown, but nothing is sent to them.
+struct Quarantine {
+    private(set) var tokens: [Destination: QuarantinedToken] = [:]
+    /// No list is empty.
+    private(set) var byName: [Name: [Destination]] = [:]
+    /// The tokens whose registration named a device.
+    private var byOwner: [TokenOwner: [Destination]] = [:]
+    private(set) var countsByProducer = Holdings()
+    /// How many of each app's tokens APNs calls dead, and how many it refuses for another reason.
+    private(set) var deadCounts: [UInt16: Int] = [:]
+    private(set) var refusedCounts: [UInt16: Int] = [:]
+
+    var count: Int { tokens.count }
+
+    subscript(destination: Destination) -> QuarantinedToken? { tokens[destination] }
+
+    func destinations(of name: Name) -> [Destination] { byName[name] ?? [] }
+    func destinations(of owner: TokenOwner) -> [Destination] { byOwner[owner] ?? [] }
+
+    mutating func add(_ destination: Destination, of name: Name, row: TokenRow, doubt: TokenDoubt) {
+        let token = QuarantinedToken(name: name, row: row, doubt: doubt, position: byName[name]?.count ?? 0)
+        tokens[destination] = token
+        byName[name, default: []].append(destination)
+        if !row.device.isEmpty { byOwner[token.owner, default: []].append(destination) }
+        count(token, app: destination.app, 1)
+    }
+
+    @discardableResult mutating func remove(_ destination: Destination) -> QuarantinedToken? {
+        guard let token = tokens.removeValue(forKey: destination) else { return nil }
+        count(token, app: destination.app, -1)
+        if !token.row.device.isEmpty {
+            byOwner[token.owner]?.removeAll { $0 == destination }
+            if byOwner[token.owner]?.isEmpty == true { byOwner[token.owner] = nil }
+        }
+        guard let last = byName[token.name]?.popLast() else { return token }
+        if last != destination {
+            byName[token.name]?[token.position] = last
+            tokens[last]?.position = token.position
+        } else if byName[token.name]?.isEmpty == true {
+            byName[token.name] = nil
+        }
+        return token
+    }
+
+    /// Takes the list of a name that is no longer served. Its tokens stay until the caller removes them one by one.
+    mutating func unlist(_ name: Name) -> [Destination] { byName.removeValue(forKey: name) ?? [] }
+
+    private mutating func count(_ token: QuarantinedToken, app: UInt16, _ change: Int) {
+        countsByProducer.add(token.row.producer, change)
+        if token.doubt.fault == .dead {
+            deadCounts[app, default: 0] += change
+        } else {
+            refusedCounts[app, default: 0] += change
+        }
+    }
+}
