@@ -74,8 +74,8 @@ extension ChannelCatalogue {
         if entry.state != .deleting, entry.mayExist, isExclusive(entry.app) {
             return ask(.listing(key), .list, entry.app)
         }
-        let id = entry.formerToDelete ?? entry.channelID ?? []
-        let operation: ChannelOperation = entry.state == .deleting ? .delete(channelID: id) : .create(entry.policy)
+        let operation: ChannelOperation =
+            entry.state == .deleting ? .delete(channelID: entry.channelToDelete) : .create(entry.policy)
         let intent = nextIntent()
         lines[entry.app]?.underWay[intent] = key
         effects.append(.manage(intent: intent, app: entry.app, operation))
@@ -233,7 +233,7 @@ extension ChannelCatalogue {
         case .deleted, .missing:
             finish(app: entry.app)
             deleteRest(of: key)
-        case .refused(let reason) where entry.formerToDelete != nil:
+        case .refused(let reason) where formers[key]?.contains(entry.channelToDelete) == true:
             // APNs may never delete it, as when it is of another environment, and the name must become free.
             finish(app: entry.app)
             effects.append(.notice(.channelTrouble(app: entry.app, reason: "a former channel is left: \(reason)")))

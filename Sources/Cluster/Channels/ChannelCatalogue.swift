@@ -271,13 +271,14 @@ final class ChannelCatalogue {
         switch entry.state {
         case .replacing where lines[entry.app]?.refused[key] != nil:
             lines[entry.app]?.refused[key] = nil
-            // APNs may have the lost channel after all. It goes like a former one, so a refusal does not keep the name.
-            entry.formerToDelete = entry.channelID
+            // APNs may have the lost channel after all. It is stored as a former one, so that a refusal does not keep
+            // the name, whichever coordinator gets it.
+            if let lost = entry.channelID { formers[key, default: FormerChannels()].add(lost, isServed: false) }
             entry.state = .deleting
             entry.waiters.append(ChannelEntry.Waiter(origin: origin))
             entries[key] = entry
             lines[entry.app]?.queue.add(key, of: entry.producer)
-            effects.append(.write(key, entry.row))
+            writeBoth(key)
         case .intended, .replacing:
             refuse(origin, .channelFailed, "the channel is being created", retry: true)
         case .failed:

@@ -175,6 +175,20 @@ import Wire
         #expect((driver.effects + driver.wait(milliseconds: 5_000)).offers.isEmpty)
     }
 
+    @Test func theNextCoordinatorDoesNotReviveALostChannelThatCannotBeDeleted() throws {
+        var driver = NodeDriver()
+        driver.makeChannel(key)
+        let making = lost(&driver, "a").operations
+        _ = answer(&driver, making[0].intent, .refused(reason: "FeatureNotEnabled"))
+        driver.manage(.delete(origin: 5, app: 0, key: key))
+        driver.commit()
+        driver.restart()
+        let asked = driver.effects.operations + driver.commit().operations
+        #expect(asked.map(\.operation) == [.delete(channelID: Array("CH1".utf8))])
+        _ = answer(&driver, try #require(asked.first).intent, .refused(reason: "FeatureNotEnabled"))
+        #expect(driver.core.state.channels.isEmpty)
+    }
+
     /// The channel is replaced as if it were lost, and is there all the same.
     private func replaced() -> NodeDriver {
         var driver = NodeDriver()
