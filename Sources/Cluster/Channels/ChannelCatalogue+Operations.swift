@@ -4,8 +4,10 @@ import Wire
 
 /// Starts channel operations at APNs and handles their answers.
 extension ChannelCatalogue {
-    /// The longest pause before an operation that APNs has certainly not carried out is tried again, in milliseconds.
+    /// The longest pause before an operation is tried again, unless creates keep getting lost, in milliseconds.
     private static let busyMillisecondsMax: Int64 = 5_000
+    /// How many pauses after lost creates stay that short. A channel that comes late does more harm than a few leaked.
+    private static let shortPausesMax = 5
     /// The pause before retrying a replacement that APNs refused, in milliseconds. An operator may have deleted
     /// channels or enabled broadcasting by then.
     private static let refusedMilliseconds: Int64 = 60_000
@@ -127,7 +129,7 @@ extension ChannelCatalogue {
     private func unanswered(_ key: Key, _ entry: ChannelEntry, _ now: Int64) {
         if isExclusive(entry.app) { entries[key]?.mayExist = true } else { noteUnansweredCreates(app: entry.app) }
         guard lines[entry.app]?.failures == 0 else {
-            return postpone(key, entry, .lost, now)
+            return postpone(key, entry, .lost, now, mayHaveLeaked: true)
         }
         lines[entry.app]?.failures = 1
         goOn(with: key, entry)
@@ -272,7 +274,7 @@ extension ChannelCatalogue {
 
     /// Gives the waiting callers a retryable refusal, and queues the operation again with a back-off.
     private func postpone(
-        _ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64
+        _ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64, mayHaveLeaked: Bool = false
     ) {
         refuseAll(entry, reason(answer), retry: true)
         entries[key]?.waiters = []
@@ -281,10 +283,13 @@ extension ChannelCatalogue {
         line.queue.add(key, of: entry.producer)
         // When concurrent operations fail together, only the first failure lengthens the pause.
         guard now >= line.notBefore else { return }
-        // Only creates that may have leaked a channel get the full back-off. Others should resume soon after APNs
-        // recovers.
-        let isCostly = answer == .lost && entry.state != .deleting
-        line.notBefore = now + min(pause(after: line.failures), isCostly ? .max : Self.busyMillisecondsMax)
+        // Work should resume soon after APNs recovers, so only a long run of lost creates raises the limit.
+        var longest = Self.busyMillisecondsMax
+        if mayHaveLeaked {
+            line.lostCreates += 1
+            longest <<= min(max(line.lostCreates - Self.shortPausesMax, 0), 20)
+        }
+        line.notBefore = now + min(pause(after: line.failures), longest)
         line.failures += 1
     }
 
@@ -294,7 +299,10 @@ extension ChannelCatalogue {
         return min(range.lowerBound << Int64(min(failures, 20)), range.upperBound)
     }
 
-    private func finish(app: UInt16) { lines[app]?.failures = 0 }
+    private func finish(app: UInt16) {
+        lines[app]?.failures = 0
+        lines[app]?.lostCreates = 0
+    }
 
     private func refuseAll(_ entry: ChannelEntry, _ reason: String, retry: Bool) {
         effects.append(.notice(.channelTrouble(app: entry.app, reason: reason)))

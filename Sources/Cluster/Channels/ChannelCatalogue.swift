@@ -59,6 +59,8 @@ final class ChannelCatalogue {
         var step: Step?
         var intent: UInt64 = 0
         var failures = 0
+        /// How many of the pauses since the last definite answer followed a create that may have leaked a channel.
+        var lostCreates = 0
         /// In milliseconds since boot.
         var notBefore = Int64.min
     }

@@ -110,13 +110,23 @@ import Wire
         var asked = create(&driver).operations
         asked = answer(&driver, asked[0].intent, .lost).operations
         var pauses: [Int64] = []
-        for _ in 0..<8 {
+        for _ in 0..<10 {
             #expect(answer(&driver, asked[0].intent, .lost).operations.isEmpty)
             let due = driver.core.channels.nextDeadline ?? .max
             pauses.append(due - driver.now.bootMilliseconds)
             asked = driver.wait(milliseconds: pauses.last ?? 0).operations
         }
-        #expect(pauses == [2_000, 4_000, 8_000, 16_000, 32_000, 60_000, 60_000, 60_000])
+        #expect(pauses == [2_000, 4_000, 5_000, 5_000, 5_000, 10_000, 20_000, 40_000, 60_000, 60_000])
+    }
+
+    @Test func harmlessFailuresDoNotLengthenThePauseAfterALostCreate() throws {
+        var driver = NodeDriver()
+        var asked = create(&driver).operations
+        for failure in Array(repeating: ChannelAnswer.unavailable(reason: "busy"), count: 8) + [.lost] {
+            _ = answer(&driver, try #require(asked.first).intent, failure)
+            asked = driver.wait(milliseconds: 5_000).operations
+        }
+        #expect(asked.map(\.operation) == [.create(.none)])
     }
 
     @Test func whereAllChannelsAreOursALostOneIsAdopted() {
