@@ -58,7 +58,8 @@ extension Code {
         exit: .temporary)
     /// The connection was lost after the request had left, or a server failed while it made a channel.
     public static let apnsAnswerLost = Code(
-        "CRL-A115", "apns-answer-lost", "The connection was lost before APNs answered; what became of it is unknown.",
+        "CRL-A115", "apns-answer-lost",
+        "No answer came, or APNs failed while it made a channel; what became of the request is unknown.",
         "Ask for the state of the channel or list all channels before trying again.", retryable: true,
         exit: .temporary)
     /// APNs answered something that cannot be understood.

@@ -120,16 +120,16 @@ extension ChannelCatalogue {
             giveUp(key, entry, "APNs gave an ID of \(id.count) bytes", now)
         case .refused(let reason): giveUp(key, entry, reason, now)
         case .unavailable: postpone(key, entry, answer, now)
-        default: unanswered(key, entry, now)
+        default: unanswered(key, entry, answer, now)
         }
     }
 
     /// Handles a create whose outcome is unknown. The first retry is immediate because the caller is still waiting.
     /// Later ones back off, because each lost answer may leak a channel.
-    private func unanswered(_ key: Key, _ entry: ChannelEntry, _ now: Int64) {
+    private func unanswered(_ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64) {
         if isExclusive(entry.app) { entries[key]?.mayExist = true } else { noteUnansweredCreates(app: entry.app) }
         guard lines[entry.app]?.failures == 0 else {
-            return postpone(key, entry, .lost, now, mayHaveLeaked: true)
+            return postpone(key, entry, answer, now, mayHaveLeaked: true)
         }
         lines[entry.app]?.failures = 1
         goOn(with: key, entry)
@@ -312,7 +312,7 @@ extension ChannelCatalogue {
     func reason(_ answer: ChannelAnswer) -> String {
         switch answer {
         case .refused(let reason), .unavailable(let reason): reason
-        case .lost: "the answer was lost"
+        case .lost(let reason): "the outcome at APNs is unknown: \(reason)"
         case .created, .policy, .missing, .deleted, .listed: "an answer to something else"
         }
     }

@@ -29,14 +29,15 @@ public enum ChannelAnswer: Hashable, Sendable {
     /// The operation was certainly not carried out and may work later: no connection, 429, 503.
     case unavailable(reason: String)
     /// The answer was lost, or a create met a 5xx other than 503, so the request may have been carried out.
-    case lost
+    case lost(reason: String)
 
     /// What a fault of the management session means for an operation that is not idempotent.
     public init(_ fault: Fault) {
+        let reason = fault.detail.isEmpty ? fault.code.slug : fault.detail
         switch fault.code {
-        case .apnsAnswerLost: self = .lost
+        case .apnsAnswerLost: self = .lost(reason: reason)
         case .apnsRefused, .apnsAnswerUnreadable: self = .refused(reason: fault.detail)
-        default: self = .unavailable(reason: fault.detail.isEmpty ? fault.code.slug : fault.detail)
+        default: self = .unavailable(reason: reason)
         }
     }
 }

@@ -42,7 +42,7 @@ extension CoreLoop {
         case .channelAdopted(let index): log.warning("channel adopted", stage: .settle, ["app": app(index)])
         case .channelMayBeLeft(let index):
             log.warning(
-                "a create was not answered", stage: .settle,
+                "a create got no answer or a faulty one", stage: .settle,
                 [
                     "app": app(index),
                     "text": "APNs may have a channel now that no name has: see carillon channel reconcile --app APP",

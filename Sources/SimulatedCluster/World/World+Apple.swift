@@ -198,16 +198,16 @@ extension World {
     }
 
     private static func meaning(_ answer: AppleAnswer?, _ kind: ManagementUnderWay.Kind) -> ChannelAnswer {
-        guard let answer else { return .lost }
+        guard let answer else { return .lost(reason: "time-out") }
         guard answer.status < 300 else {
             let reason = answer.reason ?? "HTTP \(answer.status)"
             if reason == "ChannelNotRegistered" { return .missing }
-            if case .create = kind, answer.status >= 500, answer.status != 503 { return .lost }
+            if case .create = kind, answer.status >= 500, answer.status != 503 { return .lost(reason: reason) }
             return answer.status == 429 || answer.status >= 500
                 ? .unavailable(reason: reason) : .refused(reason: reason)
         }
         switch kind {
-        case .create: return answer.channelID.map { .created(channelID: $0) } ?? .lost
+        case .create: return answer.channelID.map { .created(channelID: $0) } ?? .lost(reason: "no channel ID")
         case .read: return .policy(answer.isStored ? .mostRecent : .none)
         case .delete: return .deleted
         case .list: return .listed(answer.channelIDs)

@@ -45,8 +45,8 @@ enum ReconcileCommand {
             ])
         if found.unansweredCreates > 0 {
             program.console.say(
-                "APNs did not answer \(found.unansweredCreates) creates since the coordinator began: as many of the "
-                    + "unknown channels may be left over from them.")
+                "APNs gave no answer or a faulty one to \(found.unansweredCreates) creates since the coordinator "
+                    + "began: as many of the unknown channels may be left over from them.")
         }
         return .success
     }

@@ -168,7 +168,7 @@ import Wire
         for id: UInt8 in [1, 2] { #expect(refusals(take(.discard(origin: 2, app: 0, channelID: [id]))).count == 1) }
         // The answer to a create is lost, and the only channel that APNs lists is not the one that it made.
         _ = take(.create(origin: 3, app: 0, key: key, policy: .none))
-        #expect(take(.answered(intent: 2, answer: .lost)) == [.manage(intent: 3, app: 0, .list)])
+        #expect(take(.answered(intent: 2, answer: .lost(reason: "time-out"))) == [.manage(intent: 3, app: 0, .list)])
         #expect(take(.answered(intent: 3, answer: .listed([[1]]))) == [.manage(intent: 4, app: 0, .create(.none))])
         _ = take(.answered(intent: 4, answer: .created(channelID: [4])))
         #expect(refusals(take(.restore(origin: 4, app: 0, key: key, channelID: [1]))).count == 1)

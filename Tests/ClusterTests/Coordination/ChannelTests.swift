@@ -1,3 +1,4 @@
+import Codes
 import Delivery
 import LiveActivity
 import Testing
@@ -8,6 +9,7 @@ import Wire
 /// One channel per name: intents, lost answers, restarts, deletes.
 @Suite struct ChannelTests {
     private let id = Array("CH1".utf8)
+    private let lost = ChannelAnswer.lost(reason: "time-out")
 
     private func create(_ driver: inout NodeDriver, _ name: String = "match", _ policy: StoragePolicy = .none)
         -> [NodeEffect]
@@ -76,7 +78,7 @@ import Wire
         var driver = NodeDriver()
         let asked = (1...4).flatMap { create(&driver, "\($0)").operations }
         #expect(asked.count == 4)
-        #expect(asked.flatMap { answer(&driver, $0.intent, .lost).operations }.isEmpty)
+        #expect(asked.flatMap { answer(&driver, $0.intent, lost).operations }.isEmpty)
         #expect(driver.wait(milliseconds: 2_000).operations.count == 1)
     }
 
@@ -99,19 +101,28 @@ import Wire
     @Test func lostAnswerProvesNothing() {
         var driver = NodeDriver()
         let asked = create(&driver).operations
-        let out = answer(&driver, asked[0].intent, .lost)
+        let out = answer(&driver, asked[0].intent, lost)
         #expect(out.operations.map(\.operation) == [.create(.none)])
         #expect(out.notices == [.channelMayBeLeft(app: 0)])
         #expect(summary(answer(&driver, out.operations[0].intent, .created(channelID: id))) == ["match CH1 true"])
     }
 
+    @Test func theCallerHearsWhyTheOutcomeIsUnknown() throws {
+        var driver = NodeDriver()
+        let failed = ChannelAnswer(Fault(.apnsAnswerLost, "HTTP 500"))
+        let again = answer(&driver, create(&driver).operations[0].intent, failed).operations
+        let out = answer(&driver, try #require(again.first).intent, failed)
+        guard case .refused(let fault, _)? = out.replies.first else { throw Fault(.internalTrouble) }
+        #expect(fault.detail == "the outcome at APNs is unknown: HTTP 500")
+    }
+
     @Test func answersLostInARowAreToldAndCostAChannelLessAndLessOften() {
         var driver = NodeDriver()
         var asked = create(&driver).operations
-        asked = answer(&driver, asked[0].intent, .lost).operations
+        asked = answer(&driver, asked[0].intent, lost).operations
         var pauses: [Int64] = []
         for _ in 0..<10 {
-            #expect(answer(&driver, asked[0].intent, .lost).operations.isEmpty)
+            #expect(answer(&driver, asked[0].intent, lost).operations.isEmpty)
             let due = driver.core.channels.nextDeadline ?? .max
             pauses.append(due - driver.now.bootMilliseconds)
             asked = driver.wait(milliseconds: pauses.last ?? 0).operations
@@ -122,7 +133,7 @@ import Wire
     @Test func harmlessFailuresDoNotLengthenThePauseAfterALostCreate() throws {
         var driver = NodeDriver()
         var asked = create(&driver).operations
-        for failure in Array(repeating: ChannelAnswer.unavailable(reason: "busy"), count: 8) + [.lost] {
+        for failure in Array(repeating: ChannelAnswer.unavailable(reason: "busy"), count: 8) + [lost] {
             _ = answer(&driver, try #require(asked.first).intent, failure)
             asked = driver.wait(milliseconds: 5_000).operations
         }
@@ -135,7 +146,7 @@ import Wire
         var driver = NodeDriver(settings: settings)
         driver.makeChannel(CoreDriver.channel("known"), id: "KNOWN", policy: .none)
         let asked = create(&driver).operations
-        let listing = answer(&driver, asked[0].intent, .lost).operations
+        let listing = answer(&driver, asked[0].intent, lost).operations
         #expect(listing.map(\.operation) == [.list])
         let ids = ["KNOWN", "ORPHAN"].map { Array($0.utf8) }
         let first = answer(&driver, listing[0].intent, .listed(ids)).operations
@@ -144,7 +155,7 @@ import Wire
         #expect(summary(out) == ["match ORPHAN true"])
         #expect(out.notices == [.channelAdopted(app: 0)])
         // Nothing to adopt: another is made.
-        let next = answer(&driver, create(&driver, "b").operations[0].intent, .lost).operations
+        let next = answer(&driver, create(&driver, "b").operations[0].intent, lost).operations
         #expect(answer(&driver, next[0].intent, .listed([])).operations.map(\.operation) == [.create(.none)])
     }
 
@@ -154,7 +165,7 @@ import Wire
         var settings = OwnerSettings(apps: ["shop"])
         settings.exclusiveApps = [0]
         var driver = NodeDriver(settings: settings)
-        let listing = answer(&driver, create(&driver).operations[0].intent, .lost).operations
+        let listing = answer(&driver, create(&driver).operations[0].intent, lost).operations
         let out = answer(&driver, listing[0].intent, list)
         #expect(out.operations.map(\.operation) == [.create(.none)])
         #expect(out.notices.contains(.channelMayBeLeft(app: 0)))
@@ -218,7 +229,7 @@ import Wire
         driver.restart()
         let asked = driver.effects.operations + driver.commit().operations
         #expect(asked.map(\.operation) == [.delete(channelID: id)])
-        let later = answer(&driver, asked[0].intent, .lost).operations + driver.wait(milliseconds: 1_000).operations
+        let later = answer(&driver, asked[0].intent, lost).operations + driver.wait(milliseconds: 1_000).operations
         #expect(later.map(\.operation) == [.delete(channelID: id)])
     }
 
