@@ -115,9 +115,7 @@ extension ChannelCatalogue {
         switch answer {
         case .created(let id) where (1...ChannelEntry.channelIDBytesMax).contains(id.count):
             goLive(key, entry, id, .channelCreated(app: entry.app), now)
-        case .created(let id):
-            noteUnansweredCreates(app: entry.app)
-            giveUp(key, entry, "APNs gave an ID of \(id.count) bytes", now)
+        case .created(let id): unanswered(key, entry, .lost(reason: "APNs gave an ID of \(id.count) bytes"), now)
         case .refused(let reason): giveUp(key, entry, reason, now)
         case .unavailable: postpone(key, entry, answer, now)
         default: unanswered(key, entry, answer, now)

@@ -28,7 +28,7 @@ public enum ChannelAnswer: Hashable, Sendable {
     case refused(reason: String)
     /// The operation was certainly not carried out and may work later: no connection, 429, 503.
     case unavailable(reason: String)
-    /// The answer was lost, or a create met a 5xx other than 503, so the request may have been carried out.
+    /// The request may have been carried out: no answer came, or a create got no usable ID or a 5xx other than 503.
     case lost(reason: String)
 
     /// What a fault of the management session means for an operation that is not idempotent.

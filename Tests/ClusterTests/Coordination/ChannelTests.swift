@@ -255,7 +255,7 @@ import Wire
         var driver = NodeDriver()
         let asked = create(&driver).operations
         #expect(answer(&driver, 999, .created(channelID: id)).isEmpty)
-        #expect(answer(&driver, asked[0].intent, .created(channelID: [])).refusals == ["channel-failed"])
+        #expect(answer(&driver, asked[0].intent, .created(channelID: [])).notices == [.channelMayBeLeft(app: 0)])
         #expect(answer(&driver, asked[0].intent, .created(channelID: id)).isEmpty)
     }
 }
