@@ -6,13 +6,13 @@ import Wire
 /// only the node of the producer's session follows that up, so no event gets two final receipts.
 extension Gateway {
     mutating func follow(_ report: EventReport, for session: Session) {
-        if !movedEvents.add(report, session: session.serial) { counters.receiptsLost += 1 }
+        if !movedEvents.add(report, session: session.serial, producer: session.user) { counters.receiptsLost += 1 }
     }
 
     mutating func askAboutMovedEvents(_ core: NodeCore, now: Moment) {
         for (number, event) in movedEvents.takeDue(now: now.bootMilliseconds, wallMilliseconds: now.wallMilliseconds) {
             guard let session = sessions[event.session] else {
-                movedEvents.answered(number, isLast: true)
+                movedEvents.answered(number, isFinal: true)
                 counters.receiptsLost += 1
                 continue
             }
@@ -29,8 +29,8 @@ extension Gateway {
             case .nack(let nack) where nack.retryMilliseconds == nil: (.unknown, EventReport.movedReason, .init())
             default: (.accepted, "", .init())
             }
-        guard let event = movedEvents.answered(number, isLast: said.outcome.isFinal) else { return }
-        guard let session = sessions[event.session] else { return counters.receiptsLost += 1 }
+        guard let event = movedEvents.answered(number, isFinal: said.outcome.isFinal) else { return }
+        guard said.outcome.isFinal, let session = sessions[event.session] else { return counters.receiptsLost += 1 }
         let report = EventReport(
             key: event.key, id: event.id, outcome: said.outcome, reason: said.reason,
             atMilliseconds: event.askedAtMilliseconds, counts: said.counts)

@@ -217,7 +217,7 @@ public struct GatewayCounters: Hashable, Sendable {
     public var revoked: UInt64 = 0
     /// Changes of the credit.
     public var creditChanges: UInt64 = 0
-    /// Receipts for sessions that are gone, and for moved events that there was no room to follow.
+    /// Receipts for sessions that are gone, and for moved events that were not followed to their end.
     public var receiptsLost: UInt64 = 0
     /// Requests for this node's own shards that were given up, because too few disks confirmed in time.
     public var late: UInt64 = 0
