@@ -38,4 +38,11 @@ import Wire
         let asked = (0..<3).map { ask(&events, at: Int64($0) * MovedEvents.followMilliseconds) }
         #expect(asked == [[1], [1], []])
     }
+
+    @Test func firstQuestionsGoBeforeRepeatedOnes() {
+        var events = MovedEvents()
+        add(257, to: &events)
+        let firsts = [0, 250].map { ask(&events, at: $0).first }
+        #expect(firsts == [1, 257])
+    }
 }

@@ -43,11 +43,13 @@ struct MovedEvents {
         return true
     }
 
-    /// The events to ask about now, oldest first. Each of them must get its `answered`.
+    /// The events to ask about now, longest due first. New ones lead, because a busy name soon forgets an event. Each
+    /// of them must get its `answered`.
     mutating func takeDue(now: Int64, wallMilliseconds: Int64) -> [(number: UInt64, event: Event)] {
         guard !events.isEmpty, now >= lookAt else { return [] }
         lookAt = now + Self.lookMilliseconds
-        let due = events.filter { !$0.value.isAsked && $0.value.dueAt <= now }.sorted { $0.key < $1.key }
+        let due = events.filter { !$0.value.isAsked && $0.value.dueAt <= now }
+            .sorted { ($0.value.dueAt, $0.key) < ($1.value.dueAt, $1.key) }
         return due.prefix(Self.questionsMax).map { number, event in
             var event = event
             (event.isAsked, event.askedAtMilliseconds, event.dueAt) = (true, wallMilliseconds, now + event.pause)
