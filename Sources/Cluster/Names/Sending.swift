@@ -18,9 +18,9 @@ final class Sending {
     /// Identifies the record's instance to the lanes.
     var ticket: UInt64
     /// The batch that makes the record's present version durable.
-    var batch: UInt64 = 0 {
-        didSet { if oldValue > 0 { laterBatches = UInt32(clamping: batch &- (oldValue &- UInt64(laterBatches))) } }
-    }
+    var batch: UInt64 = 0
+    /// The batch whose commit acknowledges the event; 0 if the record was loaded from a row.
+    var firstBatch: UInt64 = 0
     /// When it may be released, in milliseconds since 1970.
     var dueAtMilliseconds: Int64
     private var rare: Rare?
@@ -29,8 +29,6 @@ final class Sending {
     var release: UInt64?
     /// Whether the stamp may have reached a device, so that no other record may reuse it (rule S1).
     private(set) var mayHaveLeft: Bool
-    /// How far `batch` has moved on from `firstBatch`. Unlike that number, this fits into the padding here.
-    private var laterBatches: UInt32 = 0
     /// When it was accepted, in milliseconds since boot; nil if that was before the name was served here.
     let acceptedHereAt: Int64?
     /// Whether the present version is too old for the lanes, although rule S2 may not say so on this thread yet.
@@ -84,8 +82,6 @@ final class Sending {
     /// Numbers the event within its name. Unlike its version, this survives a fresh stamp.
     var born: UInt64 { record.born }
     var sequence: UInt64 { record.version.sequence }
-    /// The batch whose commit acknowledges the event.
-    var firstBatch: UInt64 { batch &- UInt64(laterBatches) }
     var isStart: Bool { record.event == .start }
     var isEnd: Bool { record.event == .end }
     /// Whether followers that it has not reached lose something if another owner has to finish it.

@@ -152,6 +152,7 @@ extension OwnerCore {
         if isNext { name.closeInstance(nextTicket: names.makeTicket(for: name), now: now) }
         let (epoch, copies) = (shards[Int(name.shard)].epoch, shards[Int(name.shard)].copies)
         let sending = name.accept(event, instance: instance, epoch: epoch, stamp: stamp, now: now)
+        sending.firstBatch = openBatch.number
         // The name remembers no more events than these, so it cannot follow more either.
         if name.unsettled.count > RecentEvents.countMax,
             let oldest = name.unsettled.first(where: { $0 !== name.beside })

@@ -41,6 +41,6 @@ public struct Receipt: Hashable, Sendable {
     public var outcome: EventOutcome
     /// The outcomes of the individual destinations, from which `outcome` is derived.
     public var tally: Tally
-    /// The batch whose commit acknowledges the event.
-    var batch: UInt64
+    /// `Sending.firstBatch`. A receipt that waits for a commit may outlive its `Sending`.
+    var firstBatch: UInt64
 }

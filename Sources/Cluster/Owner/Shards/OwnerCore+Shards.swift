@@ -105,7 +105,7 @@ extension OwnerCore {
     /// acceptance by APNs is sure to stay true; any other outcome is left to the next owner.
     private func tellLast(_ receipt: Receipt, of shard: UInt16) {
         // An event that is not committed was refused. Its producer sends it again, and may get receipts for that.
-        guard receipt.origin != nil, receipt.batch <= shards[Int(shard)].committed else { return }
+        guard receipt.origin != nil, receipt.firstBatch <= shards[Int(shard)].committed else { return }
         var receipt = receipt
         receipt.outcome = receipt.tally.accepted > 0 ? .apnsAccepted : .accepted
         effects.append(.receipt(receipt))
