@@ -76,12 +76,13 @@ extension Gateway {
     public mutating func tell(_ receipt: Receipt, now: Moment) {
         guard let origin = receipt.origin, RequestTable.wantsReceipts(origin), let id = EventID(bytes: receipt.eventID)
         else { return }
-        let report =
+        var report =
             receipt.outcome == .accepted
             ? EventReport(key: receipt.key, id: id, outcome: .accepted, reason: EventReport.movedReason)
             : EventReport(
                 key: receipt.key, id: id, outcome: Outcome(receipt.outcome), reason: receipt.outcome.reason,
                 atMilliseconds: now.wallMilliseconds, counts: EventReport.Counts(receipt.tally))
+        report.mayHaveArrived = receipt.mayHaveArrived && report.isMoved
         let own = RequestTable.session(of: origin)
         if own == 0 {
             guard let call = receiptRoutes[origin] else { return counters.receiptsLost += 1 }

@@ -23,7 +23,7 @@ extension Gateway {
 
     /// Turns a final answer into the event's receipt. After a refusal for good, nobody can tell the outcome any more.
     mutating func hearStatus(_ answer: GatewayMessage, ofMoved number: UInt64) {
-        let said: (outcome: Outcome, reason: String, counts: EventReport.Counts) =
+        var said: (outcome: Outcome, reason: String, counts: EventReport.Counts) =
             switch answer {
             case .outcome(_, let report): (report.outcome, report.reason, report.counts)
             case .nack(let nack) where nack.retryMilliseconds == nil: (.unknown, EventReport.movedReason, .init())
@@ -31,6 +31,10 @@ extension Gateway {
             }
         guard let event = movedEvents.answered(number, isFinal: said.outcome.isFinal) else { return }
         guard said.outcome.isFinal, let session = sessions[event.session] else { return counters.receiptsLost += 1 }
+        // These two outcomes say that the event was not sent, which the new owner knows only of itself.
+        if event.mayHaveArrived, said.outcome == .expired || said.outcome == .superseded {
+            said = (.unknown, EventReport.movedReason, .init())
+        }
         let report = EventReport(
             key: event.key, id: event.id, outcome: said.outcome, reason: said.reason,
             atMilliseconds: event.askedAtMilliseconds, counts: said.counts)

@@ -46,6 +46,20 @@ import Wire
         #expect(node.receipts.map(\.outcome) == [.accepted, .superseded] && node.gateway.requestCount == 0)
     }
 
+    @Test func aMovedEventThatMayHaveArrivedIsNotCalledUnsent() throws {
+        let node = LoneNode()
+        _ = node.take(hello(), scores)
+        guard case .publish(let publish) = try event(2) else { return }
+        #expect(node.take(.publish(publish)) + node.take(try event(3)) == ["1/2 ack", "1/3 ack"])
+        var moved = EventReport(key: publish.target.name, id: publish.id, outcome: .accepted, reason: "moved")
+        moved.mayHaveArrived = true
+        let heard = try #require(GatewayMessage.movedReport(GatewayMessage.receipt(moved).frames()))
+        let session = try #require(node.gateway.sessions.newest(user: Array("scores".utf8)))
+        node.change { $0.follow(heard, for: session) }
+        for _ in 0..<20 { node.turn() }
+        #expect(node.receipts.map(\.outcome) == [.unknown])
+    }
+
     @Test func anEventWhoseCopiesNeverComeIsAnsweredAllTheSame() throws {
         let node = LoneNode()
         _ = node.take(hello(), scores)

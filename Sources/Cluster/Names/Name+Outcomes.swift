@@ -33,7 +33,8 @@ extension Name {
         Receipt(
             producer: sending.record.producer, origin: sending.origin,
             key: sending.record.instance == 1 ? key : key.with(instance: sending.record.instance),
-            eventID: sending.record.eventID, outcome: outcome, tally: sending.tally, firstBatch: sending.firstBatch)
+            eventID: sending.record.eventID, outcome: outcome, tally: sending.tally,
+            mayHaveArrived: sending.mayHaveArrivedAnywhere, firstBatch: sending.firstBatch)
     }
 
     /// The answer to `status`; nil if the event is not among the recent ones.

@@ -151,6 +151,9 @@ final class Sending {
     /// How many followers count for the receipt and have neither answered nor an offer in a lane.
     var waitingCount: UInt32 { isSettled ? 0 : tally.outstanding - min(inLanes, tally.outstanding) }
 
+    /// Whether a request may have arrived without this node knowing: its answer is lost, to come, or not counted.
+    var mayHaveArrivedAnywhere: Bool { mayHaveArrived || tally.unknown > 0 || inLanes > 0 || wentToOthers }
+
     /// Whether every follower that counts has an outcome, so that the event can be settled.
     var isAnswered: Bool { !isSettled && tally.offered > 0 && tally.outstanding == 0 }
 

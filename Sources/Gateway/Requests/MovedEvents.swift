@@ -16,6 +16,7 @@ struct MovedEvents {
     struct Event {
         let key: Key
         let id: EventID
+        let mayHaveArrived: Bool
         let session: UInt32
         fileprivate let producer: String
         /// When the last question was asked, in milliseconds since 1970.
@@ -39,7 +40,8 @@ struct MovedEvents {
         guard countsByProducer[producer] ?? 0 < Self.capacity - events.count else { return false }
         countsByProducer[producer, default: 0] += 1
         last &+= 1
-        events[last] = Event(key: report.key, id: report.id, session: session, producer: producer)
+        events[last] = Event(
+            key: report.key, id: report.id, mayHaveArrived: report.mayHaveArrived, session: session, producer: producer)
         return true
     }
 

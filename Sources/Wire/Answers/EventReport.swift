@@ -33,6 +33,8 @@ public struct EventReport: Hashable, Sendable {
     public var atMilliseconds: Int64
     /// How its channel or tokens fared.
     public var counts: Counts
+    /// With `isMoved`: whether the former owner has made a request to APNs that may have arrived.
+    public var mayHaveArrived = false
 
     /// The reason in receipts of an event whose name has left the node that acknowledged it.
     public static let movedReason = "moved"
@@ -57,6 +59,7 @@ public struct EventReport: Hashable, Sendable {
         key = try Target(&header).key(newest: 1)
         id = try header.requireEventID()
         outcome = try header.requireWord("outcome", Outcome.self)
+        mayHaveArrived = try header.flag("may_have_arrived")
         reason = try header.text("reason")
         atMilliseconds = try header.time("at_ms")
         counts = Counts()
@@ -73,6 +76,8 @@ public struct EventReport: Hashable, Sendable {
         Target(key: key).write(&header)
         header.string("id", id.bytes)
         header.string("outcome", outcome.rawValue)
+        // `GatewayMessage.movedReport` needs the reason to come after this.
+        header.flag("may_have_arrived", mayHaveArrived)
         header.text("reason", reason)
         header.count("at_ms", atMilliseconds)
         header.count("destinations", Int64(counts.destinations))

@@ -188,6 +188,15 @@ import Wire
         #expect(driver.relinquish([driver.shard(one)]).outcomes == ["a accepted"])
     }
 
+    @Test func aMovedEventMayHaveArrivedIfALaneHasIt() {
+        var driver = owner()
+        driver.publish(CoreDriver.event("a", one))
+        driver.publish(CoreDriver.event("b", two, notBefore: CoreDriver.start + 60_000))
+        driver.commitAll()
+        let out = driver.relinquish([driver.shard(one), driver.shard(two)])
+        #expect(out.receipts.map(\.mayHaveArrived) == [true, false])
+    }
+
     @Test func rowsOfTheTurnInWhichAShardGoesAreNotWritten() {
         var driver = owner()
         for (name, key) in [("a", one), ("b", two)] {

@@ -41,6 +41,8 @@ public struct Receipt: Hashable, Sendable {
     public var outcome: EventOutcome
     /// The outcomes of the individual destinations, from which `outcome` is derived.
     public var tally: Tally
+    /// Whether a request for the event may have arrived, although `tally` may not say so.
+    public var mayHaveArrived: Bool
     /// `Sending.firstBatch`. A receipt that waits for a commit may outlive its `Sending`.
     var firstBatch: UInt64
 }
