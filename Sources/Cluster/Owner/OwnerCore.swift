@@ -47,6 +47,8 @@ public final class OwnerCore {
     var unread = UnreadRows()
     /// The names whose records were recalled for a hand-over since the last turn ended.
     var recalledNames: [Name] = []
+    /// How many `LastReceipts` were given in this turn.
+    var lastReceiptsCount = 0
     /// Records accepted before this time (milliseconds since 1970) come from a backup. They are not sent again, because
     /// devices may show newer ones.
     var retiresBefore = Int64.min
@@ -178,6 +180,7 @@ public final class OwnerCore {
     public func endTurn(now: Moment) {
         self.now = now
         gate.watch(now: now.bootMilliseconds)
+        lastReceiptsCount = 0
         putRecalledBack()
         tryTokens()
         resumeStartsAwaitingDevices()

@@ -34,6 +34,8 @@ public struct OwnerSettings: Hashable, Sendable {
     /// Most releases in one turn, some milliseconds' work, so that pings are answered between two; the others go in the
     /// next turn, which follows at once.
     public var releasesPerTurn = 1_000
+    /// Most receipts in one turn for the unsettled events of shards that leave; the others are lost.
+    public var lastReceiptsPerTurn = 4_096
     /// Most channels of one app: 100 below what APNs allows, so that an operator can still act.
     public var channelsPerAppMax = 9_900
     /// Most channels of one app that are being made or deleted at a time.

@@ -113,7 +113,7 @@ extension Figures {
             .counter("receipts", "Receipts for producers.") { $0.loop.receipts },
             .counter(
                 "receipts_dropped", "Receipts that nobody took.", metric: "carillon_receipts_dropped_total"
-            ) { $0.loop.receiptsDropped + $0.gateway.receiptsLost },
+            ) { $0.loop.receiptsDropped + $0.gateway.receiptsLost + $0.owner.receiptsLost },
             .counter(
                 "following_dropped", "Events not followed further because their name had too many in flight."
             ) { $0.owner.followingDropped },

@@ -197,6 +197,20 @@ import Wire
         #expect(out.receipts.map(\.mayHaveArrived) == [true, false])
     }
 
+    @Test func eventsWithFollowersGetTheFewReceiptsOfATurn() {
+        var settings = OwnerSettings(apps: ["shop"])
+        settings.lastReceiptsPerTurn = 1
+        var driver = OwnerDriver(settings: settings)
+        let shards = [driver.shard(one), driver.shard(two)]
+        driver.adopt(shards)
+        driver.register("t2", two)
+        driver.publish(CoreDriver.event("a", one))
+        driver.publish(CoreDriver.event("b", two))
+        driver.commitAll()
+        #expect(driver.relinquish(shards).outcomes == ["b accepted"])
+        #expect(driver.core.counters.receiptsLost == 1)
+    }
+
     @Test func rowsOfTheTurnInWhichAShardGoesAreNotWritten() {
         var driver = owner()
         for (name, key) in [("a", one), ("b", two)] {

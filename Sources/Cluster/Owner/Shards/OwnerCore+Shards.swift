@@ -70,29 +70,37 @@ extension OwnerCore {
     public func relinquish(_ numbers: [UInt16]) {
         var tickets: [UInt64] = []
         var gone: Set<UInt16> = []
+        var receipts = LastReceipts(room: settings.lastReceiptsPerTurn - lastReceiptsCount)
         for number in numbers where owns(number) {
             gone.insert(number)
             shards[Int(number)].isOwned = false
             unread.letGo(of: number)
             for effect in gate.takeAll(number) {
-                if case .receipt(let receipt) = effect { tellLast(receipt, of: number) } else { drop(effect) }
+                if case .receipt(let held) = effect, isAcknowledged(held.origin, held.firstBatch, in: number) {
+                    receipts.add(held, isFollowed: true)
+                } else {
+                    drop(effect)
+                }
             }
             let names = shards[Int(number)].names
             shards[Int(number)].names = []
-            for name in names { letGo(name, &tickets) }
+            for name in names { letGo(name, &tickets, &receipts) }
             tokens.uncount(shard: number)
             startHistory.letGo(of: number)
         }
         guard !gone.isEmpty else { return }
+        tell(receipts)
         openBatch.drop(shards: gone)
         fallbacks.dropUnserved()
         letGoOfRemains()
         if !tickets.isEmpty { effects.append(.withdraw(tickets: tickets)) }
     }
 
-    private func letGo(_ name: Name, _ tickets: inout [UInt64]) {
+    private func letGo(_ name: Name, _ tickets: inout [UInt64], _ receipts: inout LastReceipts) {
         for sending in name.unsettled where sending.wantsReceipts {
-            tellLast(name.receipt(for: sending, .accepted), of: name.shard)
+            guard isAcknowledged(sending.origin, sending.firstBatch, in: name.shard) else { continue }
+            let isFollowed = sending.isStart || !name.audience(of: sending).isEmpty
+            receipts.add(name.receipt(for: sending, .accepted), isFollowed: isFollowed)
         }
         tickets += name.ticketsInLanes
         tokens.letGo(of: name)
@@ -101,14 +109,21 @@ extension OwnerCore {
         vacate(name)
     }
 
-    /// Gives this owner's last receipt of an event, because the next owner does not know where receipts go. Only an
-    /// acceptance by APNs is sure to stay true; any other outcome is left to the next owner.
-    private func tellLast(_ receipt: Receipt, of shard: UInt16) {
-        // An event that is not committed was refused. Its producer sends it again, and may get receipts for that.
-        guard receipt.origin != nil, receipt.firstBatch <= shards[Int(shard)].committed else { return }
-        var receipt = receipt
-        receipt.outcome = receipt.tally.accepted > 0 ? .apnsAccepted : .accepted
-        effects.append(.receipt(receipt))
+    /// Whether this run has acknowledged an event. One that is not committed is refused when its shard goes; its
+    /// producer sends it again, and may get receipts for that.
+    private func isAcknowledged(_ origin: UInt64?, _ firstBatch: UInt64, in shard: UInt16) -> Bool {
+        origin != nil && firstBatch <= shards[Int(shard)].committed
+    }
+
+    /// Gives this owner's last receipts, because the next owner does not know where receipts go. Only an acceptance by
+    /// APNs is sure to stay true; any other outcome is left to the next owner.
+    private func tell(_ receipts: LastReceipts) {
+        for var receipt in receipts.kept {
+            receipt.outcome = receipt.tally.accepted > 0 ? .apnsAccepted : .accepted
+            effects.append(.receipt(receipt))
+            lastReceiptsCount += 1
+        }
+        counters.receiptsLost += UInt64(receipts.lostCount)
     }
 
     // MARK: Handing over

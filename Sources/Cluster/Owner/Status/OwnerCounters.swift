@@ -24,6 +24,8 @@ public struct OwnerCounters: Hashable, Sendable {
     public var reportsUnmatched: UInt64 = 0
     /// Events no longer tracked because their name had too many in flight.
     public var followingDropped: UInt64 = 0
+    /// Receipts that were left out because too many unsettled events moved in one turn.
+    public var receiptsLost: UInt64 = 0
     /// Tokens removed because APNs said that they are dead.
     public var tokensGone: UInt64 = 0
     /// Tokens removed after 410 `Unregistered`; part of `tokensGone`.
