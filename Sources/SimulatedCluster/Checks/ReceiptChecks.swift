@@ -24,6 +24,15 @@ struct ReceiptChecks: Sendable {
         var epoch: UInt64
     }
 
+    /// Where and when a producer has heard that an event has moved.
+    struct Move: Sendable {
+        var entry: Int
+        var line: UInt64
+        var at: Int64
+        /// Whether `status` has given a final outcome since.
+        var isSettled = false
+    }
+
     private struct Request: Hashable, Sendable {
         var node: Int
         var run: Int
@@ -36,7 +45,7 @@ struct ReceiptChecks: Sendable {
     private var owners: [EventMark: Owner] = [:]
     private var outcomes: [EventMark: Outcome] = [:]
     /// Events that their first owner has let go of unsettled, so that a later one gives their outcome.
-    private var moved: Set<EventMark> = []
+    var moved: [EventMark: Move] = [:]
     /// What APNs has accepted.
     private var taken: Set<EventMark> = []
     /// What APNs has accepted from the event's first owner, for a follower that counts for its receipt.
@@ -116,7 +125,6 @@ struct ReceiptChecks: Sendable {
         isForgotten: Bool = false
     ) -> Checks.Problem? {
         guard Self.areWanted(mark) else { return (.answersAreTrue, "nobody wanted a receipt of \(mark)") }
-        if report.isMoved { moved.insert(mark) }
         guard report.outcome.isFinal else { return nil }
         if let before = outcomes.updateValue(report.outcome, forKey: mark) {
             return (
@@ -125,7 +133,7 @@ struct ReceiptChecks: Sendable {
             )
         }
         if isForgotten, report.outcome == .unknown { return nil }
-        let isWitness = !moved.contains(mark)
+        let isWitness = moved[mark] == nil
         guard !isTrue(report, of: mark, newest: newest, mayHaveExpired: mayHaveExpired, isWitness: isWitness) else {
             return nil
         }

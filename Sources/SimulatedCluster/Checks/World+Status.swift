@@ -1,5 +1,6 @@
 internal import Cluster
 internal import Codes
+internal import Gateway
 internal import Wire
 
 /// I26 for `status`. Receipts are best effort, so at rest producers ask what became of their last acknowledged events.
@@ -7,6 +8,10 @@ internal import Wire
 extension World {
     /// How long producers go on asking, in milliseconds: enough for several requests that time out.
     private static var questionsMilliseconds: Int64 { 15_000 }
+    /// How long a gateway may take to learn a final outcome: its longest pause, and a question that times out.
+    private static var movedReceiptMilliseconds: Int64 { 30_000 }
+    /// For how long after `moved` a gateway is sure to go on asking.
+    private static var followedMilliseconds: Int64 { 240_000 }
 
     /// Runs after all other checks, so that the questions do not change what those see.
     mutating func askStatuses() {
@@ -16,8 +21,28 @@ extension World {
         }
         let end = time + Self.questionsMilliseconds
         while violation == nil, !openQuestions.isEmpty, time < end { advance(to: time + 50) }
-        guard let open = openQuestions.min(by: { $0.key < $1.key }) else { return }
+        guard let open = openQuestions.min(by: { $0.key < $1.key }) else { return awaitMovedReceipts() }
         fail(.answersAreTrue, nil, "\(open.key) was acknowledged, and at rest its status is still \(open.value)")
+    }
+
+    /// A moved event whose status is final gets its receipt, if the connection over which `moved` came has lasted.
+    private mutating func awaitMovedReceipts() {
+        let end = time + Self.movedReceiptMilliseconds
+        while violation == nil, let mark = movedWithoutReceipt {
+            guard time < end else {
+                return fail(.answersAreTrue, nil, "\(mark) has moved and is settled, and no receipt says so")
+            }
+            advance(to: time + 250)
+        }
+    }
+
+    private var movedWithoutReceipt: EventMark? {
+        checks.receipts.moved.filter { mark, move in
+            let entry = nodes[move.entry]
+            return move.isSettled && !checks.receipts.isTold(mark) && time < move.at + Self.followedMilliseconds
+                && entry.isUp && entry.lines[producer(of: mark).source] == move.line
+                && entry.gateway.hasSession(move.line)
+        }.keys.min()
     }
 
     /// Judges an answer to `status`, or asks again if a better one may yet come.
@@ -46,6 +71,7 @@ extension World {
 
     private mutating func checkStatus(of mark: EventMark, _ said: EventReport, _ node: SimulatedNode) {
         if ReceiptChecks.areWanted(mark), !checks.receipts.isTold(mark) { report.outcomesAsked += 1 }
+        checks.receipts.moved[mark]?.isSettled = true
         let source = producer(of: whole(mark))
         let problem = checks.receipts.looked(
             up: mark, said,

@@ -169,6 +169,10 @@ extension World {
         let newest = producer(of: mark).newest
         let isChannel = report.key.kind == .channel
         if report.outcome == .expired { self.report.expired += 1 }
+        if report.isMoved {
+            checks.receipts.moved[half(mark, isChannel: isChannel)] =
+                ReceiptChecks.Move(entry: node.index, line: connection.number, at: time)
+        }
         let problem = checks.receipts.told(
             half(mark, isChannel: isChannel), report, newest: half(newest, isChannel: isChannel),
             mayHaveExpired: mayHaveExpired(mark),
