@@ -54,6 +54,18 @@ import Testing
         #expect(ringingAtNextOwner(&driver) == ["early", "late"])
     }
 
+    @Test func theAnswerToAnOlderEventLeavesTheRow() throws {
+        var driver = CoreDriver()
+        driver.register("phone")
+        let older = try #require(driver.publishDurably(CoreDriver.event("older")).offers.first).item
+        let published = driver.publishDurably(CoreDriver.event("goal", rings: true))
+        let goal = try #require((published + driver.wait(milliseconds: 2_000)).offers.first).item
+        #expect(passOn(&driver))
+        driver.report(goal, CoreDriver.token("phone"), .superseded)
+        driver.report(older, CoreDriver.token("phone"), .accepted)
+        #expect(ringingAtNextOwner(&driver) == ["phone"])
+    }
+
     @Test func aSecondHandOverPassesOnWhatIsLeft() throws {
         var driver = try handOver()
         driver.restart()
