@@ -9,8 +9,8 @@ import Testing
         let shard = driver.core.shard(of: CoreDriver.activity())
         driver.core.pause(shard)
         let passesOn = driver.core.passOnAlerts(of: shard)
-        driver.endTurn()
-        driver.commit()
+        let effects = driver.endTurn() + driver.commit()
+        driver.effects = effects
         return passesOn
     }
 
@@ -71,9 +71,10 @@ import Testing
         driver.restart()
         let offers = (driver.commit() + driver.wait(milliseconds: 2_000)).offers
         let goal = try #require(offers.first { !$0.item.quiet }).item
-        #expect(passOn(&driver) == false, "five tokens lack the state, which is beyond the bound")
+        #expect(passOn(&driver), "five tokens lack the state, but only two count against the bound")
+        let recalled = driver.effects.offers.filter(\.item.isRecall).flatMap(\.destinations)
+        #expect(Set(recalled) == [CoreDriver.token("early"), CoreDriver.token("late")])
         driver.report(goal, CoreDriver.token("early"), .accepted)
-        #expect(passOn(&driver))
         driver.report(goal, CoreDriver.token("late"), .superseded)
         #expect(ringingAtNextOwner(&driver) == ["late"])
     }

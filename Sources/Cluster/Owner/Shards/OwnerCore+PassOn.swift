@@ -13,11 +13,12 @@ extension OwnerCore {
         var room = settings.passedOnTokensMax
         for name in shards[Int(shard)].names {
             guard let alert = name.unfinishedAlert, !alert.isRecalled, !alert.isExpired(now: now) else { continue }
-            let lacking = name.audience(of: alert).filter { $0.lacks(alert) }
-            guard lacking.count <= room, lacking.contains(where: { $0.isNew(to: alert) }) else { continue }
-            room -= lacking.count
+            // After a load all tokens lack an unsettled record, also those on which it has rung.
+            let unrung = name.audience(of: alert).filter { $0.lacks(alert) && $0.isNew(to: alert) }
+            guard !unrung.isEmpty, unrung.count <= room else { continue }
+            room -= unrung.count
             alert.isPassedOn = true
-            recall(alert, of: name)
+            recall(alert, of: name, from: unrung)
             recalledNames.append(name)
         }
         return room < settings.passedOnTokensMax

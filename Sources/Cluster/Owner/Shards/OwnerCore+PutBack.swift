@@ -26,16 +26,16 @@ extension OwnerCore {
         let before = recalledNames.count
         for name in shards[Int(shard)].names {
             guard let sending = name.recordToPutBack else { continue }
-            recall(sending, of: name)
+            recall(sending, of: name, from: name.audience(of: sending))
             recalledNames.append(name)
         }
         return recalledNames.count > before
     }
 
-    func recall(_ sending: Sending, of name: Name) {
+    func recall(_ sending: Sending, of name: Name, from followers: [Follower]) {
         guard !sending.isRecalled else { return }
         sending.isRecalled = true
-        for recall in name.audience(of: sending).compactMap(name.recall) {
+        for recall in followers.compactMap(name.recall) {
             // When all nodes stop, the shard's last writes may never be committed, so the lanes hear of it now.
             // They hear of it again after those writes, which the record's own offer may be waiting for.
             if gate.count(of: name.shard) > 0 { afterWrites(name.shard, recall) }
@@ -57,7 +57,7 @@ extension OwnerCore {
     func putBack(_ name: Name) {
         guard shards[Int(name.shard)].isPaused else { return }
         while let sending = name.recordToPutBack {
-            recall(sending, of: name)
+            recall(sending, of: name, from: name.audience(of: sending))
             guard sending.inLanes == 0, mutant != .startNotPutBack || !sending.isStart else { return }
             takeBackRelease(of: sending, name)
         }
