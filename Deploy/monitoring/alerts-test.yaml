@@ -91,3 +91,23 @@ tests:
         exp_samples: [{labels: '{job="taken"}', value: 1}]
     alert_rule_test:
       - {eval_time: 30m, alertname: CarillonAlertsCutShort}
+  - name: alerts cut short before the first scrape of a run
+    interval: 1m
+    input_series:
+      - {series: 'carillon_cluster_alerts_cut_short_total{job="restarted",instance="n1"}', values: "1x60"}
+      - {series: 'carillon_core_turns_total{job="restarted",instance="n1"}', values: "900+9x29 1+9x30"}
+      - {series: 'carillon_cluster_alerts_cut_short_total{job="new",instance="n1"}', values: "_x30 1x30"}
+      - {series: 'carillon_core_turns_total{job="new",instance="n1"}', values: "_x30 1+9x30"}
+      - {series: 'up{job="new",instance="n1"}', values: "0x29 1x30"}
+      - {series: 'carillon_cluster_alerts_cut_short_total{job="harmless",instance="n1"}', values: "1x29 0x30"}
+      - {series: 'carillon_core_turns_total{job="harmless",instance="n1"}', values: "900+9x29 1+9x30"}
+      - {series: 'carillon_cluster_alerts_cut_short_total{job="unheard",instance="n1"}', values: "7x18 stale _ 7x39"}
+      - {series: 'carillon_core_turns_total{job="unheard",instance="n1"}', values: "1+9x18 stale _ 900+9x39"}
+      - {series: 'up{job="unheard",instance="n1"}', values: "1x18 0 0 1x39"}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="CarillonAlertsCutShort",alertstate="firing"})
+        eval_time: 35m
+        exp_samples: [{labels: '{job="restarted"}', value: 1}, {labels: '{job="new"}', value: 1}]
+    alert_rule_test:
+      - {eval_time: 10m, alertname: CarillonAlertsCutShort}
+      - {eval_time: 50m, alertname: CarillonAlertsCutShort}

@@ -108,7 +108,15 @@ groups:
         annotations:
           summary: "There are {{ $value }} channels; APNs makes no more than 10,000 for an app"
       - alert: CarillonAlertsCutShort
-        expr: sum by (job) (increase(carillon_cluster_alerts_cut_short_total[15m])) > 0
+        # A node may count before its first scrape, which shows no increase. It has just started if its turns have begun
+        # anew, or if it was missing while Prometheus already watched the job.
+        expr: |
+          sum by (job) (
+            increase(carillon_cluster_alerts_cut_short_total[15m]) > 0
+              or carillon_cluster_alerts_cut_short_total > 0 and on (job, instance) (
+                resets(carillon_core_turns_total[15m]) > 0
+                  or (carillon_core_turns_total unless last_over_time(carillon_core_turns_total[5m] offset 15m))
+                    and on (job) up offset 15m))
         labels: {severity: warning}
         annotations:
           summary: "A crash or a hand-over has cut alerts short: some phones may have got the state without ringing"
