@@ -58,14 +58,21 @@ import Wire
         #expect(keys.allSatisfy { ![nil, "n1"].contains(net.owner(of: $0)) })
     }
 
-    @Test func anAlertThatIsStillInItsLaneAtTheDeadlineRingsAtTheNextOwner() throws {
-        var (net, _, goal) = try sendGoal()
+    @Test func anAlertThatIsStillInItsLaneAtTheDeadlineRingsOnceAtTheNextOwner() throws {
+        var (net, key, goal) = try sendGoal()
         net.give("n1", .drain(isFinal: false))
         try #require(net.until(10_000) { $0.offers.last?.isRecall == true })
         net.offers = []
         net.give("n1", .report([LaneReport(goal, to: phone, .superseded)]))
         #expect(net.until(2_000) { $0.drained.contains("n1") && !$0.offers.isEmpty })
         #expect(net.offers.map(\.quiet) == [false] && alertsCutShort(net) == 0)
+
+        // That owner crashes before APNs has answered, and the first one is back to make a majority.
+        net.kill(try #require(net.owner(of: key)))
+        net.offers = []
+        net.start("n1")
+        #expect(net.until(30_000) { !$0.offers.isEmpty })
+        #expect(net.offers.allSatisfy { $0.quiet })
     }
 
     @Test func aPutOffAlertWhoseNextRequestIsOutRingsAtTheNextOwner() throws {
