@@ -42,7 +42,7 @@ import Testing
         driver.publishDurably(CoreDriver.start("s"))
         if restarts { driver.restart() }
         let shard = driver.core.shard(of: CoreDriver.activity())
-        #expect(driver.core.shards[Int(shard)].startedDevices.count == 1)
+        #expect(driver.core.startHistory.times.count == 1)
         driver.core.relinquish([shard])
         #expect(driver.core.startHistory.times.isEmpty && driver.core.startHistory.counts.isEmpty)
     }
