@@ -53,6 +53,23 @@ import Wire
         #expect(!driver.wait(milliseconds: 60_000).contains(.channelLost(key)))
     }
 
+    /// Found by seed 60136 of three nodes.
+    @Test func theNextOwnerReportsALostChannelToo() {
+        var driver = OwnerDriver()
+        driver.adopt([driver.shard(key)])
+        driver.makeChannel(key)
+        driver.publish(CoreDriver.event("full-time", key, .end))
+        let gone = LaneReport.Outcome.gone(status: 400, reason: "ChannelNotRegistered", sinceMilliseconds: nil)
+        driver.report(driver.commitAll().offers[0], gone)
+        driver.wait(milliseconds: 100)
+        driver.commitAll()
+        var next = OwnerDriver()
+        next.tables = driver.tables
+        next.makeChannel(key)
+        next.adopt([next.shard(key)], epoch: 2)
+        #expect(next.wait(milliseconds: 30_000).contains(.channelLost(key)))
+    }
+
     @Test func anEventThatReachesTheNewChannelHasNotFailedAnyMore() throws {
         var driver = CoreDriver()
         driver.makeChannel(key)

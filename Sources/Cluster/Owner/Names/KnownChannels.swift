@@ -19,6 +19,15 @@ struct KnownChannels {
         entries[key] = entry
     }
 
+    /// Goes on reporting the channel of an adopted name if APNs did not know it at the last event. The former owner's
+    /// report may have been lost, and after an `end` no later event would make another.
+    mutating func resumeDoubt(of name: Name, now: Moment) {
+        guard !name.followers.channels.isEmpty, name.newest?.isExpired(now: now) == false,
+            name.recent.last?.outcome == .failed(reason: "ChannelNotRegistered")
+        else { return }
+        watch.noteDoubted(name.key, now: now.bootMilliseconds)
+    }
+
     /// Whether the name's channel is being made, or made again because APNs has lost it: devices lack what is released
     /// meanwhile.
     func isAwaited(by name: Name) -> Bool {

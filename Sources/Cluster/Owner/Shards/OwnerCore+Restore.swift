@@ -129,6 +129,7 @@ extension OwnerCore {
                 summary.tokens += name.followers.tokenCount
                 resume(name, adoption, rows.unrung[adoption.shard] ?? [:], &summary)
                 resumeMiss(name)
+                channels.resumeDoubt(of: name, now: now)
                 watchAge(name)
                 // The time of the previous instance's end is unknown, and producers resend unanswered events.
                 if name.instance > 1 { name.formerRepeatsUntil = now.bootMilliseconds + Name.repetitionMilliseconds }
