@@ -61,6 +61,8 @@ final class SessionTable {
 
     private var sessions: [UInt32: Session] = [:]
     private var byConnection: [UInt64: Session] = [:]
+    /// Each user's sessions in the order in which they were opened.
+    private var byUser: [[UInt8]: [Session]] = [:]
     /// Caches the last lookup, since consecutive messages often come from one session.
     private var last: Session?
     private var lastSerial: UInt32 = 0
@@ -91,6 +93,7 @@ final class SessionTable {
         repeat { lastSerial = lastSerial &+ 1 } while lastSerial == 0 || sessions[lastSerial] != nil
         sessions[lastSerial] = session
         byConnection[session.connection.number] = session
+        byUser[session.userBytes, default: []].append(session)
         session.serial = lastSerial
         return true
     }
@@ -99,8 +102,8 @@ final class SessionTable {
     /// network may be gone. Sessions that a door greets for have that door's limits, and are left alone.
     func makeRoom(for session: Session, most: Int, now bootMilliseconds: Int64) -> Bool {
         guard sessions.count >= most else { return true }
-        let others = sessions.values.filter {
-            $0.user == session.user && $0.connection != session.connection && !$0.isGreetedByDoor
+        let others = (byUser[session.userBytes] ?? []).filter {
+            $0.connection != session.connection && !$0.isGreetedByDoor
         }
         guard others.count >= most else { return true }
         guard let silent = others.min(by: { $0.heardAtMilliseconds < $1.heardAtMilliseconds }),
@@ -113,12 +116,14 @@ final class SessionTable {
     func close(_ session: Session) {
         guard sessions.removeValue(forKey: session.serial) != nil else { return }
         byConnection[session.connection.number] = nil
+        byUser[session.userBytes]?.removeAll { $0 === session }
+        if byUser[session.userBytes]?.isEmpty == true { byUser[session.userBytes] = nil }
         last = nil
     }
 
     /// A producer's most recently active session, for receipts of events whose own connection is gone.
     func newest(user: [UInt8]) -> Session? {
-        sessions.values.filter { $0.userBytes == user }.max { $0.heardAtMilliseconds < $1.heardAtMilliseconds }
+        byUser[user]?.reversed().max { $0.heardAtMilliseconds < $1.heardAtMilliseconds }
     }
 
     private func closeSilent(now: Int64) -> Bool {

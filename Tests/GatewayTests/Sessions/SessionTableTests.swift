@@ -72,6 +72,17 @@ import Wire
         #expect(table.newest(user: Array("c".utf8)) == nil)
     }
 
+    @Test func ofEquallyLivelySessionsReceiptsFindTheLastThatIsOpen() {
+        var table = SessionTable(capacity: 10)
+        let all = (1...8).map { session($0) }
+        for session in all { #expect(open(&table, session)) }
+        for session in all.reversed() {
+            #expect(table.newest(user: session.userBytes) === session)
+            table.close(session)
+        }
+        #expect(table.newest(user: all[0].userBytes) == nil)
+    }
+
     @Test(arguments: [0, SessionTable.lostMilliseconds + 1])
     func aDoorsSessionIsNoneOfItsUsersConnections(now: Int64) {
         var table = SessionTable(capacity: 10)
