@@ -68,8 +68,9 @@ struct StartHistory {
     }
 
     private mutating func remove(of device: DeviceName, where goes: (Int, StartTime) -> Bool) -> [StartTime] {
+        guard let all = times[device], all.enumerated().contains(where: goes) else { return [] }
         var (gone, kept) = ([StartTime](), [StartTime]())
-        for (place, time) in (times[device] ?? []).enumerated() {
+        for (place, time) in all.enumerated() {
             if goes(place, time) { gone.append(time) } else { kept.append(time) }
         }
         times[device] = kept.isEmpty ? nil : kept

@@ -71,13 +71,15 @@ struct StartTable {
     mutating func countUndeleted(_ change: Int, of creator: [UInt8]) { countsByCreator.add(creator, change) }
 
     private mutating func change(_ name: Name, _ change: (inout StartList) -> Void) {
-        var list = lists[name].take() ?? StartList()
-        let (count, dismissals, awaited) = (list.all.count, list.dismissals, list.awaited)
-        change(&list)
-        countsByCreator.add(name.creator, list.all.count - count)
-        dismissalsByCreator.add(name.creator, list.dismissals - dismissals)
-        awaitedCount += list.awaited - awaited
-        lists[name] = list
+        func apply(to list: inout StartList) -> (count: Int, dismissals: Int, awaited: Int) {
+            let (count, dismissals, awaited) = (list.all.count, list.dismissals, list.awaited)
+            change(&list)
+            return (list.all.count - count, list.dismissals - dismissals, list.awaited - awaited)
+        }
+        let added = apply(to: &lists[name, default: StartList()])
+        countsByCreator.add(name.creator, added.count)
+        dismissalsByCreator.add(name.creator, added.dismissals)
+        awaitedCount += added.awaited
     }
 
     // MARK: Update tokens that do not come
