@@ -31,10 +31,13 @@ extension Gateway {
             }
         guard let event = movedEvents.answered(number, isFinal: said.outcome.isFinal) else { return }
         guard said.outcome.isFinal, let session = sessions[event.session] else { return counters.receiptsLost += 1 }
-        // These two outcomes say that the event was not sent, which the new owner knows only of itself.
-        if event.mayHaveArrived, said.outcome == .expired || said.outcome == .superseded {
-            said = (.unknown, EventReport.movedReason, .init())
-        }
+        // These outcomes say that the event did not arrive, which the new owner knows only of itself. Refusals and lost
+        // channels stay failures, as they do with a single owner, because operators need their reasons.
+        let isRefused =
+            event.key.kind == .channel || said.counts.failed > 0
+            || EventOutcome.failed(reason: said.reason).blamesSettings
+        let deniesArrival = said.outcome == .failed ? !isRefused : [.expired, .superseded].contains(said.outcome)
+        if event.mayHaveArrived, deniesArrival { said = (.unknown, EventReport.movedReason, .init()) }
         let report = EventReport(
             key: event.key, id: event.id, outcome: said.outcome, reason: said.reason,
             atMilliseconds: event.askedAtMilliseconds, counts: said.counts)

@@ -60,6 +60,25 @@ import Wire
         #expect(node.receipts.map(\.outcome) == [.unknown])
     }
 
+    @Test(arguments: [("followers-left", Outcome.unknown), ("BadDeviceToken", .failed)])
+    func aMovedEventThatMayHaveArrivedFailsOnlyByARefusal(reason: String, told: Outcome) throws {
+        let node = LoneNode()
+        _ = node.take(hello(), scores)
+        guard case .publish(let publish) = try event(2) else { return }
+        var moved = EventReport(key: publish.target.name, id: publish.id, outcome: .accepted, reason: "moved")
+        moved.mayHaveArrived = true
+        let failed = EventReport(key: moved.key, id: moved.id, outcome: .failed, reason: reason)
+        let session = try #require(node.gateway.sessions.newest(user: Array("scores".utf8)))
+        node.change { gateway in
+            gateway.follow(moved, for: session)
+            for (number, _) in gateway.movedEvents.takeDue(now: 1 << 40, wallMilliseconds: 0) {
+                gateway.hearStatus(.outcome(sequence: 1, failed), ofMoved: number)
+            }
+        }
+        node.turn()
+        #expect(node.receipts.map(\.outcome) == [told])
+    }
+
     @Test func anEventWhoseCopiesNeverComeIsAnsweredAllTheSame() throws {
         let node = LoneNode()
         _ = node.take(hello(), scores)

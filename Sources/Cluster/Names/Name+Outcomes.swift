@@ -15,7 +15,10 @@ extension Name {
     /// makes its own token dead. Other refusals stay failures, whose reasons operators need. So does a lost channel,
     /// because that is what has the event sent again and its outcome corrected.
     func allowingForLostAnswers(_ outcome: EventOutcome, of sending: Sending) -> EventOutcome {
-        guard outcome.isFailure, sending.mayHaveArrived else { return outcome }
+        guard sending.mayHaveArrived else { return outcome }
+        // A lane says `unknown` instead of these two, but no lane here knows what a former owner has sent.
+        if sending.acceptedHereAt == nil, outcome == .expired || outcome == .superseded { return .unknown }
+        guard outcome.isFailure else { return outcome }
         return isChannel || sending.tally.failed > 0 || outcome.blamesSettings ? outcome : .unknown
     }
 

@@ -60,6 +60,8 @@ extension Name {
             if isLoadedSettled(sending) {
                 (sending.isSettled, sending.release) = (true, 0)
             } else {
+                // An intent that was not taken back says that a former owner may have sent the record.
+                sending.mayHaveArrived = hasIntent(for: sending)
                 unsettled.append(sending)
             }
         }

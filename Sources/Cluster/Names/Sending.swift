@@ -48,7 +48,7 @@ final class Sending {
     let origin: UInt64?
     let wantsReceipts: Bool
     var isSettled = false
-    /// Whether the answer to one of its requests was lost.
+    /// Whether the answer to one of its requests was lost, or a former owner has stored the intent to send it.
     var mayHaveArrived = false
     var tally = Tally()
     /// How many offers that count for the receipt are in lanes.

@@ -48,6 +48,14 @@ import Wire
         #expect((driver.effects.offers + driver.commit().offers).map(\.item.quiet) == [true])
     }
 
+    @Test func alertThatAFormerOwnerMayHaveSentIsNotCalledUnsent() {
+        var driver = following()
+        driver.publishDurably(CoreDriver.event("goal", rings: true, expiresAt: driver.now.wallMilliseconds + 5_000))
+        driver.restart(afterMilliseconds: 20_000)
+        let out = driver.effects + driver.commit() + driver.wait(milliseconds: 1_000)
+        #expect(out.outcomes == ["goal unknown"])
+    }
+
     @Test func freshVersionOfAnAlertThatMayHaveArrivedIsQuiet() {
         var driver = following()
         let (item, destinations) = driver.publishDurably(CoreDriver.event("goal", rings: true)).offers[0]

@@ -163,7 +163,8 @@ extension OwnerCore {
             if afterWrites { self.afterWrites(of: name, receipt) } else { effects.append(receipt) }
         }
         if settings.traces { effects.append(.stage(eventID: sending.record.eventID, .settled(outcome))) }
-        switch name.clearUnsent(after: sending, outcome) {
+        // The devices go on waiting for the event that replaces this one, whatever its producer is told.
+        switch name.clearUnsent(after: sending, found == .superseded ? found : outcome) {
         case .unchanged: break
         case .newestIsPending(let since):
             noteUnsent(name, since: since)

@@ -68,7 +68,7 @@ extension OwnerCore {
 
 extension EventOutcome {
     /// Whether APNs called the tokens foreign. Unlike their death, that points to a wrong environment or bundle ID.
-    var blamesSettings: Bool {
+    public var blamesSettings: Bool {
         guard case .failed(let reason) = self else { return false }
         return TokenFault(status: 400, reason: reason) != nil
     }
