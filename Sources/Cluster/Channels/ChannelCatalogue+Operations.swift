@@ -233,7 +233,8 @@ extension ChannelCatalogue {
         case .deleted, .missing:
             finish(app: entry.app)
             deleteRest(of: key)
-        case .refused(let reason) where formers[key]?.contains(entry.channelToDelete) == true:
+        case .refused(let reason)
+        where entry.formerToDelete != nil || formers[key]?.contains(entry.channelToDelete) == true:
             // APNs may never delete it, as when it is of another environment, and the name must become free.
             finish(app: entry.app)
             effects.append(.notice(.channelTrouble(app: entry.app, reason: "a former channel is left: \(reason)")))

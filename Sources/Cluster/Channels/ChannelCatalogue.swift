@@ -274,8 +274,12 @@ final class ChannelCatalogue {
         case .replacing where lines[entry.app]?.refused[key] != nil:
             lines[entry.app]?.refused[key] = nil
             // APNs may have the lost channel after all. It is stored as a former one, so that a refusal does not keep
-            // the name, whichever coordinator gets it.
-            if let lost = entry.channelID { formers[key, default: FormerChannels()].add(lost, isServed: false) }
+            // the name, whichever coordinator gets it. A full list would evict a channel that is yet to be deleted.
+            if formers[key]?.isFull == true {
+                entry.formerToDelete = entry.channelID
+            } else if let lost = entry.channelID {
+                formers[key, default: FormerChannels()].add(lost, isServed: false)
+            }
             entry.state = .deleting
             entry.waiters.append(ChannelEntry.Waiter(origin: origin))
             entries[key] = entry

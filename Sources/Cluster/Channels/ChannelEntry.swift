@@ -36,8 +36,8 @@ public struct ChannelEntry: Hashable, Sendable {
     var alsoServed: [[UInt8]] = []
     /// An unanswered create may have succeeded. In an exclusive app, that channel is looked for before another is made.
     var mayExist = false
-    /// The former channel that is being deleted, once the name's own is gone. It is not stored, so the next coordinator
-    /// begins with the name's own again.
+    /// The lost or former channel that is being deleted, once the name's own is gone. It is not stored, so the next
+    /// coordinator begins with the name's own again.
     var formerToDelete: [UInt8]?
     var waiters: [Waiter] = []
     /// How often in a row APNs refused to send to the channel although it exists.

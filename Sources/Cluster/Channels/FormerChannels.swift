@@ -21,11 +21,14 @@ struct FormerChannels: Hashable, Sendable {
 
     var served: [[UInt8]] { channels.filter(\.isServed).map(\.id) }
 
+    /// Whether `add` would evict a channel.
+    var isFull: Bool { channels.count == Self.countMax }
+
     func contains(_ id: [UInt8]) -> Bool { channels.contains { $0.id == id } }
 
     mutating func add(_ id: [UInt8], isServed: Bool) {
         remove(id)
-        if channels.count == Self.countMax { channels.remove(at: 1) }
+        if isFull { channels.remove(at: 1) }
         channels.append(Channel(id: id, isServed: isServed))
     }
 

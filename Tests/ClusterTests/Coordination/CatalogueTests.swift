@@ -174,6 +174,23 @@ import Wire
         #expect(refusals(take(.restore(origin: 4, app: 0, key: key, channelID: [1]))).count == 1)
     }
 
+    @Test func aLostChannelIsDeletedWithAFullListOfFormerOnes() {
+        let catalogue = ChannelCatalogue(settings: settings)
+        var entry = ChannelEntry(app: 0, policy: .none, state: .replacing)
+        entry.channelID = [4]
+        var former = FormerChannels()
+        for id: UInt8 in 1...3 { former.add([id], isServed: false) }
+        catalogue.restore(key, entry)
+        catalogue.restore(key, former)
+        catalogue.lines[0]?.refused[key] = 60_000
+        var out = handle(catalogue, .delete(origin: 1, app: 0, key: key))
+        for (intent, id): (UInt64, UInt8) in [(1, 4), (2, 1), (3, 2), (4, 3)] {
+            #expect(out.contains(.manage(intent: intent, app: 0, .delete(channelID: [id]))))
+            out = handle(catalogue, .answered(intent: intent, answer: .refused(reason: "FeatureNotEnabled")))
+        }
+        #expect(out.contains(.answer(origin: 1, .channelDeleted(wasKnown: true))))
+    }
+
     @Test func inputThatMakesNoSenseIsRefused() {
         let catalogue = ChannelCatalogue(settings: settings)
         let activity = CoreDriver.activity()
