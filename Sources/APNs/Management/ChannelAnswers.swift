@@ -4,13 +4,10 @@ internal import HTTP2
 internal import LiveActivity
 
 extension ChannelJob {
-    /// The code for an answer that cannot be read. That of a create counts as lost, since the channel may exist.
-    var unreadableCode: Code { isIdempotent ? .apnsAnswerUnreadable : .apnsAnswerLost }
-
     /// Reads a successful response; fails if a required header or member is missing.
     func read(_ response: ClientResponse, place: String) -> Result<ChannelAnswer, Fault> {
         func unreadable(_ detail: String) -> Result<ChannelAnswer, Fault> {
-            .failure(Fault(unreadableCode, detail, at: place))
+            .failure(Fault(.apnsAnswerUnreadable, detail, at: place))
         }
         switch operation {
         case .create:

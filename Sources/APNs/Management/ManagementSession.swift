@@ -408,7 +408,7 @@ final class ManagementSession {
         case .unknown where again && job.isIdempotent: waiting.insert(job, at: 0)
         case .unprocessed: job.fail(Fault(.apnsBusy, "refused \(job.attempts) times", at: endpoint.authority))
         case .unknown(let code): job.fail(Fault(.apnsAnswerLost, code.description, at: endpoint.authority))
-        case .responseTooLarge: job.fail(Fault(job.unreadableCode, "too large", at: endpoint.authority))
+        case .responseTooLarge: job.fail(Fault(.apnsAnswerUnreadable, "too large", at: endpoint.authority))
         }
     }
 

@@ -115,7 +115,10 @@ extension ChannelCatalogue {
         switch answer {
         case .created(let id) where (1...ChannelEntry.channelIDBytesMax).contains(id.count):
             goLive(key, entry, id, .channelCreated(app: entry.app), now)
-        case .created(let id): unanswered(key, entry, .lost(reason: "APNs gave an ID of \(id.count) bytes"), now)
+        case .created(let id): created(key, entry, .unusable(reason: "APNs gave an ID of \(id.count) bytes"), now)
+        case .unusable(let reason):
+            noteUnansweredCreates(app: entry.app)
+            giveUp(key, entry, reason, now)
         case .refused(let reason): giveUp(key, entry, reason, now)
         case .unavailable: postpone(key, entry, answer, now)
         default: unanswered(key, entry, answer, now)
@@ -310,7 +313,7 @@ extension ChannelCatalogue {
 
     func reason(_ answer: ChannelAnswer) -> String {
         switch answer {
-        case .refused(let reason), .unavailable(let reason): reason
+        case .refused(let reason), .unavailable(let reason), .unusable(let reason): reason
         case .lost(let reason): "the outcome at APNs is unknown: \(reason)"
         case .created, .policy, .missing, .deleted, .listed: "an answer to something else"
         }

@@ -28,15 +28,23 @@ public enum ChannelAnswer: Hashable, Sendable {
     case refused(reason: String)
     /// The operation was certainly not carried out and may work later: no connection, 429, 503.
     case unavailable(reason: String)
-    /// The request may have been carried out: no answer came, or a create got no usable ID or a 5xx other than 503.
+    /// The answer was lost, or a create met a 5xx other than 503, so the request may have been carried out.
     case lost(reason: String)
+    /// A create was answered without a usable ID. A channel may be left, and a retry would probably leave another.
+    case unusable(reason: String)
 
-    /// What a fault of the management session means for an operation that is not idempotent.
-    public init(_ fault: Fault) {
+    /// What a fault of the management session means for an operation.
+    public init(_ fault: Fault, to operation: ChannelOperation) {
         let reason = fault.detail.isEmpty ? fault.code.slug : fault.detail
         switch fault.code {
         case .apnsAnswerLost: self = .lost(reason: reason)
-        case .apnsRefused, .apnsAnswerUnreadable: self = .refused(reason: fault.detail)
+        case .apnsAnswerUnreadable:
+            if case .create = operation {
+                self = .unusable(reason: reason)
+            } else {
+                self = .refused(reason: fault.detail)
+            }
+        case .apnsRefused: self = .refused(reason: fault.detail)
         default: self = .unavailable(reason: reason)
         }
     }

@@ -54,7 +54,7 @@ extension CoreLoop {
             do throws(Fault) {
                 answer = try await apns.manage(operation, app: app)
             } catch {
-                answer = ChannelAnswer(error)
+                answer = ChannelAnswer(error, to: operation)
             }
             answers.post(ChannelResult(intent: intent, answer: answer))
         }

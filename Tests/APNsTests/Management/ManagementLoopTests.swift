@@ -163,15 +163,6 @@ private struct Bench {
         bench.stop()
     }
 
-    @Test func aCreateWithoutAnIDMayHaveMadeAChannel() async throws {
-        let bench = try Bench { turn in
-            for request in turn.requests { turn.respond(request, 201) }
-        }
-        #expect(await bench.fault(.create(.none))?.code == .apnsAnswerLost)
-        #expect(await bench.fault(.read(channelID: channelID))?.code == .apnsAnswerUnreadable)
-        bench.stop()
-    }
-
     @Test func aRetryAfterIsNamedWhileItStands() async throws {
         let bench = try Bench { turn in
             for request in turn.requests { turn.respond(request, 503, fields: [("retry-after", "900")]) }

@@ -109,7 +109,7 @@ import Wire
 
     @Test func theCallerHearsWhyTheOutcomeIsUnknown() throws {
         var driver = NodeDriver()
-        let failed = ChannelAnswer(Fault(.apnsAnswerLost, "HTTP 500"))
+        let failed = ChannelAnswer(Fault(.apnsAnswerLost, "HTTP 500"), to: .create(.none))
         let again = answer(&driver, create(&driver).operations[0].intent, failed).operations
         let out = answer(&driver, try #require(again.first).intent, failed)
         guard case .refused(let fault, _)? = out.replies.first else { throw Fault(.internalTrouble) }
@@ -251,11 +251,20 @@ import Wire
         #expect(all.allSatisfy { $0.state == .live })
     }
 
+    @Test(arguments: [.created(channelID: []), ChannelAnswer(Fault(.apnsAnswerUnreadable), to: .create(.none))])
+    func aCreateWithoutAUsableIDIsGivenUpWithAWarning(unusable: ChannelAnswer) {
+        var driver = NodeDriver()
+        let asked = create(&driver).operations
+        let out = answer(&driver, asked[0].intent, unusable)
+        #expect(out.notices.contains(.channelMayBeLeft(app: 0)) && out.refusals == ["channel-failed"])
+        #expect(out.operations.isEmpty && driver.core.state.channels.isEmpty)
+    }
+
     @Test func strangeAnswersAreIgnored() {
         var driver = NodeDriver()
         let asked = create(&driver).operations
         #expect(answer(&driver, 999, .created(channelID: id)).isEmpty)
-        #expect(answer(&driver, asked[0].intent, .created(channelID: [])).notices == [.channelMayBeLeft(app: 0)])
+        #expect(answer(&driver, asked[0].intent, .created(channelID: [])).refusals == ["channel-failed"])
         #expect(answer(&driver, asked[0].intent, .created(channelID: id)).isEmpty)
     }
 }
