@@ -189,9 +189,11 @@ extension Gateway {
     ) {
         let sequence = channel.sequence
         let kind = PendingRequest.Kind.channel(channel)
-        if channel.action == .list || channel.action == .show {
+        if channel.action == .list {
+            // One more than a page tells whether another page follows.
+            let limit = min(channel.limit ?? .max, ProducerProtocol.channelsPerAnswerMax) + 1
             return direct(request, kind, call, core.routeCoordinator(), core, now: now) { origin in
-                .channel(.list(origin: origin, app: app))
+                .channel(.list(origin: origin, app: app, after: Array(channel.after.utf8), limit: limit))
             }
         }
         if channel.action == .reconcile {
@@ -207,6 +209,11 @@ extension Gateway {
         guard let key = Key(app: channel.app, kind: .channel, name: channel.channel) else {
             return finish(
                 pending(sequence, kind, call), .nack(Nack(.badField, sequence: sequence, field: "channel")))
+        }
+        if channel.action == .show {
+            return direct(request, kind, call, core.routeCoordinator(), core, now: now) { origin in
+                .channel(.show(origin: origin, key: key))
+            }
         }
         if channel.action == .restore {
             return direct(request, kind, call, core.routeCoordinator(), core, now: now) { origin in

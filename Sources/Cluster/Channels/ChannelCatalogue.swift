@@ -83,7 +83,8 @@ final class ChannelCatalogue {
     var lines: [UInt16: Line] = [:]
     /// The number of creates with unknown outcome since this coordinator took over, by app.
     var unansweredCreates: [UInt16: Int] = [:]
-    private var counts: [UInt16: Int] = [:]
+    /// The keys of `entries`, by app.
+    private var names: [UInt16: ChannelNames] = [:]
     /// How many names each producer has, over all apps.
     private var made: [[UInt8]: Int] = [:]
     private(set) var lastIntent: UInt64
@@ -113,11 +114,6 @@ final class ChannelCatalogue {
         }
     }
 
-    /// The channels of an app, sorted by name.
-    func list(app: UInt16) -> [ChannelSummary] {
-        entries.filter { $0.value.app == app }.map { $0.value.summary(of: $0.key) }.sorted { $0.name < $1.name }
-    }
-
     /// When a postponed operation is due, in milliseconds since boot.
     var nextDeadline: Int64? {
         // Apps with an operation in flight need no timer: its answer advances them.
@@ -133,7 +129,7 @@ final class ChannelCatalogue {
     /// Restores a stored channel. The next `advance` resumes any operation that was under way.
     func restore(_ key: Key, _ entry: ChannelEntry) {
         entries[key] = entry
-        counts[entry.app, default: 0] += 1
+        names[entry.app, default: ChannelNames()].insert(key)
         made[entry.producer, default: 0] += 1
     }
 
@@ -179,7 +175,7 @@ final class ChannelCatalogue {
         formers = [:]
         unloaded = [:]
         lines = [:]
-        counts = [:]
+        names = [:]
         made = [:]
         unansweredCreates = [:]
     }
@@ -195,7 +191,9 @@ final class ChannelCatalogue {
             }
             create(origin: origin, app: app, key: key.base, policy: policy, producer)
         case .delete(let origin, _, let key): delete(origin: origin, key: key.base)
-        case .list(let origin, let app): effects.append(.answer(origin: origin, .channels(list(app: app))))
+        case .list(let origin, let app, let after, let limit):
+            describe(names[app]?.keys(after: after, limit: limit) ?? [], to: origin)
+        case .show(let origin, let key): describe([key.base], to: origin)
         case .compare(let origin, let app, let isNext):
             compare(origin: origin, app: app, isNext: isNext)
         case .discard(let origin, let app, let channelID):
@@ -207,6 +205,10 @@ final class ChannelCatalogue {
         case .over(let key): deleteEnded(key.base)
         }
         advance(now: now)
+    }
+
+    private func describe(_ keys: [Key], to origin: UInt64) {
+        effects.append(.answer(origin: origin, .channels(keys.compactMap { entries[$0]?.summary(of: $0) })))
     }
 
     func create(
@@ -239,7 +241,7 @@ final class ChannelCatalogue {
         origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy, _ producer: ChannelProducer
     ) {
         let known = entries[key]
-        guard known != nil || counts[app, default: 0] < settings.channelsPerAppMax else {
+        guard known != nil || names[app]?.count ?? 0 < settings.channelsPerAppMax else {
             return refuse(
                 origin, .channelFailed, "the app has \(settings.channelsPerAppMax) channels already")
         }
@@ -254,7 +256,7 @@ final class ChannelCatalogue {
         entry.keptUntil = settings.endedChannelMilliseconds[app].map { wallMilliseconds + $0 } ?? 0
         entry.waiters = [ChannelEntry.Waiter(origin: origin)]
         entries[key] = entry
-        if known == nil { counts[app, default: 0] += 1 }
+        names[app, default: ChannelNames()].insert(key)
         if let known { uncount(known) }
         made[producer.name, default: 0] += 1
         lines[app, default: Line()].queue.add(key, of: producer.name)
@@ -351,7 +353,7 @@ final class ChannelCatalogue {
 
     func forget(_ key: Key) {
         guard let entry = entries.removeValue(forKey: key) else { return }
-        counts[entry.app, default: 1] -= 1
+        names[entry.app]?.remove(key)
         uncount(entry)
         effects.append(formers[key] == nil ? .write(key, nil) : .writeBoth(key, nil, formers: nil))
         formers[key] = nil

@@ -8,8 +8,10 @@ public enum ChannelInput: Sendable {
         origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy, by: ChannelProducer = ChannelProducer())
     /// Deletes the channel of this name.
     case delete(origin: UInt64, app: UInt16, key: Key)
-    /// All channels of an app.
-    case list(origin: UInt64, app: UInt16)
+    /// The first `limit` channels of an app whose names come after `after`, in the order of their bytes.
+    case list(origin: UInt64, app: UInt16, after: [UInt8] = [], limit: Int = .max)
+    /// The channel of this name, as a list of one or none.
+    case show(origin: UInt64, key: Key)
     /// Compares APNs' list of an app's channels with the catalogue; changes nothing. `isNext` asks for another page of
     /// the previous comparison.
     case compare(origin: UInt64, app: UInt16, isNext: Bool)

@@ -64,9 +64,8 @@ extension GatewayMessage {
                 return .nack(Nack(.unknownChannel, sequence: request.sequence))
             }
             answer.channels = [ChannelDescription(found)]
-        case .channels(let all):
+        case .channels(let rest):
             let limit = asked.limit ?? ProducerProtocol.channelsPerAnswerMax
-            let rest = all.drop { $0.name <= asked.after && !asked.after.isEmpty }
             answer.channels = rest.prefix(limit).map { ChannelDescription($0) }
             answer.more = rest.count > limit
         case .compared(let comparison):

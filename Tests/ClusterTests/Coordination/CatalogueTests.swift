@@ -191,6 +191,23 @@ import Wire
         #expect(out.contains(.answer(origin: 1, .channelDeleted(wasKnown: true))))
     }
 
+    @Test func onlyTheChannelsAskedForAreDescribed() {
+        let catalogue = ChannelCatalogue(settings: settings)
+        for name in ["d", "b", "aa", "e", "c"] {
+            catalogue.restore(CoreDriver.channel(name), ChannelEntry(app: 0, policy: .none, state: .live))
+        }
+        catalogue.forget(CoreDriver.channel("c"))
+        func names(_ input: ChannelInput) -> [String]? {
+            guard case .answer(_, .channels(let found))? = handle(catalogue, input).last else { return nil }
+            return found.map(\.name)
+        }
+        for (after, page) in [("", ["aa", "b"]), ("b", ["d", "e"]), ("c", ["d", "e"]), ("d", ["e"]), ("e", [])] {
+            #expect(names(.list(origin: 1, app: 0, after: Array(after.utf8), limit: 2)) == page)
+        }
+        #expect(names(.show(origin: 1, key: CoreDriver.channel("b"))) == ["b"])
+        #expect(names(.show(origin: 1, key: CoreDriver.channel("c"))) == [])
+    }
+
     @Test func inputThatMakesNoSenseIsRefused() {
         let catalogue = ChannelCatalogue(settings: settings)
         let activity = CoreDriver.activity()

@@ -61,19 +61,17 @@ import Wire
     }
 
     @Test func channelsAreListedInPages() {
-        let all = ["a", "b", "c", "d", "e"].map { summary($0) }
-        func page(after: String, limit: Int) -> ([String], Bool) {
-            let request = ChannelRequest(action: .list, app: "cricket", after: after, limit: limit)
+        func page(_ names: [String]) -> ([String], Bool) {
+            let all = names.map { summary($0) }
+            let request = ChannelRequest(action: .list, app: "cricket", limit: 2)
             guard case .channel(let answer) = GatewayMessage(.channels(all), to: pending(.channel(request))) else {
                 return ([], false)
             }
             return (answer.channels.map(\.channel), answer.more)
         }
-        #expect(page(after: "", limit: 2) == (["a", "b"], true))
-        #expect(page(after: "b", limit: 2) == (["c", "d"], true))
-        #expect(page(after: "d", limit: 2) == (["e"], false))
-        #expect(page(after: "e", limit: 2) == ([], false))
-        #expect(page(after: "bb", limit: 9) == (["c", "d", "e"], false), "a channel that is gone is no obstacle")
+        #expect(page(["a", "b", "c"]) == (["a", "b"], true))
+        #expect(page(["c", "d"]) == (["c", "d"], false))
+        #expect(page([]) == ([], false))
     }
 
     @Test func differencesAreListedInPages() {

@@ -111,8 +111,8 @@ extension ChannelInput {
     /// The origin of the request that waits for an answer, if any.
     var origin: UInt64? {
         switch self {
-        case .create(let origin, _, _, _, _), .delete(let origin, _, _), .list(let origin, _),
-            .compare(let origin, _, _), .discard(let origin, _, _), .restore(let origin, _, _, _):
+        case .create(let origin, _, _, _, _), .delete(let origin, _, _), .list(let origin, _, _, _),
+            .show(let origin, _), .compare(let origin, _, _), .discard(let origin, _, _), .restore(let origin, _, _, _):
             origin
         case .answered, .lost, .over: nil
         }

@@ -1,0 +1,34 @@
+import Wire
+
+/// The names of an app's channels in the order of their bytes, so that a page of a list needs no sorting.
+struct ChannelNames {
+    private var sorted: [(name: [UInt8], key: Key)] = []
+
+    var count: Int { sorted.count }
+
+    mutating func insert(_ key: Key) {
+        let name = Array(key.name.utf8)
+        let place = place(after: name)
+        if place == 0 || sorted[place - 1].key != key { sorted.insert((name, key), at: place) }
+    }
+
+    mutating func remove(_ key: Key) {
+        let place = place(after: Array(key.name.utf8))
+        if place > 0, sorted[place - 1].key == key { sorted.remove(at: place - 1) }
+    }
+
+    /// The first keys whose names come after `name`.
+    func keys(after name: [UInt8], limit: Int) -> [Key] {
+        sorted[place(after: name)...].prefix(max(limit, 0)).map(\.key)
+    }
+
+    /// The index of the first name that comes after `name`.
+    private func place(after name: [UInt8]) -> Int {
+        var (low, high) = (0, sorted.count)
+        while low < high {
+            let middle = (low + high) / 2
+            if name.lexicographicallyPrecedes(sorted[middle].name) { high = middle } else { low = middle + 1 }
+        }
+        return low
+    }
+}
