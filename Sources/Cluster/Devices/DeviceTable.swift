@@ -6,20 +6,18 @@ struct DeviceTable: Sendable {
     static let devicesPerUserMax = 64
     static let tokensPerDeviceMax = 32
 
-    private var devices: [DeviceName: [DeviceToken]] = [:]
+    private var devices = LargeMap<DeviceName, [DeviceToken]>()
     /// The devices of each named user. Only a named user can have a start sent to all devices at once.
-    private var users: [UserName: [DeviceName]] = [:]
-    private var owners: [Destination: (name: DeviceName, place: Int)] = [:]
-    /// All tokens, for scans that span many turns. A removal moves the last token into the gap, so a scan from the end
-    /// misses none.
-    private var order: [Destination] = []
+    private var users = LargeMap<UserName, [DeviceName]>()
+    /// Its positions serve scans that span many turns.
+    private var owners = LargeMap<Destination, DeviceName>()
 
     /// How many tokens each producer has registered since this node loaded the table.
     private(set) var holdings = Holdings()
 
     var count: Int { owners.count }
 
-    func owner(of destination: Destination) -> DeviceName? { owners[destination]?.name }
+    func owner(of destination: Destination) -> DeviceName? { owners[destination] }
 
     func token(_ destination: Destination) -> DeviceToken? {
         owner(of: destination).flatMap { devices[$0]?.first { $0.destination == destination } }
@@ -40,7 +38,8 @@ struct DeviceTable: Sendable {
     /// The tokens that satisfy `holds` within a range of indices below `count`.
     func destinations(at places: Range<Int>, where holds: (DeviceToken) -> Bool) -> [Destination] {
         var found: [Destination] = []
-        for destination in order[places] {
+        for place in places {
+            let destination = owners.entry(at: place).key
             if let known = token(destination), holds(known) { found.append(destination) }
         }
         return found
@@ -58,7 +57,7 @@ struct DeviceTable: Sendable {
 
     /// The devices whose user or device name is `text`. At most `most` devices are examined.
     func devices(called text: [UInt8], lookingAt most: Int) -> [DeviceName] {
-        devices.keys.prefix(most).filter { $0.user == text || $0.device == text }
+        devices.prefix(most).map(\.key).filter { $0.user == text || $0.device == text }
     }
 
     /// Why the device cannot have another token; nil if it can. The limit per user does not apply to devices without a
@@ -73,45 +72,22 @@ struct DeviceTable: Sendable {
     }
 
     mutating func add(_ token: DeviceToken, of name: DeviceName) {
-        if devices[name] == nil, !name.user.isEmpty {
-            users[UserName(app: name.app, user: name.user), default: []].append(name)
-        }
-        devices[name, default: []].append(token)
-        let place = owners[token.destination]?.place ?? order.count
-        if place == order.count { order.append(token.destination) }
-        owners[token.destination] = (name: name, place: place)
+        if devices[name] == nil, !name.user.isEmpty { users.append(name, to: UserName(app: name.app, user: name.user)) }
+        devices.append(token, to: name)
+        owners.updateValue(name, forKey: token.destination)
         holdings.add(token.producer)
     }
 
     mutating func remove(_ destination: Destination) {
-        guard let (name, place) = owners.removeValue(forKey: destination) else { return }
-        let last = order.removeLast()
-        if place < order.count {
-            order[place] = last
-            owners[last]?.place = place
-        }
-        devices[name]?.removeAll { token in
-            guard token.destination == destination else { return false }
-            holdings.remove(token.producer)
-            return true
-        }
-        guard devices[name]?.isEmpty == true else { return }
-        devices[name] = nil
-        let user = UserName(app: name.app, user: name.user)
-        users[user]?.removeAll { $0 == name }
-        if users[user]?.isEmpty == true { users[user] = nil }
+        guard let name = owners.removeValue(forKey: destination) else { return }
+        for token in tokens(of: name) where token.destination == destination { holdings.remove(token.producer) }
+        guard devices.removeAll(of: name, where: { $0.destination == destination }) else { return }
+        users.removeAll(of: UserName(app: name.app, user: name.user)) { $0 == name }
     }
 
     /// Removes up to `count` tokens, so that a large table is freed over many turns.
     mutating func shrink(by count: Int) {
-        for destination in Array(order.suffix(count)).reversed() { remove(destination) }
-    }
-
-    /// Makes room for so many tokens at once. Growing would hash all of them again in one turn.
-    mutating func reserve(_ count: Int) {
-        devices.reserveCapacity(count)
-        users.reserveCapacity(count)
-        owners.reserveCapacity(count)
+        for _ in 0..<min(count, owners.count) { remove(owners.entry(at: owners.count - 1).key) }
     }
 
     mutating func mark(_ destination: Destination, _ fault: TokenFault) { change(destination) { $0.fault = fault } }
@@ -150,10 +126,25 @@ struct DeviceTable: Sendable {
 
     @discardableResult
     private mutating func change(_ destination: Destination, _ body: (inout DeviceToken) -> Void) -> DeviceToken? {
-        guard let name = owner(of: destination),
-            let place = devices[name]?.firstIndex(where: { $0.destination == destination })
-        else { return nil }
-        body(&devices[name]![place])
-        return devices[name]![place]
+        guard let name = owner(of: destination) else { return nil }
+        return devices.change(name) { tokens in
+            guard let place = tokens.firstIndex(where: { $0.destination == destination }) else { return nil }
+            body(&tokens[place])
+            return tokens[place]
+        }
+    }
+}
+
+/// Lists as values, of which none is empty.
+extension LargeMap where Value: RangeReplaceableCollection {
+    fileprivate mutating func append(_ element: Value.Element, to key: Key) {
+        if change(key, { $0.append(element) }) == nil { updateValue(Value(CollectionOfOne(element)), forKey: key) }
+    }
+
+    /// Returns whether the key has gone with its last element.
+    @discardableResult
+    fileprivate mutating func removeAll(of key: Key, where holds: (Value.Element) -> Bool) -> Bool {
+        change(key) { $0.removeAll(where: holds) }
+        return removeValue(forKey: key) { $0.isEmpty } != nil
     }
 }

@@ -1,4 +1,4 @@
-/// Finds the position of a row in a shard's table by a hash of its name.
+/// Finds the position of a row in a shard's table, or of an entry in a `LargeMap`, by a hash of its name.
 ///
 /// A `Dictionary` would hold every name a second time, take three times the memory, and read and hash all names again
 /// whenever it grows. This one is a table with linear probing, whose slots are a hash and a position.

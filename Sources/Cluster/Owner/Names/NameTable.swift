@@ -7,7 +7,7 @@ struct NameTable {
     private(set) var slots: [Name?] = []
     /// How many names each producer has created. After a restart a name counts against its last publisher.
     private(set) var countsByCreator = Holdings()
-    private var byKey: [Key: Name] = [:]
+    private var byKey = LargeMap<Key, Name>()
     private var freeSlots: [Int] = []
     private var lastSerial: UInt64 = 0
 
@@ -27,7 +27,7 @@ struct NameTable {
         let slot = freeSlots.popLast() ?? slots.count
         let name = Name(key: key, shard: shard, account: account, ticket: makeTicket(slot: slot))
         if slot == slots.count { slots.append(name) } else { slots[slot] = name }
-        byKey[key] = name
+        byKey.updateValue(name, forKey: key)
         return name
     }
 
@@ -35,7 +35,7 @@ struct NameTable {
         let slot = Tickets.slot(of: name.tickets.first)
         slots[slot] = nil
         freeSlots.append(slot)
-        byKey[name.key] = nil
+        byKey.removeValue(forKey: name.key)
         countsByCreator.remove(name.creator)
     }
 

@@ -86,12 +86,11 @@ extension OwnerCore {
 
     // MARK: Before the adoption
 
-    /// Makes room for reading so many rows ahead, and drops what was read before.
+    /// Begins to read so many rows ahead, and drops what was read before.
     func beginReadingAhead(rowCount: Int) {
         if let table = nextRegistry.take() { discard(table) }
         guard rowCount > 0 else { return }
         nextRegistry = DeviceTable()
-        nextRegistry?.reserve(rowCount)
     }
 
     /// Reads rows into the table that the next adoption of the registry begins with. Returns those that are unusable.

@@ -20,11 +20,11 @@ struct TokenTable {
     static let freedPerTurn = 4_000
 
     /// The token of each device that was named. A key holds its name, so no other name finds a hidden token here.
-    private(set) var owners: [TokenOwner: Destination] = [:]
+    private(set) var owners = LargeMap<TokenOwner, Destination>()
     private(set) var counts = Counts()
     /// Each shard's part of `counts`, so that a hand-over need not look at each token.
     private var countsByShard: [UInt16: Counts] = [:]
-    private var entries: [Destination: TokenEntry] = [:]
+    private var entries = LargeMap<Destination, TokenEntry>()
     private var hiddenCount = 0
     /// The followers of names that have left, until they are freed.
     private var leaving: [[Follower]] = []
@@ -39,19 +39,19 @@ struct TokenTable {
 
     /// The tokens among so many entries in no order, and whether there are no others.
     func some(lookingAt most: Int) -> (entries: [TokenEntry], isWhole: Bool) {
-        (entries.values.prefix(most).filter { !$0.name.hasLeft }, entries.count <= most)
+        (entries.prefix(most).map(\.value).filter { !$0.name.hasLeft }, entries.count <= most)
     }
 
     mutating func add(_ entry: TokenEntry) {
         let destination = entry.follower.destination
         if let former = entries.updateValue(entry, forKey: destination) { noteRemoval(of: former) }
-        if !entry.device.isEmpty { owners[entry.owner] = destination }
+        if !entry.device.isEmpty { owners.updateValue(destination, forKey: entry.owner) }
         count(entry, 1)
     }
 
     mutating func remove(_ destination: Destination) -> TokenEntry? {
         guard let entry = self[destination] else { return nil }
-        entries[destination] = nil
+        entries.removeValue(forKey: destination)
         noteRemoval(of: entry)
         count(entry, -1)
         return entry
@@ -83,14 +83,13 @@ struct TokenTable {
             guard let last = leaving.indices.last, let follower = leaving[last].popLast() else { return }
             if leaving[last].isEmpty { leaving.removeLast() }
             // The token may have been added again, and then has another follower.
-            guard let place = entries.index(forKey: follower.destination), entries.values[place].follower === follower
-            else { continue }
-            noteRemoval(of: entries.remove(at: place).value)
+            let entry = entries.removeValue(forKey: follower.destination) { $0.follower === follower }
+            if let entry { noteRemoval(of: entry) }
         }
     }
 
     private mutating func noteRemoval(of entry: TokenEntry) {
         if entry.name.hasLeft { hiddenCount -= 1 }
-        if !entry.device.isEmpty, owners[entry.owner] == entry.follower.destination { owners[entry.owner] = nil }
+        if !entry.device.isEmpty { owners.removeValue(forKey: entry.owner) { $0 == entry.follower.destination } }
     }
 }

@@ -1,0 +1,73 @@
+/// A dictionary that may reach millions of entries without holding up a turn.
+///
+/// A `Dictionary` reads and hashes all keys again whenever it grows. Here the entries lie in small pages, and growing
+/// moves only the slots of the index. Positions are below `count` and do not depend on hashes: a new entry comes last,
+/// and a removal moves the last entry into the gap, so a scan from the end misses none.
+struct LargeMap<Key: Hashable, Value> {
+    typealias Entry = (key: Key, value: Value)
+
+    private static var pageSize: Int { 4_096 }
+
+    private var index = RowIndex()
+    /// All but the last are full, and none is empty.
+    private var pages: [[Entry]] = []
+    private(set) var count = 0
+
+    var isEmpty: Bool { count == 0 }
+
+    /// It has no setter, through which a change to an array would copy the array. `change` works in place.
+    subscript(key: Key) -> Value? { position(of: key, hash: Self.hash(key)).map { entry(at: $0).value } }
+
+    func entry(at position: Int) -> Entry { pages[position / Self.pageSize][position % Self.pageSize] }
+
+    /// The entries at the lowest positions.
+    func prefix(_ most: Int) -> some Sequence<Entry> { pages.joined().prefix(most) }
+
+    /// Returns the value that was replaced.
+    @discardableResult
+    mutating func updateValue(_ value: Value, forKey key: Key) -> Value? {
+        let hash = Self.hash(key)
+        if let position = position(of: key, hash: hash) { return replace(at: position, with: (key, value)).value }
+        index.insert(hash: hash, position: count)
+        if count % Self.pageSize == 0 { pages.append([]) }
+        pages[pages.count - 1].append((key, value))
+        count += 1
+        return nil
+    }
+
+    /// Changes a value in place. Returns nil if the key has none.
+    @discardableResult
+    mutating func change<Result>(_ key: Key, _ body: (inout Value) -> Result?) -> Result? {
+        guard let position = position(of: key, hash: Self.hash(key)) else { return nil }
+        return body(&pages[position / Self.pageSize][position % Self.pageSize].value)
+    }
+
+    /// Removes and returns the key's value if it satisfies `holds`.
+    @discardableResult
+    mutating func removeValue(forKey key: Key, if holds: (Value) -> Bool = { _ in true }) -> Value? {
+        let hash = Self.hash(key)
+        guard let position = position(of: key, hash: hash), holds(entry(at: position).value) else { return nil }
+        index.remove(hash: hash, position: position)
+        let last = pages[pages.count - 1].removeLast()
+        count -= 1
+        if count % Self.pageSize == 0 { pages.removeLast() }
+        guard position < count else { return last.value }
+        index.move(hash: Self.hash(last.key), from: count, to: position)
+        return replace(at: position, with: last).value
+    }
+
+    private mutating func replace(at position: Int, with new: Entry) -> Entry {
+        let old = entry(at: position)
+        pages[position / Self.pageSize][position % Self.pageSize] = new
+        return old
+    }
+
+    private func position(of key: Key, hash: UInt32) -> Int? {
+        index.position(hash: hash) { entry(at: $0).key == key }
+    }
+
+    /// The hash has a seed of this process's own, so that producers cannot make keys collide.
+    private static func hash(_ key: Key) -> UInt32 { UInt32(truncatingIfNeeded: key.hashValue) }
+}
+
+extension LargeMap: Sendable where Key: Sendable, Value: Sendable {}
