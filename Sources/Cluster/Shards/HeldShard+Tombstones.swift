@@ -14,14 +14,14 @@ extension HeldShard {
         else { return purge }
         let passed = members.durableOnAll(own: ownDurable)
         guard passed > 0 else { return purge }
-        return max(purge, ShardVersion(epoch: table.watermark.epoch, count: passed))
+        return max(purge, limited(ShardVersion(epoch: table.watermark.epoch, count: passed)))
     }
 
     /// The version up to which a sweep drops tombstones. While a member is away, they are kept for `keepMilliseconds`.
     func purgeDue(now: Int64, keepMilliseconds: Int64) -> ShardVersion {
         let watermark = table.watermark
         let passed = members.durableOnAll(own: ownDurable)
-        if passed > 0 { return ShardVersion(epoch: watermark.epoch, count: passed) }
+        if passed > 0 { return limited(ShardVersion(epoch: watermark.epoch, count: passed)) }
         guard let since = tombstonesSince else {
             tombstonesSince = (watermark, now)
             return .zero
@@ -29,9 +29,13 @@ extension HeldShard {
         guard now - since.time >= keepMilliseconds || isCheaperWhole(since.version) else {
             return .zero
         }
-        tombstonesSince = (watermark, now)
-        return since.version
+        let purge = limited(since.version)
+        // The tombstones beyond the limit stay due.
+        if purge == since.version { tombstonesSince = (watermark, now) }
+        return purge
     }
+
+    private func limited(_ purge: ShardVersion) -> ShardVersion { min(purge, table.purgeLimit ?? purge) }
 
     /// Whether to drop tombstones early. They are kept while a replica is away, to spare it a transfer of the whole
     /// shard. Once they outnumber the live rows that costs more than it saves, and a producer that keeps creating and

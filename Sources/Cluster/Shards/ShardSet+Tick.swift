@@ -161,7 +161,7 @@ extension ShardSet {
 
     // MARK: Tombstones
 
-    /// Most tombstones that are dropped at once, some milliseconds' work on each replica, and the pause after them.
+    /// After so many tombstones a sweep begins no further shard, and pauses.
     private static let sweptAtOnce = 1_000
     private static let sweepPauseMilliseconds: Int64 = 20
 
@@ -180,7 +180,12 @@ extension ShardSet {
             }
             let purge = shard.purgeDue(now: now, keepMilliseconds: settings.tombstoneMilliseconds)
             guard purge > shard.table.purge else { continue }
+            let hasMore = purge == shard.table.purgeLimit
             change(shard, purge: purge, batch: batch, now: now, writes: &writes)
+            if hasMore {
+                sweepPlace -= 1
+                break
+            }
         }
         if sweepPlace < shards.count { sweepAt = now + Self.sweepPauseMilliseconds } else { sweepPlace = 0 }
         if !writes.isEmpty { effects.append(.store(writes)) }

@@ -28,7 +28,13 @@ extension ShardSet {
         guard !sections.isEmpty else { return }
         var rows: [StoreWrite] = []
         rows.reserveCapacity(writes.count)
-        for section in sections { finish(section, rows: &rows, now: now) }
+        for var section in sections {
+            // Rows beyond the writes are dropped tombstones. Further shards leave theirs to a later write or the sweep.
+            if rows.count >= writes.count + ShardTable.purgedAtOnce {
+                section.purge = shards[Int(section.shard)].table.purge
+            }
+            finish(section, rows: &rows, now: now)
+        }
         effects.append(.store(rows))
         for peer in peers where now >= peer.sectionsDue { flushCopies(peer, now: now) }
     }

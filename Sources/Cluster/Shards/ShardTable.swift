@@ -53,6 +53,9 @@ struct ShardTable: Sendable {
         var name: Name
     }
 
+    /// About the most tombstones that one change drops, some milliseconds' work on each replica.
+    static let purgedAtOnce = 2_000
+
     private var index = RowIndex()
     /// The order is arbitrary but deterministic.
     private(set) var rows: [Row] = []
@@ -156,6 +159,14 @@ struct ShardTable: Sendable {
         tombstones = FIFO()
         let sorted = found.sorted { ($0.version, $0.name) < ($1.version, $1.name) }
         for tombstone in sorted { tombstones.append(tombstone) }
+    }
+
+    /// The version at which the next purge must stop; nil if it may take all tombstones.
+    var purgeLimit: ShardVersion? {
+        guard tombstones.count > Self.purgedAtOnce, let last = tombstones.all.prefix(Self.purgedAtOnce).last
+        else { return nil }
+        // A limit that allows no progress would keep the tombstones for ever.
+        return last.version > purge ? last.version : nil
     }
 
     /// Forgets the tombstones up to `version` and gives their names.

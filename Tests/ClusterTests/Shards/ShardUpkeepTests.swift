@@ -147,6 +147,31 @@ extension ShardSetTests {
         #expect(Set(sets.map { $0.digest(shard) }).count == 1)
     }
 
+    private func thousandDeletions(_ part: UInt8) -> [ShardWrite] {
+        (0..<1_000).map { ShardWrite(shard: shard, kind: 1, key: [part] + String($0).utf8, value: nil) }
+    }
+
+    @Test func aSweepDropsManyTombstonesInSteps() {
+        var sets = [set(0), set(1), set(2)]
+        _ = placed(sets, entry(1, [0, 1, 2]))
+        sets.removeLast()
+        _ = ticked(sets, 0, batch: 10)
+        for part in 11...15 as ClosedRange<UInt8> { _ = wrote(sets, thousandDeletions(part), batch: UInt64(part)) }
+        for (time, left) in [(10_000, 5_000), (20_000, 3_000), (20_010, 3_000), (20_020, 1_000), (20_040, 0)] {
+            _ = ticked(sets, Int64(time), batch: UInt64(time))
+            #expect(sets.map(\.tombstoneCount) == [left, left])
+        }
+    }
+
+    @Test func aWriteDropsOnlySomeOfManyTombstones() {
+        let sets = [set(0)]
+        _ = placed(sets, entry(1, [0]))
+        for part in 1...5 as ClosedRange<UInt8> { sets[0].write(thousandDeletions(part), batch: 10, now: 0) }
+        _ = settle(sets, [(0, [])], batch: 10)
+        _ = wrote(sets, [write(1, [7])], batch: 11)
+        #expect(sets[0].tombstoneCount == 3_000)
+    }
+
     /// A producer creates names and has them forgotten as fast as it can.
     @Test func aReplicaThatMissesMoreThanThereIsIsGivenUp() {
         var sets = [set(0), set(1), set(2)]
