@@ -77,20 +77,30 @@ extension Name {
         if 2 * dismissedCount > owed.count { takeOwed(nil, now: now) }
     }
 
-    /// Sets where a channel's events go. `isRevised` says that APNs had lost the channel and knows it again.
-    func setChannels(_ destinations: [Destination], isRevised: Bool, now: Moment) {
+    /// Sets where a channel's events go. `isRevised` says that APNs had lost a channel and knows it again, and
+    /// `wasDoubted` that it has refused one to this node, which the outcome does not show if another has accepted.
+    func setChannels(_ destinations: [Destination], isRevised: Bool, wasDoubted: Bool = false, now: Moment) {
         // An event that found no channel is released again, with its alert.
         if !destinations.isEmpty, let newest, newest.isUnoffered, !newest.isStart { newest.release = nil }
-        let outcome = newest.flatMap { recent.outcome(ofSequence: $0.sequence) }
+        let outcome = current.flatMap { recent.outcome(ofSequence: $0.sequence) }
         let wasRefused = outcome?.isFailure == true
-        let startsAfresh = isRevised && (wasRefused || outcome == .unknown)
-        let kept = startsAfresh ? [] : followers.channels.filter { destinations.contains($0.destination) }
-        for channel in followers.channels where !kept.contains(where: { $0 === channel }) { dismiss(channel, now: now) }
+        let startsAfresh = isRevised && (wasDoubted || wasRefused || outcome == .unknown)
+        let kept = followers.channels.filter { channel in
+            // An unsettled event goes on waiting for the channels that have not answered.
+            let isAwaited = current.map { !$0.isSettled && channel.lacks($0) } ?? true
+            return destinations.contains(channel.destination) && (!startsAfresh || isAwaited)
+        }
+        for channel in followers.channels where !kept.contains(where: { $0 === channel }) {
+            // The answer to this offer will not correct the outcome any more.
+            if wasRefused, channel.underWay === current { current?.mayHaveArrived = true }
+            dismiss(channel, now: now)
+        }
+        // A refused record has not rung, unless an answer was lost or a former owner has sent it again.
+        let rings = wasRefused && current?.mayHaveArrived == false && current?.acceptedHereAt != nil
         followers.channels = destinations.map { destination in
             if let known = kept.first(where: { $0.destination == destination }) { return known }
             let channel = makeFollower(destination, instance: nil)
-            // A record that APNs refused has not rung, unless the answer to an earlier request was lost.
-            if wasRefused, newest?.mayHaveArrived != true { channel.sent = 0 }
+            if rings { channel.sent = 0 }
             owe(channel, now: now)
             return channel
         }

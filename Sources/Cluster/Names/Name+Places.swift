@@ -17,6 +17,9 @@ extension Name {
     /// The record that is the current state while the newest one waits for its `not_before_ms`.
     var standing: Sending? { beside?.stands == true ? beside : nil }
 
+    /// The record that devices are to show now.
+    var current: Sending? { standing ?? newest }
+
     /// Whether the place is held by an end that may not yield it.
     private func holdsEnd(now: Moment) -> Bool {
         guard let beside, beside.isEnd else { return false }

@@ -44,6 +44,8 @@ struct ChannelWatch: Sendable {
         doubted.insert(key)
     }
 
+    func isDoubted(_ key: Key) -> Bool { doubted.contains(key) }
+
     /// The doubted channels of which the coordinator is to be told again. A report can be lost, or forgotten with a
     /// change of coordinator, and after an `end` no later event would make another.
     mutating func takeReminders(now: Int64) -> [Key] {

@@ -19,11 +19,11 @@ struct KnownChannels {
         entries[key] = entry
     }
 
-    /// Goes on reporting the channel of an adopted name if APNs did not know it at the last event. The former owner's
-    /// report may have been lost, and after an `end` no later event would make another.
+    /// Goes on reporting the channel of an adopted name if APNs did not know it for the current state. The former
+    /// owner's report may have been lost, and after an `end` no later event would make another.
     mutating func resumeDoubt(of name: Name, now: Moment) {
-        guard !name.followers.channels.isEmpty, name.newest?.isExpired(now: now) == false,
-            name.recent.last?.outcome == .failed(reason: "ChannelNotRegistered")
+        guard !name.followers.channels.isEmpty, let current = name.current, !current.isExpired(now: now),
+            name.recent.outcome(ofSequence: current.sequence) == .failed(reason: "ChannelNotRegistered")
         else { return }
         watch.noteDoubted(name.key, now: now.bootMilliseconds)
     }
