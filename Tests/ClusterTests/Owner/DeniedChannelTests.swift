@@ -75,4 +75,10 @@ import Wire
         #expect(driver.wait(milliseconds: 30_000).contains(.channelLost(key)))
         #expect((driver.send(entry(revision: 1)) + run(&driver)).offered == ["goal"])
     }
+
+    @Test func aRepeatedCreateDoesNotEndTheDoubt() {
+        var driver = owner(answered: gone)
+        driver.send(entry(keptUntil: 1))
+        #expect(driver.wait(milliseconds: 30_000).contains(.channelLost(key)))
+    }
 }

@@ -35,7 +35,7 @@ struct ChannelWatch: Sendable {
 
     private var missing: [Key: Note] = [:]
     private var replaced: [Key: Note] = [:]
-    /// Channels that APNs did not know when this node sent to them, until the coordinator has changed their entries.
+    /// Channels that APNs did not know when this node sent to them, until the coordinator has looked at them.
     private var doubted: Set<Key> = []
     private var remindAt = Int64.max
 
@@ -55,7 +55,11 @@ struct ChannelWatch: Sendable {
     }
 
     mutating func note(_ key: Key, from former: ChannelEntry?, to entry: ChannelEntry?, now: Int64) {
-        if entry != former { doubted.remove(key) }
+        // Other changes, as by a repeated `create`, do not show that the coordinator has looked.
+        if entry?.revision != former?.revision || entry?.state != former?.state || entry?.channelID != former?.channelID
+        {
+            doubted.remove(key)
+        }
         guard let entry else {
             missing[key] = nil
             replaced[key] = nil
