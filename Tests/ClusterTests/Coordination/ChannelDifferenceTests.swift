@@ -244,6 +244,8 @@ import Wire
                 let asked = driver.effects.operations
                 #expect(asked.map(\.operation) == [.read(channelID: Array("CH1".utf8))])
                 for (intent, _) in asked { _ = answer(&driver, intent, .policy(.mostRecent)) }
+                // The state is sent again first.
+                driver.wait(milliseconds: 3_000)
             }
             let next = driver.publishDurably(CoreDriver.event("b", key)).offers
             #expect(next.map { Set($0.destinations) } == [Set(place("CH1") + place("CH2"))])

@@ -252,11 +252,12 @@ extension OwnerCore {
             newest.ticket = name.tickets.current
         }
         if name.resumeEvents(mutant: mutant) { touchSettlement(name) }
-        let sendsAgain = adoption.isReassertion && mutant != .noReassertion && mayBeOvertaken(name)
+        let reasserts = adoption.isReassertion && mutant != .noReassertion && mayBeOvertaken(name)
+        let sendsAgain = reasserts || mayHaveMissedChannel(name)
         summary.tokensBehind += name.resumeFollowers(sendsAgain: sendsAgain, now: now)
         if mutant == .reassertionRings { for follower in name.followers.all { follower.sent = 0 } }
         let rings = resumeAlert(of: name, unrung)
-        summary.count(name, isSentAgain: sendsAgain, rings: rings, now: now)
+        summary.count(name, isSentAgain: reasserts, rings: rings, now: now)
         if !newest.isSettled {
             noteUnsent(name, since: now.bootMilliseconds(ofStored: newest.record.acceptedAtMilliseconds))
         }
@@ -267,11 +268,21 @@ extension OwnerCore {
     /// Whether the former owner may have sent an older state after the settled one, unaware that it had lost the shard.
     /// Sending the state again corrects what devices show and APNs stores.
     private func mayBeOvertaken(_ name: Name) -> Bool {
-        guard let current = name.standing ?? name.newest, current.isSettled, !current.isStart,
-            !current.isExpired(now: now)
+        guard let current = name.current, current.isSettled, !current.isStart, !current.isExpired(now: now)
         else { return false }
         let sentAt = max(current.record.acceptedAtMilliseconds, current.record.stampSeconds * 1000)
         return current.stands || sentAt + settings.reassertMilliseconds >= now.wallMilliseconds
+    }
+
+    /// Whether a channel that APNs had denied may lack the settled state. No row says which channels have it, and the
+    /// entry may have been revised while the name had no owner. An old state is left alone, because an old `end` would
+    /// end the activities that have begun since.
+    private func mayHaveMissedChannel(_ name: Name) -> Bool {
+        guard name.isChannel, let entry = channels[name.key], entry.revision > 0 || !entry.alsoServed.isEmpty,
+            let current = name.current, current.isSettled, !current.isStart
+        else { return false }
+        let dueAt = max(current.record.acceptedAtMilliseconds, current.record.notBeforeMilliseconds ?? .min)
+        return current.stands || dueAt >= now.wallMilliseconds - settings.storedSeconds * 1000
     }
 
     /// Expires a record because devices may show a newer state that the cluster has lost. With a fresh stamp the record
