@@ -49,6 +49,8 @@ public struct DoorNode: Sendable {
     public let limitReached: @Sendable (_ name: String, _ connections: Int, _ bytes: Int) -> String?
     /// Counts a batch that was refused because the named caller has too many lines under way.
     public let batchRefused: @Sendable (_ name: String) -> Void
+    /// Counts a request that was refused because the named caller has used up its `WorkBudget`.
+    public let workRefused: @Sendable (_ name: String) -> Void
     /// Returns the linter for a target's payloads, or a fault if the token's owner may not use the target.
     public let linter: @Sendable (_ owner: TokenTable.Owner, _ target: Target) -> Result<PayloadLinter, Fault>
     /// The status document as figures for Prometheus.
@@ -61,7 +63,7 @@ public struct DoorNode: Sendable {
     /// Creates the value from its mailbox and callbacks.
     public init(
         asked: Mailbox<DoorRequest>, limitReached: @escaping @Sendable (String, Int, Int) -> String?,
-        batchRefused: @escaping @Sendable (String) -> Void,
+        batchRefused: @escaping @Sendable (String) -> Void, workRefused: @escaping @Sendable (String) -> Void,
         linter: @escaping @Sendable (TokenTable.Owner, Target) -> Result<PayloadLinter, Fault>,
         figures: @escaping @Sendable (JSONValue) -> String, refused: @escaping @Sendable (Fault, String) -> Void,
         warn: @escaping @Sendable (Fault) -> Void
@@ -69,6 +71,7 @@ public struct DoorNode: Sendable {
         self.asked = asked
         self.limitReached = limitReached
         self.batchRefused = batchRefused
+        self.workRefused = workRefused
         self.linter = linter
         self.figures = figures
         self.refused = refused

@@ -19,6 +19,7 @@ public final class WebService: Sendable {
     public static func check(_ settings: WebSettings) throws(Fault) {
         let nobody = DoorNode(
             asked: Mailbox(capacity: 1), limitReached: { _, _, _ in nil }, batchRefused: { _ in },
+            workRefused: { _ in },
             linter: { _, _ in .failure(Fault(.notAllowed)) }, figures: { _ in "" }, refused: { _, _ in }, warn: { _ in }
         )
         if settings.api != nil, let files = settings.identityFiles {

@@ -37,6 +37,7 @@ import Wire
                     asked: asked,
                     limitReached: { _, connections, _ in connections > connectionsMax ? "connections" : nil },
                     batchRefused: { _ in refused.withLock { $0.append("batch") } },
+                    workRefused: { _ in refused.withLock { $0.append("work") } },
                     linter: { owner, target in
                         let schemas = try? SchemaSet(reading: Self.schemas, place: "")
                         guard target.name.name != "other", let schemas else { return .failure(Fault(.notAllowed)) }
@@ -444,6 +445,7 @@ import Wire
         let warnings = Lock<[String]>([])
         let node = DoorNode(
             asked: Mailbox(capacity: 64), limitReached: { _, _, _ in nil }, batchRefused: { _ in },
+            workRefused: { _ in },
             linter: { _, _ in .failure(Fault(.notAllowed)) }, figures: { _ in "" }, refused: { _, _ in },
             warn: { fault in warnings.withLock { $0.append(fault.detail) } })
         let service = try WebService(settings, node)

@@ -14,6 +14,8 @@ public enum CallerLimit: String, CaseIterable, Sendable {
     case channels
     /// Lines of HTTP batches that are under way. There is no setting for it.
     case batchLines = "batch_lines"
+    /// Work at the HTTP door that the request rate does not cover. There is no setting for it.
+    case httpWork = "http_work"
     /// Commands that the audit log records. There is no setting for it.
     case commands
     /// Deliberate abuse: flooding a connection with bytes that form no message, or claiming a ZeroMQ identity that the

@@ -63,6 +63,7 @@ extension DoorNode {
                 return book.withLock { $0.limitReached(by: name, connections: connections, bytes: bytes, now: now) }
             },
             batchRefused: { name in book.withLock { $0.refused(name, .batchLines) } },
+            workRefused: { name in book.withLock { $0.refused(name, .httpWork) } },
             linter: { owner, target in
                 rules.withLock { $0 }.linter(of: target, user: owner.name, role: Role(rawValue: owner.role))
             },

@@ -8,7 +8,8 @@ struct ArrivalClock {
     /// How much of one turn counts as catching up, because the disk may hang again before everything is read.
     private static let turnMillisecondsMax: Int64 = 100
 
-    private var turnBegan: Int64 = 0
+    /// When the current turn began.
+    private(set) var turnBegan: Int64 = 0
     /// The length of the longest turn that the loop has not caught up with.
     private var lag: Int64 = 0
     private var caughtUpAt: Int64 = 0

@@ -48,6 +48,7 @@ final class APISite: HTTPHandler {
     private var accounts: [String: Account] = [:]
     private var bytes = 0
     private var batches = BatchLoad()
+    private var budget = WorkBudget()
     /// The exchanges that wait for the core, by the sequence numbers of their items.
     private var waiting: [Int64: HTTPExchange] = [:]
     private var lastNumber: Int64 = 0
@@ -126,6 +127,7 @@ final class APISite: HTTPHandler {
 
     /// Charges one connection and the announced body size to the caller's account, or refuses the request.
     private func open(_ exchange: HTTPExchange, _ call: APIRequest, _ owner: TokenTable.Owner) -> HTTPOpening {
+        if let refusal = overspent(owner.name) { return .refuse(refusal) }
         var size = call.bodyBytesMax
         if case .bytes(let announced) = exchange.bodyLength { size = min(announced, size) }
         var account = accounts[owner.name] ?? Account()
@@ -144,21 +146,36 @@ final class APISite: HTTPHandler {
         return .read(bytesMax: call.bodyBytesMax)
     }
 
+    /// Counts and returns the refusal of a caller who has used up its budget of work.
+    private func overspent(_ name: String) -> HTTPAnswer? {
+        guard let refusal = budget.refusal(for: name, now: arrivals.turnBegan) else { return nil }
+        node.workRefused(name)
+        return refusal
+    }
+
     func take(_ exchange: HTTPExchange) -> HTTPAnswer? {
         if let visit = exchange.note as? ConsoleSite.Visit {
             let fault = recheck(TokenTable.password(in: exchange.request), of: visit.owner, exchange)
-            return fault.map { HTTPAnswer(page: $0) } ?? console.take(exchange, visit)
+            if let refusal = fault.map({ HTTPAnswer(page: $0) }) ?? overspent(visit.owner.name) { return refusal }
+            budget.chargePage(to: visit.owner.name, now: arrivals.turnBegan)
+            return console.take(exchange, visit)
         }
         guard let work = exchange.note as? APICall else { return HTTPAnswer(refusing: .internalTrouble) }
         if let owner = work.owner, let fault = recheck(TokenTable.token(in: exchange.request), of: owner, exchange) {
             return HTTPAnswer(unauthorised: fault)
         }
+        // Many requests may have begun while the budget still had room.
+        if let name = work.owner?.name, let refusal = overspent(name) { return refusal }
         if work.call.hasLines, let name = work.owner?.name, let refusal = batches.refusal(for: name) {
             if refusal.status == Code.producerLimit.httpStatus { node.batchRefused(name) }
             return refusal
         }
         let now = Clock.wallMilliseconds()
-        switch work.call.order(exchange.request, first: lastNumber + 1, nowMilliseconds: now) {
+        let order = work.call.order(exchange.request, first: lastNumber + 1, nowMilliseconds: now)
+        if let name = work.owner?.name {
+            budget.charge(order, of: work.call, bytes: exchange.request.body.count, to: name, now: arrivals.turnBegan)
+        }
+        switch order {
         case .failure(let refused): return refused.answer
         case .success(.answer(let answer)): return answer
         case .success(.receipts(let after)):
@@ -258,6 +275,10 @@ final class APISite: HTTPHandler {
         if ChangesSite.asked(number) { return changes.take(message, number) }
         guard let exchange = waiting.removeValue(forKey: number), let work = exchange.note as? APICall else { return }
         work.answers[Int(number - work.first)] = work.call.answer(message)
+        if case .nack(let nack) = message {
+            budget.charge(
+                nack, bytes: exchange.request.body.count / work.items.count, to: name, now: arrivals.turnBegan)
+        }
         work.left -= 1
         if work.left == 0 { exchange.answer(work.answer) }
     }
@@ -301,6 +322,7 @@ final class APISite: HTTPHandler {
         reloadTokens()
         lookForEnds(now: now)
         console.look(now: now)
+        budget.forgetSettled(now: now)
         let late = waiting.values.filter { exchange in
             (exchange.note as? APICall).map { $0.deadline < now } ?? true
         }
