@@ -68,6 +68,11 @@ import Wire
         next.makeChannel(key)
         next.adopt([next.shard(key)], epoch: 2)
         #expect(next.wait(milliseconds: 30_000).contains(.channelLost(key)))
+        let late = next.core.lateStates(longerThan: 15_000, now: next.now)
+        #expect(late.map(\.channels) == [1] && late.first?.reason == "ChannelNotRegistered")
+        let again = next.makeChannel(key, id: "CH2") + next.wait(milliseconds: 5_000) + next.commitAll()
+        for offer in again.offers { next.report(offer, .accepted) }
+        #expect(next.core.ageOfNewestUnsent(now: next.now) == 0)
     }
 
     @Test func anEventThatReachesTheNewChannelHasNotFailedAnyMore() throws {

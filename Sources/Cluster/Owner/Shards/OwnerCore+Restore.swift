@@ -262,6 +262,7 @@ extension OwnerCore {
             noteUnsent(name, since: now.bootMilliseconds(ofStored: newest.record.acceptedAtMilliseconds))
         }
         noteTokensBehind(name)
+        noteChannelBehind(name)
         requestTurn(name)
     }
 

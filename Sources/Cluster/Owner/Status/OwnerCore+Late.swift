@@ -41,6 +41,16 @@ extension OwnerCore {
         noteUnsent(name, since: now.bootMilliseconds)
     }
 
+    /// Counts an adopted name as unsent if APNs did not know its channel. Its event is settled, but the devices lack
+    /// the state until the channel is back or replaced, which sends it again.
+    func noteChannelBehind(_ name: Name) {
+        guard name.isChannel, let newest = name.newest, !newest.isExpired(now: now),
+            name.recent.outcome(ofSequence: newest.sequence) == .failed(reason: "ChannelNotRegistered"),
+            !name.lacksChannel || channels.isAwaited(by: name)
+        else { return }
+        noteUnsent(name, since: now.bootMilliseconds(ofStored: newest.record.acceptedAtMilliseconds))
+    }
+
     /// The names that have lacked their newest state for longer than this, by app. Withheld events are left out,
     /// because neither budgets nor devices are to blame; `withheldEvents` has them.
     public func lateStates(longerThan milliseconds: Int64, now: Moment) -> [LateStates] {
