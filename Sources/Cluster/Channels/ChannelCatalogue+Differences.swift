@@ -27,6 +27,14 @@ extension ChannelCatalogue {
         lines[entry.app, default: Line()].doubted[key] = due
     }
 
+    /// The name's entry as `list` and `show` give it, with the doubt that only this coordinator knows of.
+    func summary(of key: Key) -> ChannelSummary? {
+        guard let entry = entries[key] else { return nil }
+        var summary = entry.summary(of: key)
+        summary.isDoubted = lines[entry.app]?.doubted[key] != nil
+        return summary
+    }
+
     /// The next channel to look at.
     func nextDoubted(_ line: Line, now: Int64) -> Key? {
         line.doubted.filter { $0.value <= now }.keys.min { $0.bytes.lexicographicallyPrecedes($1.bytes) }

@@ -208,7 +208,7 @@ final class ChannelCatalogue {
     }
 
     private func describe(_ keys: [Key], to origin: UInt64) {
-        effects.append(.answer(origin: origin, .channels(keys.compactMap { entries[$0]?.summary(of: $0) })))
+        effects.append(.answer(origin: origin, .channels(keys.compactMap { summary(of: $0) })))
     }
 
     func create(

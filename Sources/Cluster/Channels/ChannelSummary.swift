@@ -12,6 +12,8 @@ public struct ChannelSummary: Hashable, Sendable {
     public var state: ChannelState
     /// How often APNs had lost the channel of this name, so that another was made.
     public var replacements: UInt32
+    /// Whether APNs has refused to send to the channel, and its management host has yet to say if it is lost.
+    public var isDoubted = false
 }
 
 /// Where APNs and the catalogue differ, as operators see it.

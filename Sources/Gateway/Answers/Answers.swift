@@ -105,6 +105,8 @@ extension ChannelDescription {
             storage: summary.policy)
         if summary.state == .replacing {
             reason = "APNs has lost the channel; another is being made"
+        } else if summary.state == .live, summary.isDoubted {
+            reason = "APNs refuses events for it; the loss is not confirmed yet"
         } else if summary.state == .live, summary.replacements > 0 {
             reason = "made anew after APNs had lost it: apps must follow this ID"
         }

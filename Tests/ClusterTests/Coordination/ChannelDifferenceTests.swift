@@ -139,6 +139,18 @@ import Wire
         #expect(after?.missing == 0 && after?.replaced == 1 && after?.lastReplaced == CoreDriver.channel())
     }
 
+    @Test func aListSaysThatAChannelIsDoubted() {
+        var driver = NodeDriver()
+        driver.makeChannel(key)
+        let out = refused(&driver, "a")
+        _ = answer(&driver, out.operations[0].intent, .unavailable(reason: "no way"))
+        guard case .channels(let all)? = driver.manage(.list(origin: 1, app: 0)).replies.first else {
+            Issue.record("no list")
+            return
+        }
+        #expect(all.map(\.isDoubted) == [true])
+    }
+
     @Test func oneWrongAnswerDoesNotPartDevicesFromTheirChannel() {
         var driver = NodeDriver()
         driver.makeChannel(key)
