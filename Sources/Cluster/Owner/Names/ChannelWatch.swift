@@ -56,10 +56,8 @@ struct ChannelWatch: Sendable {
 
     mutating func note(_ key: Key, from former: ChannelEntry?, to entry: ChannelEntry?, now: Int64) {
         // Other changes, as by a repeated `create`, do not show that the coordinator has looked.
-        if entry?.revision != former?.revision || entry?.state != former?.state || entry?.channelID != former?.channelID
-        {
-            doubted.remove(key)
-        }
+        let isSame = entry?.revision == former?.revision && entry?.state == former?.state
+        if !isSame || entry?.channelID != former?.channelID { doubted.remove(key) }
         guard let entry else {
             missing[key] = nil
             replaced[key] = nil

@@ -275,15 +275,18 @@ extension OwnerCore {
         return current.stands || sentAt + settings.reassertMilliseconds >= now.wallMilliseconds
     }
 
+    /// An older state is not sent again to a channel that APNs had denied: an old `end` would end the activities that
+    /// have begun since.
+    private static let missedMilliseconds: Int64 = 3_600_000
+
     /// Whether a channel that APNs had denied may lack the settled state. No row says which channels have it, and the
-    /// entry may have been revised while the name had no owner. An old state is left alone, because an old `end` would
-    /// end the activities that have begun since.
+    /// entry may have been revised while the name had no owner.
     private func mayHaveMissedChannel(_ name: Name) -> Bool {
         guard name.isChannel, let entry = channels[name.key], entry.revision > 0 || !entry.alsoServed.isEmpty,
             let current = name.current, current.isSettled, !current.isStart
         else { return false }
         let dueAt = max(current.record.acceptedAtMilliseconds, current.record.notBeforeMilliseconds ?? .min)
-        return current.stands || dueAt >= now.wallMilliseconds - settings.storedSeconds * 1000
+        return current.stands || dueAt >= now.wallMilliseconds - Self.missedMilliseconds
     }
 
     /// Expires a record because devices may show a newer state that the cluster has lost. With a fresh stamp the record
