@@ -30,7 +30,7 @@ extension Name {
 
     /// Whether followers get nothing newer until their lanes have delivered the older record. A lane has only one place
     /// to wait in, so the newer record would replace it.
-    private func holdsBack(_ older: Sending) -> Bool {
+    func holdsBack(_ older: Sending) -> Bool {
         older.record.keepsPlace && !older.isStart && !isApart(older) && !isPassed(older)
     }
 

@@ -47,6 +47,12 @@ extension Name {
             && (beside.isEnd ? intended <= beside.born : !hasIntent(for: beside))
     }
 
+    /// The loaded record beside the newest, if its alert may have begun to leave and it has no outcome.
+    var loadedAlertBeside: Sending? {
+        guard let beside, beside.record.layout.hasAlert, !beside.isStart, hasIntent(for: beside) else { return nil }
+        return isLoadedSettled(beside) ? nil : beside
+    }
+
     /// Settling deletes the row beside the newest, so there a record that is no longer among the recent events counts
     /// as unsettled, unless it stands.
     private func isLoadedSettled(_ sending: Sending) -> Bool {

@@ -13,8 +13,11 @@ struct UnrungRow: Hashable, Sendable {
     private var acceptedAtMilliseconds: Int64 = 0
     /// Whether APNs had accepted a push for the token before.
     private(set) var wasServed = false
+    /// The epoch of the writer if the alert is beside the newest record, and otherwise 0.
+    private var epoch: UInt64 = 0
 
-    init(_ record: Record, wasServed: Bool) {
+    init(_ record: Record, wasServed: Bool, besideIn epoch: UInt64 = 0) {
+        self.epoch = epoch
         (born, acceptedAtMilliseconds) = (record.born, record.acceptedAtMilliseconds)
         self.wasServed = wasServed
     }
@@ -22,6 +25,10 @@ struct UnrungRow: Hashable, Sendable {
     func isAbout(_ record: Record) -> Bool {
         born == record.born && acceptedAtMilliseconds == record.acceptedAtMilliseconds
     }
+
+    /// Whether the token has certainly been sent no newer state either. Only the very next owner can know that: one in
+    /// between may have sent the newest record and crashed before it had changed any row.
+    func holdsForBeside(in present: UInt64) -> Bool { epoch > 0 && present <= epoch &+ 1 }
 
     var bytes: [UInt8] {
         var copy = self
@@ -38,5 +45,6 @@ struct UnrungRow: Hashable, Sendable {
         coder.field(&born)
         coder.time(&acceptedAtMilliseconds)
         coder.field(&wasServed)
+        coder.field(&epoch)
     }
 }

@@ -79,6 +79,57 @@ import Testing
         #expect(ringingAtNextOwner(&driver) == ["late"])
     }
 
+    /// An important alert has reached two tokens, and the next update one of them, when the shard is handed over.
+    private func handOverBeside(clockRings: Bool = false, tokensMax: Int = 8) throws -> CoreDriver {
+        var settings = OwnerSettings(apps: ["shop"])
+        settings.passedOnTokensMax = tokensMax
+        var driver = CoreDriver(settings: settings)
+        for token in ["ahead", "rung", "slow"] { driver.register(token) }
+        let event = CoreDriver.event("goal", rings: true, important: true)
+        let goal = try #require(driver.publishDurably(event).offers.first).item
+        driver.report(goal, CoreDriver.token("ahead"), .accepted)
+        let published = driver.publishDurably(CoreDriver.event("clock", rings: clockRings))
+        let clock = try #require((published + driver.wait(milliseconds: 2_000)).offers.first).item
+        driver.report(clock, CoreDriver.token("ahead"), .accepted)
+        #expect(passOn(&driver))
+        driver.report(goal, CoreDriver.token("rung"), .accepted)
+        driver.report(goal, CoreDriver.token("slow"), .superseded)
+        return driver
+    }
+
+    @Test(arguments: [false, true], [Int64(500), 20_000])
+    func anImportantAlertBesideTheNewestGoesOnlyWhereNeitherHasArrived(clockRings: Bool, pause: Int64) throws {
+        var driver = try handOverBeside(clockRings: clockRings)
+        driver.restart(afterMilliseconds: pause)
+        #expect(driver.effects.offers.isEmpty && driver.summary.quieted == 0)
+        let first = driver.commit() + driver.wait(milliseconds: 2_000)
+        let goals = first.offers.filter { $0.item.eventName == "goal" }
+        #expect(goals.flatMap(\.destinations) == [CoreDriver.token("slow")])
+        #expect(ringing(first).filter { $0 != "rung" } == ["slow"])
+        #expect(!clockRings || ringing(first).contains("rung"))
+        let goal = try #require(goals.first).item
+        let answered = driver.report(goal, CoreDriver.token("slow"), .accepted)
+        let clock = try #require((answered + driver.wait(milliseconds: 2_000)).offers.first)
+        #expect(clock.item.eventName == "clock" && clock.destinations == [CoreDriver.token("slow")])
+        #expect(clock.item.stampSeconds > goal.stampSeconds && !clock.item.quiet)
+    }
+
+    @Test func anAlertBesideTheNewestIsCountedIfItIsBeyondTheBoundOrItsRowsAreUsedUp() throws {
+        var beyond = try handOverBeside(tokensMax: 1)
+        #expect(ringingAtNextOwner(&beyond).allSatisfy { $0 != "ahead" } && beyond.summary.quieted == 1)
+        #expect(beyond.core.names[CoreDriver.activity()]?.beside == nil)
+        var twice = try handOverBeside()
+        #expect(ringingAtNextOwner(&twice).contains("slow"))
+        _ = ringingAtNextOwner(&twice)
+        #expect(twice.core.names[CoreDriver.activity()]?.beside == nil && twice.summary.quieted == 1)
+    }
+
+    @Test func aRowAboutTheRecordBesideHoldsOnlyForTheVeryNextOwner() throws {
+        let rows = try handOverBeside().disk.filter { $0.key.kind == StoredKind.behind.rawValue }
+        let row = try #require(rows.values.compactMap(UnrungRow.init(bytes:)).first)
+        #expect(row.holdsForBeside(in: 2) && !row.holdsForBeside(in: 3))
+    }
+
     @Test func anAlertBeyondTheBoundIsCutShort() throws {
         var driver = try handOver(tokensMax: 3)
         #expect(ringingAtNextOwner(&driver).isEmpty && driver.summary.quieted == 1)

@@ -94,7 +94,7 @@ extension OwnerCore {
         // An event may be settled before it reaches the devices, as while APNs does not know their channel.
         if isNewest, name.newest?.isSettled == true { name.unsentSinceMilliseconds = nil }
         // The row may say that the token lacks a passed-on alert, which an answer about an older event does not change.
-        if follower.isBehind, isNewest || name.newest?.isPassedOn != true {
+        if follower.isBehind, !name.hasPassedOn(after: report.offer.event) {
             name.followers.setBehind(follower, false)
             write(name, .behind, tokenKey(follower.destination), nil)
         }

@@ -48,7 +48,7 @@ extension OwnerCore {
     func putRecalledBack() {
         while let name = recalledNames.popLast() {
             putBack(name)
-            guard let alert = name.newest, alert.isPassedOn else { continue }
+            guard let alert = name.passedOnAlerts.first else { continue }
             for follower in name.audience(of: alert) { noteUnrung(follower, of: name) }
         }
     }

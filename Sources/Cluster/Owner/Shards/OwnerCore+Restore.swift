@@ -246,7 +246,10 @@ extension OwnerCore {
             summary.startsUnknown += 1
             giveUpLoaded(name, keepsBeside: true)
         }
-        if !name.needsLoadedBeside { clearLoadedBeside(name) }
+        let older = name.loadedAlertBeside
+        let isPassedOn = older.map { !tokensUnrung(by: $0, of: name, unrung).isEmpty } ?? false
+        if older != nil, !isPassedOn { summary.quieted += 1 }
+        if !name.needsLoadedBeside, !isPassedOn { clearLoadedBeside(name) }
         if let beside = name.beside, beside.record.instance != name.instance {
             name.tickets.renew(names.makeTicket(for: name))
             newest.ticket = name.tickets.current
@@ -256,7 +259,7 @@ extension OwnerCore {
         let sendsAgain = reasserts || mayHaveMissedChannel(name)
         summary.tokensBehind += name.resumeFollowers(sendsAgain: sendsAgain, now: now)
         if mutant == .reassertionRings { for follower in name.followers.all { follower.sent = 0 } }
-        let rings = resumeAlert(of: name, unrung)
+        let rings = resumeAlerts(of: name, unrung)
         summary.count(name, isSentAgain: reasserts, rings: rings, now: now)
         if !newest.isSettled {
             noteUnsent(name, since: now.bootMilliseconds(ofStored: newest.record.acceptedAtMilliseconds))

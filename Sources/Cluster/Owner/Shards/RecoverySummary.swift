@@ -8,7 +8,7 @@ public struct RecoverySummary: Hashable, Sendable {
     public var unsettled = 0
     /// Settled records that are sent again quietly, because another owner sent them within the last minute.
     public var reasserted = 0
-    /// Unsettled records that are resent without their alert, because it may have rung.
+    /// Unsettled records that lose their alert, also beside the newest, because it may have rung.
     public var quieted = 0
     /// Important events that waited beside a newer one.
     public var importants = 0
