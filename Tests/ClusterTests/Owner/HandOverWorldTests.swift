@@ -1,0 +1,35 @@
+import Glibc
+import Testing
+
+/// Alerts at hand-overs in a seeded world. `CARILLON_SEED=n` replays one seed, `CARILLON_SEEDS=n` runs more of them.
+@Suite struct HandOverWorldTests {
+    private static let usualSeeds: UInt64 = 40
+
+    private static func environment(_ name: String) -> UInt64? {
+        getenv(name).flatMap { UInt64(String(cString: $0)) }
+    }
+
+    private static var seeds: [UInt64] {
+        if let one = environment("CARILLON_SEED") { return [one] }
+        return Array(1...(environment("CARILLON_SEEDS") ?? usualSeeds))
+    }
+
+    @Test func alertsRingOnceAndStatesKeepTheirOrder() {
+        let seeds = Self.seeds
+        var total = HandOverWorld.Figures()
+        for seed in seeds {
+            var world = HandOverWorld(seed: seed)
+            world.live(steps: 200)
+            guard world.problems.isEmpty else {
+                let trace = world.trace.suffix(seeds.count == 1 ? .max : 80).joined(separator: "\n")
+                Issue.record("seed \(seed): \(world.problems)\n\(trace)")
+                return
+            }
+            total.newest += world.figures.newest
+            total.beside += world.figures.beside
+            total.owed += world.figures.owed
+        }
+        guard seeds.count >= Self.usualSeeds else { return }
+        #expect(total.newest > 0 && total.beside > 0 && total.owed > 0, "the seeds miss a way of passing on: \(total)")
+    }
+}
