@@ -99,16 +99,16 @@ struct HandOverWorld {
         let (rings, important) = (dice.chance(percent: 65), dice.chance(percent: 45))
         note("publish \(published), \(kind), alert \(rings), important \(important)")
         let before = records.filter { !$0.isSettled }
-        let recalled = name?.newest.flatMap { $0.isPassedOn ? $0 : nil }
+        let sequence = name?.lastSequence
         let effects = driver.publish(CoreDriver.event("\(published)", key, kind, rings: rings, important: important))
+        guard name?.lastSequence != sequence else {
+            note("refused")
+            published -= 1
+            return take(effects)
+        }
         // An end waits for nothing, and a name has two places only.
         if kind == .end { excuse(upTo: published - 1) }
         for old in before where !records.contains(where: { $0 === old }) { owed[old.eventNumber] = nil }
-        // This is a known loss: an alert that was passed on as the newest record is not resumed beside a later one.
-        if let number = recalled?.eventNumber {
-            owed[number] = nil
-            judged.insert(number)
-        }
         take(effects)
     }
 

@@ -82,7 +82,7 @@ extension OwnerCore {
         else { return .failure(Fault(.badField, "event ID, producer or payload is too long")) }
         guard !storeIsFailing else { return .failure(Fault(.notStored, "the disk does not take writes")) }
         let shard = name.map { $0.shard } ?? shard(of: key)
-        guard serves(shard) else { return .failure(Fault(.shardMoves)) }
+        guard serves(shard), name?.isLeavingWithAlert != true else { return .failure(Fault(.shardMoves)) }
         guard backlog < settings.pendingRepliesMax, gate.count(of: shard) < settings.pendingRepliesPerShardMax else {
             return .failure(Fault(.overloaded, "too many answers wait for the disk"))
         }

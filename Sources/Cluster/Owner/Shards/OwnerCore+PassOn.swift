@@ -89,6 +89,10 @@ extension Name {
     /// The records that were recalled for the next owner to ring, the older one first.
     var passedOnAlerts: [Sending] { [beside, newest].compactMap { $0?.isPassedOn == true ? $0 : nil } }
 
+    /// Whether the newest record is an important alert that was passed on. Its tokens' rows would not hold beside a
+    /// later event, so that has to wait for the next owner.
+    var isLeavingWithAlert: Bool { newest.map { $0.isPassedOn && $0.record.keepsPlace } ?? false }
+
     /// Whether a record was passed on that is newer than this event.
     func hasPassedOn(after born: UInt64) -> Bool {
         newest.map { $0.isPassedOn && $0.born > born } == true || beside.map { $0.isPassedOn && $0.born > born } == true
