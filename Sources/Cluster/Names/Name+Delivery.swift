@@ -78,14 +78,14 @@ extension Name {
     }
 
     /// Sets where a channel's events go. `isRevised` says that APNs had lost a channel and knows it again, and
-    /// `wasDoubted` that it has refused one to this node, which the outcome does not show if another has accepted.
-    func setChannels(_ destinations: [Destination], isRevised: Bool, wasDoubted: Bool = false, now: Moment) {
+    /// `doubted` which ones it has refused to this node, which the outcome does not show if another has accepted.
+    func setChannels(_ destinations: [Destination], isRevised: Bool, doubted: Set<Destination> = [], now: Moment) {
         // An event that found no channel is released again, with its alert.
         if !destinations.isEmpty, let newest, newest.isUnoffered, !newest.isStart { newest.release = nil }
         let outcome = current.flatMap { recent.outcome(ofSequence: $0.sequence) }
         let wasRefused = outcome?.isFailure == true
-        let startsAfresh = isRevised && (wasDoubted || wasRefused || outcome == .unknown)
         let kept = followers.channels.filter { channel in
+            let startsAfresh = isRevised && (wasRefused || outcome == .unknown || doubted.contains(channel.destination))
             // An unsettled event goes on waiting for the channels that have not answered.
             let isAwaited = current.map { !$0.isSettled && channel.lacks($0) } ?? true
             return destinations.contains(channel.destination) && (!startsAfresh || isAwaited)

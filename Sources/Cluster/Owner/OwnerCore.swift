@@ -266,7 +266,7 @@ public final class OwnerCore {
 
     private func setChannel(_ key: Key, _ entry: ChannelEntry?) {
         let isRevised = channels[key].map { $0.revision != entry?.revision } ?? false
-        let wasDoubted = channels.watch.isDoubted(key)
+        let doubted = channels.watch.doubtedChannels(of: key)
         let wasDeleted = entry == nil && channels[key]?.state == .deleting
         channels.set(key, to: entry, now: now.bootMilliseconds)
         if wasDeleted, case let shard = shard(of: key), owns(shard), !serves(shard) {
@@ -278,7 +278,7 @@ public final class OwnerCore {
         let app = name.account.app
         name.account = channels.account(of: key, app: app)
         let destinations = channels.destinations(of: key, app: app)
-        name.setChannels(destinations, isRevised: isRevised, wasDoubted: wasDoubted, now: now)
+        name.setChannels(destinations, isRevised: isRevised, doubted: doubted, now: now)
         // A channel that has left the catalogue has no followers to be late for.
         if entry == nil { name.unsentSinceMilliseconds = nil }
         review(name)

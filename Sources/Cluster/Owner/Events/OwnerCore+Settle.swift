@@ -80,8 +80,11 @@ extension OwnerCore {
             misses.clear(name, upTo: report.sequence)
             if isNewest { misses.unmarkTokenless(name) }
             // An event that failed because APNs did not know its channel is sent again when there is one.
-            guard name.isChannel, name.recent.outcome(ofSequence: report.sequence)?.isFailure == true else { break }
-            name.recent.settle(report.sequence, .apnsAccepted)
+            guard name.isChannel else { break }
+            // The event may have got a new version for another channel while this request was out.
+            let sequence = name.sending(born: report.offer.event)?.sequence ?? report.sequence
+            guard name.recent.outcome(ofSequence: sequence)?.isFailure == true else { break }
+            name.recent.settle(sequence, .apnsAccepted)
             touchSettlement(name)
         case .failed(_, let reason) where !report.offer.counts:
             noteOutcome(name, report.sequence, .failed(reason: reason))
@@ -203,7 +206,7 @@ extension OwnerCore {
         guard case .gone(let status, let reason, let since) = report.outcome else { return }
         guard report.destination.kind != .channel else {
             guard name.followers.channel(report.destination) != nil else { return }
-            channels.watch.noteDoubted(name.key, now: now.bootMilliseconds)
+            channels.watch.noteDoubted(report.destination, of: name.key, now: now.bootMilliseconds)
             return effects.append(.channelLost(name.key))
         }
         let registeredAt =

@@ -36,28 +36,28 @@ struct ChannelWatch: Sendable {
     private var missing: [Key: Note] = [:]
     private var replaced: [Key: Note] = [:]
     /// Channels that APNs did not know when this node sent to them, until the coordinator has looked at them.
-    private var doubted: Set<Key> = []
+    private var doubted: [Key: Set<Destination>] = [:]
     private var remindAt = Int64.max
 
-    mutating func noteDoubted(_ key: Key, now: Int64) {
+    mutating func noteDoubted(_ channel: Destination, of key: Key, now: Int64) {
         if doubted.isEmpty { remindAt = now + Self.reminderMilliseconds }
-        doubted.insert(key)
+        doubted[key, default: []].insert(channel)
     }
 
-    func isDoubted(_ key: Key) -> Bool { doubted.contains(key) }
+    func doubtedChannels(of key: Key) -> Set<Destination> { doubted[key] ?? [] }
 
     /// The doubted channels of which the coordinator is to be told again. A report can be lost, or forgotten with a
     /// change of coordinator, and after an `end` no later event would make another.
     mutating func takeReminders(now: Int64) -> [Key] {
         guard now >= remindAt else { return [] }
         remindAt = doubted.isEmpty ? .max : now + Self.reminderMilliseconds
-        return doubted.sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }
+        return doubted.keys.sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }
     }
 
     mutating func note(_ key: Key, from former: ChannelEntry?, to entry: ChannelEntry?, now: Int64) {
         // Other changes, as by a repeated `create`, do not show that the coordinator has looked.
         let isSame = entry?.revision == former?.revision && entry?.state == former?.state
-        if !isSame || entry?.channelID != former?.channelID { doubted.remove(key) }
+        if !isSame || entry?.channelID != former?.channelID { doubted[key] = nil }
         guard let entry else {
             missing[key] = nil
             replaced[key] = nil

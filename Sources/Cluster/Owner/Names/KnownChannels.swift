@@ -22,10 +22,12 @@ struct KnownChannels {
     /// Goes on reporting the channel of an adopted name if APNs did not know it for the current state. The former
     /// owner's report may have been lost, and after an `end` no later event would make another.
     mutating func resumeDoubt(of name: Name, now: Moment) {
-        guard !name.followers.channels.isEmpty, let current = name.current, !current.isExpired(now: now),
+        guard name.isChannel, let current = name.current, !current.isExpired(now: now),
             name.recent.outcome(ofSequence: current.sequence) == .failed(reason: "ChannelNotRegistered")
         else { return }
-        watch.noteDoubted(name.key, now: now.bootMilliseconds)
+        for channel in name.followers.channels {
+            watch.noteDoubted(channel.destination, of: name.key, now: now.bootMilliseconds)
+        }
     }
 
     /// Whether the name's channel is being made, or made again because APNs has lost it: devices lack what is released

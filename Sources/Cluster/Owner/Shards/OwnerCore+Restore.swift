@@ -288,6 +288,9 @@ extension OwnerCore {
         guard name.isChannel, let entry = channels[name.key], entry.revision > 0 || !entry.alsoServed.isEmpty,
             let current = name.current, current.isSettled, !current.isStart
         else { return false }
+        // With one channel the outcome tells whether an `end` has arrived.
+        let outcome = name.recent.outcome(ofSequence: current.sequence)
+        guard !current.isEnd || !entry.alsoServed.isEmpty || outcome != .apnsAccepted else { return false }
         let dueAt = max(current.record.acceptedAtMilliseconds, current.record.notBeforeMilliseconds ?? .min)
         return current.stands || dueAt >= now.wallMilliseconds - Self.missedMilliseconds
     }
