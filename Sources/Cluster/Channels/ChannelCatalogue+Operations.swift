@@ -119,6 +119,8 @@ extension ChannelCatalogue {
         case .unusable(let reason):
             noteUnansweredCreates(app: entry.app)
             giveUp(key, entry, reason, now)
+            // The next create would probably leak a channel too, and every event may ask for one.
+            lines[entry.app]?.notBefore = now + settings.channelRetryMilliseconds.upperBound
         case .refused(let reason): giveUp(key, entry, reason, now)
         case .unavailable: postpone(key, entry, answer, now)
         default: unanswered(key, entry, answer, now)
