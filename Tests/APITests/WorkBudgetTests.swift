@@ -43,7 +43,8 @@ import Wire
     @Test(arguments: ["requests_per_second", "names"]) func onlyLinesBeyondTheRateAreChargedLater(limit: String) {
         var budget = WorkBudget()
         let nack = Nack(.producerLimit, sequence: 1, field: limit)
-        for _ in 0..<1000 { budget.charge(nack, bytes: 8 << 10, to: "a", now: 0) }
+        for _ in 0..<10_000 { budget.charge(nack, bytes: 8 << 10, to: "a", now: 0) }
         #expect((budget.refusal(for: "a", now: 0) == nil) == (limit == "names"))
+        #expect(budget.refusal(for: "a", now: 1_000) == nil)
     }
 }

@@ -36,7 +36,7 @@ public struct WorkBudget: Sendable {
         guard excess >= 0 else { return nil }
         return HTTPAnswer(
             refusing: .producerLimit,
-            "too much was sent that is invalid, too fast or costly; this limit has no setting",
+            "too much was sent that is invalid, costly or beyond requests_per_second",
             field: Self.limit, retryMilliseconds: 1000 + excess / Self.forgivenPerMillisecond)
     }
 
@@ -57,6 +57,8 @@ public struct WorkBudget: Sendable {
     /// Charges a line or request of `bytes` after all if the core has found it to be beyond the caller's rate.
     public mutating func charge(_ nack: Nack, bytes: Int, to name: String, now: Int64) {
         guard nack.known == .producerLimit, nack.field == "requests_per_second" else { return }
+        // These answers come after many batches were let in, and must not lock a hasty backend out for long.
+        guard clearAt[name] ?? .min < now * Self.forgivenPerMillisecond + Self.debtMax else { return }
         add(Self.itemCost + min(bytes, Self.freeBytes), to: name, now: now)
     }
 
