@@ -59,7 +59,7 @@ import Wire
         driver.report((item, [places[0]]), .accepted)
         driver.report((item, [places[1]]), gone)
         let offers = (driver.send(entry(revision: 1, also: ["B"])) + run(&driver)).offers
-        #expect(offers.map(\.item.quiet) == [true] && offers.first?.destinations == places)
+        #expect(offers.map(\.item.quiet) == [true] && offers.first?.destinations == [places[1]])
     }
 
     @Test(arguments: [false, true]) func aRefusedStateThatStandsIsSentAgain(hasMoved: Bool) {
