@@ -38,9 +38,7 @@ public final class APNsService: Sendable {
         try self.init(settings: settings, resolver: Resolver(fallback: fallback), onNotice: onNotice)
     }
 
-    init(
-        settings: APNsSettings, resolver: Resolver, onNotice: @escaping @Sendable (APNsNotice) -> Void
-    ) throws(Fault) {
+    init(settings: APNsSettings, resolver: Resolver, onNotice: @escaping @Sendable (APNsNotice) -> Void) throws(Fault) {
         self.settings = settings
         self.resolver = resolver
         reporter = Reporter(onNotice)

@@ -161,9 +161,7 @@ extension Gateway {
         return false
     }
 
-    private mutating func take(
-        _ request: ProducerMessage, from session: Session, _ core: NodeCore, now: Moment
-    ) {
+    private mutating func take(_ request: ProducerMessage, from session: Session, _ core: NodeCore, now: Moment) {
         guard let role = session.role, role.has(request.right) else {
             effects.append(.command(AuditedCommand(request, of: session), refusal: Code.notAllowed.slug))
             let detail = "the certificate of \(session.user) has the role \(session.role?.rawValue ?? "")"
@@ -195,9 +193,7 @@ extension Gateway {
     }
 
     /// Each request of a batch is taken and answered as if it had come alone.
-    private mutating func takeItems(
-        of batch: Batch, from session: Session, _ core: NodeCore, now: Moment
-    ) {
+    private mutating func takeItems(of batch: Batch, from session: Session, _ core: NodeCore, now: Moment) {
         counters.batches += 1
         for item in batch.items {
             switch item {
@@ -214,9 +210,7 @@ extension Gateway {
         }
     }
 
-    private mutating func publish(
-        _ publish: Publish, _ session: Session, _ core: NodeCore, now: Moment
-    ) {
+    private mutating func publish(_ publish: Publish, _ session: Session, _ core: NodeCore, now: Moment) {
         counters.events += 1
         guard session.credit.takePublish() else {
             counters.overCredit += 1
@@ -232,9 +226,7 @@ extension Gateway {
     }
 
     /// Checks the header and payload of a publish and passes it to Route, or returns the refusal.
-    private mutating func inspect(
-        _ publish: Publish, _ session: Session, _ core: NodeCore, now: Moment
-    ) -> Nack? {
+    private mutating func inspect(_ publish: Publish, _ session: Session, _ core: NodeCore, now: Moment) -> Nack? {
         let sequence = publish.sequence
         guard takesEvents else { return Nack(.draining, sequence: sequence, retryMilliseconds: 1000) }
         guard let app = appIndex(publish.target.name.appBytes) else {

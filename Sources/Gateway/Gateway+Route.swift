@@ -90,9 +90,7 @@ extension Gateway {
     // MARK: Everything else
 
     /// Checks credit and rights for a request other than a publish, then routes it.
-    mutating func request(
-        _ request: ProducerMessage, _ session: Session, _ core: NodeCore, now: Moment
-    ) {
+    mutating func request(_ request: ProducerMessage, _ session: Session, _ core: NodeCore, now: Moment) {
         guard session.credit.takeRequest() else {
             let nack = Nack(
                 .overloaded, sequence: request.sequence, detail: "too many unanswered requests", retryMilliseconds: 100)

@@ -64,9 +64,7 @@ public struct APIRequest: Sendable {
     public static let linesMax = 1000
 
     /// Makes the requests to the node, numbered from `first` on. `nowMilliseconds` is the time since 1970.
-    public func order(
-        _ request: HTTPRequest, first: Int64, nowMilliseconds: Int64
-    ) -> Result<Order, Refused> {
+    public func order(_ request: HTTPRequest, first: Int64, nowMilliseconds: Int64) -> Result<Order, Refused> {
         if let name = unknownQueryMember {
             return .failure(Refused(HTTPAnswer(unknownMember: name, among: route.query, in: "the query")))
         }

@@ -47,9 +47,7 @@ final class Opening {
     private var trouble: Fault
 
     /// `tag` is below 2^48 and different from those of all other descriptors of the poller.
-    init(
-        tag: UInt64, endpoint: APNsEndpoint, memory: AddressMemory, poller: Poller, connect: @escaping Connect
-    ) {
+    init(tag: UInt64, endpoint: APNsEndpoint, memory: AddressMemory, poller: Poller, connect: @escaping Connect) {
         self.tag = tag
         self.endpoint = endpoint
         self.memory = memory

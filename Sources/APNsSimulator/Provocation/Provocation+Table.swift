@@ -190,9 +190,7 @@ extension Provocation {
     }
 
     /// A key for the topics of one app.
-    private static func addKey(
-        _ id: String, topicsOf bundle: String, in environment: Environment = .sandbox
-    ) -> Step {
+    private static func addKey(_ id: String, topicsOf bundle: String, in environment: Environment = .sandbox) -> Step {
         let key = ProviderKey(id: id, teamID: team, scope: .topics(environment, [bundle], related: nil))
         return .control("add-key", key.members)
     }

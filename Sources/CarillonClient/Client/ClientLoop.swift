@@ -145,9 +145,7 @@ final class ClientLoop {
         }
     }
 
-    static func options(
-        _ settings: ProducerSettings, _ address: ProducerSettings.Node
-    ) throws(Fault) -> SocketOptions {
+    static func options(_ settings: ProducerSettings, _ address: ProducerSettings.Node) throws(Fault) -> SocketOptions {
         var options = SocketOptions()
         options.lingerMilliseconds = 500
         options.sendHighWater = 100_000

@@ -234,9 +234,7 @@ extension ClientSession {
 
     /// Ends a publish that was sent; false when there is none of this number.
     @discardableResult
-    func settlePending(
-        _ sequence: Int64, _ result: Result<Ack, Refusal>
-    ) -> Bool {
+    func settlePending(_ sequence: Int64, _ result: Result<Ack, Refusal>) -> Bool {
         guard let submission = pending.removeValue(forKey: sequence) else { return false }
         let publish = submission.publish
         if case .success(let ack) = result {
@@ -259,9 +257,7 @@ extension ClientSession {
         held.answered(target)
     }
 
-    func settle(
-        _ submission: Submission, _ result: Result<Ack, Refusal>
-    ) {
+    func settle(_ submission: Submission, _ result: Result<Ack, Refusal>) {
         if gate.isActive { gate.settled(submission) }
         report(submission, result)
     }

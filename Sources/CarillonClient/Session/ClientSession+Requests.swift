@@ -19,9 +19,7 @@ struct ClientRequest: Sendable {
 
 extension ClientSession {
     /// A request is handed over; `make` builds it with its number.
-    func request(
-        waiter: UInt64, deadline: Int64, _ make: (Int64) -> ProducerMessage
-    ) {
+    func request(waiter: UInt64, deadline: Int64, _ make: (Int64) -> ProducerMessage) {
         guard !isClosing, phase != .closed else {
             effects.append(.answer(waiter, .failure(Refusal(Fault(.clientClosed)))))
             return
@@ -72,9 +70,7 @@ extension ClientSession {
         finishRequest(sequence, .success(message))
     }
 
-    func finishRequest(
-        _ sequence: Int64, _ result: Result<GatewayMessage, Refusal>
-    ) {
+    func finishRequest(_ sequence: Int64, _ result: Result<GatewayMessage, Refusal>) {
         guard let request = requests.removeValue(forKey: sequence) else {
             statistics.unexpected += 1
             return

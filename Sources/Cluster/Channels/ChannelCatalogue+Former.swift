@@ -42,9 +42,7 @@ extension ChannelCatalogue {
         return true
     }
 
-    func searched(
-        _ key: Key, _ candidates: [[UInt8]], _ answer: ChannelAnswer, _ now: Int64
-    ) {
+    func searched(_ key: Key, _ candidates: [[UInt8]], _ answer: ChannelAnswer, _ now: Int64) {
         guard let entry = entries[key], entry.takesEvents, let id = candidates.first else { return }
         switch answer {
         case .policy(let policy): found(key, entry, id, policy, now)
@@ -81,9 +79,7 @@ extension ChannelCatalogue {
     }
 
     /// APNs has a former channel of the name.
-    private func found(
-        _ key: Key, _ entry: ChannelEntry, _ id: [UInt8], _ policy: StoragePolicy, _ now: Int64
-    ) {
+    private func found(_ key: Key, _ entry: ChannelEntry, _ id: [UInt8], _ policy: StoragePolicy, _ now: Int64) {
         guard entry.state == .replacing || entry.missedAt != nil else {
             guard formers[key]?.note(id, isServed: true) == true else { return }
             // Devices that follow the former channel lack the newest state, so owners must resend it.
@@ -95,9 +91,7 @@ extension ChannelCatalogue {
     }
 
     /// Makes a former channel the name's current one.
-    private func take(
-        _ key: Key, _ id: [UInt8], _ policy: StoragePolicy, _ now: Int64
-    ) {
+    private func take(_ key: Key, _ id: [UInt8], _ policy: StoragePolicy, _ now: Int64) {
         guard var entry = entries[key] else { return }
         let current = entry.channelID
         // Devices may follow the current channel too, so it keeps getting events unless its loss was confirmed.

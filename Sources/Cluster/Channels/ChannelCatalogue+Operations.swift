@@ -109,9 +109,7 @@ extension ChannelCatalogue {
 
     // MARK: Making
 
-    private func created(
-        _ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64
-    ) {
+    private func created(_ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64) {
         switch answer {
         case .created(let id) where (1...ChannelEntry.channelIDBytesMax).contains(id.count):
             goLive(key, entry, id, .channelCreated(app: entry.app), now)
@@ -145,9 +143,7 @@ extension ChannelCatalogue {
 
     /// Reports APNs' refusal to the waiting callers. A new name is forgotten. A replacement is retried later, because
     /// no caller would ask for it again and published events are waiting for it.
-    private func giveUp(
-        _ key: Key, _ entry: ChannelEntry, _ reason: String, _ now: Int64
-    ) {
+    private func giveUp(_ key: Key, _ entry: ChannelEntry, _ reason: String, _ now: Int64) {
         finish(app: entry.app)
         refuseAll(entry, reason, retry: false)
         guard entry.state == .replacing else { return forget(key) }
@@ -157,9 +153,7 @@ extension ChannelCatalogue {
         lines[entry.app]?.searches[key] = Search(dueAt: now + Self.refusedMilliseconds / 2)
     }
 
-    private func goLive(
-        _ key: Key, _ former: ChannelEntry, _ id: [UInt8], _ notice: Notice, _ now: Int64
-    ) {
+    private func goLive(_ key: Key, _ former: ChannelEntry, _ id: [UInt8], _ notice: Notice, _ now: Int64) {
         if let lost = former.channelID, former.state == .replacing, lost != id {
             remember(lost, of: key, app: former.app, now: now)
         }
@@ -191,9 +185,7 @@ extension ChannelCatalogue {
 
     // MARK: Adopting, where all channels of the app are ours
 
-    private func listed(
-        _ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64
-    ) {
+    private func listed(_ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64) {
         if case .refused = answer {
             noteUnansweredCreates(app: entry.app)
             return createAnother(key, entry)
@@ -213,9 +205,7 @@ extension ChannelCatalogue {
         ask(.reading(key, candidate: candidate), .read(channelID: candidate), entry.app)
     }
 
-    private func read(
-        _ key: Key, _ entry: ChannelEntry, _ candidate: [UInt8], _ answer: ChannelAnswer, _ now: Int64
-    ) {
+    private func read(_ key: Key, _ entry: ChannelEntry, _ candidate: [UInt8], _ answer: ChannelAnswer, _ now: Int64) {
         switch answer {
         case .policy(entry.policy): goLive(key, entry, candidate, .channelAdopted(app: entry.app), now)
         case .policy, .missing, .refused: createAnother(key, entry)
@@ -231,9 +221,7 @@ extension ChannelCatalogue {
 
     // MARK: Deleting
 
-    private func deleted(
-        _ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64
-    ) {
+    private func deleted(_ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64) {
         switch answer {
         case .deleted, .missing:
             finish(app: entry.app)

@@ -211,9 +211,7 @@ final class ChannelCatalogue {
         effects.append(.answer(origin: origin, .channels(keys.compactMap { summary(of: $0) })))
     }
 
-    func create(
-        origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy, _ producer: ChannelProducer
-    ) {
+    func create(origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy, _ producer: ChannelProducer) {
         guard var entry = entries[key], entry.state != .failed else {
             return begin(origin: origin, app: app, key: key, policy: policy, producer)
         }
@@ -237,9 +235,7 @@ final class ChannelCatalogue {
         }
     }
 
-    private func begin(
-        origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy, _ producer: ChannelProducer
-    ) {
+    private func begin(origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy, _ producer: ChannelProducer) {
         let known = entries[key]
         guard known != nil || names[app]?.count ?? 0 < settings.channelsPerAppMax else {
             return refuse(
@@ -366,9 +362,7 @@ final class ChannelCatalogue {
         effects.append(.notice(.channelMayBeLeft(app: app)))
     }
 
-    func refuse(
-        _ origin: UInt64, _ code: Code, _ detail: String, at place: String = "", retry: Bool = false
-    ) {
+    func refuse(_ origin: UInt64, _ code: Code, _ detail: String, at place: String = "", retry: Bool = false) {
         let milliseconds = retry ? settings.channelRetryMilliseconds.lowerBound : nil
         effects.append(
             .answer(origin: origin, .refused(Fault(code, detail, at: place), retryMilliseconds: milliseconds)))

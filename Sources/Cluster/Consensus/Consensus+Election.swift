@@ -109,9 +109,7 @@ extension Consensus {
         return ballot.vote == candidate || (ballot.vote == nil && leader == nil)
     }
 
-    func answer(
-        _ request: VoteRequest, _ from: NodeID, _ now: Int64
-    ) {
+    func answer(_ request: VoteRequest, _ from: NodeID, _ now: Int64) {
         guard request.lastIndex <= Self.indexMax, request.lastTerm <= request.term else {
             counters.illegal += 1
             return
@@ -139,9 +137,7 @@ extension Consensus {
     }
 
     /// Answers a trial vote request, without changing this node's term or vote.
-    private func answerTrial(
-        _ request: VoteRequest, _ from: NodeID
-    ) {
+    private func answerTrial(_ request: VoteRequest, _ from: NodeID) {
         let isFree = request.term > ballot.term || (request.term == ballot.term && isFree(for: from))
         let isGranted = isFree && !isDamaged && isFresh(request)
         let term = isGranted ? request.term : ballot.term

@@ -37,9 +37,7 @@ extension Consensus {
 
     /// Accepts `from` as the leader of `term` if possible, and returns whether it did. A stale leader is told the
     /// current term.
-    func hear(
-        term: UInt64, _ from: NodeID, round: UInt64, _ now: Int64
-    ) -> Bool {
+    func hear(term: UInt64, _ from: NodeID, round: UInt64, _ now: Int64) -> Bool {
         guard term >= ballot.term else {
             counters.outdated += 1
             let answer = ConsensusMessage.appended(
@@ -100,9 +98,7 @@ extension Consensus {
     }
 
     /// Answers a heartbeat at once with the durable index, and new entries once they are durable.
-    private func acknowledge(
-        _ append: Append, _ verified: UInt64, _ from: NodeID
-    ) {
+    private func acknowledge(_ append: Append, _ verified: UInt64, _ from: NodeID) {
         let matched = settings.mutant == .staleTailAcknowledged ? max(verified, log.lastIndex) : verified
         commit(to: min(append.committed, matched))
         flush()

@@ -60,9 +60,7 @@ extension Consensus {
 
     /// Appends a command and returns its index. Nil when this node is not the leader or is transferring leadership,
     /// when the payload exceeds `LogEntry.bytesMax`, or when too much is uncommitted.
-    public func propose(
-        _ payload: [UInt8], now: Int64
-    ) -> UInt64? {
+    public func propose(_ payload: [UInt8], now: Int64) -> UInt64? {
         let waiting = log.lastIndex - committed
         guard role == .leader, handOver == nil, payload.count <= LogEntry.bytesMax,
             waiting < UInt64(settings.logEntriesMax),

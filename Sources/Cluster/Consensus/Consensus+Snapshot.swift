@@ -76,9 +76,7 @@ extension Consensus {
         sendPiece(to: member, now)
     }
 
-    func pieceTaken(
-        term: UInt64, index: UInt64, offset: Int, _ from: NodeID, _ now: Int64
-    ) {
+    func pieceTaken(term: UInt64, index: UInt64, offset: Int, _ from: NodeID, _ now: Int64) {
         guard let peer = peers[from] else {
             counters.fromStrangers += 1
             return

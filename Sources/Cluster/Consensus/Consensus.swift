@@ -138,9 +138,7 @@ public final class Consensus {
     // MARK: Inputs
 
     /// Handles a message from an enrolled node. No message can cause a trap.
-    public func handle(
-        _ message: ConsensusMessage, from: NodeID, now: Int64
-    ) {
+    public func handle(_ message: ConsensusMessage, from: NodeID, now: Int64) {
         let before = standing
         if from == me || message.term > Self.termMax {
             counters.illegal += 1
@@ -177,9 +175,7 @@ public final class Consensus {
         finish(before)
     }
 
-    private func dispatch(
-        _ message: ConsensusMessage, _ from: NodeID, _ now: Int64
-    ) {
+    private func dispatch(_ message: ConsensusMessage, _ from: NodeID, _ now: Int64) {
         switch message {
         case .voteRequest(let term, let lastIndex, let lastTerm, let isTrial, let isTransfer):
             let request = VoteRequest(

@@ -63,15 +63,11 @@ extension Coordinator {
         if isNew { nextReconcile = now }
     }
 
-    private func refuse(
-        _ request: UInt64, _ node: NodeID, _ reason: LeaseRefusal
-    ) {
+    private func refuse(_ request: UInt64, _ node: NodeID, _ reason: LeaseRefusal) {
         effects.append(.send(.leaseRefused(request: request, term: term, reason), to: node))
     }
 
-    private func noticeClock(
-        of member: Member, _ offset: Int64, _ now: Int64
-    ) {
+    private func noticeClock(of member: Member, _ offset: Int64, _ now: Int64) {
         // A single delayed request looks like a slow clock, so only a lasting offset is reported.
         guard clocks.clock(of: member.id, now: now)?.offForMilliseconds ?? 0 >= Self.clockDoubtMilliseconds else {
             return

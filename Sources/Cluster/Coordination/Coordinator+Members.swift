@@ -8,9 +8,7 @@ extension Coordinator {
     private static let askMilliseconds: Int64 = 10_000
 
     /// Enrols nodes that ask for a lease, records new generations and descriptions, and removes members that have left.
-    func reconcileMembers(
-        _ situation: Situation, _ voters: VoterSet, into commands: inout [ClusterCommand]
-    ) {
+    func reconcileMembers(_ situation: Situation, _ voters: VoterSet, into commands: inout [ClusterCommand]) {
         let now = situation.now
         asks = asks.filter { now - $0.value.received < Self.askMilliseconds }
         var named: Set<String> = []
@@ -35,9 +33,7 @@ extension Coordinator {
 
     /// Enrols a new node. If a dead member has the same name, its disk is taken to be lost and the new node replaces
     /// it.
-    private func enrol(
-        _ member: Member, _ situation: Situation, into commands: inout [ClusterCommand]
-    ) {
+    private func enrol(_ member: Member, _ situation: Situation, into commands: inout [ClusterCommand]) {
         let old = situation.state.member(named: member.name)?.member.id
         if let old, situation.isAlive(old) || !situation.hasLapsed(old) || old == me { return }
         guard pending.start(.enrol(member.id), now: situation.now) else { return }
@@ -47,9 +43,7 @@ extension Coordinator {
 
     /// Removes leaving members once they neither vote nor hold shards, so that a node and its disk can be disposed of
     /// as soon as it learns of its removal.
-    private func removeLeavers(
-        _ situation: Situation, _ voters: VoterSet, into commands: inout [ClusterCommand]
-    ) {
+    private func removeLeavers(_ situation: Situation, _ voters: VoterSet, into commands: inout [ClusterCommand]) {
         for member in situation.present where member.leaves && member.member.id != me {
             let node = member.member.id
             let isNeeded = voters.voters.contains(node) || holdsShards(node, situation)
@@ -65,9 +59,7 @@ extension Coordinator {
 
     /// Changes the voter set by one step: first drops removed voters, then adds missing ones, then drops stand-ins. All
     /// other members are learners.
-    func reconcileVoters(
-        _ situation: Situation, _ voters: VoterSet, _ charter: Charter
-    ) {
+    func reconcileVoters(_ situation: Situation, _ voters: VoterSet, _ charter: Charter) {
         let next = nextVoters(situation, voters, charter)
         let learners = situation.present.map(\.member.id).filter { !next.contains($0) }
         let set = VoterSet(voters: next, learners: learners)

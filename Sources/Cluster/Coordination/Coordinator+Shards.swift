@@ -13,9 +13,7 @@ extension Coordinator {
     }
 
     /// Looks at every shard and proposes its next step.
-    func reconcileShards(
-        _ situation: Situation, into commands: inout [ClusterCommand]
-    ) {
+    func reconcileShards(_ situation: Situation, into commands: inout [ClusterCommand]) {
         replan(situation)
         guard let plan else { return }
         let placement = situation.state.placement

@@ -44,9 +44,7 @@ public struct CoordinatorSettings: Hashable, Sendable {
     public var mutant: Mutant?
 
     /// Makes settings.
-    public init(
-        leaseMilliseconds: Int64 = 2000, rebalanceAfterMilliseconds: Int64 = 60_000, mutant: Mutant? = nil
-    ) {
+    public init(leaseMilliseconds: Int64 = 2000, rebalanceAfterMilliseconds: Int64 = 60_000, mutant: Mutant? = nil) {
         self.leaseMilliseconds = leaseMilliseconds
         self.rebalanceAfterMilliseconds = rebalanceAfterMilliseconds
         self.mutant = mutant

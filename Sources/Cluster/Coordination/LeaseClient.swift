@@ -10,9 +10,7 @@ public struct LeaseSettings: Hashable, Sendable {
     public var patienceMilliseconds: Int64
 
     /// Makes settings.
-    public init(
-        heartbeatMilliseconds: Int64 = 300, marginMilliseconds: Int64 = 50, patienceMilliseconds: Int64 = 450
-    ) {
+    public init(heartbeatMilliseconds: Int64 = 300, marginMilliseconds: Int64 = 50, patienceMilliseconds: Int64 = 450) {
         self.heartbeatMilliseconds = heartbeatMilliseconds
         self.marginMilliseconds = marginMilliseconds
         self.patienceMilliseconds = patienceMilliseconds
@@ -139,9 +137,7 @@ public final class LeaseClient {
     }
 
     /// Sends a lease request when one is due. While the coordinator is unknown, `voters` are asked in turn.
-    public func tick(
-        me: Member, voters: [NodeID], wallMilliseconds: Int64, isProven: Bool, now: Int64
-    ) {
+    public func tick(me: Member, voters: [NodeID], wallMilliseconds: Int64, isProven: Bool, now: Int64) {
         guard now >= nextRequest else { return }
         nextRequest = now + settings.heartbeatMilliseconds
         if coordinator != nil, now >= patientUntil { coordinator = nil }
@@ -168,9 +164,7 @@ public final class LeaseClient {
 
     /// Handles an answer. A granted lease becomes valid only through `applied`. Answers that match no request of this
     /// run, or come from an earlier term, are ignored.
-    public func handle(
-        _ message: CoordinationMessage, from node: NodeID, now: Int64
-    ) {
+    public func handle(_ message: CoordinationMessage, from node: NodeID, now: Int64) {
         switch message {
         case .lease(let request, let term, let milliseconds, let index):
             guard let sent = take(request, from: node), accept(term) else { return }

@@ -38,9 +38,7 @@ struct ShardFacts: Sendable {
     }
 
     /// Records an owner's report that it is waiting for copies of these shards.
-    mutating func takeWaiting(
-        _ shards: [Progress.ShardEpoch], from node: NodeID, placement: Placement, now: Int64
-    ) {
+    mutating func takeWaiting(_ shards: [Progress.ShardEpoch], from node: NodeID, placement: Placement, now: Int64) {
         follow(placement, now: now)
         for item in shards where Int(item.shard) < rows.count {
             let entry = placement[item.shard]

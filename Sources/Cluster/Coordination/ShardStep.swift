@@ -28,9 +28,7 @@ struct ShardJudge {
     var owned: [NodeID: Int]
 
     /// The next step of a shard. `goal` is the plan's.
-    mutating func step(
-        _ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row, goal: [NodeID]
-    ) -> ShardStep {
+    mutating func step(_ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row, goal: [NodeID]) -> ShardStep {
         guard let owner = entry.owner else { return first(shard, entry, goal) }
         let wanted = wanted(entry, goal)
         guard mayAct(owner) else {

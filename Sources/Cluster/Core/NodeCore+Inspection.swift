@@ -59,9 +59,7 @@ extension NodeCore {
 
 extension NodeCore {
     /// The token that this node would use for a device.
-    public func deviceToken(
-        of name: DeviceName, _ kind: Destination.Kind, attributesType: [UInt8]
-    ) -> Destination? {
+    public func deviceToken(of name: DeviceName, _ kind: Destination.Kind, attributesType: [UInt8]) -> Destination? {
         owner.deviceTable.token(of: name, kind, attributesType)?.destination
     }
 }

@@ -107,9 +107,7 @@ extension NodeCore {
         compactLog(upTo: entry.index)
     }
 
-    private func take(
-        _ change: ClusterChange, _ before: Placement, now: Moment
-    ) {
+    private func take(_ change: ClusterChange, _ before: Placement, now: Moment) {
         switch change {
         case .placed(let shards), .confirmed(let shards):
             for shard in shards { place(shard, before: before[shard], now: now) }
@@ -152,9 +150,7 @@ extension NodeCore {
         effects.append(.clusterNotice(.leftBehind))
     }
 
-    private func install(
-        _ bytes: [UInt8], _ index: UInt64, now: Moment
-    ) {
+    private func install(_ bytes: [UInt8], _ index: UInt64, now: Moment) {
         guard let installed = ClusterState(bytes: bytes) else { return stayBehind(now: now) }
         let before = state
         state = installed
@@ -290,9 +286,7 @@ extension NodeCore {
     }
 
     /// Tells former owners which shards are served now. They pace their hand-overs by these confirmations.
-    private func tellFormerOwners(
-        _ formers: [NodeID: [Progress.ShardEpoch]]
-    ) {
+    private func tellFormerOwners(_ formers: [NodeID: [Progress.ShardEpoch]]) {
         for (node, shards) in formers.sorted(by: { $0.key < $1.key })
         where membership?.row(node)?.state == .alive {
             send(.coordination(.served(shards)), to: node)

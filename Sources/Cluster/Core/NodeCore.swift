@@ -274,9 +274,7 @@ public final class NodeCore {
         }
     }
 
-    private func storeFailed(
-        _ batch: UInt64, _ cause: DiskState, now: Moment
-    ) {
+    private func storeFailed(_ batch: UInt64, _ cause: DiskState, now: Moment) {
         guard disk.failed(batch, now: now.bootMilliseconds) else { return }
         noteTrouble(cause, batch, since: now.bootMilliseconds, now: now)
     }
@@ -295,9 +293,7 @@ public final class NodeCore {
         effects.append(.clusterNotice(.disk(state)))
     }
 
-    private func noteTrouble(
-        _ cause: DiskState, _ batch: UInt64, since: Int64, now: Moment
-    ) {
+    private func noteTrouble(_ cause: DiskState, _ batch: UInt64, since: Int64, now: Moment) {
         diskWatch.fail(cause, since: since, now: now.bootMilliseconds)
         // The node must not stand for election, because it could not store its own vote.
         consensus?.mayStand = false

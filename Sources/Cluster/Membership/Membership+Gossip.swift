@@ -81,9 +81,7 @@ extension Membership {
     }
 
     /// Applies a message's gossip. Returns true when this node had to refute a verdict about itself.
-    func absorb(
-        _ gossip: Gossip, _ header: MeshHeader, now: Moment
-    ) -> Bool {
+    func absorb(_ gossip: Gossip, _ header: MeshHeader, now: Moment) -> Bool {
         var hasRefuted = false
         for update in gossip.updates.prefix(Gossip.updatesMax) {
             guard mayTake(newsOf: update.node, from: header),
@@ -101,9 +99,7 @@ extension Membership {
     }
 
     /// Applies another node's full table. Returns true when this node had to refute a verdict about itself.
-    func absorb(
-        rows: [MemberRow], _ header: MeshHeader, now: Moment
-    ) -> Bool {
+    func absorb(rows: [MemberRow], _ header: MeshHeader, now: Moment) -> Bool {
         var hasRefuted = false
         if rows.count > settings.membersMax { counters.overflow += UInt64(rows.count - settings.membersMax) }
         for row in rows.prefix(settings.membersMax) where mayTake(newsOf: row.member.id, from: header) {
@@ -115,9 +111,7 @@ extension Membership {
 
     /// Whether an incarnation reported for another node is plausible. One frame with a future generation or a huge
     /// counter would otherwise shut the real node out. A node's report about itself is always accepted.
-    private func canBe(
-        _ incarnation: Incarnation, of node: NodeID, from header: MeshHeader, now: Moment
-    ) -> Bool {
+    private func canBe(_ incarnation: Incarnation, of node: NodeID, from header: MeshHeader, now: Moment) -> Bool {
         guard node != header.sender else { return true }
         let known = node == me.id ? me.incarnation : table.index(of: node).map { table[$0].incarnation }
         let isKnown = known.map { incarnation <= $0 } ?? false

@@ -10,9 +10,7 @@ enum Place: Hashable, Sendable {
 /// Decides which nodes get a row in the membership table.
 extension Membership {
     /// Finds or adds the row of a living member; nil when the member is rejected.
-    func place(
-        for member: Member, cluster: NodeID, from teller: NodeID, now: Moment
-    ) -> Place? {
+    func place(for member: Member, cluster: NodeID, from teller: NodeID, now: Moment) -> Place? {
         guard isWellFormed(member) else {
             counters.malformed += 1
             return nil
@@ -46,9 +44,7 @@ extension Membership {
     }
 
     /// Adds a member that another node reports as suspect, dead or left, or records a later run of a known one.
-    func add(
-        _ member: Member, state: MemberState, _ header: MeshHeader, now: Moment
-    ) {
+    func add(_ member: Member, state: MemberState, _ header: MeshHeader, now: Moment) {
         if let index = table.index(of: member.id) {
             table[index].replaceRun(with: member)
             setState(state, at: index, by: .none, now: now)
@@ -88,9 +84,7 @@ extension Membership {
         return other.member
     }
 
-    private func refuseName(
-        of member: Member, bearer: Member, from teller: NodeID, now: Moment
-    ) {
+    private func refuseName(of member: Member, bearer: Member, from teller: NodeID, now: Moment) {
         counters.nameConflicts += 1
         guard teller == member.id else { return }
         if bearer.id == me.id {
@@ -104,9 +98,7 @@ extension Membership {
         refuse(.nameTaken, "\(member.name) is \(bearer.id) and lives", member)
     }
 
-    func refuse(
-        _ reason: RefusalReason, _ detail: String, _ member: Member
-    ) {
+    func refuse(_ reason: RefusalReason, _ detail: String, _ member: Member) {
         counters.refusedJoins += 1
         let refusal = MembershipMessage.refused(code: reason, detail: detail)
         effects.append(reason == .nameTaken ? .sendAside(refusal, to: member) : .send(refusal, to: member))
@@ -127,9 +119,7 @@ extension Membership {
     }
 
     /// Logs that this node was refused, at most once a minute per sender and reason.
-    func noteRefusal(
-        _ reason: RefusalReason, by sender: NodeID, _ detail: String, now: Moment
-    ) {
+    func noteRefusal(_ reason: RefusalReason, by sender: NodeID, _ detail: String, now: Moment) {
         let time = now.bootMilliseconds
         toldRefusals.removeAll { time - $0.bootMilliseconds >= 60_000 }
         guard toldRefusals.count < 16,

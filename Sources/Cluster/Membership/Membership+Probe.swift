@@ -93,9 +93,7 @@ extension Membership {
         _ = take(verdict, now: now)
     }
 
-    func takeAck(
-        _ number: UInt32, _ gossip: Gossip, from sender: NodeID, now: Moment
-    ) {
+    func takeAck(_ number: UInt32, _ gossip: Gossip, from sender: NodeID, now: Moment) {
         let ping = sent.first { $0.sequence == number && $0.node == sender }
         if let ping {
             sent.removeAll { $0.sequence == number }
@@ -135,9 +133,7 @@ extension Membership {
     }
 
     /// Probes `node` for another member.
-    func relay(
-        _ number: UInt32, to node: NodeID, for origin: Member, now: Moment
-    ) {
+    func relay(_ number: UInt32, to node: NodeID, for origin: Member, now: Moment) {
         guard let index = table.index(of: node), relays.count < settings.relaysMax else {
             if table.index(of: node) != nil { counters.overflow += 1 }
             effects.append(.send(.nack(sequence: number), to: origin))
@@ -174,9 +170,7 @@ extension Membership {
     }
 
     /// Compares clocks; answers that took long say too little.
-    private func noteClock(
-        of sender: NodeID, _ gossip: Gossip, roundTrip: Int64, _ now: Moment
-    ) {
+    private func noteClock(of sender: NodeID, _ gossip: Gossip, roundTrip: Int64, _ now: Moment) {
         guard let index = table.index(of: sender), (0...settings.timeoutMilliseconds).contains(roundTrip),
             (0...Self.wallMost).contains(gossip.wallMilliseconds), (0...Self.wallMost).contains(now.wallMilliseconds)
         else { return }

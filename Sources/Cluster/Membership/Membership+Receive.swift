@@ -4,9 +4,7 @@ public import Wire
 /// Validates and answers incoming membership messages.
 extension Membership {
     /// Takes one message whose sender has been authenticated as `header.sender`. Never traps, whatever it says.
-    public func handle(
-        _ message: MembershipMessage, _ header: MeshHeader, now: Moment
-    ) {
+    public func handle(_ message: MembershipMessage, _ header: MeshHeader, now: Moment) {
         noticeStandstill(now.bootMilliseconds)
         followOwnClock(now)
         defer {
@@ -36,9 +34,7 @@ extension Membership {
 
     /// Answers a frame addressed to an earlier generation of this node with the current description. Refusals and such
     /// corrections get no answer, or two nodes could answer each other for ever.
-    public func wronglyAddressed(
-        _ message: ControlMessage, _ header: MeshHeader
-    ) {
+    public func wronglyAddressed(_ message: ControlMessage, _ header: MeshHeader) {
         counters.wrongGenerations += 1
         switch message {
         case .membership(.refused), .membership(.wrongGeneration): return
@@ -83,9 +79,7 @@ extension Membership {
         dropStrangers(to: identity)
     }
 
-    private func takeFromMember(
-        _ message: MembershipMessage, _ header: MeshHeader, now: Moment
-    ) {
+    private func takeFromMember(_ message: MembershipMessage, _ header: MeshHeader, now: Moment) {
         let isForThisRun = header.targetGeneration == 0 || header.targetGeneration == me.incarnation.generation
         var hasRefuted = false
         if case .ack(let sequence, _) = message { proveTwins(sequence, header, now: now) }
@@ -112,9 +106,7 @@ extension Membership {
         answer(message, index, hasRefuted: hasRefuted, now: now)
     }
 
-    private func answer(
-        _ message: MembershipMessage, _ index: Int, hasRefuted: Bool, now: Moment
-    ) {
+    private func answer(_ message: MembershipMessage, _ index: Int, hasRefuted: Bool, now: Moment) {
         let sender = table[index].member
         switch message {
         case .ping(let sequence, _):
@@ -138,9 +130,7 @@ extension Membership {
         effects.append(.send(.gossip(gossip), to: sender))
     }
 
-    private func takeJoin(
-        _ name: String, _ member: Member, _ header: MeshHeader, now: Moment
-    ) {
+    private func takeJoin(_ name: String, _ member: Member, _ header: MeshHeader, now: Moment) {
         guard member.id == header.sender, member.incarnation.generation == header.generation, isWellFormed(member)
         else { return counters.malformed += 1 }
         // Members of this cluster may use another cluster name, so that it can be renamed one node at a time.

@@ -19,9 +19,7 @@ extension Membership {
     public var knowsEnrolled: Bool { enrolled != nil }
 
     /// Records a node as alive that has described itself to the coordinator, or that the log has just enrolled.
-    public func meet(
-        _ member: Member, cluster: NodeID, now: Moment
-    ) {
+    public func meet(_ member: Member, cluster: NodeID, now: Moment) {
         guard member.id != me.id else { return }
         takeAlive(member, cluster: cluster, from: member.id, now: now)
         recount()

@@ -22,9 +22,7 @@ extension Membership {
     public var provenTwins: [Twin] { twins.filter(\.isProven) }
 
     /// Whether a later run that asks to join has to wait. A run learnt of through gossip was checked where it joined.
-    func mustWait(
-        _ member: Member, _ index: Int, now: Moment
-    ) -> Bool {
+    func mustWait(_ member: Member, _ index: Int, now: Moment) -> Bool {
         let known = table[index]
         guard member.incarnation.generation > known.member.incarnation.generation else { return false }
         guard let place = twins.firstIndex(where: { $0.member.isSameRun(as: member) }) else {
@@ -61,9 +59,7 @@ extension Membership {
 
     /// Records a possible twin and pings the member to see whether it is still alive. False when the list is full.
     @discardableResult
-    func note(
-        twin member: Member, of index: Int, now: Moment
-    ) -> Bool {
+    func note(twin member: Member, of index: Int, now: Moment) -> Bool {
         let time = now.bootMilliseconds
         if let place = twins.firstIndex(where: { $0.member.isSameRun(as: member) }) {
             twins[place].heardAt = time
@@ -78,9 +74,7 @@ extension Membership {
     }
 
     /// Handles a member's ack: any process that claimed its name before the ping was sent is a proven twin.
-    func proveTwins(
-        _ sequence: UInt32, _ header: MeshHeader, now: Moment
-    ) {
+    func proveTwins(_ sequence: UInt32, _ header: MeshHeader, now: Moment) {
         guard !twins.isEmpty, let index = table.index(of: header.sender),
             table[index].member.incarnation.generation == header.generation,
             let ping = sent.first(where: { $0.sequence == sequence && $0.node == header.sender })
@@ -97,9 +91,7 @@ extension Membership {
     }
 
     /// Marks a twin as proven, logs both addresses and schedules the refusal to the twin.
-    private func prove(
-        _ place: Int, beside control: String, now: Moment
-    ) {
+    private func prove(_ place: Int, beside control: String, now: Moment) {
         twins[place].isProven = true
         twins[place].control = control
         twins[place].due = now.bootMilliseconds
@@ -154,9 +146,7 @@ extension Membership {
 
     /// Handles a join from an earlier generation of a known member. If the later run is gone, the joiner is sent a
     /// frame addressed to that run, which makes it restart with a higher generation.
-    func takeEarlierRun(
-        _ member: Member, _ index: Int, now: Moment
-    ) {
+    func takeEarlierRun(_ member: Member, _ index: Int, now: Moment) {
         guard !table[index].isPresent else {
             note(twin: member, of: index, now: now)
             return

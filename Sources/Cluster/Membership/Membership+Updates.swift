@@ -13,9 +13,7 @@ struct Accusation: Hashable, Sendable {
 // wins, so all members converge whatever the order of arrival. Descriptions are ordered by their own incarnation.
 extension Membership {
     /// Applies a statement, received from `teller`, that a node is alive with this description.
-    func takeAlive(
-        _ member: Member, cluster: NodeID, from teller: NodeID, now: Moment
-    ) {
+    func takeAlive(_ member: Member, cluster: NodeID, from teller: NodeID, now: Moment) {
         guard member.id != me.id else { return hearOfMyself(member, now: now) }
         guard let place = place(for: member, cluster: cluster, from: teller, now: now) else { return }
         guard case .known(let index) = place else { return }
@@ -61,9 +59,7 @@ extension Membership {
 
     /// Applies a row of another node's table. For a known run, dead is downgraded to suspect so that the member can
     /// refute it. That is how the halves of a partitioned cluster reunite.
-    func take(
-        _ row: MemberRow, _ header: MeshHeader, now: Moment
-    ) -> Bool {
+    func take(_ row: MemberRow, _ header: MeshHeader, now: Moment) -> Bool {
         let member = row.member
         if row.state == .alive {
             takeAlive(member, cluster: header.cluster, from: header.sender, now: now)
@@ -92,9 +88,7 @@ extension Membership {
     }
 
     /// Changes a peer's state, emits the change and queues it for gossip.
-    func setState(
-        _ state: MemberState, at index: Int, by accuser: NodeID, now: Moment
-    ) {
+    func setState(_ state: MemberState, at index: Int, by accuser: NodeID, now: Moment) {
         let before = table[index].state
         table[index].enter(state, by: accuser)
         if state == .suspect {

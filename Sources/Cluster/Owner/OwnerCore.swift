@@ -286,9 +286,7 @@ public final class OwnerCore {
 
     // MARK: Answers
 
-    func refuse(
-        _ origin: UInt64, _ code: Code, _ detail: String = "", at place: String = ""
-    ) {
+    func refuse(_ origin: UInt64, _ code: Code, _ detail: String = "", at place: String = "") {
         counters.refused += 1
         if code == .overloaded { counters.overloaded += 1 }
         let wait = code == .shardMoves ? settings.moveRetryMilliseconds : settings.overloadRetryMilliseconds
@@ -318,9 +316,7 @@ public final class OwnerCore {
     }
 
     /// Answers once everything written of the shard so far is committed.
-    func answerAfterWrites(
-        _ shard: UInt16, _ origin: UInt64, _ reply: Reply
-    ) {
+    func answerAfterWrites(_ shard: UInt16, _ origin: UInt64, _ reply: Reply) {
         afterWrites(shard, .reply(origin: origin, reply))
     }
 }

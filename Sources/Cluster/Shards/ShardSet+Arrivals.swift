@@ -60,9 +60,7 @@ extension ShardSet {
         return table.isValid && table.watermark.epoch == piece.epoch && piece.to < table.watermark
     }
 
-    private func beginArrival(
-        _ piece: RowsPiece, _ shard: HeldShard, _ peer: ShardPeer
-    ) {
+    private func beginArrival(_ piece: RowsPiece, _ shard: HeldShard, _ peer: ShardPeer) {
         dropArrival(piece.shard)
         let table = shard.table
         guard piece.isWhole || (table.isValid && table.watermark == piece.from) else {

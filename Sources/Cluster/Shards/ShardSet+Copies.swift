@@ -33,9 +33,7 @@ extension ShardSet {
         checkAll()
     }
 
-    private func copies(
-        _ stream: UInt64, _ sections: [CopySection], from peer: ShardPeer
-    ) {
+    private func copies(_ stream: UInt64, _ sections: [CopySection], from peer: ShardPeer) {
         let received = peer.received
         let isNew = received == 0 || ShardPeer.isNewer(stream, than: received)
         guard stream == received &+ 1 || (isNew && stream & 0xffff_ffff == 1) else {
@@ -62,9 +60,7 @@ extension ShardSet {
         if !writes.isEmpty { effects.append(.store(writes)) }
     }
 
-    private func take(
-        _ section: CopySection, from peer: ShardPeer, writes: inout [StoreWrite]
-    ) {
+    private func take(_ section: CopySection, from peer: ShardPeer, writes: inout [StoreWrite]) {
         let shard = shards[Int(section.shard)]
         guard fits(section, from: peer), shard.admits(section.rows, from: peer) else {
             counters.sectionsRefused += 1

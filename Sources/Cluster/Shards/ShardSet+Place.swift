@@ -6,9 +6,7 @@ extension ShardSet {
     /// Applies a shard's placement entry. Also called for every shard at the start; entries of lower epochs than the
     /// known one are ignored. `batch` is the open batch. `keepsServing` says that the owner's core is serving the
     /// shard and would go on, which allows a renewal.
-    public func place(
-        _ number: UInt16, _ entry: ShardEntry, keepsServing: Bool = false, batch: UInt64, now: Int64
-    ) {
+    public func place(_ number: UInt16, _ entry: ShardEntry, keepsServing: Bool = false, batch: UInt64, now: Int64) {
         guard number <= Shard.registry else { return counters.unknownShards += 1 }
         let shard = shards[Int(number)]
         guard entry.epoch >= shard.epoch, entry != shard.entry else { return }
@@ -40,9 +38,7 @@ extension ShardSet {
     }
 
     /// Applies a change within the same epoch: the learners changed, or the former replicas were cleared.
-    private func amend(
-        _ shard: HeldShard, _ entry: ShardEntry, now: Int64
-    ) {
+    private func amend(_ shard: HeldShard, _ entry: ShardEntry, now: Int64) {
         guard entry.replicas == shard.entry.replicas else { return }
         shard.entry = entry
         shard.trustFreshTable(me: me)

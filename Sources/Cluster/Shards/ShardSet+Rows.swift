@@ -95,9 +95,7 @@ extension ShardSet {
         member.beginStreaming()
     }
 
-    private func sendPieces(
-        _ peer: ShardPeer, _ transfer: Int, now: Int64
-    ) {
+    private func sendPieces(_ peer: ShardPeer, _ transfer: Int, now: Int64) {
         while !peer.transfers[transfer].isSent, hasCredit(peer) {
             let (piece, byteCount) = peer.transfers[transfer].cut(atMost: settings.pieceBytes)
             peer.rowBytesUnderWay += byteCount
@@ -107,9 +105,7 @@ extension ShardSet {
     }
 
     /// Handles a peer's acknowledgement of the pieces up to `piece`.
-    func rowsTaken(
-        _ number: UInt16, epoch: UInt64, piece: UInt32, to: ShardVersion, from peer: ShardPeer, now: Int64
-    ) {
+    func rowsTaken(_ number: UInt16, epoch: UInt64, piece: UInt32, to: ShardVersion, from peer: ShardPeer, now: Int64) {
         let found = peer.transfers.firstIndex {
             $0.job.shard == number && $0.job.epoch == epoch && $0.to == to
         }

@@ -5,9 +5,7 @@ import Wire
 extension ShardSet {
     /// Applies a turn's writes to shards that are active here; those to shards in renewal wait, and the
     /// others are dropped and counted. Call it once per turn, since each call uses one version per shard.
-    public func write(
-        _ writes: [ShardWrite], batch: UInt64, now: Int64
-    ) {
+    public func write(_ writes: [ShardWrite], batch: UInt64, now: Int64) {
         serial += 1
         var sections: [CopySection] = []
         for write in writes {
@@ -126,9 +124,7 @@ extension ShardSet {
         if peer.bytesUnderWay > settings.copiesBytesMax || peer.isStreamWornOut { loseStream(peer, now: now) }
     }
 
-    func sendCopies(
-        _ sections: [CopySection], _ byteCount: Int, _ peer: ShardPeer, now: Int64
-    ) {
+    func sendCopies(_ sections: [CopySection], _ byteCount: Int, _ peer: ShardPeer, now: Int64) {
         peer.stream += 1
         let stream = peer.stream
         for section in sections {
@@ -171,9 +167,7 @@ extension ShardSet {
     }
 
     /// A peer has acknowledged copies.
-    func copied(
-        _ stream: UInt64, _ refused: [CopyRefusal], from peer: ShardPeer, now: Int64
-    ) {
+    func copied(_ stream: UInt64, _ refused: [CopyRefusal], from peer: ShardPeer, now: Int64) {
         if ShardPeer.isNewer(stream, than: peer.stream) { return beginAbove(stream, peer, now: now) }
         guard stream >> 32 == peer.stream >> 32, stream <= peer.stream else { return }
         // A message count of 0 means that the peer found a gap in the stream.
@@ -201,9 +195,7 @@ extension ShardSet {
         if peer.isRefused, peer.messages.isEmpty { peer.beginStream() }
     }
 
-    private func refusedBy(
-        _ peer: ShardPeer, _ refusal: CopyRefusal, stream: UInt64
-    ) {
+    private func refusedBy(_ peer: ShardPeer, _ refusal: CopyRefusal, stream: UInt64) {
         guard refusal.shard <= Shard.registry else { return counters.unknownShards += 1 }
         let shard = shards[Int(refusal.shard)]
         guard shard.isOpen, let member = shard.member(peer) else { return }

@@ -220,9 +220,7 @@ final class Lane {
     // MARK: Sending
 
     /// Chooses what goes out now and makes it the current item; nil when nothing is left to send.
-    func choose(
-        now: Moment, stampAgeMaxMilliseconds: Int64, into reports: inout [LaneReport]
-    ) -> PushItem? {
+    func choose(now: Moment, stampAgeMaxMilliseconds: Int64, into reports: inout [LaneReport]) -> PushItem? {
         if waiting?.item.isExpired(now) == true { finishWaiting(.expired, &reports) }
         while hasWork {
             if current == nil { current = waiting.take().map { Current(shared: $0) } }

@@ -92,9 +92,7 @@ public final class LaneTable {
     func addApp(_ app: UInt16) { appCount = max(appCount, Int(app) + 1) }
 
     /// Takes an item for a destination. It is sent by a later `dispatch`, or reported.
-    public func offer(
-        _ item: PushItem, to destination: Destination, now: Moment
-    ) {
+    public func offer(_ item: PushItem, to destination: Destination, now: Moment) {
         guard !item.isRecall else { return recall(item, from: destination, now) }
         counters.offered += 1
         guard !item.isExpired(now) else { return reject(item, destination, .expired) }
@@ -111,9 +109,7 @@ public final class LaneTable {
     }
 
     /// Hands out up to `room` requests of an outlet, in the order that `ReadyLanes` gives its lanes.
-    public func dispatch(
-        _ outlet: Outlet, atMost room: Int, now: Moment
-    ) {
+    public func dispatch(_ outlet: Outlet, atMost room: Int, now: Moment) {
         guard outlet.index < outlets.count else { return }
         trust.advance(now)
         var left = room
@@ -136,9 +132,7 @@ public final class LaneTable {
     }
 
     /// The answer to a request, classified.
-    public func answered(
-        _ id: SendID, _ verdict: Verdict, now: Moment
-    ) {
+    public func answered(_ id: SendID, _ verdict: Verdict, now: Moment) {
         guard let lane = flying(id) else { return counters.ignored += 1 }
         // Remember the outlet now, because handling the answer may move the lane to another.
         let outlet = lane.outlet
@@ -159,9 +153,7 @@ public final class LaneTable {
     }
 
     /// A request ended without an answer.
-    public func failed(
-        _ id: SendID, _ failure: SendFailure, now: Moment
-    ) {
+    public func failed(_ id: SendID, _ failure: SendFailure, now: Moment) {
         guard let lane = flying(id) else { return counters.ignored += 1 }
         if failure == .silenced {
             let servedAt = outlets[Outlet(lane.destination).index].refusals.acceptedAt
@@ -508,9 +500,7 @@ public final class LaneTable {
         effects.append(.report(report))
     }
 
-    private func reject(
-        _ item: PushItem, _ destination: Destination, _ outcome: LaneReport.Outcome
-    ) {
+    private func reject(_ item: PushItem, _ destination: Destination, _ outcome: LaneReport.Outcome) {
         emit(LaneReport(item, to: destination, outcome))
     }
 

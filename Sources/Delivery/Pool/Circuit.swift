@@ -21,9 +21,7 @@ struct Circuit: Sendable {
     var deadline: Int64? { if case .open(let until) = state { until } else { nil } }
 
     /// Notes a refusal; returns the wait in milliseconds when the circuit opens now.
-    mutating func refused(
-        _ now: Moment, at once: Bool, settings: PoolSettings, random: inout SplitMix64
-    ) -> Int64? {
+    mutating func refused(_ now: Moment, at once: Bool, settings: PoolSettings, random: inout SplitMix64) -> Int64? {
         switch state {
         case .open: return nil
         case .closed(let refusals) where !once && refusals + 1 < settings.refusalsMax:

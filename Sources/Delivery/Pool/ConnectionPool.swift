@@ -181,9 +181,7 @@ public final class ConnectionPool {
     }
 
     /// A request ended while its connection lives on.
-    public func requestFinished(
-        _ id: ConnectionID, _ end: RequestEnd, now: Moment
-    ) {
+    public func requestFinished(_ id: ConnectionID, _ end: RequestEnd, now: Moment) {
         guard let at = find(id), connections[at].inUse > 0 else { return counters.ignored += 1 }
         connections[at].inUse -= 1
         switch end {
@@ -246,9 +244,7 @@ public final class ConnectionPool {
     /// - Parameters:
     ///   - reason: of its debug data, if that could be read.
     ///   - calm: whether the error code was ENHANCE_YOUR_CALM: the peer finds us too eager.
-    public func goAway(
-        _ id: ConnectionID, reason: Reason?, calm: Bool = false, now: Moment
-    ) {
+    public func goAway(_ id: ConnectionID, reason: Reason?, calm: Bool = false, now: Moment) {
         guard let at = find(id), connections[at].phase != .closing else { return counters.ignored += 1 }
         connections[at].heard(now)
         guard connections[at].isLive else { return counters.ignored += 1 }
@@ -261,9 +257,7 @@ public final class ConnectionPool {
     }
 
     /// A connection has ended, and with it every request on it; also when it could not be opened.
-    public func closed(
-        _ id: ConnectionID, _ cause: CloseCause, now: Moment
-    ) {
+    public func closed(_ id: ConnectionID, _ cause: CloseCause, now: Moment) {
         guard let at = find(id) else { return counters.ignored += 1 }
         if connections[at].isOpen { refundOpening(at, now) }
         let connection = connections.remove(at: at)
@@ -418,9 +412,7 @@ public final class ConnectionPool {
         refuse(reason.text, now, atOnce: true)
     }
 
-    private func refuse(
-        _ reason: String, _ now: Moment, atOnce: Bool
-    ) {
+    private func refuse(_ reason: String, _ now: Moment, atOnce: Bool) {
         guard let wait = circuit.refused(now, at: atOnce, settings: settings, random: &random) else { return }
         counters.refusals += 1
         effects.append(.report(.credentialsRefused(reason: reason, retryInMilliseconds: wait)))
@@ -453,9 +445,7 @@ public final class ConnectionPool {
     }
 
     /// A request was not served, for which its connection may be to blame.
-    private func blame(
-        _ at: Int, _ sickness: Sickness, _ answer: Answer?, _ now: Moment
-    ) {
+    private func blame(_ at: Int, _ sickness: Sickness, _ answer: Answer?, _ now: Moment) {
         // A draining or closing connection needs no diagnosis.
         guard connections[at].isOpen else { return connections[at].health.end(now, settings) }
         connections[at].health.fail(sickness, now, settings)

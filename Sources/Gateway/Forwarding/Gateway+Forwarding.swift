@@ -13,9 +13,7 @@ extension Gateway {
     // MARK: To other nodes
 
     /// Hands a request to the member that answers it.
-    mutating func handOn(
-        _ request: OutgoingRequest, _ call: Call, to member: Member, _ core: NodeCore, now: Moment
-    ) {
+    mutating func handOn(_ request: OutgoingRequest, _ call: Call, to member: Member, _ core: NodeCore, now: Moment) {
         // A write is forwarded only once. On a longer route it could be reordered with later requests that its caller
         // sends straight to the new owner.
         guard call.isOnDetour || call.hops < (request.kind.isQuestion ? Self.hopsMax : 1) else {
@@ -31,9 +29,7 @@ extension Gateway {
     }
 
     /// Sends a request to the next hop, which answers it or, on a detour, relays it.
-    mutating func handOn(
-        _ request: OutgoingRequest, _ call: Call, by neighbour: Member, isDetour: Bool, now: Moment
-    ) {
+    mutating func handOn(_ request: OutgoingRequest, _ call: Call, by neighbour: Member, isDetour: Bool, now: Moment) {
         let origin = remember(request.sequence, request.kind, call, receipts: request.receipts)
         counters.forwards += 1
         if isDetour { counters.detours += 1 }

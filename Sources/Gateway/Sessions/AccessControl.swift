@@ -55,9 +55,7 @@ public struct AccessControl: CallerRights {
     private let insecure: Bool
 
     /// `insecure`: nobody is authenticated, and everybody may do everything.
-    public init(
-        producers: [String: Grant], admins: [String: Grant], readers: [String: Grant] = [:], insecure: Bool
-    ) {
+    public init(producers: [String: Grant], admins: [String: Grant], readers: [String: Grant] = [:], insecure: Bool) {
         self.producers = producers
         self.admins = admins
         self.readers = readers

@@ -46,9 +46,7 @@ func setting(_ id: nghttp2_settings_id, _ value: Int) -> nghttp2_settings_entry 
 
 /// The connection is alive: it is inside the call that runs nghttp2.
 @inline(__always)
-private func withConnection<Result>(
-    _ data: UnsafeMutableRawPointer, _ body: (ClientConnection) -> Result
-) -> Result {
+private func withConnection<Result>(_ data: UnsafeMutableRawPointer, _ body: (ClientConnection) -> Result) -> Result {
     Unmanaged<ClientConnection>.fromOpaque(data)._withUnsafeGuaranteedRef(body)
 }
 

@@ -146,9 +146,7 @@ struct HeaderEncoder {
     }
 
     /// What stands in front of a variable value; may add name and value to the table, for later use of the name.
-    private mutating func encodeName(
-        of field: RequestTemplate.Variable, value: UnsafeBufferPointer<UInt8>
-    ) -> [UInt8] {
+    private mutating func encodeName(of field: RequestTemplate.Variable, value: UnsafeBufferPointer<UInt8>) -> [UInt8] {
         let name = nameIndex(field.name)
         let isAdded = name == 0 && field.indexing != .never && !value.isEmpty && add(field.name, [UInt8](value))
         var bytes: [UInt8] = []

@@ -135,9 +135,7 @@ extension LintRule {
         LintRule(.headerUnknown, .warning, "apns-prioritiy: 10", kind: .broadcast, need: .headers),
     ]
 
-    private static func header(
-        _ code: Code, _ example: String, kind: RequestKind = .broadcast
-    ) -> LintRule {
+    private static func header(_ code: Code, _ example: String, kind: RequestKind = .broadcast) -> LintRule {
         LintRule(code, .error, example, kind: kind, need: .headers)
     }
 }

@@ -74,9 +74,7 @@ public struct PayloadLinter: Sendable {
     }
 
     /// The type to compare with; nil when it is not known.
-    private func type(
-        of report: inout PayloadReport, _ schemas: SchemaSet, _ payload: Span<UInt8>
-    ) -> ActivitySchema? {
+    private func type(of report: inout PayloadReport, _ schemas: SchemaSet, _ payload: Span<UInt8>) -> ActivitySchema? {
         let only = schemas.types.count == 1 ? schemas.types[0] : nil
         guard report.event == .start, let range = report.attributesTypeRange else { return only }
         let name = JSONText.string(payload, range)

@@ -26,9 +26,7 @@ public struct PayloadInspector: Sendable, Hashable {
     ///
     /// `nowMilliseconds` is the time since 1970 against which dates are judged and with whose digits the size is
     /// reckoned. Takes any bytes. Allocates nothing that outlives the call unless there is a finding.
-    public func inspect(
-        _ payload: Span<UInt8>, as kind: RequestKind, nowMilliseconds: Int64
-    ) -> PayloadReport {
+    public func inspect(_ payload: Span<UInt8>, as kind: RequestKind, nowMilliseconds: Int64) -> PayloadReport {
         var visitor = PayloadVisitor()
         do throws(JSONFault) {
             try JSONScanner.scan(payload, visitor: &visitor)

@@ -14,9 +14,7 @@ extension PayloadLayout {
     ///
     /// False, and nothing is appended, when the layout does not belong to a payload of this size or the stamp is
     /// negative: both come from disk or from another node and are not trusted.
-    public func render(
-        _ payload: Span<UInt8>, stampSeconds: Int64, quiet: Bool, into output: inout [UInt8]
-    ) -> Bool {
+    public func render(_ payload: Span<UInt8>, stampSeconds: Int64, quiet: Bool, into output: inout [UInt8]) -> Bool {
         let stamp = Int(stampOffset)..<Int(stampOffset) + Int(stampLength)
         let alert = quiet ? Int(alertOffset)..<Int(alertOffset) + Int(alertLength) : 0..<0
         let end = payload.count

@@ -49,9 +49,7 @@ struct PayloadVisitor: JSONVisitor {
     }
 
     @inline(never)
-    private mutating func nameOfInterest(
-        _ range: Range<Int>, _ escaped: Bool, _ depth: Int, _ bytes: Span<UInt8>
-    ) {
+    private mutating func nameOfInterest(_ range: Range<Int>, _ escaped: Bool, _ depth: Int, _ bytes: Span<UInt8>) {
         if depth > 2 {
             alert.name(range, escaped: escaped, depth: depth, in: bytes)
         } else if depth == 2 {

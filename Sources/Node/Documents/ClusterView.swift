@@ -123,9 +123,7 @@ struct ClusterView {
     }
 
     /// Writes an array with a shard count for each node.
-    private func write(
-        _ core: NodeCore, _ shards: [NodeID: Int], _ name: String, _ json: inout JSONWriter
-    ) {
+    private func write(_ core: NodeCore, _ shards: [NodeID: Int], _ name: String, _ json: inout JSONWriter) {
         json.name(name)
         json.beginArray()
         for (node, count) in shards.sorted(by: { $0.key < $1.key }) {

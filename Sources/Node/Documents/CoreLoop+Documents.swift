@@ -21,9 +21,7 @@ extension CoreLoop {
     /// The fault for a query that is refused because the time budget for documents is used up.
     static let noTimeForQuestions = Fault(.overloaded, "too many questions about this node")
 
-    private func write(
-        _ subject: DocumentQuery.Subject, asker: UInt64, showsPayloads: Bool, now: Moment
-    ) -> [UInt8] {
+    private func write(_ subject: DocumentQuery.Subject, asker: UInt64, showsPayloads: Bool, now: Moment) -> [UInt8] {
         switch subject {
         case .status: statusDocument(now: now)
         case .shards(let target): shardsDocument(of: target, now: now)

@@ -91,9 +91,7 @@ extension CoreLoop {
         return name
     }
 
-    private func connect(
-        _ name: String, certificate: String? = nil, control: String, data: String?, now: Moment
-    ) {
+    private func connect(_ name: String, certificate: String? = nil, control: String, data: String?, now: Moment) {
         do throws(Fault) {
             try mesh?.connect(
                 name, certificate: certificate, control: control, data: data, now: now.bootMilliseconds)

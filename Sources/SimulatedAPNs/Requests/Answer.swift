@@ -53,9 +53,7 @@ struct Refusal: Error, Hashable, Sendable {
     /// Whether APNs counts it against the connection: 410 does not (Docs/APNs.md 1.3).
     var countsAgainstConnection: Bool { !isOrdered && (400..<500).contains(reason.status) && reason.status != 410 }
 
-    init(
-        _ reason: Reason, sinceMilliseconds: Int64? = nil, retryAfterSeconds: Int? = nil, isOrdered: Bool = false
-    ) {
+    init(_ reason: Reason, sinceMilliseconds: Int64? = nil, retryAfterSeconds: Int? = nil, isOrdered: Bool = false) {
         self.reason = reason
         self.sinceMilliseconds = sinceMilliseconds
         self.retryAfterSeconds = retryAfterSeconds

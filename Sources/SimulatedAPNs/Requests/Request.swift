@@ -34,9 +34,7 @@ public struct Request: Sendable {
     public var bodyLength: Int
 
     /// Joins the parts of a request.
-    public init(
-        id: RequestID, fields: RequestFields, credential: Credential, body: [UInt8], bodyLength: Int? = nil
-    ) {
+    public init(id: RequestID, fields: RequestFields, credential: Credential, body: [UInt8], bodyLength: Int? = nil) {
         self.id = id
         self.fields = fields
         self.credential = credential

@@ -154,9 +154,7 @@ extension SimulatedAPNs {
 
     // MARK: - Channels
 
-    private mutating func createChannel(
-        _ bundle: String, _ inquiry: Inquiry, _ fields: [Answer.Field]
-    ) -> Answer {
+    private mutating func createChannel(_ bundle: String, _ inquiry: Inquiry, _ fields: [Answer.Field]) -> Answer {
         let added = try? addChannel(bundleID: bundle, policy: inquiry.policy, nowMilliseconds: inquiry.now)
         guard let id = added else { return .failure(Refusal(.cannotCreateChannelConfig), fields: fields) }
         return Answer(status: 201, fields: fields + [Answer.Field("apns-channel-id", id)])
@@ -167,9 +165,7 @@ extension SimulatedAPNs {
         return .json("{\"message-storage-policy\":\(policy.rawValue),\"push-type\":\"LiveActivity\"}", fields)
     }
 
-    private mutating func deleteChannel(
-        _ bundle: String, _ inquiry: Inquiry, _ fields: [Answer.Field]
-    ) -> Answer {
+    private mutating func deleteChannel(_ bundle: String, _ inquiry: Inquiry, _ fields: [Answer.Field]) -> Answer {
         remove(channel: inquiry.fields.channelID ?? "", of: bundle)
         return Answer(status: 204, fields: fields)
     }

@@ -41,9 +41,7 @@ extension SimulatedAPNs {
     /// Whether a fault that hits one request in `oneIn` hits this one.
     private func isChosen(_ oneIn: Int) -> Bool { oneIn > 0 && requestCount % UInt64(oneIn) == 0 }
 
-    private mutating func answer(
-        to request: Request, idle: Int64, _ now: Int64
-    ) -> (Answer, Refusal?) {
+    private mutating func answer(to request: Request, idle: Int64, _ now: Int64) -> (Answer, Refusal?) {
         let connection = connections[request.id.connection]
         var inquiry = Inquiry(request, listener: connection?.listener ?? .send, now)
         inquiry.certificate = connection?.certificate
@@ -138,9 +136,7 @@ extension SimulatedAPNs {
 
     /// Drops a request above the GOAWAY's last stream, and sends the GOAWAY once `goAwayLag` such requests have
     /// arrived.
-    private mutating func refuseAfterGoAway(
-        _ request: Request, _ phase: Connection.Phase, _ effects: inout [Effect]
-    ) {
+    private mutating func refuseAfterGoAway(_ request: Request, _ phase: Connection.Phase, _ effects: inout [Effect]) {
         counters.unprocessed += 1
         guard case .refusing(let lastStream, let remaining) = phase else { return }
         if remaining > 1 {
@@ -162,9 +158,7 @@ extension SimulatedAPNs {
         connections.filter { if case .refusing = $0.value.phase { true } else { false } }.keys.sorted()
     }
 
-    mutating func sendGoAway(
-        _ number: UInt64, lastStream: Int32, reason: Reason?, into effects: inout [Effect]
-    ) {
+    mutating func sendGoAway(_ number: UInt64, lastStream: Int32, reason: Reason?, into effects: inout [Effect]) {
         connections[number]?.phase = .leaving
         counters.goAways += 1
         let debugData = reason.map { "{\"reason\":\"\($0.rawValue)\"}" } ?? ""

@@ -40,9 +40,7 @@ public struct SimulatedAPNs: Sendable {
     var ward = Ward()
 
     /// A world with these apps and keys and no device yet.
-    public init(
-        rules: Rules, apps: [SimulatedApp], keys: [ProviderKey], schemas: [ActivitySchema] = [], seed: UInt64
-    ) {
+    public init(rules: Rules, apps: [SimulatedApp], keys: [ProviderKey], schemas: [ActivitySchema] = [], seed: UInt64) {
         self.rules = rules
         self.schemas = schemas
         random = SplitMix64(seed: seed)

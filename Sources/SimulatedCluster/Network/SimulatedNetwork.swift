@@ -35,9 +35,7 @@ struct SimulatedNetwork: Sendable {
     // MARK: Sending
 
     /// Sends a message and appends its arrival times to `arrivals`: none, one or two.
-    mutating func send(
-        _ parcel: inout Parcel, now: Int64, dice: inout Dice, arrivals: inout [Int64]
-    ) {
+    mutating func send(_ parcel: inout Parcel, now: Int64, dice: inout Dice, arrivals: inout [Int64]) {
         sent += 1
         let path = at(parcel.from, parcel.to)
         switch parcel.plane {

@@ -12,9 +12,7 @@ public struct CommandArgument: Sendable, Hashable {
     public var isPath = false
 
     /// Makes an argument.
-    public init(
-        _ name: String, _ help: String, optional: Bool = false, repeated: Bool = false, path: Bool = false
-    ) {
+    public init(_ name: String, _ help: String, optional: Bool = false, repeated: Bool = false, path: Bool = false) {
         (self.name, self.help) = (name, help)
         (isOptional, isRepeated, isPath) = (optional, repeated, path)
     }

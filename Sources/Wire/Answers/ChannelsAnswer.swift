@@ -32,9 +32,7 @@ public struct ChannelDescription: Hashable, Sendable {
     public var reason: String
 
     /// Makes a description.
-    public init(
-        channel: String, state: State, channelID: String, storage: StoragePolicy, reason: String = ""
-    ) {
+    public init(channel: String, state: State, channelID: String, storage: StoragePolicy, reason: String = "") {
         self.channel = channel
         self.state = state
         self.channelID = channelID

@@ -118,9 +118,7 @@ struct HeaderReader {
     }
 
     /// Reads free text of at most `limit` bytes; empty when it is not there.
-    mutating func text(
-        _ name: StaticString, limit: Int = ProducerProtocol.textBytesMax
-    ) throws(WireFault) -> String {
+    mutating func text(_ name: StaticString, limit: Int = ProducerProtocol.textBytesMax) throws(WireFault) -> String {
         guard let member = find(name) else { return "" }
         guard member.kind.isString else { throw fault(name, "must be a string") }
         let value = content(of: member)

@@ -35,9 +35,7 @@ public struct Batch: Hashable, Sendable {
         }
     }
 
-    private static func item(
-        _ frames: [[UInt8]], _ next: inout Int, _ sequence: Int64
-    ) throws(WireFault) -> Item {
+    private static func item(_ frames: [[UInt8]], _ next: inout Int, _ sequence: Int64) throws(WireFault) -> Item {
         // Without the command nobody can tell where the next item begins: then the whole batch is refused.
         var header = try HeaderReader.open(
             [ProducerProtocol.tag, frames[next]], headerBytesMax: ProducerProtocol.requestHeaderBytesMax)

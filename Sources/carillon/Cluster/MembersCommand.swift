@@ -119,9 +119,7 @@ enum MemberText {
         return member == nil ? "" : "learner"
     }
 
-    private static func row(
-        _ member: JSONValue, _ cluster: JSONValue?, _ flapping: [String: Int64]
-    ) -> [Table.Cell] {
+    private static func row(_ member: JSONValue, _ cluster: JSONValue?, _ flapping: [String: Int64]) -> [Table.Cell] {
         func text(_ name: String) -> String { member[name]?.string ?? "" }
         func number(_ name: String) -> Table.Cell { .init(member[name]?.integer.map(String.init) ?? "") }
         let state = text("state")

@@ -75,9 +75,7 @@ struct ShardView {
         return words
     }
 
-    private static func shares(
-        _ rows: [Row], _ words: [String: [Int64: String]]
-    ) -> [(name: String, share: Share)] {
+    private static func shares(_ rows: [Row], _ words: [String: [Int64: String]]) -> [(name: String, share: Share)] {
         var shares: [String: Share] = [:]
         for row in rows {
             var share = shares[row.owner, default: Share()]

@@ -61,9 +61,7 @@ struct SimulationBatch {
         }
     }
 
-    private static func note(
-        _ report: SimulationReport, _ progress: Lock<Progress>, _ violationsMax: Int
-    ) -> Int {
+    private static func note(_ report: SimulationReport, _ progress: Lock<Progress>, _ violationsMax: Int) -> Int {
         progress.withLock { state in
             state.reports.append(report)
             if state.reports.count(where: { !$0.violations.isEmpty }) >= violationsMax { state.isOver = true }

@@ -92,9 +92,7 @@ enum SimulatorPhones {
         return .success
     }
 
-    static func tokens(
-        _ settings: Settings, _ program: Program, _ invocation: Invocation
-    ) throws(Fault) -> ExitStatus {
+    static func tokens(_ settings: Settings, _ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let bundleID = invocation.text("app") == nil ? nil : try SimulatorCommand.app(settings, invocation).bundleID
         let control = try SimulatorControl(path: settings.simulator.controlSocket)
         let deadline = Clock.bootMilliseconds() + (invocation.milliseconds("within") ?? 0)

@@ -68,9 +68,7 @@ final class Demo {
     }
 
     /// Publishes ball after ball, evenly over the time of the plan, then the end.
-    private func play(
-        _ commentary: Commentary, _ crowd: Crowd, _ view: DemoView, _ takeOver: TakeOver
-    ) throws(Fault) {
+    private func play(_ commentary: Commentary, _ crowd: Crowd, _ view: DemoView, _ takeOver: TakeOver) throws(Fault) {
         let balls = Ball.final()
         let turn = DemoPlan.turn(of: balls)
         let began = Clock.bootMilliseconds()

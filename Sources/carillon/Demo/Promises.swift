@@ -14,9 +14,7 @@ struct Promises {
     private let board: Scoreboard
     private let wickets: Int
 
-    init(
-        _ control: SimulatorControl, channelID: String, _ commentary: Commentary, _ board: Scoreboard, wickets: Int
-    ) {
+    init(_ control: SimulatorControl, channelID: String, _ commentary: Commentary, _ board: Scoreboard, wickets: Int) {
         (self.control, self.channelID, self.commentary) = (control, channelID, commentary)
         (self.board, self.wickets) = (board, wickets)
     }

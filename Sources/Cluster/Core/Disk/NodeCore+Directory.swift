@@ -121,9 +121,7 @@ extension NodeCore {
 
     /// Handles a peer's report of this node's mark. With an old directory the node could vote twice, break promises and
     /// count as a replica of rows that it lacks, so the run ends and the node restarts with an empty directory.
-    func hearOfDirectory(
-        _ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID, now: Moment
-    ) {
+    func hearOfDirectory(_ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID, now: Moment) {
         guard !directory.isDone else {
             let run = generation
             guard member(node) != nil else { return }

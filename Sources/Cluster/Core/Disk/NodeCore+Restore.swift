@@ -22,9 +22,7 @@ extension NodeCore {
     /// skipped, and a fault is returned for each.
     ///
     /// If `id` is nil afterwards, the node must not start: the returned fault says why, and nothing is written.
-    public func finishRestore(
-        randomBytes: [UInt8], now: Moment
-    ) -> [Fault] {
+    public func finishRestore(randomBytes: [UInt8], now: Moment) -> [Fault] {
         guard let (loaded, log, faults) = loading.take() else { return [] }
         if let obstacle { return refuseStart(obstacle) }
         _ = clock.read(now)
@@ -132,9 +130,7 @@ extension NodeCore {
         return node == record?.id || clusterOf[node] == NodeID.none ? node : nil
     }
 
-    private func charterCluster(
-        _ voters: [Charter.Voter], _ randomBytes: [UInt8], now: Moment
-    ) {
+    private func charterCluster(_ voters: [Charter.Voter], _ randomBytes: [UInt8], now: Moment) {
         guard randomBytes.count >= 48, let cluster = NodeID(bytes: randomBytes[16..<32]) else { return }
         var seed: [UInt64] = []
         guard Coder.decode(Array(randomBytes[32..<48]), { seed = [$0.read(), $0.read()] }) else { return }

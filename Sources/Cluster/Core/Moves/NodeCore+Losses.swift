@@ -10,9 +10,7 @@ extension NodeCore {
         return coordinator.stuckShards(state: state, view: membership.rows, now: now)
     }
 
-    func acceptLoss(
-        of shards: Set<UInt16>?, for origin: UInt64, now: Moment
-    ) {
+    func acceptLoss(of shards: Set<UInt16>?, for origin: UInt64, now: Moment) {
         guard coordinatesTerm != nil, let membership else { return effects.append(ChannelDesk.moved(origin)) }
         let stuck =
             coordinator?.acceptLoss(of: shards, state: state, view: membership.rows, now: now) ?? []
@@ -32,9 +30,7 @@ extension NodeCore {
         send(.coordination(.progress(Progress(released: released))), to: leader)
     }
 
-    func remove(
-        named name: String, acceptsLoss: Bool, for origin: UInt64, now: Moment
-    ) {
+    func remove(named name: String, acceptsLoss: Bool, for origin: UInt64, now: Moment) {
         guard coordinatesTerm != nil, let membership else { return effects.append(ChannelDesk.moved(origin)) }
         let fault = coordinator?.remove(
             named: name, acceptsLoss: acceptsLoss, state: state, view: membership.rows, now: now)

@@ -4,9 +4,7 @@ import Wire
 
 /// Validates messages from other nodes, dispatches them to the parts of the core, and sends messages.
 extension NodeCore {
-    func control(
-        _ message: ControlMessage, _ header: MeshHeader, now: Moment
-    ) {
+    func control(_ message: ControlMessage, _ header: MeshHeader, now: Moment) {
         guard let record, header.sender != record.id else { return }
         guard header.target == .none || header.target == record.id else { return counters.misaddressed += 1 }
         guard header.generation <= Incarnation.generationMax else { return counters.leaps += 1 }
@@ -73,9 +71,7 @@ extension NodeCore {
         send(.coordination(.charter(known)), to: header.sender)
     }
 
-    func hear(
-        _ message: CoordinationMessage, _ header: MeshHeader, now: Moment
-    ) {
+    func hear(_ message: CoordinationMessage, _ header: MeshHeader, now: Moment) {
         switch message {
         case .charter: break
         case .leaseRequest where isDeaf(header): break
@@ -150,9 +146,7 @@ extension NodeCore {
         return row.member.incarnation.generation == header.generation
     }
 
-    func replication(
-        _ message: ReplicationMessage, _ header: MeshHeader, now: Moment
-    ) {
+    func replication(_ message: ReplicationMessage, _ header: MeshHeader, now: Moment) {
         guard let record, let charter, header.cluster == charter.cluster, header.target == record.id,
             header.targetGeneration == record.generation || header.targetGeneration == 0, !isOutdated(header)
         else { return counters.misaddressed += 1 }
@@ -192,9 +186,7 @@ extension NodeCore {
         return .sendControl(message, to: .member(member))
     }
 
-    func replicate(
-        _ message: ReplicationMessage, to node: NodeID, isAfterStored: Bool
-    ) {
+    func replicate(_ message: ReplicationMessage, to node: NodeID, isAfterStored: Bool) {
         guard disk.durableBatch > 0 else { return }
         guard let member = membership?.row(node)?.member else { return counters.unaddressable += 1 }
         let effect = NodeEffect.sendReplication(message, to: member)

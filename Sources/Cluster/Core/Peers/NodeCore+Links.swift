@@ -54,9 +54,7 @@ extension NodeCore {
 
     /// Answers probes and records answers as proof of a working link. Returns true if the message needs no further
     /// handling.
-    func hearLink(
-        _ message: ReplicationMessage, _ header: MeshHeader, now: Moment
-    ) -> Bool {
+    func hearLink(_ message: ReplicationMessage, _ header: MeshHeader, now: Moment) -> Bool {
         switch message {
         case .linkAsked(let number, let padding):
             replicate(

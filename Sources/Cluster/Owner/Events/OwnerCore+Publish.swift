@@ -29,9 +29,7 @@ extension OwnerCore {
 
     /// Publishes one event to two names. Both are checked before either accepts it, and the reply waits for both
     /// commits.
-    func publish(
-        _ channel: PublishInput, and activity: PublishInput
-    ) {
+    func publish(_ channel: PublishInput, and activity: PublishInput) {
         var answers: [Acknowledgement] = []
         var halves: [(event: PublishInput, name: Name?, instance: UInt32)] = []
         for event in [channel, activity] {
@@ -74,9 +72,7 @@ extension OwnerCore {
     static let full = "the node holds as many names as it may"
 
     /// Why an event is refused, or which instance takes it.
-    private func check(
-        _ event: PublishInput, _ key: Key, _ name: Name?
-    ) -> Result<UInt32, Fault> {
+    private func check(_ event: PublishInput, _ key: Key, _ name: Name?) -> Result<UInt32, Fault> {
         guard (1...RecordCodec.nameBytesMax).contains(event.eventID.count),
             event.producer.count <= RecordCodec.nameBytesMax, event.payload.count <= RecordCodec.payloadBytesMax
         else { return .failure(Fault(.badField, "event ID, producer or payload is too long")) }

@@ -200,9 +200,7 @@ extension OwnerCore {
 
     /// Takes a dead destination out of use, unless the token was registered after the time that APNs gives for its
     /// death.
-    private func noteDeath(
-        _ report: LaneReport, _ name: Name
-    ) {
+    private func noteDeath(_ report: LaneReport, _ name: Name) {
         guard case .gone(let status, let reason, let since) = report.outcome else { return }
         guard report.destination.kind != .channel else {
             guard name.followers.channel(report.destination) != nil else { return }

@@ -31,9 +31,7 @@ extension OwnerCore {
     }
 
     /// The same for everything written of two shards.
-    func afterWrites(
-        _ first: UInt16, and second: UInt16, _ effect: OwnerEffect
-    ) {
+    func afterWrites(_ first: UInt16, and second: UInt16, _ effect: OwnerEffect) {
         if isCommitted(second) || first == second { return afterWrites(first, effect) }
         if isCommitted(first) { return afterWrites(second, effect) }
         guard !isLetOutEarly(effect) else { return effects.append(effect) }
@@ -133,9 +131,7 @@ extension OwnerCore {
 
     /// Continues an effect whose first shard has committed. The second may still be uncommitted, or may have moved
     /// away.
-    private func holdFurther(
-        _ effect: OwnerEffect, _ second: Gate.Second
-    ) {
+    private func holdFurther(_ effect: OwnerEffect, _ second: Gate.Second) {
         guard owns(second.shard), shards[Int(second.shard)].adoption == second.adoption else {
             return drop(effect)
         }

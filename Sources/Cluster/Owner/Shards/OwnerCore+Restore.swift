@@ -110,9 +110,7 @@ extension OwnerCore {
 
     /// Joins what the staged rows say with the records, and decides what is sent again and how. Names of apps
     /// before `firstApp` are left alone, because they are served already.
-    func resume(
-        _ rows: StagedRows, _ adoptions: [Adoption], _ summary: inout RecoverySummary, firstApp: Int = 0
-    ) {
+    func resume(_ rows: StagedRows, _ adoptions: [Adoption], _ summary: inout RecoverySummary, firstApp: Int = 0) {
         apply(rows)
         noteFutureStamps(adoptions)
         restoreTokens(rows, &summary)
@@ -183,9 +181,7 @@ extension OwnerCore {
         return name
     }
 
-    private func restoreTokens(
-        _ rows: StagedRows, _ summary: inout RecoverySummary
-    ) {
+    private func restoreTokens(_ rows: StagedRows, _ summary: inout RecoverySummary) {
         for (shard, destination, row) in rows.tokens {
             guard let name = name(of: row, in: shard), isNewest(destination, name, row) else { continue }
             guard row.fault == nil else {
@@ -200,9 +196,7 @@ extension OwnerCore {
 
     /// A token follows one activity, but may have rows in two shards. Removes the older registration, and returns
     /// whether `row` is the one to keep.
-    private func isNewest(
-        _ destination: Destination, _ name: Name, _ row: TokenRow
-    ) -> Bool {
+    private func isNewest(_ destination: Destination, _ name: Name, _ row: TokenRow) -> Bool {
         let known = tokens[destination]?.registeredAtMilliseconds
         let faulty = quarantine[destination]?.row.registeredAtMilliseconds
         guard let other = known ?? faulty else { return true }

@@ -7,9 +7,7 @@ extension OwnerCore {
     /// Starts serving these shards by loading their rows, as a restart does. May be called any number of times within a
     /// turn; a shard that is already served is relinquished first. Unusable rows are skipped, counted and reported as
     /// notices.
-    public func adopt(
-        _ adoptions: [Adoption], now: Moment
-    ) -> RecoverySummary {
+    public func adopt(_ adoptions: [Adoption], now: Moment) -> RecoverySummary {
         self.now = now
         relinquish(adoptions.map(\.shard).filter(serves))
         var staged = StagedRows()

@@ -209,9 +209,7 @@ extension OwnerCore {
 
     /// Records that APNs refused a device token. `TokenTrials` decides shortly afterwards whether it was a mass
     /// refusal.
-    func refused(
-        _ destination: Destination, _ fault: TokenFault
-    ) {
+    func refused(_ destination: Destination, _ fault: TokenFault) {
         guard let token = deviceTable.token(destination) else { return }
         let boot = now.bootMilliseconds
         if token.fault != nil { startTrials[destination.app]?.answered(isTaken: false, now: boot) }

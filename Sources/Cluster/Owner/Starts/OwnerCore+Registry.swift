@@ -6,9 +6,7 @@ import Wire
 extension OwnerCore {
     /// Applies registry changes on a node that does not own the registry. With `isWhole` the rows replace the whole
     /// table. Unusable rows are reported as notices.
-    public func observe(
-        registry rows: [(kind: UInt8, key: [UInt8], value: [UInt8]?)], isWhole: Bool = false
-    ) {
+    public func observe(registry rows: [(kind: UInt8, key: [UInt8], value: [UInt8]?)], isWhole: Bool = false) {
         guard !owns(Shard.registry), mutant != .registryNotHeard else { return }
         if isWhole {
             deviceTable = DeviceTable()

@@ -26,9 +26,7 @@ extension OwnerCore {
     }
 
     /// Refuses a request as unknown, or as moved if this node does not own the key's shard.
-    func refuseUnknown(
-        _ origin: UInt64, _ key: Key?, _ detail: String = ""
-    ) {
+    func refuseUnknown(_ origin: UInt64, _ key: Key?, _ detail: String = "") {
         if let key, !serves(shard(of: key)) { return refuseMoved(origin) }
         refuse(origin, .unknownKey, detail)
     }

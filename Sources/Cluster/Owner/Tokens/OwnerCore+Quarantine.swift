@@ -23,9 +23,7 @@ extension OwnerCore {
     }
 
     /// Takes a token out of use and keeps it with what is known of its refusal.
-    private func takeOut(
-        _ destination: Destination, _ fault: TokenFault
-    ) -> TokenDoubt? {
+    private func takeOut(_ destination: Destination, _ fault: TokenFault) -> TokenDoubt? {
         guard let entry = tokens[destination] else { return nil }
         guard entry.name.isUsed else {
             removeToken(destination)
@@ -115,9 +113,7 @@ extension OwnerCore {
 
     /// A row says that the token is in quarantine. If the row about its refusal is lost, the token is tried as if the
     /// app's settings had changed.
-    func restoreQuarantined(
-        _ destination: Destination, _ name: Name, _ row: TokenRow, _ known: TokenDoubt?
-    ) {
+    func restoreQuarantined(_ destination: Destination, _ name: Name, _ row: TokenRow, _ known: TokenDoubt?) {
         let doubt =
             known
             ?? TokenDoubt(

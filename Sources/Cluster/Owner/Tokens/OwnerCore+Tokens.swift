@@ -182,9 +182,7 @@ extension OwnerCore {
         requestTurn(name)
     }
 
-    func unregister(
-        _ input: RegisterInput, _ end: ActivityEnd?
-    ) {
+    func unregister(_ input: RegisterInput, _ end: ActivityEnd?) {
         guard !storeIsFailing else { return refuseNotStored(input.origin) }
         let shard = shard(of: input.key)
         guard serves(shard) else { return refuseMoved(input.origin) }
