@@ -72,6 +72,9 @@ extension Gateway {
         effects.append(.answer(.message(message), to: connection))
     }
 
+    /// Whether the request with this origin came from no session of this node.
+    public static func isForwarded(_ origin: UInt64) -> Bool { RequestTable.session(of: origin) == 0 }
+
     /// Tells the producer of an event what became of it, if it asked for receipts; best effort.
     public mutating func tell(_ receipt: Receipt, now: Moment) {
         guard let origin = receipt.origin, RequestTable.wantsReceipts(origin), let id = EventID(bytes: receipt.eventID)
@@ -83,11 +86,10 @@ extension Gateway {
                 key: receipt.key, id: id, outcome: Outcome(receipt.outcome), reason: receipt.outcome.reason,
                 atMilliseconds: now.wallMilliseconds, counts: EventReport.Counts(receipt.tally))
         report.mayHaveArrived = receipt.mayHaveArrived && report.isMoved
-        let own = RequestTable.session(of: origin)
-        if own == 0 {
+        if Self.isForwarded(origin) {
             guard let call = receiptRoutes[origin] else { return counters.receiptsLost += 1 }
             tell(call, .message(.receipt(report)), isAnswer: false)
-        } else if let session = sessions[own] ?? sessions.newest(user: receipt.producer) {
+        } else if let session = sessions[RequestTable.session(of: origin)] ?? sessions.newest(user: receipt.producer) {
             effects.append(.receipt(.message(.receipt(report)), to: session.connection))
             if settings.mutant == .receiptToldTwice { effects.append(effects[effects.count - 1]) }
             if report.isMoved { follow(report, for: session) }

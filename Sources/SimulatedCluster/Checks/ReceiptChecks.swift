@@ -15,6 +15,8 @@ struct ReceiptChecks: Sendable {
         var owner: Int
         var ownerRun: Int
         var epoch: UInt64
+        /// Whether the receipt has to cross the network. An event that took a detour has, even if its entry owns it.
+        var isForwarded: Bool
     }
 
     /// One run of a node during one epoch of a shard.
@@ -43,6 +45,7 @@ struct ReceiptChecks: Sendable {
     private static let ownReasons: Set = ["followers-left", "no-follower", "no-start-token", "refused", "limited"]
 
     private var owners: [EventMark: Owner] = [:]
+    private var forwarded: Set<EventMark> = []
     private var outcomes: [EventMark: Outcome] = [:]
     /// Events that their first owner has let go of unsettled, so that a later one gives their outcome.
     var moved: [EventMark: Move] = [:]
@@ -103,8 +106,10 @@ struct ReceiptChecks: Sendable {
     func owner(of mark: EventMark) -> Owner? { owners[mark] }
 
     /// A core acknowledges an event that it has just accepted.
-    mutating func acknowledged(_ mark: EventMark, by node: Int, run: Int, epoch: UInt64) {
-        if Self.areWanted(mark) { owners[mark] = Owner(node: node, run: run, epoch: epoch) }
+    mutating func acknowledged(_ mark: EventMark, by node: Int, run: Int, epoch: UInt64, isForwarded: Bool) {
+        guard Self.areWanted(mark) else { return }
+        owners[mark] = Owner(node: node, run: run, epoch: epoch)
+        if isForwarded { forwarded.insert(mark) }
     }
 
     /// The acknowledgement has arrived at its producer.
@@ -113,7 +118,7 @@ struct ReceiptChecks: Sendable {
         owed.append(
             Owed(
                 mark: mark, at: time, entry: entry, line: line, owner: owner.node, ownerRun: owner.run,
-                epoch: owner.epoch))
+                epoch: owner.epoch, isForwarded: entry != owner.node || forwarded.contains(mark)))
     }
 
     func isTold(_ mark: EventMark) -> Bool { outcomes[mark] != nil }

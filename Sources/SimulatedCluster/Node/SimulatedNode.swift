@@ -174,9 +174,8 @@ final class SimulatedNode {
 
     /// Counts a turn that has ended with the next one already due. Any other turn resets the count, and so does
     /// one that has read more tokens: a large audience takes many turns.
-    func countRestlessTurn(now: Moment) {
-        let isDue = (nextDeadline ?? .max) <= now.bootMilliseconds
-        restlessTurns = isDue && core.owner.tokenCount <= tokenCount ? restlessTurns + 1 : 0
+    func countTurn(isNextDue: Bool) {
+        restlessTurns = isNextDue && core.owner.tokenCount <= tokenCount ? restlessTurns + 1 : 0
         tokenCount = core.owner.tokenCount
     }
 

@@ -80,14 +80,15 @@ extension World {
         flushMesh(node)
         carryOutGateway(node, now)
         inspect(node)
-        checkRest(node, now)
-        guard let next = node.nextDeadline else { return }
+        let next = node.nextDeadline
+        checkRest(node, until: next, now)
+        guard let next else { return }
         wakeCore(node, at: max(node.clock.time(ofBoot: next), time + 1))
     }
 
     /// I25: a core comes to rest. Here a turn that is due at once takes a millisecond; a real node would spin.
-    private mutating func checkRest(_ node: SimulatedNode, _ now: Moment) {
-        node.countRestlessTurn(now: now)
+    private mutating func checkRest(_ node: SimulatedNode, until deadline: Int64?, _ now: Moment) {
+        node.countTurn(isNextDue: deadline ?? .max <= now.bootMilliseconds)
         guard node.restlessTurns == 30 else { return }
         fail(.nodesFallSilent, node, "it spins, turn after turn, for \(node.core.overdueParts(now: now))")
     }

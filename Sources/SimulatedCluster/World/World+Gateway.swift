@@ -184,20 +184,23 @@ extension World {
     mutating func replied(_ node: SimulatedNode, _ origin: UInt64, _ reply: Reply) {
         let kind = node.halves.removeValue(forKey: origin)
         switch reply {
-        case .acknowledged(let ack): check(ack, isChannel: kind == .channel, node)
+        case .acknowledged(let ack): check(ack, to: origin, isChannel: kind == .channel, node)
         case .acknowledgedBoth(let channel, let activity):
-            check(channel, isChannel: true, isHalf: true, node)
-            check(activity, isChannel: false, isHalf: true, node)
+            check(channel, to: origin, isChannel: true, isHalf: true, node)
+            check(activity, to: origin, isChannel: false, isHalf: true, node)
         default: checkRefusal(node, reply)
         }
     }
 
     /// Checks that the copies which an acknowledgement claims are already durable.
-    private mutating func check(_ ack: Acknowledgement, isChannel: Bool, isHalf: Bool = false, _ node: SimulatedNode) {
+    private mutating func check(
+        _ ack: Acknowledgement, to origin: UInt64, isChannel: Bool, isHalf: Bool = false, _ node: SimulatedNode
+    ) {
         guard let mark = EventMark(eventID: ack.eventID).map({ half($0, isChannel: isChannel) }) else { return }
         checkCopies(of: mark, ack, mayBeOld: ack.isRepeated || isHalf, node)
         if !ack.isRepeated {
-            checks.receipts.acknowledged(mark, by: node.index, run: node.run, epoch: ack.version.epoch)
+            checks.receipts.acknowledged(
+                mark, by: node.index, run: node.run, epoch: ack.version.epoch, isForwarded: Gateway.isForwarded(origin))
         }
         nemesis.acknowledged(by: node.index, at: time)
         if isAimed, dice.chance(perMille: 3) { strike(node.index, within: 3) }
@@ -224,7 +227,7 @@ extension World {
         }
         for owed in checks.receipts.owed {
             let (entry, owner) = (nodes[owed.entry], nodes[owed.owner])
-            guard owed.at > options.chaosMilliseconds || owed.entry == owed.owner,
+            guard owed.at > options.chaosMilliseconds || !owed.isForwarded,
                 owed.at < time - Self.receiptMilliseconds,
                 entry.isUp, entry.lines[producer(of: owed.mark).source] == owed.line, owner.isRunning(owed.ownerRun),
                 owner.core.opened(shardNumber(ofProducer: owed.mark.producer))?.epoch == owed.epoch,
