@@ -2,19 +2,19 @@ public import Cluster
 public import Codes
 public import Wire
 
-/// What the gateway wants done.
+/// What the gateway wants done. Large cases are indirect, because copying any case costs as much as the largest.
 public enum GatewayEffect: Sendable {
     /// Send to a connection; dropped if the connection is gone.
-    case answer(Response, to: Connection)
+    indirect case answer(Response, to: Connection)
     /// The same for a receipt, which is dropped when the connection's queue is full.
-    case receipt(Response, to: Connection)
+    indirect case receipt(Response, to: Connection)
     /// Give this to the node's own core, before the turn ends.
     case input(NodeInput)
     /// Send to a member, together with the turn's other messages for it. Report a `forward` that cannot be sent to
     /// `unsent`.
-    case send(DataMessage, to: Member)
+    indirect case send(DataMessage, to: Member)
     /// Send to the node that forwarded the request; dropped if that node has restarted since.
-    case tell(Forwarded, to: PeerCall)
+    indirect case tell(Forwarded, to: PeerCall)
     /// An event was answered. The value is `Gateway.nanoseconds` at its arrival, for measuring latency.
     case served(takenAtNanoseconds: Int64)
     /// Where an event is on its way, for `carillon trace`.

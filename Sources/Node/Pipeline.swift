@@ -40,7 +40,7 @@ extension CoreLoop {
                 trace.noteDispatch(mark: item.traceMark, at: now.wallMilliseconds)
                 released.add(item, destinations)
             case .manage(let intent, let app, let operation): manage(intent, app, operation)  // Dispatch
-            case .reply(let origin, let reply): self.reply(origin, reply)  // Settle
+            case .reply(let origin, let reply): self.reply(origin, reply, now: now)  // Settle
             case .receipt(let receipt): gateway.tell(receipt, now: now)  // Settle
             case .notice(let notice): note(notice)
             case .clusterNotice(let notice): note(notice)

@@ -13,7 +13,7 @@ enum ConsensusRows {
 
     static func write(_ ballot: Ballot) -> StoreWrite {
         var ballot = ballot
-        let value = Coder.encode(sealedWith: key, capacity: 34) { code(&ballot, &$0) }
+        let value = Coder.encode(sealedWith: key) { code(&ballot, &$0) }
         return StoreWrite(kind: .consensus, key: key, value: value)
     }
 
@@ -37,7 +37,7 @@ enum ConsensusRows {
     // MARK: Entries
 
     static func key(of index: UInt64) -> [UInt8] {
-        Coder.encode(capacity: 8) { $0.write(index) }
+        Coder.encode { $0.write(index) }
     }
 
     static func write(_ entry: LogEntry) -> StoreWrite {

@@ -64,7 +64,7 @@ public enum ClusterCommand: Hashable, Sendable {
     /// The payload of one log entry that holds the commands in this order.
     public static func encode(_ commands: [ClusterCommand]) -> [UInt8] {
         var commands = commands
-        return Coder.encode(capacity: 256) { code(&commands, &$0) }
+        return Coder.encode { code(&commands, &$0) }
     }
 
     /// Packs commands into as few entries as `LogEntry.bytesMax` allows, in order.

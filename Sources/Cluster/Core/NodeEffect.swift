@@ -12,20 +12,21 @@ public enum MeshTarget: Hashable, Sendable {
     case twin(Member)
 }
 
-/// What a node's core wants done. The order of effects is the order in which they are to be carried out.
+/// What a node's core wants done. The order of effects is the order in which they are to be carried out. Large cases
+/// are indirect, because copying any case costs as much as the largest.
 public enum NodeEffect: Hashable, Sendable {
     /// Write these rows in one transaction and report `stored` or `storeFailed`; see `OwnerEffect.store` for the rule
     /// about retries.
     case store(batch: UInt64, writes: [StoreWrite], isRetry: Bool)
     /// Send on the control plane, now or not at all.
-    case sendControl(ControlMessage, to: MeshTarget)
+    indirect case sendControl(ControlMessage, to: MeshTarget)
     /// Send on the data plane, in order. A message that does not fit the queue is dropped; the receiver detects the
     /// gap.
-    case sendReplication(ReplicationMessage, to: Member)
+    indirect case sendReplication(ReplicationMessage, to: Member)
     /// Answer a request of this node's own callers or of one that was forwarded to it.
     case reply(origin: UInt64, Reply)
     /// Tell the event's producer what became of it; best effort.
-    case receipt(Receipt)
+    indirect case receipt(Receipt)
     /// Give the item to the lanes of these destinations: its record is on W copies.
     indirect case offer(PushItem, [Destination])
     /// The lanes forget everything of these tickets; no report is awaited.
@@ -33,11 +34,11 @@ public enum NodeEffect: Hashable, Sendable {
     /// Sending to APNs is allowed while this lease holds; one that is over stops it at once.
     case lease(SendingLease)
     /// Ask APNs to manage channels.
-    case manage(intent: UInt64, app: UInt16, ChannelOperation)
+    indirect case manage(intent: UInt64, app: UInt16, ChannelOperation)
     /// Worth a line in the log.
-    case notice(Notice)
+    indirect case notice(Notice)
     /// Something about the cluster that is worth a line in the log.
-    case clusterNotice(ClusterNotice)
+    indirect case clusterNotice(ClusterNotice)
     /// Where an event is on its way, for `carillon trace`.
     case stage(eventID: [UInt8], TraceStage)
     /// The data directory is older than the one that the cluster has seen of this node. The core has stopped: move the
@@ -50,12 +51,9 @@ public enum NodeEffect: Hashable, Sendable {
     case drained
 }
 
-/// A step of an event that the core sees. The shell records the Ingest and Route steps.
+/// A step of an event that the core sees. The gateway tells the Ingest and Route steps, and the acknowledgement ends
+/// Replicate.
 public enum TraceStage: Hashable, Sendable {
-    /// The event has its version and is being replicated.
-    case versioned(shard: UInt16, ShardVersion)
-    /// The event is stored on W copies.
-    case replicated(copies: Int)
     /// The event was released to the lanes.
     case admitted
     /// The event was released to the lanes after being deferred for this reason.

@@ -6,9 +6,9 @@ public enum NodeInput: Sendable {
     /// A request of a producer or admin that `route` said is to be answered here.
     case request(OwnerInput)
     /// A message on the control plane, whose sender has been authenticated.
-    case control(ControlMessage, MeshHeader)
+    indirect case control(ControlMessage, MeshHeader)
     /// A message on the data plane about copies, whose sender has been authenticated.
-    case replication(ReplicationMessage, MeshHeader)
+    indirect case replication(ReplicationMessage, MeshHeader)
     /// All batches up to this one are durable.
     case stored(batch: UInt64)
     /// This batch could not be written, and why.
@@ -17,7 +17,7 @@ public enum NodeInput: Sendable {
     case report([LaneReport])
     /// A request about channels that `routeCoordinator` said is to be answered here, or what APNs said to a `manage`
     /// effect.
-    case channel(ChannelInput)
+    indirect case channel(ChannelInput)
     /// An operator accepts the loss of the missing copies of these shards; nil means all stuck shards. For the
     /// coordinator only; see `routeCoordinator`.
     case acceptLoss(origin: UInt64, of: Set<UInt16>?)

@@ -69,7 +69,7 @@ enum DeviceRows {
 
     static func startValue(_ start: DeviceStart) -> [UInt8] {
         var start = start
-        return Coder.encode(capacity: 32) { code(&start, &$0) }
+        return Coder.encode { code(&start, &$0) }
     }
 
     /// The activity's `Key.nameBytes` and the start; its app is filled in by the caller.

@@ -61,8 +61,6 @@ struct RecentEvents: Hashable, Sendable {
 
     var count: Int { items.count }
 
-    static func mark(_ id: [UInt8]) -> UInt64 { SipHash.hash(id[...], seed: (0, 0)) }
-
     /// A short hash of a payload without its timestamp, which a producer may renew when it sends an event again. One
     /// payload in 65,536 is taken for another one.
     static func content(of payload: [UInt8], _ layout: PayloadLayout) -> UInt16 {
@@ -89,7 +87,7 @@ struct RecentEvents: Hashable, Sendable {
 
     /// Finds the latest event with the caller's ID; of one instance, if that is named.
     func find(id: [UInt8], instance: UInt32? = nil) -> Entry? {
-        let mark = Self.mark(id)
+        let mark = EventID.mark(of: id)
         return items.last { $0.mark == mark && (instance == nil || $0.instance == instance) }.map(entry)
     }
 
@@ -136,7 +134,7 @@ struct RecentEvents: Hashable, Sendable {
         }
         items.append(
             Item(
-                mark: Self.mark(id), sequence: sequence, instance: instance, code: EventOutcome.accepted.code,
+                mark: EventID.mark(of: id), sequence: sequence, instance: instance, code: EventOutcome.accepted.code,
                 content: content))
     }
 

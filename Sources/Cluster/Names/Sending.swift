@@ -57,11 +57,11 @@ final class Sending {
     var heldFollowers: UInt32 = 0
 
     /// An event that a producer has just published.
-    init(_ record: Record, of event: PublishInput, ticket: UInt64, now: Moment) {
+    init(_ record: consuming Record, of event: PublishInput, ticket: UInt64, now: Moment) {
+        dueAtMilliseconds = record.notBeforeMilliseconds ?? .min
         self.record = record
         self.ticket = ticket
         mayHaveLeft = false
-        dueAtMilliseconds = record.notBeforeMilliseconds ?? .min
         acceptedHereAt = now.bootMilliseconds
         origin = event.origin
         wantsReceipts = event.wantsReceipts

@@ -34,7 +34,7 @@ struct Planner {
         zoneCount = names.count
         shares = Self.shares(weights: weights, zones: zones, zoneCount: zoneCount, replicas: replicas)
         loads = Array(repeating: 0, count: candidates.count)
-        memberHashes = candidates.map { SipHash.hash($0.id.bytes, seed: seed) }
+        memberHashes = candidates.map { SipHash.hash($0.id.bytes[...], seed: seed) }
         shardHashes = (0...Self.shardCount).map { shard in
             SipHash.hash([UInt8(truncatingIfNeeded: shard >> 8), UInt8(truncatingIfNeeded: shard)], seed: seed)
         }

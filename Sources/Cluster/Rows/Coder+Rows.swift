@@ -28,10 +28,15 @@ extension Coder {
     // MARK: Checksums
 
     /// The bytes of `fields`, followed by a checksum over the row's key and those bytes.
-    static func encode(sealedWith key: [UInt8], capacity: Int, _ fields: (inout Coder) -> Void) -> [UInt8] {
-        var bytes = encode(capacity: capacity + checksumBytes, fields)
-        let checksum = Checksum.crc32c(key, bytes[...])
-        withUnsafeBytes(of: checksum.bigEndian) { bytes.append(contentsOf: $0) }
+    static func encode(sealedWith key: [UInt8], capacity: Int = 0, _ fields: (inout Coder) -> Void) -> [UInt8] {
+        var bytes = encode(capacity: capacity + checksumBytes) { coder in
+            fields(&coder)
+            coder.write(0 as UInt32)
+        }
+        let checksum = Checksum.crc32c(key, bytes.dropLast(checksumBytes))
+        bytes.withUnsafeMutableBytes {
+            $0.storeBytes(of: checksum.bigEndian, toByteOffset: $0.count - checksumBytes, as: UInt32.self)
+        }
         return bytes
     }
 

@@ -11,7 +11,7 @@ enum SmallRows {
     /// An intent: alerts of events up to `born` may have been handed to APNs.
     static func encodeIntent(born: UInt64) -> [UInt8] {
         var born = born
-        return Coder.encode(capacity: 9) { codeIntent(&born, &$0) }
+        return Coder.encode { codeIntent(&born, &$0) }
     }
 
     /// Decodes an intent; nil if the bytes are invalid.
@@ -28,7 +28,7 @@ enum SmallRows {
     /// The final outcomes among the recent events, by sequence.
     static func encodeSettlement(_ recent: RecentEvents) -> [UInt8] {
         var settled: [Settled] = recent.entries.compactMap { $0.outcome.isFinal ? ($0.sequence, $0.outcome) : nil }
-        return Coder.encode(capacity: 2 + settled.count * 12) { codeSettlement(&settled, &$0) }
+        return Coder.encode { codeSettlement(&settled, &$0) }
     }
 
     /// Decodes outcomes; nil if the bytes are invalid.

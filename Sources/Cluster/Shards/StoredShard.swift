@@ -10,7 +10,7 @@ enum StoredShard {
     /// The shard's number, big-endian, then the row's key.
     static func key(shard: UInt16, _ key: [UInt8]) -> [UInt8] {
         var (shard, key) = (shard, key)
-        return Coder.encode(capacity: 2 + key.count) { codeKey(&shard, &key, &$0) }
+        return Coder.encode { codeKey(&shard, &key, &$0) }
     }
 
     /// The version, whether there is a value, and the value. `key` is the stored one.
@@ -43,7 +43,7 @@ enum StoredShard {
         var state = State(
             promised: promised, watermark: table.watermark, base: table.base, purge: table.purge,
             validity: table.validity)
-        return Coder.encode(sealedWith: key, capacity: 58) { state.code(&$0) }
+        return Coder.encode(sealedWith: key) { state.code(&$0) }
     }
 
     /// Reads a `.shardState` row into a table and returns the promised epoch; nil if the row is malformed or corrupt.

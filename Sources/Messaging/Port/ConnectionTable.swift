@@ -76,17 +76,19 @@ struct ConnectionTable {
     /// Counts a message. Returns false for the first one of a connection; the caller must then call `heard`.
     mutating func read(_ number: UInt64, bytes: Int) -> Bool {
         guard let descriptor = descriptors[number] else { return false }
-        open[descriptor]?.readBytes += Int64(bytes)
-        open[descriptor]?.messages += 1
+        guard let index = open.index(forKey: descriptor) else { return true }
+        // Unlike a change through the key, this does not move the entry out and back in.
+        open.values[index].readBytes += Int64(bytes)
+        open.values[index].messages += 1
         return true
     }
 
     /// Notes what was sent; libzmq holds it until the peer reads.
     mutating func sent(_ frames: [[UInt8]], to identity: [UInt8]) {
-        guard let descriptor = byIdentity[identity], let entry = open[descriptor] else { return }
-        let isEncrypted = !entry.userID.isEmpty
+        guard let descriptor = byIdentity[identity], let index = open.index(forKey: descriptor) else { return }
+        let isEncrypted = !open.values[index].userID.isEmpty
         let bytes = frames.reduce(0) { $0 + Multipart.wireBytes(of: $1.count, isEncrypted: isEncrypted) }
-        open[descriptor]?.sentBytes += Int64(bytes)
+        open.values[index].sentBytes += Int64(bytes)
     }
 
     /// The first message of a connection has come.

@@ -23,7 +23,6 @@ struct EventTrace {
         case words(StaticString)
         case from(String)
         case handedOn(to: String)
-        case versioned(shard: UInt16, ShardVersion)
         case replicated(copies: Int)
         case retried(reason: String)
         case settled(EventOutcome)
@@ -42,7 +41,7 @@ struct EventTrace {
 
     /// Notes that an event has reached a stage. `text` says what happened there, in a few words.
     mutating func note(_ eventID: [UInt8], _ stage: Stage, at milliseconds: Int64, _ text: Text) {
-        add(Note(mark: Self.mark(eventID), stage: stage, atMilliseconds: milliseconds, text: text))
+        add(Note(mark: EventID.mark(of: eventID), stage: stage, atMilliseconds: milliseconds, text: text))
     }
 
     /// Notes that an event was handed to its lanes, which happens only once it is durable.
@@ -63,7 +62,7 @@ struct EventTrace {
 
     /// What is known of an event, oldest first.
     func notes(of eventID: [UInt8]) -> [Note] {
-        let mark = Self.mark(eventID)
+        let mark = EventID.mark(of: eventID)
         return (notes[next...] + notes[..<next]).filter { $0.mark == mark }
     }
 
@@ -91,17 +90,12 @@ struct EventTrace {
             if note.stage == .ingest, arrivals[note.mark] == nil { arrivals[note.mark] = (note.atMilliseconds, []) }
             guard let arrival = arrivals[note.mark]?.at else { continue }
             let milliseconds = max(0, note.atMilliseconds - arrival)
-            // Replicate has two notes, and only the second marks the end of the stage.
-            if case .versioned = note.text { continue }
             if case .settled(let outcome) = note.text, outcome != .apnsAccepted { continue }
             guard arrivals[note.mark]?.seen.insert(note.stage).inserted == true else { continue }
             times[note.stage, default: LatencyHistogram()].record(milliseconds * 1_000_000)
         }
         return Stage.allCases.compactMap { stage in times[stage].map { (stage, $0) } }
     }
-
-    /// Hashes an event ID. A collision only merges two traces, which is harmless.
-    private static func mark(_ eventID: [UInt8]) -> UInt64 { SipHash.hash(eventID[...], seed: (0, 0)) }
 
     /// The notes of an event as a JSON object.
     func document(of eventID: [UInt8], node: String) -> [UInt8] {
@@ -129,7 +123,6 @@ extension EventTrace.Text: CustomStringConvertible {
         case .words(let words): "\(words)"
         case .from(let user): user.isEmpty ? "from a producer" : "from \(user)"
         case .handedOn(let name): "handed on to \(name)"
-        case .versioned(let shard, let version): "shard \(shard), change (\(version.epoch), \(version.count))"
         case .replicated(let copies): copies == 1 ? "on 1 disk" : "on \(copies) disks"
         case .retried(let reason): "put off and tried again: \(reason)"
         case .settled(let outcome): outcome.reason.isEmpty ? outcome.name : "\(outcome.name): \(outcome.reason)"
@@ -148,12 +141,15 @@ extension EventTrace {
         }
     }
 
+    /// Notes the end of Replicate, which is the acknowledgement of an event that is new.
+    mutating func note(_ ack: Acknowledgement, at milliseconds: Int64) {
+        guard !ack.isRepeated else { return }
+        note(ack.eventID, .replicate, at: milliseconds, .replicated(copies: ack.copies))
+    }
+
     /// Notes what the core says of an event.
     mutating func note(_ eventID: [UInt8], _ stage: TraceStage, at milliseconds: Int64) {
         switch stage {
-        case .versioned(let shard, let version):
-            note(eventID, .replicate, at: milliseconds, .versioned(shard: shard, version))
-        case .replicated(let copies): note(eventID, .replicate, at: milliseconds, .replicated(copies: copies))
         case .admitted: note(eventID, .admit, at: milliseconds, "its turn")
         case .admittedAfter(let cause):
             let text: Text =

@@ -20,12 +20,16 @@ extension CoreLoop {
     }
 
     /// Answers a request. Replies that are JSON documents are rendered here.
-    func reply(_ origin: UInt64, _ reply: Reply) {
+    func reply(_ origin: UInt64, _ reply: Reply, now: Moment) {
         switch reply {
-        case .lossAccepted(let stuck): gateway.finish(origin, document: document(of: stuck))
-        case .memberRemoved(let name): gateway.finish(origin, document: document(ofRemoved: name))
-        default: gateway.reply(origin, reply)
+        case .lossAccepted(let stuck): return gateway.finish(origin, document: document(of: stuck))
+        case .memberRemoved(let name): return gateway.finish(origin, document: document(ofRemoved: name))
+        case .acknowledged(let ack): trace.note(ack, at: now.wallMilliseconds)
+        case .acknowledgedBoth(let channel, let activity):
+            for ack in [channel, activity] { trace.note(ack, at: now.wallMilliseconds) }
+        default: break
         }
+        gateway.reply(origin, reply)
     }
 
     /// Writes what the core found worth logging.

@@ -45,13 +45,7 @@ extension Coder {
         return problem == nil ? count : 0
     }
 
-    mutating func readCopy(_ count: Int) -> [UInt8] {
-        let source = readRaw(count)
-        return [UInt8](unsafeUninitializedCapacity: source.count) { memory, count in
-            UnsafeMutableRawBufferPointer(memory).copyMemory(from: source)
-            count = source.count
-        }
-    }
+    mutating func readCopy(_ count: Int) -> [UInt8] { [UInt8](readRaw(count)) }
 
     private mutating func readRaw(_ count: Int) -> UnsafeRawBufferPointer {
         guard let offset = advance(count) else { return UnsafeRawBufferPointer(start: nil, count: 0) }

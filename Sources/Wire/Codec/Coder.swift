@@ -63,13 +63,14 @@ public struct Coder {
         return coder.problem
     }
 
-    /// The bytes of `fields`. If they need more than `capacity`, the first run of `fields` only measures them and a
-    /// second one writes them, so it must write the same both times.
+    /// The bytes of `fields`. If they need more than a kilobyte and more than `capacity`, the first run of `fields` only
+    /// measures them and a second one writes them, so it must write the same both times.
     public static func encode(capacity: Int = 0, _ fields: (inout Coder) -> Void) -> [UInt8] {
+        let capacity = max(capacity, [UInt8].stackBytesMax)
         var size = 0
-        let bytes = [UInt8](unsafeUninitializedCapacity: capacity) { memory, count in
-            size = encode(into: UnsafeMutableRawBufferPointer(memory), fields)
-            count = size <= capacity ? size : 0
+        let bytes = [UInt8](atMost: capacity) { memory in
+            size = encode(into: memory, fields)
+            return size <= capacity ? size : 0
         }
         return size <= capacity ? bytes : encode(capacity: size, fields)
     }

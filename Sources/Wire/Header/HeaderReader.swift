@@ -13,12 +13,20 @@ struct HeaderReader {
     private var next = 0
     /// Members that were asked for, a bit each.
     private var found: UInt64 = 0
+    /// The `bit` of each member's name. Most members that are asked for are absent, and this spares the search for them.
+    private let present: UInt64
 
     /// Takes the members that `HeaderScanner` found.
     init(bytes: [UInt8], members: [HeaderMember]) {
         self.bytes = bytes
         self.members = members
+        present = members.reduce(0) { present, member in
+            // The byte behind an empty name is its closing quote.
+            present | (member.nameEscaped ? .max : Self.bit(first: bytes[member.name.lowerBound], member.name.count))
+        }
     }
+
+    private static func bit(first: UInt8, _ count: Int) -> UInt64 { 1 &<< UInt64(Int(first) &+ 19 &* count) }
 
     /// Makes a fault about member `name`.
     func fault(_ name: StaticString, _ detail: String) -> WireFault {
@@ -29,6 +37,7 @@ struct HeaderReader {
 
     /// Finds a member. Peers write members in the documented order, so the search goes on where the last one ended.
     private mutating func find(_ name: StaticString) -> HeaderMember? {
+        guard present & Self.bit(first: name.utf8Start[0], name.utf8CodeUnitCount) != 0 else { return nil }
         var index = next
         for _ in 0..<members.count {
             if index >= members.count { index = 0 }

@@ -23,6 +23,9 @@ public struct EventID: Hashable, Sendable, CustomStringConvertible {
     /// For a decoder that has already checked length, UTF-8 and control characters.
     init(checked bytes: [UInt8]) { self.bytes = bytes }
 
+    /// A hash that stands for an identifier in rows and traces. It is stored, so it must never change.
+    public static func mark(of bytes: [UInt8]) -> UInt64 { SipHash.hash(bytes[...], seed: (0, 0)) }
+
     /// Hashes all bytes at once.
     public func hash(into hasher: inout Hasher) {
         bytes.withUnsafeBytes { hasher.combine(bytes: $0) }

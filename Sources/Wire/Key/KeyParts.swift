@@ -5,7 +5,7 @@ extension Key {
         guard (1...Self.appBytesMax).contains(app.count), (1...Self.nameBytesMax).contains(name.count) else {
             return nil
         }
-        let bytes = [UInt8](unsafeUninitializedCapacity: app.count + name.count + 10) { buffer, count in
+        let bytes = [UInt8](atMost: app.count + name.count + 10) { buffer in
             buffer[0] = Self.layoutVersion
             buffer[1] = kind.rawValue
             buffer[2] = UInt8(app.count)
@@ -24,7 +24,7 @@ extension Key {
                 buffer[index] = byte
                 index += 1
             }
-            count = index
+            return index
         }
         self.init(checked: bytes)
     }

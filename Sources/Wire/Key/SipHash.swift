@@ -4,19 +4,16 @@
 /// records live.
 public enum SipHash {
     /// The 64-bit hash of `bytes` under the 128-bit `seed` (first half, second half, each read little-endian).
-    public static func hash(_ bytes: some Sequence<UInt8>, seed: (UInt64, UInt64)) -> UInt64 {
-        var state = State(seed: seed)
-        var word: UInt64 = 0
-        var count = 0
-        for byte in bytes {
-            word |= UInt64(byte) << UInt64((count & 7) * 8)
-            count += 1
-            if count & 7 == 0 {
-                state.take(word)
-                word = 0
+    public static func hash(_ bytes: ArraySlice<UInt8>, seed: (UInt64, UInt64)) -> UInt64 {
+        bytes.withUnsafeBytes { bytes in
+            var state = State(seed: seed)
+            let whole = bytes.count & ~7
+            for offset in stride(from: 0, to: whole, by: 8) {
+                state.take(UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: offset, as: UInt64.self)))
             }
+            let rest = bytes[whole...].reversed().reduce(0) { $0 << 8 | UInt64($1) }
+            return state.finish(rest | UInt64(bytes.count & 0xff) << 56)
         }
-        return state.finish(word | UInt64(count & 0xff) << 56)
     }
 
     private struct State {
@@ -43,6 +40,7 @@ public enum SipHash {
             return v0 ^ v1 ^ v2 ^ v3
         }
 
+        @inline(__always)
         private mutating func round() {
             v0 &+= v1
             v1 = rotate(v1, 13) ^ v0

@@ -331,7 +331,6 @@ import Wire
         let first = driver.publish(CoreDriver.event("a", one))
         #expect(first.stages == [.admitted])
         let out = driver.commitAll()
-        #expect(out.stages == [.replicated(copies: 1)])
         #expect(driver.report(out.offers[0], .accepted).stages == [.settled(.apnsAccepted)])
         var quiet = owner()
         #expect((quiet.publish(CoreDriver.event("a", one)) + quiet.commitAll()).stages.isEmpty)

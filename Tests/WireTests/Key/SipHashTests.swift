@@ -26,7 +26,7 @@ import Wire
 
     @Test func theAuthorsVectorsHold() {
         for (count, expected) in Self.vectors.enumerated() {
-            let hash = SipHash.hash((0..<count).map { UInt8($0) }, seed: Self.seed)
+            let hash = SipHash.hash(ArraySlice((0..<count).map { UInt8($0) }), seed: Self.seed)
             let bytes = (0..<8).map { UInt8(truncatingIfNeeded: hash >> UInt64($0 * 8)) }
             #expect(Golden.hexadecimal(bytes) == expected, "\(count) bytes")
         }

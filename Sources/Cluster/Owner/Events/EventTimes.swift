@@ -11,6 +11,7 @@ enum EventTimes {
     /// The refusal for implausible times, or nil. `now` is in milliseconds since 1970.
     static func fault(_ event: PublishInput, now: Int64) -> Fault? {
         let (start, end) = (event.notBeforeMilliseconds, event.expiresAtMilliseconds)
+        guard start != nil || end != nil else { return nil }
         for (time, place) in [(start, "not_before_ms"), (end, "expires_at_ms")] {
             guard let unit = time.flatMap({ otherUnit($0, now: now) }) else { continue }
             return Fault(.badField, "looks like \(unit); it counts milliseconds since 1970", at: place)

@@ -77,7 +77,7 @@ struct Gate: Sendable {
 
     /// Holds an effect back. Batches never go down along a queue, so an effect may wait for a later batch than it
     /// needs.
-    mutating func hold(_ effect: OwnerEffect, _ shard: UInt16, until batch: UInt64, second: Second? = nil) {
+    mutating func hold(_ effect: consuming OwnerEffect, _ shard: UInt16, until batch: UInt64, second: Second? = nil) {
         let number = Int(shard)
         let last = queues[number].last
         let batch = last < 0 ? batch : max(batch, items[Int(last)].batch)
@@ -93,7 +93,7 @@ struct Gate: Sendable {
         changeCount(number, by: 1)
     }
 
-    private mutating func take(_ item: Item) -> Int32 {
+    private mutating func take(_ item: consuming Item) -> Int32 {
         guard unused >= 0 else {
             items.append(item)
             return Int32(truncatingIfNeeded: items.count - 1)
@@ -128,10 +128,7 @@ struct Gate: Sendable {
             let place = queues[number].first
             guard items[Int(place)].batch <= batch else { return }
             let next = items[Int(place)].next
-            // Moved out and not copied.
-            var effect: OwnerEffect?
-            swap(&effect, &items[Int(place)].effect)
-            if let effect {
+            if let effect = items[Int(place)].effect.take() {
                 if let second = items[Int(place)].second {
                     seconds.append((effect, second))
                 } else {

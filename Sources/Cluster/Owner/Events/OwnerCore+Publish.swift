@@ -160,7 +160,6 @@ extension OwnerCore {
         if mutant != .eventIsNoUse { noteUse(name, notBefore: event.notBeforeMilliseconds) }
         noteUnsent(name, since: now.bootMilliseconds)
         requestTurn(name)
-        if settings.traces { afterWrites(name.shard, .stage(eventID: event.eventID, .replicated(copies: copies))) }
         return Acknowledgement(
             eventID: event.eventID, version: sending.record.version, instance: instance, copies: copies,
             isRepeated: false, outcome: .accepted)

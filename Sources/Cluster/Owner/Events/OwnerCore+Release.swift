@@ -166,7 +166,7 @@ extension OwnerCore {
         let eventID = sending.record.eventID
         effects.append(.stage(eventID: eventID, cause.map { TraceStage.admittedAfter($0) } ?? TraceStage.admitted))
         if sending.sequence != sending.born { effects.append(.stage(eventID: eventID, .restamped)) }
-        return RecentEvents.mark(eventID)
+        return EventID.mark(of: eventID)
     }
 
     func item(_ sending: Sending, of name: Name, payload: [UInt8], layout: PayloadLayout) -> PushItem {

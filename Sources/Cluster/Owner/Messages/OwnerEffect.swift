@@ -9,7 +9,7 @@ public enum OwnerEffect: Hashable, Sendable {
     /// Answer a request. A reply that confirms a write is emitted only after its commit.
     case reply(origin: UInt64, Reply)
     /// Tell the event's producer what became of it; best effort.
-    case receipt(Receipt)
+    indirect case receipt(Receipt)
     /// Give the item to the lanes of these destinations. Its record is committed.
     indirect case offer(PushItem, [Destination])
     /// Remove all items with these tickets from the lanes. Later reports on them are ignored.
@@ -23,7 +23,7 @@ public enum OwnerEffect: Hashable, Sendable {
     /// Tell the node that owns the registry that APNs accepted a push for an old or previously refused device token.
     case deviceTokenUsed(Destination)
     /// Worth a line in the log.
-    case notice(Notice)
+    indirect case notice(Notice)
     /// Where an event is on its way; only with `OwnerSettings.traces`.
     case stage(eventID: [UInt8], TraceStage)
 }

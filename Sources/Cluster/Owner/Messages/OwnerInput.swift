@@ -2,24 +2,25 @@ public import Delivery
 public import Wire
 
 /// An input to `OwnerCore`. `origin` identifies the caller's connection and request, and is returned with every reply.
+/// Large cases are indirect, because an input is handed down through several layers.
 public enum OwnerInput: Sendable {
     /// An event that has been authenticated, allowed, decoded and inspected.
-    case publish(PublishInput)
+    indirect case publish(PublishInput)
     /// One event for a channel and an activity: both take it or neither does, and one answer names both.
-    case publishToBoth(channel: PublishInput, activity: PublishInput)
+    indirect case publishToBoth(channel: PublishInput, activity: PublishInput)
     /// The most recent message of the key's name; `instance` nil asks for the newest.
     case get(origin: UInt64, key: Key, instance: UInt32?)
     /// What became of an event. Without a key all names of this owner are searched, which takes milliseconds on a
     /// large node. Without an instance the latest event with that ID is meant.
     case status(origin: UInt64, eventID: [UInt8], key: Key?, instance: UInt32? = nil)
     /// A token follows an activity from now on.
-    case register(RegisterInput)
+    indirect case register(RegisterInput)
     /// A token follows no activity any more; `end` is what the app says of the activity on that device.
-    case unregister(RegisterInput, end: ActivityEnd?)
+    indirect case unregister(RegisterInput, end: ActivityEnd?)
     /// A push-to-start or ordinary token belongs to a device from now on. For the owner of the registry.
-    case registerDevice(DeviceTokenInput)
+    indirect case registerDevice(DeviceTokenInput)
     /// Removes a push-to-start or ordinary token. For the owner of the registry.
-    case unregisterDevice(DeviceTokenInput)
+    indirect case unregisterDevice(DeviceTokenInput)
     /// APNs refused a token of a device at another node; nil: it is dead. For the owner of the registry.
     case deviceTokenRefused(Destination, TokenFault?)
     /// APNs accepted another node's push for a device token. For the owner of the registry.
@@ -30,7 +31,7 @@ public enum OwnerInput: Sendable {
     case forget(origin: UInt64, key: Key)
     /// The catalogue's entry for this channel; nil if it was removed. Sent for every channel at start-up and on every
     /// change.
-    case channelChanged(key: Key, ChannelEntry?)
+    indirect case channelChanged(key: Key, ChannelEntry?)
     /// The rows of one shard are committed up to this batch.
     case committed(shard: UInt16, upTo: UInt64)
     /// This batch and later ones could not be written locally. Events are refused until `storeRecovered`. The caller

@@ -1,0 +1,18 @@
+extension [UInt8] {
+    /// The most bytes that `withUnsafeTemporaryAllocation` takes from the stack.
+    static var stackBytesMax: Int { 1_024 }
+
+    /// Makes an array of the bytes that `fill` writes, at most `capacity`; it returns their number.
+    ///
+    /// Short ones are written on the stack and copied. That is faster than `init(unsafeUninitializedCapacity:)`, which
+    /// looks up its type's metadata on every call, and it leaves no room unused.
+    init(atMost capacity: Int, fill: (UnsafeMutableRawBufferPointer) -> Int) {
+        guard capacity <= Self.stackBytesMax else {
+            self.init(unsafeUninitializedCapacity: capacity) { $1 = fill(UnsafeMutableRawBufferPointer($0)) }
+            return
+        }
+        self = withUnsafeTemporaryAllocation(byteCount: Self.stackBytesMax, alignment: 1) { memory in
+            [UInt8](UnsafeRawBufferPointer(rebasing: memory[..<fill(memory)]))
+        }
+    }
+}
