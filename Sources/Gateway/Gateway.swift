@@ -66,7 +66,7 @@ public struct Gateway {
 
     /// Gives what is to be done since the last time, and keeps the memory of `list` for the next.
     public mutating func takeEffects(into list: inout [GatewayEffect]) {
-        list.removeAll(keepingCapacity: true)
+        if !list.isEmpty { list.removeAll(keepingCapacity: true) }
         swap(&effects, &list)
     }
 

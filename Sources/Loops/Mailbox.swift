@@ -54,7 +54,7 @@ public final class Mailbox<Element: Sendable>: Sendable {
     /// Hands everything that waits to the reader by swapping arrays: `batch` is emptied and its storage kept for
     /// senders. When nothing waits, large arrays are freed, so that one burst does not hold their memory for ever.
     public func take(into batch: inout [Element]) {
-        batch.removeAll(keepingCapacity: true)
+        if !batch.isEmpty { batch.removeAll(keepingCapacity: true) }
         state.withLock { state in
             swap(&state.elements, &batch)
             state.signalled = false

@@ -54,7 +54,7 @@ extension CoreLoop {
             case .runIsOver: beginNextRun()
             }
         }
-        effects.removeAll(keepingCapacity: true)
+        if !effects.isEmpty { effects.removeAll(keepingCapacity: true) }
         withdraw([])
         dispatch()
         gateway.adjustCredit(waiting: core.owner.backlog)

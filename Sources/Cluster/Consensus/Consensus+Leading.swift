@@ -34,8 +34,8 @@ extension Consensus {
     private func resign(_ now: Int64) { follow(term: ballot.term, leader: nil, now) }
 
     func tickLeader(_ now: Int64) {
-        let heardAt = max(leaderSince, majorityHeardAt(now) ?? leaderSince)
-        if now - heardAt > settings.electionMilliseconds.upperBound {
+        let oldest = now - settings.electionMilliseconds.upperBound
+        if leaderSince < oldest, !hasHeardMajority(since: oldest, now) {
             counters.quorumsLost += 1
             return resign(now)
         }
@@ -49,11 +49,9 @@ extension Consensus {
         replicate(now)
     }
 
-    /// When the newest heartbeat that a majority has answered was sent; nil: none in this term.
-    func majorityHeardAt(_ now: Int64) -> Int64? {
-        let times = configuration.voters.compactMap { $0 == me ? now : peers[$0]?.heardAt }
-        guard times.count >= majority else { return nil }
-        return times.sorted(by: >)[majority - 1]
+    /// Whether a majority has answered a heartbeat of this term that was sent at `time` or later.
+    func hasHeardMajority(since time: Int64, _ now: Int64) -> Bool {
+        configuration.voters.count { ($0 == me ? now : peers[$0]?.heardAt).map { $0 >= time } ?? false } >= majority
     }
 
     // MARK: Making entries

@@ -228,8 +228,8 @@ public final class Consensus {
     /// Whether this node is certainly the only leader: a majority answered a heartbeat sent less than the shortest
     /// election time-out ago, and none of them votes for another node within that time.
     public func hasQuorum(now: Int64) -> Bool {
-        guard role == .leader, handOver?.isAsked != true, let heardAt = majorityHeardAt(now) else { return false }
-        return heardAt > doubtedUntil && now - heardAt < settings.leaseMilliseconds
+        guard role == .leader, handOver?.isAsked != true else { return false }
+        return hasHeardMajority(since: max(doubtedUntil, now - settings.leaseMilliseconds) + 1, now)
     }
 
     /// Suspends `hasQuorum` until a majority answers a new heartbeat. Call it when the boot clock may have been paused,

@@ -68,9 +68,10 @@ extension NodeCore {
     }
 
     private func coordinate(now: Moment) {
-        guard coordinatesTerm != nil, let consensus, let charter, let membership else { return }
+        guard coordinatesTerm != nil else { return }
         resignIfHindered(now: now)
-        guard coordinator?.nextDeadline ?? .max <= now.bootMilliseconds else { return settle(now: now) }
+        guard coordinator?.nextDeadline ?? .max <= now.bootMilliseconds, let consensus, let charter, let membership
+        else { return settle(now: now) }
         coordinator?.tick(
             state: state, view: membership.rows, voters: consensus.voters, charter: charter,
             hasQuorum: consensus.hasQuorum(now: now.bootMilliseconds), now: now)

@@ -170,7 +170,8 @@ public final class NodeCore {
 
     /// Appends what is to be done, in order, and forgets it.
     public func takeEffects(into taken: inout [NodeEffect]) {
-        if taken.isEmpty { swap(&taken, &effects) } else { taken += effects }
+        guard !taken.isEmpty else { return swap(&taken, &effects) }
+        taken += effects
         effects.removeAll(keepingCapacity: true)
     }
 

@@ -22,6 +22,9 @@ struct UnusedDeviceTokens {
         (found, left, searchAt) = ([], table.count, now.bootMilliseconds + Self.searchMilliseconds)
     }
 
+    /// Whether a search is under way or due, or has found something.
+    func hasWork(now: Moment) -> Bool { left > 0 || !found.isEmpty || searchAt <= now.bootMilliseconds }
+
     /// Checks the next piece of the table.
     mutating func search(_ table: DeviceTable, atMost count: Int, now: Moment) {
         if left == 0, searchAt <= now.bootMilliseconds, found.isEmpty { beginSearch(of: table, now: now) }

@@ -149,6 +149,7 @@ extension Membership {
     }
 
     func runRelays(now: Moment) {
+        guard !relays.isEmpty else { return }
         let time = now.bootMilliseconds
         relays.removeAll { time >= $0.end }
         for place in relays.indices {

@@ -32,7 +32,7 @@ extension Membership {
     func forgetDeadStrangers() { forgetStrangers(except: \.isPresent) }
 
     private func forgetStrangers(except isKept: (Peer) -> Bool) {
-        guard let enrolled else { return }
+        guard let enrolled, !table.peers.allSatisfy(isKept) else { return }
         table.removeAll { !enrolled.contains($0.id) && !isKept($0) }
     }
 }

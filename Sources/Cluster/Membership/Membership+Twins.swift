@@ -114,6 +114,7 @@ extension Membership {
         let time = now.bootMilliseconds
         // The twin flag must expire: a process that nobody calls a twin any more may have the name.
         if let called = calledTwinAt, time - called >= Self.successionMilliseconds { calledTwinAt = nil }
+        guard !twins.isEmpty else { return }
         twins.removeAll { time - $0.heardAt >= Self.forgetMilliseconds }
         for twin in twins where time >= twin.due {
             guard let place = twins.firstIndex(of: twin) else { continue }

@@ -61,8 +61,9 @@ public struct Admission: Sendable {
     }
 
     /// When `release` is due, in milliseconds since boot.
-    public var nextDeadline: Int64? {
-        let next = apps.reduce(due.first?.key ?? .max) { min($0, $1.deadline(entries)) }
+    @inline(__always) public var nextDeadline: Int64? {
+        var next = due.first?.key ?? .max
+        for app in apps.indices { next = min(next, apps[app].deadline(entries)) }
         return next == .max ? nil : next
     }
 

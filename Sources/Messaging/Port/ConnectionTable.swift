@@ -121,7 +121,7 @@ struct ConnectionTable {
 
     /// Returns the changes since the last call.
     mutating func takeChanges() -> [ProducerPort.Change] {
-        defer { changes.removeAll(keepingCapacity: true) }
+        defer { changes = [] }
         return changes
     }
 }

@@ -40,7 +40,7 @@ struct EventTrace {
     init(capacity: Int = 65_536) { self.capacity = max(1, capacity) }
 
     /// Notes that an event has reached a stage. `text` says what happened there, in a few words.
-    mutating func note(_ eventID: [UInt8], _ stage: Stage, at milliseconds: Int64, _ text: Text) {
+    mutating func note(_ eventID: [UInt8], _ stage: Stage, at milliseconds: Int64, _ text: consuming Text) {
         add(Note(mark: EventID.mark(of: eventID), stage: stage, atMilliseconds: milliseconds, text: text))
     }
 
@@ -50,7 +50,7 @@ struct EventTrace {
         add(Note(mark: mark, stage: .dispatch, atMilliseconds: milliseconds, text: "handed to its lanes"))
     }
 
-    private mutating func add(_ note: Note) {
+    private mutating func add(_ note: consuming Note) {
         if notes.count < capacity {
             notes.append(note)
         } else {

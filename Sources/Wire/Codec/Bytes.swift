@@ -16,3 +16,8 @@ extension [UInt8] {
         }
     }
 }
+
+extension Collection<UInt8> {
+    /// Whether the bytes are valid UTF-8. The standard library's check is not specialised, so ASCII goes round it.
+    @inline(__always) var isUTF8: Bool { allSatisfy { $0 < 0x80 } || String(validating: self, as: UTF8.self) != nil }
+}

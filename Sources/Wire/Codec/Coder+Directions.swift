@@ -28,9 +28,10 @@ extension Coder {
     }
 
     mutating func readText(limit: Int) -> String {
-        let text = String(validating: readRaw(readCount(.twoBytes, limit: limit, smallest: 1)), as: UTF8.self)
-        if text == nil { refuse(.badText) }
-        return text ?? ""
+        let bytes = readRaw(readCount(.twoBytes, limit: limit, smallest: 1))
+        if bytes.isUTF8 { return String(decoding: bytes, as: UTF8.self) }
+        refuse(.badText)
+        return ""
     }
 
     /// Reads the count of elements that take at least `smallest` bytes each; 0 after a problem.

@@ -42,6 +42,7 @@ extension Coder {
     }
 
     /// An integer in seven bits a byte, the lowest first. The top bit says that more follow, up to ten bytes.
+    @inlinable
     public mutating func scaled(_ value: inout UInt64) {
         guard isReading else {
             var rest = value

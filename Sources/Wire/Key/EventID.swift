@@ -15,7 +15,7 @@ public struct EventID: Hashable, Sendable, CustomStringConvertible {
     /// Takes UTF-8 of 1…64 bytes without control characters; nil otherwise.
     public init?(bytes: [UInt8]) {
         guard (1...Self.bytesMax).contains(bytes.count), bytes.allSatisfy({ $0 >= 0x20 && $0 != 0x7f }),
-            String(validating: bytes, as: UTF8.self) != nil
+            bytes.isUTF8
         else { return nil }
         self.bytes = bytes
     }

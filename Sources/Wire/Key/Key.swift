@@ -63,9 +63,9 @@ public struct Key: Hashable, Sendable {
         guard (1...Self.nameBytesMax).contains(nameCount), bytes.count == 4 + appCount + nameCount + 6 else {
             return nil
         }
-        guard String(validating: bytes[3..<3 + appCount], as: UTF8.self) != nil,
-            String(validating: bytes[(4 + appCount)..<(4 + appCount + nameCount)], as: UTF8.self) != nil
-        else { return nil }
+        guard bytes[3..<3 + appCount].isUTF8, bytes[(4 + appCount)..<(4 + appCount + nameCount)].isUTF8 else {
+            return nil
+        }
         self.bytes = bytes
         guard instance > 0 else { return nil }
     }

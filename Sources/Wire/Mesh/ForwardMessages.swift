@@ -16,7 +16,7 @@ public struct Forward: Hashable, Sendable {
     /// The request, in a form that saves the receiver from repeating the sender's inspection.
     public enum Content: Hashable, Sendable {
         /// An event, and what the sender has found in its payload.
-        case event(Publish, Inspection)
+        indirect case event(Publish, Inspection)
         /// Everything else: the frames of the caller's message.
         case frames([[UInt8]])
     }

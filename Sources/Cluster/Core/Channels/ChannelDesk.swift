@@ -27,7 +27,7 @@ struct ChannelDesk {
         catalogue?.use(new)
     }
 
-    var nextDeadline: Int64? { catalogue?.nextDeadline }
+    @inline(__always) var nextDeadline: Int64? { catalogue?.nextDeadline }
     /// Requests of the current catalogue to create a channel that APNs never answered.
     var unansweredCreates: Int { catalogue?.unansweredCreates.values.reduce(0, +) ?? 0 }
 
@@ -98,7 +98,7 @@ struct ChannelDesk {
     }
 
     /// Starts what is due.
-    func advance(now: Int64, isLeading: Bool) {
+    @inline(__always) func advance(now: Int64, isLeading: Bool) {
         guard isLeading else { return }
         catalogue?.advance(now: now)
     }

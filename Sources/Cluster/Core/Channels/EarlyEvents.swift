@@ -48,16 +48,17 @@ struct EarlyEvents: Sendable {
 }
 
 extension OwnerInput {
-    /// The event of a publish, or its channel's half; nil for other inputs.
-    var firstEvent: PublishInput? {
+    /// The key of a publish, or of its channel's half; nil for other inputs.
+    var firstKey: Key? {
         switch self {
-        case .publish(let event), .publishToBoth(let event, _): event
+        case .publish(let event): event.key
+        case .publishToBoth(let channel, _): channel.key
         default: nil
         }
     }
 
     fileprivate var publishedNames: [Key] {
         if case .publishToBoth(let channel, let activity) = self { return [channel.key.base, activity.key.base] }
-        return firstEvent.map { [$0.key.base] } ?? []
+        return firstKey.map { [$0.base] } ?? []
     }
 }

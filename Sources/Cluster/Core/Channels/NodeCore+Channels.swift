@@ -78,8 +78,8 @@ extension NodeCore {
     /// Holds an event whose channel may yet appear in the log, or refuses it if too many wait. Returns false if the
     /// request should be handled now. The coordinator never waits: it knows every channel whose creation was confirmed.
     func waitsForChannel(_ request: OwnerInput, now: Moment) -> Bool {
-        guard lacksChannel(request) && coordinatesTerm == nil || earlyEvents.holdsUp(request),
-            let origin = request.firstEvent?.origin
+        guard coordinatesTerm == nil && lacksChannel(request) || earlyEvents.holdsUp(request),
+            let origin = owner.subject(of: request)?.origin
         else { return false }
         if !earlyEvents.add(request, now: now.bootMilliseconds) {
             let fault = Fault(.overloaded, "too many events wait for their channels")
@@ -102,7 +102,7 @@ extension NodeCore {
     }
 
     private func lacksChannel(_ request: OwnerInput) -> Bool {
-        guard let key = request.firstEvent?.key, key.kind == .channel else { return false }
+        guard let key = request.firstKey, key.kind == .channel else { return false }
         return owner.channels[key.base]?.takesEvents != true
     }
 }

@@ -147,7 +147,7 @@ extension OwnerCore {
 
     /// Forgets tokens of devices that are long gone.
     func forgetUnusedDeviceTokens(atMost count: Int) {
-        guard owns(Shard.registry) else { return }
+        guard owns(Shard.registry), unusedDeviceTokens.hasWork(now: now) else { return }
         unusedDeviceTokens.search(deviceTable, atMost: count, now: now)
         for destination in unusedDeviceTokens.takeDue(of: deviceTable, atMost: count, now: now) {
             removeDeviceToken(destination)

@@ -79,6 +79,7 @@ struct TokenTable {
 
     /// Frees one turn's share of the hidden tokens.
     mutating func freeSome() {
+        guard hasMoreToFree else { return }
         for _ in 0..<Self.freedPerTurn {
             guard let last = leaving.indices.last, let follower = leaving[last].popLast() else { return }
             if leaving[last].isEmpty { leaving.removeLast() }

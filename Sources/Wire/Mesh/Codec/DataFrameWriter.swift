@@ -33,29 +33,36 @@ public struct DataFrameWriter: Sendable {
         bytes.removeAll(keepingCapacity: true)
         messageCount = 0
         headerBytes = header.encodedByteCount
-        grow(headerBytes) { header.write(to: &$0) }
+        write(within: headerBytes) { header.write(to: &$0) }
     }
 
     /// Adds a message.
     public mutating func append(_ message: DataMessage) -> AppendResult {
-        let size = Coder.size { MeshFrame.write(message, to: &$0) }
-        guard headerBytes + size <= MeshFrame.bytesMax else { return .tooLarge }
-        guard isEmpty || bytes.count + size <= Self.bytesWanted, messageCount < MeshFrame.messagesMax else {
-            return .full
+        // A message that fits into the memory that the frame has already is written at once. Others are only measured.
+        let room =
+            messageCount < MeshFrame.messagesMax ? max(0, min(bytes.capacity, Self.bytesWanted) - bytes.count) : 0
+        let size = write(within: room) { MeshFrame.write(message, to: &$0) }
+        if size > room {
+            guard headerBytes + size <= MeshFrame.bytesMax else { return .tooLarge }
+            guard isEmpty || bytes.count + size <= Self.bytesWanted, messageCount < MeshFrame.messagesMax else {
+                return .full
+            }
+            write(within: size) { MeshFrame.write(message, to: &$0) }
         }
-        grow(size) { MeshFrame.write(message, to: &$0) }
         messageCount += 1
         return .taken
     }
 
-    private mutating func grow(_ size: Int, _ write: (inout Coder) -> Void) {
-        bytes.append(addingCapacity: size) { (span: inout OutputSpan<UInt8>) in
+    /// Appends `fields` if they take at most `room` bytes, and returns how many they take.
+    @discardableResult private mutating func write(within room: Int, _ fields: (inout Coder) -> Void) -> Int {
+        var size = 0
+        bytes.append(addingCapacity: room) { (span: inout OutputSpan<UInt8>) in
             span.withUnsafeMutableBufferPointer { memory, count in
-                let free = UnsafeMutableBufferPointer(rebasing: memory[count..<count + size])
-                let written = Coder.encode(into: UnsafeMutableRawBufferPointer(free), write)
-                precondition(written == size, "counted \(size) bytes and wrote \(written)")
-                count += size
+                let free = UnsafeMutableBufferPointer(rebasing: memory[count..<count + room])
+                size = Coder.encode(into: UnsafeMutableRawBufferPointer(free), fields)
+                if size <= room { count += size }
             }
         }
+        return size
     }
 }
