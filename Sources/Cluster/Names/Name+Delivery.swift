@@ -225,5 +225,10 @@ extension Name {
 
 extension LaneReport {
     /// Whether the lane has ended the offer without an answer from APNs and without a reason to give the event up.
-    var isGivenBack: Bool { outcome == .stale || outcome == .overloaded || outcome == .superseded }
+    var isGivenBack: Bool {
+        switch outcome {
+        case .stale, .overloaded, .superseded: true
+        default: false
+        }
+    }
 }

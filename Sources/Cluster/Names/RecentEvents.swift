@@ -21,6 +21,8 @@ struct RecentEvents: Hashable, Sendable {
         var code: UInt8
         /// The payload's hash from `content(of:_:)`. Two bytes fit into the item's padding.
         var content: UInt16
+
+        var isFinal: Bool { code != EventOutcome.accepted.code }
     }
 
     /// Why an event failed.
@@ -91,11 +93,15 @@ struct RecentEvents: Hashable, Sendable {
         return items.last { $0.mark == mark && (instance == nil || $0.instance == instance) }.map(entry)
     }
 
+    /// Why an event has failed; nil if it has not, or no reason was given.
+    @inline(__always) func reason(of item: Item) -> [UInt8]? {
+        reasons.isEmpty ? nil : reasons.first { $0.sequence == item.sequence }?.text
+    }
+
     private func entry(_ item: Item) -> Entry {
-        let reason = reasons.isEmpty ? [] : reasons.first { $0.sequence == item.sequence }?.text ?? []
-        return Entry(
+        Entry(
             sequence: item.sequence, instance: item.instance,
-            outcome: EventOutcome(code: item.code, reason: reason) ?? .unknown, content: item.content)
+            outcome: EventOutcome(code: item.code, reason: reason(of: item) ?? []) ?? .unknown, content: item.content)
     }
 
     /// Every entry, oldest first.
@@ -148,8 +154,9 @@ struct RecentEvents: Hashable, Sendable {
         guard let place = place(of: sequence) else { return false }
         forgetReason(sequence)
         items[place].code = outcome.code
-        let text = outcome.reason.utf8.prefix(Self.reasonBytesMax)
-        if !text.isEmpty { reasons.append(Reason(sequence: sequence, text: Array(text))) }
+        if case .failed(let reason) = outcome, !reason.isEmpty {
+            reasons.append(Reason(sequence: sequence, text: Array(reason.utf8.prefix(Self.reasonBytesMax))))
+        }
         return true
     }
 

@@ -26,7 +26,7 @@ extension RecentEvents {
         coder.write(sequence)
         coder.write(instance)
         for item in items {
-            let reason = reasons.isEmpty ? nil : reasons.first { $0.sequence == item.sequence }
+            let reason = reason(of: item)
             coder.write(item.mark)
             coder.write(item.content)
             coder.write(
@@ -34,7 +34,7 @@ extension RecentEvents {
             var distance = sequence - item.sequence
             coder.scaled(&distance)
             if item.instance != instance { coder.write(item.instance) }
-            if let reason { coder.writeBytes(reason.text, prefix: .oneByte) }
+            if let reason { coder.writeBytes(reason, prefix: .oneByte) }
         }
     }
 

@@ -25,33 +25,32 @@ enum SmallRows {
         coder.field(&born)
     }
 
-    /// The final outcomes among the recent events, by sequence.
+    /// The final outcomes among the recent events, by sequence. This runs for every delivered event, so it writes them
+    /// from their compact form and has a reader of its own.
     static func encodeSettlement(_ recent: RecentEvents) -> [UInt8] {
-        var settled: [Settled] = recent.entries.compactMap { $0.outcome.isFinal ? ($0.sequence, $0.outcome) : nil }
-        return Coder.encode { codeSettlement(&settled, &$0) }
+        Coder.encode { coder in
+            coder.write(layoutVersion)
+            coder.writeCount(recent.items.count(where: \.isFinal), .oneByte)
+            for item in recent.items where item.isFinal {
+                coder.write(item.sequence)
+                coder.write(item.code)
+                if let reason = recent.reason(of: item) { coder.writeBytes(reason) } else { coder.write(0 as UInt16) }
+            }
+        }
     }
 
     /// Decodes outcomes; nil if the bytes are invalid.
     static func decodeSettlement(_ bytes: [UInt8]) -> [Settled]? {
         var settled: [Settled] = []
-        return Coder.decode(bytes) { codeSettlement(&settled, &$0) } ? settled : nil
-    }
-
-    private static func codeSettlement(_ settled: inout [Settled], _ coder: inout Coder) {
-        coder.version(layoutVersion)
-        coder.list(&settled, limit: RecentEvents.countMax, smallest: 11, prefix: .oneByte, blank: (0, .superseded)) {
-            entry, coder in
-            var code = entry.outcome.code
-            var reason = Array(entry.outcome.reason.utf8.prefix(RecentEvents.reasonBytesMax))
-            coder.field(&entry.sequence)
-            coder.field(&code)
-            coder.bytes(&reason, limit: RecentEvents.reasonBytesMax)
-            guard coder.isReading else { return }
-            if let outcome = EventOutcome(code: code, reason: reason) {
-                entry.outcome = outcome
-            } else {
-                coder.refuse()
+        let isValid = Coder.decode(bytes) { coder in
+            coder.version(layoutVersion)
+            for _ in 0..<coder.readCount(.oneByte, limit: RecentEvents.countMax, smallest: 11) {
+                let (sequence, code): (UInt64, UInt8) = (coder.read(), coder.read())
+                let reason = coder.readBytes(limit: RecentEvents.reasonBytesMax)
+                guard let outcome = EventOutcome(code: code, reason: reason) else { return coder.refuse() }
+                settled.append((sequence, outcome))
             }
         }
+        return isValid ? settled : nil
     }
 }

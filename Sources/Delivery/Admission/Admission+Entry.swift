@@ -3,7 +3,7 @@ extension Admission {
     struct Entry: Sendable {
         /// The heap that holds the key.
         enum Place: Equatable, Sendable {
-            case nowhere, due
+            case nowhere, due, resting
             case queued(onCredit: Bool, urgent: Bool)
         }
 

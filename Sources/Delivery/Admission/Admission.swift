@@ -20,8 +20,11 @@ public struct Admission: Sendable {
     private var free: [Int32] = []
     private var index: [UInt64: Int32] = [:]
     private var positions: [Int32] = []
-    /// Keys that are not due yet, and idle keys that are kept until their rate limit has reset.
+    /// Keys that are not due yet.
     private var due = SlotHeap()
+    /// Idle keys, which are kept until their rate limit has reset. They set no deadline and go with the next call:
+    /// waking the thread for each would add a third to the turns of a lightly loaded node.
+    private var resting = SlotHeap()
     private var apps: [App] = []
     /// The app that the next `release` starts with: the first that the previous call skipped because of `atMost`.
     private var firstApp = 0
@@ -168,11 +171,11 @@ public struct Admission: Sendable {
         while let node = due.first, node.key <= clock {
             let slot = Int(node.slot)
             detach(slot)
-            if entries[slot].waiting {
-                schedule(slot, keeping: entries[slot].readyAt, now)
-            } else {
-                remember(slot)
-            }
+            schedule(slot, keeping: entries[slot].readyAt, now)
+        }
+        while let node = resting.first, node.key <= clock {
+            detach(Int(node.slot))
+            remember(Int(node.slot))
         }
     }
 
@@ -251,6 +254,7 @@ public struct Admission: Sendable {
         switch entries[slot].place {
         case .nowhere: return
         case .due: due.remove(slot, positions: &positions)
+        case .resting: resting.remove(slot, positions: &positions)
         case .queued(onCredit: false, let urgent): apps[app].paying.remove(slot, urgent: urgent, positions: &positions)
         case .queued(onCredit: true, let urgent):
             apps[app].borrowing.remove(slot, urgent: urgent, positions: &positions)
@@ -267,13 +271,13 @@ public struct Admission: Sendable {
             if index.isEmpty, entries.count > Self.slotsKept { giveBackMemory() }
             return
         }
-        entries[slot].place = .due
-        due.insert(slot, key: until, order: entries[slot].order, positions: &positions)
+        entries[slot].place = .resting
+        resting.insert(slot, key: until, order: entries[slot].order, positions: &positions)
     }
 
     /// Replaces the empty table and heaps, which would otherwise keep the size of their peak for ever.
     private mutating func giveBackMemory() {
-        (entries, free, index, positions, due) = ([], [], [:], [], SlotHeap())
+        (entries, free, index, positions, due, resting) = ([], [], [:], [], SlotHeap(), SlotHeap())
         for app in apps.indices { (apps[app].paying, apps[app].borrowing) = (Queue(), Queue()) }
     }
 

@@ -19,6 +19,9 @@ struct SentStates {
     private struct Identity: Hashable {
         let ticket: UInt64
         let sequence: UInt64
+
+        /// One word hashes in a third of the time of two.
+        func hash(into hasher: inout Hasher) { hasher.combine(ticket &+ sequence &* 0x9e37_79b9_7f4a_7c15) }
     }
 
     /// The most states returned for one name.

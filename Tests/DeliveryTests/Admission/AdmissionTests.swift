@@ -271,14 +271,14 @@ import Testing
             if random.once(in: 2) { step(release(&admission, time)) }
         }
         while let deadline = admission.nextDeadline {
-            #expect(deadline > time || asked.isEmpty || admission.waitingCount > 0)
+            #expect(admission.waitingCount > 0, "seed \(seed): an idle key has a deadline")
             time = max(time, deadline)
             let before = admission.waitingCount + admission.count
             step(release(&admission, time))
-            // Each deadline brings something: a release, or a key that can be forgotten.
             #expect(admission.waitingCount + admission.count <= before)
         }
         #expect(asked.isEmpty, "seed \(seed): never released")
+        #expect(release(&admission, time + 60_000).isEmpty)
         #expect(admission.count == 0 && admission.waitingCount == 0)
         // 60 keys at `rate` per second, twice round, and the channels' own pace of one per second.
         #expect(worstWait <= Int64(60 * 1_000 / rate) * 3 + 10_000, "seed \(seed): \(worstWait)")

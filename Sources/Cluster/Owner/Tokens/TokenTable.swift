@@ -33,8 +33,10 @@ struct TokenTable {
     var hasMoreToFree: Bool { !leaving.isEmpty }
 
     subscript(destination: Destination) -> TokenEntry? {
-        guard let entry = entries[destination], hiddenCount == 0 || !entry.name.hasLeft else { return nil }
-        return entry
+        @inline(__always) get {
+            guard let entry = entries[destination], hiddenCount == 0 || !entry.name.hasLeft else { return nil }
+            return entry
+        }
     }
 
     /// The tokens among so many entries in no order, and whether there are no others.
