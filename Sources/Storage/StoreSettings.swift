@@ -9,7 +9,7 @@ public struct StoreSettings: Sendable, Hashable {
     public var sliceBytes: Int
     /// Milliseconds without a commit after which the writer is idle, and does what can wait.
     public var idleMilliseconds: Int
-    /// Pages in the write-ahead log from which it is written back when the writer is idle.
+    /// Pages in the write-ahead log from which it is written back when the writer is idle, or after 256 commits.
     public var checkpointPagesWhenIdle: Int
     /// Pages in the write-ahead log from which it is written back after a commit, idle or not: a pause of some
     /// milliseconds, after the commit was reported. A short log is soon overwritten, which is cheaper than growing.

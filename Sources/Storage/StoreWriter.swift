@@ -27,6 +27,9 @@ struct StoreWriter {
     var freeBytes: Int64?
     /// Most slices between a write that found no room and the next attempt.
     private static let slicesForRoom = 64
+    /// Commits since a checkpoint was last tried.
+    private var commitsInLog = 0
+    private static let commitsPerCheckpoint = 256
 
     init(
         file: StoreFile, settings: StoreSettings, figures: Lock<StoreStatistics>,
@@ -80,8 +83,16 @@ struct StoreWriter {
         resting = false
         if failure == nil { keepUp(with: file.batches.bytes - bytesBefore) }
         if failure?.code == .storageFull { makeRoom() }
-        if file.logPages > settings.checkpointPagesMax { checkpoint(truncate: false) }
+        commitsInLog += 1
+        if isCheckpointDue { checkpoint(truncate: false) }
         committedAt = Clock.bootMilliseconds()
+    }
+
+    /// A flush costs half as much again while the log's file grows. Many small commits share a checkpoint well enough,
+    /// so they do not wait until the log is at its limit.
+    private var isCheckpointDue: Bool {
+        file.logPages > settings.checkpointPagesMax
+            || commitsInLog >= Self.commitsPerCheckpoint && file.logPages >= settings.checkpointPagesWhenIdle
     }
 
     private var isSweepDue: Bool {
@@ -154,6 +165,7 @@ struct StoreWriter {
     }
 
     private mutating func checkpoint(truncate: Bool) {
+        commitsInLog = 0
         let file = file
         let failure = attempt { () throws(Fault) in try file.checkpoint(truncate: truncate) }
         note(.writingBack, failure)

@@ -152,6 +152,20 @@ import Testing
         #expect(kept == Set(["1", "2", "3", "6", "7"].map { Array($0.utf8) }))
     }
 
+    @Test func smallCommitsKeepTheLogShort() throws {
+        let scratch = Scratch()
+        let reports = Reports()
+        let settings = StoreSettings(idleMilliseconds: 3_600_000, checkpointPagesMax: 4_000)
+        let store = try Store.open(directory: scratch.data, settings: settings)
+        store.start { reports.add($0, $1) }
+        defer { store.stop() }
+        for number in 1...300 as ClosedRange<UInt64> {
+            #expect(store.submit(StoreBatch(number: number, writes: [RawWrite("score", "\(number)")])))
+            #expect(reports.wait(for: number))
+        }
+        #expect(store.statistics().checkpoints == 1 && store.statistics().logPages < 100)
+    }
+
     @Test func sweepsAndChecksPointsBehindABusyWriter() throws {
         let scratch = Scratch()
         let reports = Reports()

@@ -17,7 +17,7 @@ extension StorageSettings: SettingsSection {
             "checkpoint_pages", \.checkpointPages, 100...1_000_000,
             """
             Pages of 8 KB in the write-ahead log after which it is folded into the database, a pause of some 25 to \
-            50 ms.
+            50 ms. Under a light load that happens earlier, after 256 commits.
             """
         ),
         .integer(
