@@ -63,8 +63,8 @@ public struct Coder {
         return coder.problem
     }
 
-    /// The bytes of `fields`. If they need more than a kilobyte and more than `capacity`, the first run of `fields` only
-    /// measures them and a second one writes them, so it must write the same both times.
+    /// The bytes of `fields`. If they need more than a kilobyte and more than `capacity`, the first run of `fields`
+    /// only measures them and a second one writes them, so it must write the same both times.
     public static func encode(capacity: Int = 0, _ fields: (inout Coder) -> Void) -> [UInt8] {
         let capacity = max(capacity, [UInt8].stackBytesMax)
         var size = 0

@@ -13,7 +13,7 @@ struct HeaderReader {
     private var next = 0
     /// Members that were asked for, a bit each.
     private var found: UInt64 = 0
-    /// The `bit` of each member's name. Most members that are asked for are absent, and this spares the search for them.
+    /// The `bit` of each member's name. Most members that are asked for are absent, and need no search.
     private let present: UInt64
 
     /// Takes the members that `HeaderScanner` found.

@@ -12,8 +12,8 @@ import Wire
         _ = early.add(both, now: 0)
         #expect(early.holdsUp(later) && !early.holdsUp(.publish(CoreDriver.event("3", CoreDriver.activity("other")))))
         _ = early.add(later, now: 1)
-        let none = early.takeDue(now: 2) { $0.firstEvent?.key.kind == .channel }
+        let none = early.takeDue(now: 2) { $0.firstKey?.kind == .channel }
         let all = early.takeDue(now: 3) { _ in false }
-        #expect(none.isEmpty && all.map(\.firstEvent?.eventID) == [[0x31], [0x32]] && !early.holdsUp(later))
+        #expect(none.isEmpty && all.map(\.firstKey?.kind) == [.channel, .activity] && !early.holdsUp(later))
     }
 }

@@ -21,6 +21,17 @@ import Wire
         #expect(document["stages"]?[1]?["at_ms"]?.integer == 12)
     }
 
+    @Test func onlyTheFirstAcknowledgementEndsReplicate() {
+        var trace = EventTrace()
+        for isRepeated in [false, true] {
+            let ack = Acknowledgement(
+                eventID: [1], version: Version(epoch: 1, sequence: 1), instance: 1, copies: 2, isRepeated: isRepeated,
+                outcome: .accepted)
+            trace.note(ack, at: 10)
+        }
+        #expect(trace.notes(of: [1]).map(\.text.description) == ["on 2 disks"])
+    }
+
     @Test func oldNotesMakeRoom() {
         var trace = EventTrace(capacity: 3)
         for number in 1...5 { trace.note([UInt8(number)], .route, at: Int64(number), "") }

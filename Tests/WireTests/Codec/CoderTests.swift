@@ -3,13 +3,16 @@ import Testing
 @testable import Wire
 
 @Suite struct CoderTests {
-    @Test(arguments: 0..<12)
-    func theBytesDoNotDependOnTheEstimate(capacity: Int) {
+    /// The sizes lie around that of the buffer on the stack.
+    @Test(arguments: [0, 1_024, 1_025, 1_027, 2_000], 1_016...1_021)
+    func theBytesDoNotDependOnTheEstimate(capacity: Int, count: Int) {
+        let value = [UInt8](repeating: 7, count: count)
         let bytes = Coder.encode(capacity: capacity) { coder in
             coder.write(UInt16(0x0102))
-            coder.nested { $0.writeBytes([7, 8, 9]) }
+            coder.nested { $0.writeBytes(value) }
         }
-        #expect(bytes == [1, 2, 0, 5, 0, 3, 7, 8, 9])
+        let lengths = [count + 2, count].flatMap { [UInt8($0 >> 8), UInt8($0 & 0xff)] }
+        #expect(bytes == [1, 2] + lengths + value)
     }
 
     @Test func nothingIsReadAfterTheFirstProblem() {

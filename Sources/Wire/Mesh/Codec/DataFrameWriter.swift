@@ -1,6 +1,6 @@
 /// Collects data messages for one peer into one frame.
 ///
-/// Keeps its memory from frame to frame; each message is counted, then written once into the frame.
+/// It keeps its memory from frame to frame, and writes each message straight into that.
 public struct DataFrameWriter: Sendable {
     /// The size at which a frame is full, kept small because encrypting it delays other traffic. It equals two of
     /// `MeshPort`'s ZeroMQ frames. A single message may be larger.
