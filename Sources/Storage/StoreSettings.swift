@@ -2,8 +2,8 @@
 public struct StoreSettings: Sendable, Hashable {
     /// Most batches that wait for the writer; beyond it `submit` says no. Memory: that many batches.
     public var waitingBatchesMax: Int
-    /// The total batch size below which no sweep runs while the volume has room. Above it, a sweep begins when the
-    /// size has doubled since the last sweep.
+    /// The total batch size below which no sweep runs while the volume has room; without room, a quarter of it.
+    /// Above it, a sweep begins when the size has doubled since the last sweep.
     public var sweepBytesMin: Int
     /// Bytes that one step of a sweep reads: a commit may have to wait for it, some 5 ms for each MiB.
     public var sliceBytes: Int
@@ -31,7 +31,7 @@ public struct StoreSettings: Sendable, Hashable {
 
     /// Makes settings; all of them must be positive.
     public init(
-        waitingBatchesMax: Int = 65_536, sweepBytesMin: Int = 8 << 20, sliceBytes: Int = 512 << 10,
+        waitingBatchesMax: Int = 65_536, sweepBytesMin: Int = 32 << 20, sliceBytes: Int = 512 << 10,
         idleMilliseconds: Int = 250, checkpointPagesWhenIdle: Int = 250, checkpointPagesMax: Int = 600,
         cacheKibibytes: Int = 2_048, databasePagesMax: Int? = nil, layout: Int = 1
     ) {
@@ -62,8 +62,7 @@ public struct StoreSettings: Sendable, Hashable {
     /// that is nearly full it begins early. It still waits for more growth than the quarter that comes in during a
     /// sweep, because otherwise sweeps would never pause.
     func sweepThreshold(sweptBytes: Int, freeBytes: Int64?) -> Int {
-        let usual = max(sweepBytesMin, 2 * sweptBytes)
-        guard let freeBytes, freeBytes < 16 * usualLogBytes else { return usual }
-        return min(usual, sweptBytes + max(usualLogBytes, sweptBytes / 3))
+        guard let freeBytes, freeBytes < 16 * usualLogBytes else { return max(sweepBytesMin, 2 * sweptBytes) }
+        return min(max(sweepBytesMin / 4, 2 * sweptBytes), sweptBytes + max(usualLogBytes, sweptBytes / 3))
     }
 }

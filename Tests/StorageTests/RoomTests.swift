@@ -19,6 +19,7 @@ import Testing
         #expect(settings.sweepThreshold(sweptBytes: 800 << 20, freeBytes: 1 << 30) == 1_600 << 20)
         #expect(settings.sweepThreshold(sweptBytes: 900 << 20, freeBytes: 50 << 20) == 1_200 << 20)
         #expect(settings.sweepThreshold(sweptBytes: 0, freeBytes: 0) == settings.usualLogBytes)
+        #expect(StoreSettings(checkpointPagesMax: 4_000).sweepThreshold(sweptBytes: 0, freeBytes: 0) == 8 << 20)
     }
 
     @Test func aNearlyFullVolumeIsSweptEarlyAndOnce() throws {
