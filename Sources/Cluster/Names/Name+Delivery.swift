@@ -31,7 +31,7 @@ extension Name {
     /// Whether followers get nothing newer until their lanes have delivered the older record. A lane has only one place
     /// to wait in, so the newer record would replace it.
     func holdsBack(_ older: Sending) -> Bool {
-        older.record.keepsPlace && !older.isStart && !isApart(older) && !isPassed(older)
+        older.keepsPlace && !older.isStart && !isApart(older) && !isPassed(older)
     }
 
     /// The followers that a record is meant for.
@@ -154,13 +154,13 @@ extension Name {
             cost: isNewest && !isChannel ? takers + owedCount : takers,
             notBefore: isNewest && waiting.dueAtMilliseconds > .min ? waiting.dueAtMilliseconds : nil,
             releases: true,
-            isUrgent: !isNewest && waiting.record.keepsPlace || newestIsUrgent)
+            isUrgent: !isNewest && waiting.keepsPlace || newestIsUrgent)
     }
 
     /// The turn for what single followers are owed; nil if that is nothing.
     var turnForOwed: Turn? {
         guard !owed.isEmpty else { return nil }
-        let isUrgent = [beside, newest].contains { $0.map { $0.record.keepsPlace && $0.waitingCount > 0 } ?? false }
+        let isUrgent = [beside, newest].contains { $0.map { $0.keepsPlace && $0.waitingCount > 0 } ?? false }
         return Turn(cost: owedCount, notBefore: nil, releases: false, isUrgent: isUrgent)
     }
 

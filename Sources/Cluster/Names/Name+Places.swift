@@ -59,7 +59,7 @@ extension Name {
         let stands = next.waits(now) && old.record.event == .update
         // A start must reach the devices before the updates that follow it, unless the end comes first.
         let isCancelled = old.isStart && next.endsAtOnce(now) && !old.isReleased
-        guard stands || old.record.keepsPlace && !isCancelled && isAwaited(old) else { return .replaced }
+        guard stands || old.keepsPlace && !isCancelled && isAwaited(old) else { return .replaced }
         if beside != nil {
             let takesPlace = old.isEnd || !holdsUnsent(now: now) && (stands || old.isUnsent || old.isStart)
             guard takesPlace, !holdsEnd(now: now) else { return .replaced }

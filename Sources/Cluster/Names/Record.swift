@@ -77,12 +77,4 @@ public struct Record: Hashable, Sendable {
 
     /// Ended by its `end`, else live.
     public var state: InstanceState { event == .end ? .ended : .live }
-
-    /// Whether a newer record may not simply take its waiting place: important ones, and start and end of an instance.
-    @inline(__always) var keepsPlace: Bool { important || event != .update }
-
-    @inline(__always) func isExpired(atMilliseconds now: Int64) -> Bool {
-        guard let expiresAtMilliseconds else { return false }
-        return expiresAtMilliseconds <= now
-    }
 }

@@ -65,7 +65,7 @@ final class Sending {
         acceptedHereAt = now.bootMilliseconds
         origin = event.origin
         wantsReceipts = event.wantsReceipts
-        if isStart { madeRare().startsMax = event.startsMax }
+        if event.event == .start { madeRare().startsMax = event.startsMax }
     }
 
     /// A record that was loaded from a row. A former owner may have sent it.
@@ -84,8 +84,10 @@ final class Sending {
     var sequence: UInt64 { record.version.sequence }
     var isStart: Bool { record.event == .start }
     var isEnd: Bool { record.event == .end }
+    /// Whether a newer record may not simply take its waiting place: important ones, and start and end of an instance.
+    var keepsPlace: Bool { record.important || record.event != .update }
     /// Whether followers that it has not reached lose something if another owner has to finish it.
-    var isFragile: Bool { record.layout.hasAlert || record.keepsPlace }
+    var isFragile: Bool { record.layout.hasAlert || keepsPlace }
     var isReleased: Bool { release != nil }
     var isDeferred: Bool { !deferral.isEmpty }
     /// Whether it has yet to be handed to the lane of a follower that counts.
@@ -97,7 +99,7 @@ final class Sending {
     var unusedStamp: Int64? { mayHaveLeft ? nil : record.stampSeconds }
 
     func isDue(now: Moment) -> Bool { dueAtMilliseconds <= now.wallMilliseconds }
-    func isExpired(now: Moment) -> Bool { record.isExpired(atMilliseconds: now.wallMilliseconds) }
+    func isExpired(now: Moment) -> Bool { record.expiresAtMilliseconds ?? .max <= now.wallMilliseconds }
 
     /// Whether the follower was there when the record was released.
     func counts(_ follower: Follower) -> Bool { release.map { follower.since < $0 } ?? false }

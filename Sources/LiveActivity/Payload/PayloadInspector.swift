@@ -27,15 +27,13 @@ public struct PayloadInspector: Sendable, Hashable {
     /// `nowMilliseconds` is the time since 1970 against which dates are judged and with whose digits the size is
     /// reckoned. Takes any bytes. Allocates nothing that outlives the call unless there is a finding.
     public func inspect(_ payload: Span<UInt8>, as kind: RequestKind, nowMilliseconds: Int64) -> PayloadReport {
-        var visitor = PayloadVisitor()
+        var rules = PayloadRules(
+            inspector: self, kind: kind, nowSeconds: nowMilliseconds / 1000, payloadBytes: payload.count)
         do throws(JSONFault) {
-            try JSONScanner.scan(payload, visitor: &visitor)
+            try JSONScanner.scan(payload, visitor: &rules.visitor)
         } catch {
             return refusal(error, payload)
         }
-        var rules = PayloadRules(
-            inspector: self, visitor: visitor, kind: kind, nowSeconds: nowMilliseconds / 1000,
-            payloadBytes: payload.count)
         rules.apply(payload)
         return rules.report
     }

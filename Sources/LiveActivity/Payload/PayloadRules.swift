@@ -3,16 +3,14 @@ import Codes
 /// The structural rules, applied to what the visitor noted.
 struct PayloadRules {
     let inspector: PayloadInspector
-    let visitor: PayloadVisitor
+    /// The scanner fills it in place, because it is large.
+    var visitor = PayloadVisitor()
     let kind: RequestKind
     let nowSeconds: Int64
     var report: PayloadReport
 
-    init(
-        inspector: PayloadInspector, visitor: PayloadVisitor, kind: RequestKind, nowSeconds: Int64, payloadBytes: Int
-    ) {
+    init(inspector: PayloadInspector, kind: RequestKind, nowSeconds: Int64, payloadBytes: Int) {
         self.inspector = inspector
-        self.visitor = visitor
         self.kind = kind
         self.nowSeconds = nowSeconds
         report = PayloadReport(payloadBytes: payloadBytes)

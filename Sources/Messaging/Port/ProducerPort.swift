@@ -76,7 +76,7 @@ public final class ProducerPort {
     /// The socket, for `SocketPoll`.
     public let socket: Socket
     private let monitor: SocketMonitor
-    private var buffer = Multipart()
+    private var spare: Multipart?
     private var counters = Statistics()
     private var connections = ConnectionTable()
     private var handshakes: HandshakeWatch
@@ -117,10 +117,13 @@ public final class ProducerPort {
     /// socket is drained. A message with too many frames is truncated, so `framesMax` must exceed the frame count of
     /// every valid message, or a truncated one could pass as valid.
     public func receive(budget: Int, _ body: (Multipart) -> Void) -> Int {
+        // A stored property would be copied for every call of `body`.
+        var buffer = spare.take() ?? Multipart()
+        defer { spare = buffer }
         for taken in 0..<budget {
             let result = socket.receive(into: &buffer)
             guard result != .empty else { return taken }
-            if !connections.read(buffer.connection, bytes: buffer.wireBytes), !introduce() { continue }
+            if !connections.read(buffer.connection, bytes: buffer.wireBytes), !introduce(buffer) { continue }
             if result == .received { counters.received += 1 } else { counters.tooManyFrames += 1 }
             body(buffer)
         }
@@ -128,7 +131,7 @@ public final class ProducerPort {
     }
 
     /// Registers a connection at its first message. Returns false if the message must be dropped.
-    private func introduce() -> Bool {
+    private func introduce(_ buffer: Multipart) -> Bool {
         // The monitor reports a connection before its first message arrives.
         readMonitor()
         if let count = identities.finishProbe(with: buffer) {

@@ -172,7 +172,7 @@ extension OwnerCore {
     func item(_ sending: Sending, of name: Name, payload: [UInt8], layout: PayloadLayout) -> PushItem {
         PushItem(
             ticket: sending.ticket, sequence: sending.sequence, stampSeconds: sending.record.stampSeconds,
-            event: sending.record.event, important: sending.record.keepsPlace, quiet: false,
+            event: sending.record.event, important: sending.keepsPlace, quiet: false,
             priority: sending.record.priority, expirationSeconds: expiration(of: sending, name),
             expiresAtMilliseconds: sending.record.expiresAtMilliseconds, payload: payload, layout: layout)
     }

@@ -110,7 +110,7 @@ extension OwnerCore {
     private func confirmUnsent(_ entry: TimeLine<Name>.Entry, _ now: Moment) -> Bool {
         let name = entry.name
         guard name.unsentSinceMilliseconds == entry.milliseconds else { return false }
-        guard name.newest?.record.isExpired(atMilliseconds: now.wallMilliseconds) != true else {
+        guard name.newest?.isExpired(now: now) != true else {
             self.now = now
             if let sequence = name.newest?.record.version.sequence { noteOutcome(name, sequence, .expired) }
             name.unsentSinceMilliseconds = nil
