@@ -1,3 +1,5 @@
+import Delivery
+
 /// A dictionary that may reach millions of entries without holding up a turn.
 ///
 /// A `Dictionary` reads and hashes all keys again whenever it grows. Here the entries lie in small pages, and growing
@@ -8,7 +10,7 @@ struct LargeMap<Key: Hashable, Value> {
 
     private static var pageSize: Int { 4_096 }
 
-    private var index = RowIndex()
+    private var index = HashIndex()
     /// All but the last are full, and none is empty.
     private var pages: [[Entry]] = []
     private(set) var count = 0

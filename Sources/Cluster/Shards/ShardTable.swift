@@ -56,7 +56,7 @@ struct ShardTable: Sendable {
     /// About the most tombstones that one change drops, some milliseconds' work on each replica.
     static let purgedAtOnce = 2_000
 
-    private var index = RowIndex()
+    private var index = HashIndex()
     /// The order is arbitrary but deterministic.
     private(set) var rows: [Row] = []
     /// Ordered by version. An entry is stale if its row has been written again since.

@@ -5,7 +5,7 @@ internal import LiveActivity
 final class Lane {
     /// Identifies a lane. Starts of different activities on one push-to-start token are independent: conflating them
     /// would lose one, so each has its own lane.
-    struct Key: Hashable, Sendable {
+    struct Key: Equatable, Sendable {
         let destination: Destination
         let startTicket: UInt64
         /// A hash of the destination, kept because a lane is looked up several times for each request.
@@ -17,7 +17,7 @@ final class Lane {
             mark = destination.hashValue
         }
 
-        func hash(into hasher: inout Hasher) { hasher.combine(mark &+ Int(truncatingIfNeeded: startTicket)) }
+        var indexHash: UInt32 { UInt32(truncatingIfNeeded: startTicket == 0 ? mark : mark ^ startTicket.hashValue) }
     }
 
     /// The item of the request under way, kept until its outcome is known for good.

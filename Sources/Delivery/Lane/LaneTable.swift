@@ -31,7 +31,7 @@ public final class LaneTable {
     /// The lanes by `Lane.slot`.
     private var slots: [Lane?] = []
     private var free: [Int32] = []
-    private var index: [Lane.Key: Lane] = [:]
+    private var index = HashIndex()
     /// How many lanes each app has, by its index.
     private var countByApp: [Int] = []
     /// How many apps share the table.
@@ -189,7 +189,7 @@ public final class LaneTable {
     }
 
     private func recall(_ item: PushItem, from destination: Destination, _ now: Moment) {
-        guard let lane = index[Lane.Key(destination, ticket: item.ticket)] else { return }
+        guard let lane = lane(Lane.Key(destination, ticket: item.ticket)) else { return }
         lane.recall(item, &reports)
         giveBackRecalled(lane, now)
         flush()
@@ -506,10 +506,14 @@ public final class LaneTable {
 
     // MARK: Making and forgetting lanes
 
+    private func lane(_ key: Lane.Key) -> Lane? {
+        index.position(hash: key.indexHash) { slots[$0]?.key == key }.flatMap { slots[$0] }
+    }
+
     /// The destination's lane, new if need be; nil if the table has no room for its app.
     private func lane(for destination: Destination, ticket: UInt64) -> Lane? {
         let key = Lane.Key(destination, ticket: ticket)
-        if let lane = index[key] { return lane }
+        if let known = self.lane(key) { return known }
         let app = Int(destination.app)
         while countByApp.count <= app { countByApp.append(0) }
         guard makeRoom(for: app) else { return nil }
@@ -520,7 +524,7 @@ public final class LaneTable {
             positions.append(SlotHeap.nowhere)
         }
         slots[lane.slot] = lane
-        index[key] = lane
+        index.insert(hash: key.indexHash, position: lane.slot)
         return lane
     }
 
@@ -549,11 +553,11 @@ public final class LaneTable {
 
     private func forget(_ lane: Lane) {
         idle.remove(lane)
-        index[lane.key] = nil
+        index.remove(hash: lane.key.indexHash, position: lane.slot)
         countByApp[Int(lane.destination.app)] -= 1
         slots[lane.slot] = nil
         free.append(Int32(lane.slot))
         // The tables that a large audience needed are given back once it is served.
-        if index.isEmpty, slots.count > Self.slotsKept { (index, slots, free, positions) = ([:], [], [], []) }
+        if count == 0, slots.count > Self.slotsKept { (index, slots, free, positions) = (HashIndex(), [], [], []) }
     }
 }

@@ -1,37 +1,43 @@
-/// Finds the position of a row in a shard's table, or of an entry in a `LargeMap`, by a hash of its name.
+/// Finds the position of an element in an array of the caller's, by a hash of its name.
 ///
 /// A `Dictionary` would hold every name a second time, take three times the memory, and read and hash all names again
 /// whenever it grows. This one is a table with linear probing, whose slots are a hash and a position.
-struct RowIndex: Sendable {
-    private struct Slot: Sendable {
-        var hash: UInt32 = 0
-        var position: Int32 = -1
+public struct HashIndex: Sendable {
+    @usableFromInline struct Slot: Sendable {
+        @usableFromInline var hash: UInt32 = 0
+        @usableFromInline var position: Int32 = -1
 
-        var isEmpty: Bool { position < 0 }
+        @inlinable var isEmpty: Bool { position < 0 }
     }
 
     /// A power of two of them, of which at least a quarter are empty.
-    private var slots: [Slot] = []
-    private var count = 0
+    @usableFromInline var slots: [Slot] = []
+    /// How many positions it has.
+    public private(set) var count = 0
+
+    /// Makes an empty index.
+    public init() {}
 
     /// The first position with this hash for which `isMatch` is true.
-    func position(hash: UInt32, where isMatch: (Int) -> Bool) -> Int? {
+    @inlinable public func position(hash: UInt32, where isMatch: (Int) -> Bool) -> Int? {
         slot(hash: hash, where: isMatch).map { Int(slots[$0].position) }
     }
 
-    mutating func insert(hash: UInt32, position: Int) {
+    /// Adds a position that it does not have, below 2^31.
+    public mutating func insert(hash: UInt32, position: Int) {
         count += 1
         if 4 * count > 3 * slots.count { grow() }
         place(Slot(hash: hash, position: Int32(truncatingIfNeeded: position)))
     }
 
-    /// Records that a row has moved.
-    mutating func move(hash: UInt32, from old: Int, to new: Int) {
+    /// Records that an element has moved.
+    public mutating func move(hash: UInt32, from old: Int, to new: Int) {
         guard let slot = slot(hash: hash, where: { $0 == old }) else { return }
         slots[slot].position = Int32(truncatingIfNeeded: new)
     }
 
-    mutating func remove(hash: UInt32, position: Int) {
+    /// Removes a position, if it has that.
+    public mutating func remove(hash: UInt32, position: Int) {
         guard var hole = slot(hash: hash, where: { $0 == position }) else { return }
         count -= 1
         // A search ends at an empty slot, so each later slot whose search passes the hole moves into it.
@@ -46,9 +52,9 @@ struct RowIndex: Sendable {
         slots[hole] = Slot()
     }
 
-    private var mask: Int { slots.count - 1 }
+    @inlinable var mask: Int { slots.count - 1 }
 
-    private func slot(hash: UInt32, where isMatch: (Int) -> Bool) -> Int? {
+    @inlinable func slot(hash: UInt32, where isMatch: (Int) -> Bool) -> Int? {
         guard count > 0 else { return nil }
         var slot = Int(hash) & mask
         while !slots[slot].isEmpty {
