@@ -67,7 +67,7 @@ let services: [Target] = [
 let shells: [Target] = [
     module("Messaging", ["Codes", "Loops", "CZeroMQ", "CLinux"]),
     module("HTTP2", ["Codes", "Loops", "CNGHTTP2", "COpenSSL", "CLinux"]),
-    module("Storage", ["Codes", "Loops", "CSQLite", "CLinux"]),
+    module("Storage", ["Codes", "Wire", "Loops", "CSQLite", "CLinux"]),
     module("APNs", ["Codes", "LiveActivity", "Delivery", "Loops", "Telemetry", "HTTP2", "COpenSSL", "CLinux"]),
     module("APNsSimulator", ["Codes", "LiveActivity", "SimulatedAPNs", "Loops", "HTTP2", "COpenSSL", "CLinux"]),
     module(

@@ -1,12 +1,35 @@
+import Wire
+
 /// One change in its on-disk form. It is a view and does not own its bytes.
 ///
-/// Little-endian: checksum of the rest of the head and of the key (4), checksum of the value (4), length of the key
-/// (4), length of the value (4; all ones: the key is removed), kind (1), key, value. There are two checksums because a
-/// corrupt value loses one known key, whereas with a corrupt head the lost key is unknown.
+/// It has a head, the kind (1 byte), the key and the value. There are two checksums because a corrupt value loses one
+/// known key, whereas with a corrupt head the lost key is unknown.
 struct Entry {
-    private static let kindOffset = 16
-    private static let removal = UInt32.max
+    private struct Head {
+        static let byteCount = 16
+        static let removal = UInt32.max
 
+        /// The checksum of the rest of the head, the kind and the key.
+        var nameSum: UInt32 = 0
+        var valueSum: UInt32 = 0
+        var keyBytes: UInt32 = 0
+        /// It is `removal` if the key is removed.
+        var valueBytes: UInt32 = 0
+
+        mutating func code(_ coder: inout Coder) {
+            coder.littleEndian(&nameSum)
+            coder.littleEndian(&valueSum)
+            coder.littleEndian(&keyBytes)
+            coder.littleEndian(&valueBytes)
+        }
+
+        mutating func write(to memory: UnsafeMutableRawBufferPointer) {
+            var coder = Coder(writing: memory)
+            code(&coder)
+        }
+    }
+
+    private var head = Head()
     /// The whole encoded entry.
     let bytes: UnsafeRawBufferPointer
     /// Kind and key.
@@ -17,20 +40,18 @@ struct Entry {
     var kind: UInt8 { name[0] }
     var key: UnsafeRawBufferPointer { UnsafeRawBufferPointer(rebasing: name[1...]) }
     /// Whether the value is as it was written.
-    var isWhole: Bool { value.map { Self.checksum($0) == Self.word(bytes, 4) } ?? true }
+    var isWhole: Bool { value.map { Self.checksum($0) == head.valueSum } ?? true }
 
     /// Reads the entry that `rest` begins with; nil when its head is spoilt.
     private init?(_ rest: UnsafeRawBufferPointer) {
-        guard rest.count > Self.kindOffset else { return nil }
-        let valueLength = Self.word(rest, 12)
-        let keyEnd = Self.kindOffset + 1 + Int(Self.word(rest, 8))
-        let end = keyEnd + (valueLength == Self.removal ? 0 : Int(valueLength))
-        guard end <= rest.count, Self.checksum(.init(rebasing: rest[4..<keyEnd])) == Self.word(rest, 0) else {
-            return nil
-        }
+        var coder = Coder(reading: rest)
+        head.code(&coder)
+        let keyEnd = Head.byteCount + 1 + Int(head.keyBytes)
+        let end = keyEnd + (head.valueBytes == Head.removal ? 0 : Int(head.valueBytes))
+        guard end <= rest.count, Self.nameSum(of: rest, keyEnd: keyEnd) == head.nameSum else { return nil }
         bytes = UnsafeRawBufferPointer(rebasing: rest[..<end])
-        name = UnsafeRawBufferPointer(rebasing: rest[Self.kindOffset..<keyEnd])
-        value = valueLength == Self.removal ? nil : UnsafeRawBufferPointer(rebasing: rest[keyEnd..<end])
+        name = UnsafeRawBufferPointer(rebasing: rest[Head.byteCount..<keyEnd])
+        value = head.valueBytes == Head.removal ? nil : UnsafeRawBufferPointer(rebasing: rest[keyEnd..<end])
     }
 
     /// The entries of a batch in the order in which they were written; nil when a head is spoilt.
@@ -48,22 +69,24 @@ struct Entry {
     /// Writes a change behind the others of a batch.
     static func append(_ write: RawWrite, to batch: inout [UInt8]) {
         let start = batch.count
-        let head: (UInt32, UInt32, UInt32, UInt32) = (
-            0, (write.value?.withUnsafeBytes(checksum) ?? 0).littleEndian, UInt32(write.key.count).littleEndian,
-            (write.value.map { UInt32($0.count) } ?? removal).littleEndian
-        )
-        withUnsafeBytes(of: head) { batch.append(contentsOf: $0) }
+        var head = Head(
+            valueSum: write.value?.withUnsafeBytes(checksum) ?? 0, keyBytes: UInt32(write.key.count),
+            valueBytes: write.value.map { UInt32($0.count) } ?? Head.removal)
+        batch.append(contentsOf: repeatElement(0, count: Head.byteCount))
         batch.append(write.kind)
         batch.append(contentsOf: write.key)
         batch.withUnsafeMutableBytes { bytes in
-            let sum = checksum(UnsafeRawBufferPointer(rebasing: bytes[(start + 4)...]))
-            bytes.storeBytes(of: sum.littleEndian, toByteOffset: start, as: UInt32.self)
+            let entry = UnsafeMutableRawBufferPointer(rebasing: bytes[start...])
+            // The first checksum covers the other fields, so the head is written before it and after.
+            head.write(to: entry)
+            head.nameSum = nameSum(of: UnsafeRawBufferPointer(entry), keyEnd: entry.count)
+            head.write(to: entry)
         }
         if let value = write.value { batch.append(contentsOf: value) }
     }
 
-    private static func word(_ bytes: UnsafeRawBufferPointer, _ offset: Int) -> UInt32 {
-        UInt32(littleEndian: bytes.loadUnaligned(fromByteOffset: offset, as: UInt32.self))
+    private static func nameSum(of entry: UnsafeRawBufferPointer, keyEnd: Int) -> UInt32 {
+        checksum(UnsafeRawBufferPointer(rebasing: entry[4..<keyEnd]))
     }
 
     /// Detects disk corruption, not tampering. Each step is invertible, so a change to one word always changes the sum

@@ -51,7 +51,8 @@ import Testing
         collect(twins[0].core, into: &first)
         collect(twins[1].core, into: &second)
         #expect(first.values.contains("Consensus"))
-        #expect(first.filter { second[$0.key] != nil }.values.sorted() == [])
+        // A member's texts never change.
+        #expect(Set(first.filter { second[$0.key] != nil }.values) == ["SharedTexts"])
         withExtendedLifetime(twins) {}
     }
 

@@ -19,6 +19,11 @@ extension Coder {
         require(byte == 0 || fault != nil)
     }
 
+    /// Bytes behind their count, of which there are mostly none. Writing nil for those spares the work with an array.
+    @inline(__always) mutating func bytes(orNil value: inout [UInt8]?, limit: Int) {
+        if isReading || value != nil { value = coded(value ?? [], limit: limit) } else { write(0 as UInt16) }
+    }
+
     /// Text whose invalid UTF-8 is repaired when read, rather than refused.
     mutating func lenientText(_ value: inout String, limit: Int) {
         guard isReading else { return text(&value, limit: limit) }

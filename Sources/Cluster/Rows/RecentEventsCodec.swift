@@ -12,56 +12,41 @@ extension RecentEvents {
     /// The approximate size of the list without reasons. Events of earlier instances take more.
     var usualBytes: Int { 1 + 12 + count * (items.first?.instance == items.last?.instance ? 13 : 16) }
 
-    /// The two directions are separate, because flags and distances are derived from the whole list.
     mutating func code(_ coder: inout Coder) {
-        guard coder.isReading else { return write(to: &coder) }
-        if let recent = Self.read(&coder) { self = recent } else { coder.refuse() }
+        let count = coder.coded(count: count, limit: Self.countMax, smallest: 12, prefix: .oneByte)
+        guard count > 0 else { return }
+        let highest = coder.coded(items.reduce(0) { max($0, $1.sequence) })
+        let newest = coder.coded(items.reduce(0) { max($0, $1.instance) })
+        let blank = Item(mark: 0, sequence: highest, instance: newest, code: 0, content: 0)
+        var read: (items: [Item], reasons: [Reason]) = ([], [])
+        if coder.isReading { read.items.reserveCapacity(count) }
+        for index in 0..<count {
+            var item = coder.isReading ? blank : items[index]
+            var reason = reason(of: item)
+            Self.code(&item, &reason, highest: highest, newest: newest, &coder)
+            guard coder.isReading else { continue }
+            read.items.append(item)
+            if let reason { read.reasons.append(Reason(sequence: item.sequence, text: reason)) }
+        }
+        guard coder.isReading else { return }
+        if let recent = Self(items: read.items, reasons: read.reasons) { self = recent } else { coder.refuse() }
     }
 
-    private func write(to coder: inout Coder) {
-        coder.writeCount(items.count, .oneByte)
-        guard !items.isEmpty else { return }
-        let sequence = items.reduce(0) { max($0, $1.sequence) }
-        let instance = items.reduce(0) { max($0, $1.instance) }
-        coder.write(sequence)
-        coder.write(instance)
-        for item in items {
-            let reason = reason(of: item)
-            coder.write(item.mark)
-            coder.write(item.content)
-            coder.write(
-                item.code | (reason == nil ? 0 : Self.hasReason) | (item.instance == instance ? 0 : Self.hasInstance))
-            var distance = sequence - item.sequence
-            coder.scaled(&distance)
-            if item.instance != instance { coder.write(item.instance) }
-            if let reason { coder.writeBytes(reason, prefix: .oneByte) }
-        }
-    }
-
-    private static func read(_ coder: inout Coder) -> RecentEvents? {
-        let count = coder.readCount(.oneByte, limit: countMax, smallest: 12)
-        guard count > 0 else { return RecentEvents() }
-        let highest: UInt64 = coder.read()
-        let newest: UInt32 = coder.read()
-        var items: [Item] = []
-        var reasons: [Reason] = []
-        items.reserveCapacity(count)
-        for _ in 0..<count {
-            let mark: UInt64 = coder.read()
-            let content: UInt16 = coder.read()
-            let marks: UInt8 = coder.read()
-            var distance: UInt64 = 0
-            coder.scaled(&distance)
-            guard distance <= highest else { return nil }
-            let item = Item(
-                mark: mark, sequence: highest - distance, instance: marks & hasInstance == 0 ? newest : coder.read(),
-                code: marks & ~(hasReason | hasInstance), content: content)
-            items.append(item)
-            guard marks & hasReason != 0 else { continue }
-            let text = coder.readBytes(limit: reasonBytesMax, prefix: .oneByte)
-            guard !text.isEmpty else { return nil }
-            reasons.append(Reason(sequence: item.sequence, text: text))
-        }
-        return RecentEvents(items: items, reasons: reasons)
+    @inline(__always) private static func code(
+        _ item: inout Item, _ reason: inout [UInt8]?, highest: UInt64, newest: UInt32, _ coder: inout Coder
+    ) {
+        coder.field(&item.mark)
+        coder.field(&item.content)
+        var flags = item.code | (reason == nil ? 0 : hasReason) | (item.instance == newest ? 0 : hasInstance)
+        coder.field(&flags)
+        item.code = flags & ~(hasReason | hasInstance)
+        var distance = highest - item.sequence
+        coder.scaled(&distance)
+        coder.require(distance <= highest)
+        item.sequence = highest &- distance
+        if flags & hasInstance != 0 { coder.field(&item.instance) }
+        guard flags & hasReason != 0 else { return }
+        reason = coder.coded(reason ?? [], limit: reasonBytesMax, prefix: .oneByte)
+        coder.require(reason != [])
     }
 }

@@ -25,16 +25,14 @@ enum SmallRows {
         coder.field(&born)
     }
 
-    /// The final outcomes among the recent events, by sequence. This runs for every delivered event, so it writes them
-    /// from their compact form and has a reader of its own.
+    /// The final outcomes among the recent events, by sequence. This runs for every delivered event, so it makes no
+    /// list of them first.
     static func encodeSettlement(_ recent: RecentEvents) -> [UInt8] {
         Coder.encode { coder in
-            coder.write(layoutVersion)
-            coder.writeCount(recent.items.count(where: \.isFinal), .oneByte)
+            _ = codeHead(count: recent.items.count(where: \.isFinal), &coder)
             for item in recent.items where item.isFinal {
-                coder.write(item.sequence)
-                coder.write(item.code)
-                if let reason = recent.reason(of: item) { coder.writeBytes(reason) } else { coder.write(0 as UInt16) }
+                var stored = StoredOutcome(sequence: item.sequence, kind: item.code, reason: recent.reason(of: item))
+                stored.code(&coder)
             }
         }
     }
@@ -43,14 +41,32 @@ enum SmallRows {
     static func decodeSettlement(_ bytes: [UInt8]) -> [Settled]? {
         var settled: [Settled] = []
         let isValid = Coder.decode(bytes) { coder in
-            coder.version(layoutVersion)
-            for _ in 0..<coder.readCount(.oneByte, limit: RecentEvents.countMax, smallest: 11) {
-                let (sequence, code): (UInt64, UInt8) = (coder.read(), coder.read())
-                let reason = coder.readBytes(limit: RecentEvents.reasonBytesMax)
-                guard let outcome = EventOutcome(code: code, reason: reason) else { return coder.refuse() }
-                settled.append((sequence, outcome))
+            for _ in 0..<codeHead(count: 0, &coder) {
+                var stored = StoredOutcome()
+                stored.code(&coder)
+                guard let outcome = EventOutcome(code: stored.kind, reason: stored.reason ?? []) else {
+                    return coder.refuse()
+                }
+                settled.append((stored.sequence, outcome))
             }
         }
         return isValid ? settled : nil
+    }
+
+    private static func codeHead(count: Int, _ coder: inout Coder) -> Int {
+        coder.version(layoutVersion)
+        return coder.coded(count: count, limit: RecentEvents.countMax, smallest: 11, prefix: .oneByte)
+    }
+
+    private struct StoredOutcome {
+        var sequence: UInt64 = 0
+        var kind: UInt8 = 0
+        var reason: [UInt8]?
+
+        @inline(__always) mutating func code(_ coder: inout Coder) {
+            coder.field(&sequence)
+            coder.field(&kind)
+            coder.bytes(orNil: &reason, limit: RecentEvents.reasonBytesMax)
+        }
     }
 }

@@ -1,4 +1,4 @@
-/// Fields in one direction, for enums and other forms that have separate code for reading and for writing.
+/// The halves that the fields are made of.
 extension Coder {
     // MARK: Reading
 
@@ -7,18 +7,6 @@ extension Coder {
     public mutating func read<Number: FixedWidthInteger & BitwiseCopyable>() -> Number {
         var value = Number.zero
         field(&value)
-        return value
-    }
-
-    mutating func read() -> Bool {
-        var value = false
-        field(&value)
-        return value
-    }
-
-    mutating func readChoice<Choice: RawRepresentable<UInt8>>(blank: Choice) -> Choice {
-        var value = blank
-        choice(&value)
         return value
     }
 
@@ -62,10 +50,8 @@ extension Coder {
         field(&value)
     }
 
-    mutating func write(_ value: Bool) { write(value ? 1 : 0 as UInt8) }
-
     /// Writes bytes behind their count.
-    public mutating func writeBytes(_ value: [UInt8], prefix: Prefix = .twoBytes) {
+    mutating func writeBytes(_ value: [UInt8], prefix: Prefix = .twoBytes) {
         value.withUnsafeBytes { writeRaw($0, count: writeCount($0.count, prefix)) }
     }
 

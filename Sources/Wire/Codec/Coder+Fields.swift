@@ -18,6 +18,10 @@ extension Coder {
         }
     }
 
+    /// An integer with its lowest byte first, as the store's entries have them.
+    @inlinable @inline(__always)
+    public mutating func littleEndian(_ value: inout UInt32) { value = coded(value.byteSwapped).byteSwapped }
+
     /// One byte that is 0 or 1.
     @inlinable
     public mutating func field(_ value: inout Bool) {
@@ -71,7 +75,7 @@ extension Coder {
     /// The same for bytes that are to stay where they are: writes `value`, or steps over the field when reading.
     /// Returns where the bytes lie, so that the caller can share the memory of the whole.
     public mutating func place(of value: ArraySlice<UInt8>, limit: Int) -> Range<Int> {
-        let count = isReading ? readCount(.twoBytes, limit: limit, smallest: 1) : writeCount(value.count, .twoBytes)
+        let count = coded(count: value.count, limit: limit, smallest: 1)
         if isReading { _ = advance(count) } else { value.withUnsafeBytes { writeRaw($0, count: count) } }
         return position - count..<position
     }

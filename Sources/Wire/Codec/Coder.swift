@@ -24,14 +24,15 @@ public struct Coder {
     @usableFromInline var end: Int
 
     /// Reads `bytes`, which must outlive the coder.
-    init(reading bytes: UnsafeRawBufferPointer, skipsRest: Bool = false) {
+    public init(reading bytes: UnsafeRawBufferPointer, skipsRest: Bool = false) {
         isReading = true
         self.skipsRest = skipsRest
         memory = UnsafeMutableRawBufferPointer(mutating: bytes)
         end = bytes.count
     }
 
-    private init(writing memory: UnsafeMutableRawBufferPointer) {
+    /// Writes into `memory`, which must outlive the coder. What does not fit is left out.
+    public init(writing memory: UnsafeMutableRawBufferPointer) {
         isReading = false
         skipsRest = false
         self.memory = memory

@@ -5,22 +5,58 @@ public struct Member: Hashable, Sendable {
     /// Longest endpoint in bytes.
     public static let endpointBytesMax = 255
 
+    struct Texts: Hashable {
+        var name, zone, control, data, producers: String
+    }
+
+    /// A member is copied several times for each message to it, so its copies share their texts.
+    private final class SharedTexts: Hashable, Sendable, CustomStringConvertible {
+        let texts: Texts
+
+        init(_ texts: Texts) { self.texts = texts }
+
+        static func == (left: SharedTexts, right: SharedTexts) -> Bool { left === right || left.texts == right.texts }
+        func hash(into hasher: inout Hasher) { hasher.combine(texts) }
+        var description: String { "\(texts)" }
+    }
+
+    private var shared: SharedTexts
+    var texts: Texts {
+        get { shared.texts }
+        set { shared = SharedTexts(newValue) }
+    }
+
     /// The node's ID.
     public var id: NodeID
     /// The node's current run and refutation count.
     public var incarnation: Incarnation
     /// What the configuration calls it; its certificate carries the same name.
-    public var name: String
+    public var name: String {
+        get { shared.texts.name }
+        set { texts.name = newValue }
+    }
     /// Failure domain; empty when there is only one.
-    public var zone: String
+    public var zone: String {
+        get { shared.texts.zone }
+        set { texts.zone = newValue }
+    }
     /// Share of the keys that it takes relative to others, in per cent; 100 is usual, 0 takes none.
     public var weight: UInt16
     /// Where its control plane listens, `tcp://HOST:PORT`.
-    public var control: String
+    public var control: String {
+        get { shared.texts.control }
+        set { texts.control = newValue }
+    }
     /// Where its data plane listens.
-    public var data: String
+    public var data: String {
+        get { shared.texts.data }
+        set { texts.data = newValue }
+    }
     /// Where producers reach it; for `goaway` and people.
-    public var producers: String
+    public var producers: String {
+        get { shared.texts.producers }
+        set { texts.producers = newValue }
+    }
     /// Highest minor version of the mesh protocol that it speaks.
     public var minor: UInt8
     /// Whether the node wants to hand over its shards and leave, for good or until its next start.
@@ -59,12 +95,8 @@ public struct Member: Hashable, Sendable {
     ) {
         self.id = id
         self.incarnation = incarnation
-        self.name = name
-        self.zone = zone
+        shared = SharedTexts(Texts(name: name, zone: zone, control: control, data: data, producers: producers))
         self.weight = weight
-        self.control = control
-        self.data = data
-        self.producers = producers
         self.minor = minor
         self.isDraining = isDraining
         self.isCutOff = isCutOff

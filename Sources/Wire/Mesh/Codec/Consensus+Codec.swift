@@ -33,73 +33,46 @@ extension ConsensusMessage: MeshMessage {
         }
     }
 
-    init?(_ kind: MeshKind, _ coder: inout Coder) {
+    static func blank(_ kind: MeshKind) -> Self? {
         switch kind {
-        case .voteRequest:
-            self = .voteRequest(
-                term: coder.read(), lastIndex: coder.read(), lastTerm: coder.read(),
-                isTrial: coder.read(), isTransfer: coder.read())
-        case .vote:
-            self = .vote(term: coder.read(), isGranted: coder.read(), isTrial: coder.read())
-        case .append:
-            self = .append(
-                term: coder.read(), previousIndex: coder.read(), previousTerm: coder.read(),
-                entries: coder.readList(limit: Self.entriesMax, smallest: LogEntry.smallest), committed: coder.read(),
-                round: coder.read())
-        case .appended:
-            self = .appended(
-                term: coder.read(), matched: coder.read(), isRejected: coder.read(),
-                hint: coder.read(), round: coder.read())
-        case .snapshot:
-            self = .snapshot(
-                term: coder.read(), index: coder.read(), lastTerm: coder.read(),
-                voters: coder.read(), offset: coder.read(),
-                bytes: coder.readBytes(limit: Self.snapshotBytesMax, prefix: .fourBytes), isLast: coder.read())
-        case .snapshotTaken:
-            self = .snapshotTaken(term: coder.read(), index: coder.read(), offset: coder.read())
-        case .transfer: self = .transfer(term: coder.read())
-        default: return nil
+        case .voteRequest: .voteRequest(term: 0, lastIndex: 0, lastTerm: 0, isTrial: false, isTransfer: false)
+        case .vote: .vote(term: 0, isGranted: false, isTrial: false)
+        case .append: .append(term: 0, previousIndex: 0, previousTerm: 0, entries: [], committed: 0, round: 0)
+        case .appended: .appended(term: 0, matched: 0, isRejected: false, hint: 0, round: 0)
+        case .snapshot: .snapshot(term: 0, index: 0, lastTerm: 0, voters: .blank, offset: 0, bytes: [], isLast: false)
+        case .snapshotTaken: .snapshotTaken(term: 0, index: 0, offset: 0)
+        case .transfer: .transfer(term: 0)
+        default: nil
         }
     }
 
-    func write(to coder: inout Coder) {
+    mutating func code(_ coder: inout Coder) {
         switch self {
         case .voteRequest(let term, let lastIndex, let lastTerm, let isTrial, let isTransfer):
-            coder.write(term)
-            coder.write(lastIndex)
-            coder.write(lastTerm)
-            coder.write(isTrial)
-            coder.write(isTransfer)
+            self = .voteRequest(
+                term: coder.coded(term), lastIndex: coder.coded(lastIndex), lastTerm: coder.coded(lastTerm),
+                isTrial: coder.coded(isTrial), isTransfer: coder.coded(isTransfer))
         case .vote(let term, let isGranted, let isTrial):
-            coder.write(term)
-            coder.write(isGranted)
-            coder.write(isTrial)
+            self = .vote(term: coder.coded(term), isGranted: coder.coded(isGranted), isTrial: coder.coded(isTrial))
         case .append(let term, let previousIndex, let previousTerm, let entries, let committed, let round):
-            coder.write(term)
-            coder.write(previousIndex)
-            coder.write(previousTerm)
-            coder.writeList(entries)
-            coder.write(committed)
-            coder.write(round)
+            self = .append(
+                term: coder.coded(term), previousIndex: coder.coded(previousIndex),
+                previousTerm: coder.coded(previousTerm),
+                entries: coder.coded(entries, limit: Self.entriesMax, smallest: LogEntry.smallest),
+                committed: coder.coded(committed), round: coder.coded(round))
         case .appended(let term, let matched, let isRejected, let hint, let round):
-            coder.write(term)
-            coder.write(matched)
-            coder.write(isRejected)
-            coder.write(hint)
-            coder.write(round)
+            self = .appended(
+                term: coder.coded(term), matched: coder.coded(matched), isRejected: coder.coded(isRejected),
+                hint: coder.coded(hint), round: coder.coded(round))
         case .snapshot(let term, let index, let lastTerm, let voters, let offset, let bytes, let isLast):
-            coder.write(term)
-            coder.write(index)
-            coder.write(lastTerm)
-            coder.write(voters)
-            coder.write(offset)
-            coder.writeBytes(bytes, prefix: .fourBytes)
-            coder.write(isLast)
+            self = .snapshot(
+                term: coder.coded(term), index: coder.coded(index), lastTerm: coder.coded(lastTerm),
+                voters: coder.coded(voters), offset: coder.coded(offset),
+                bytes: coder.coded(bytes, limit: Self.snapshotBytesMax, prefix: .fourBytes), isLast: coder.coded(isLast)
+            )
         case .snapshotTaken(let term, let index, let offset):
-            coder.write(term)
-            coder.write(index)
-            coder.write(offset)
-        case .transfer(let term): coder.write(term)
+            self = .snapshotTaken(term: coder.coded(term), index: coder.coded(index), offset: coder.coded(offset))
+        case .transfer(let term): self = .transfer(term: coder.coded(term))
         }
     }
 }

@@ -71,90 +71,69 @@ extension CoordinationMessage: MeshMessage {
         }
     }
 
-    init?(_ kind: MeshKind, _ coder: inout Coder) {
+    static func blank(_ kind: MeshKind) -> Self? {
         switch kind {
-        case .charter:
-            var charter = Charter.blank
-            coder.nested { charter.code(&$0) }
-            self = .charter(charter)
-        case .leaseRequest:
-            self = .leaseRequest(
-                request: coder.read(), coder.read(), wallMilliseconds: coder.read(),
-                isProven: coder.read())
-        case .lease:
-            self = .lease(
-                request: coder.read(), term: coder.read(), milliseconds: coder.read(),
-                index: coder.read())
-        case .leaseRefused:
-            self = .leaseRefused(request: coder.read(), term: coder.read(), coder.readChoice(blank: .removed))
-        case .notCoordinator:
-            self = .notCoordinator(request: coder.read(), coordinator: coder.read())
-        case .progress: self = .progress(coder.read())
-        case .handOver:
-            self = .handOver(term: coder.read(), Self.shards(&coder))
-        case .acceptLoss:
-            self = .acceptLoss(term: coder.read(), Self.shards(&coder))
-        case .waiting: self = .waiting(Self.shards(&coder))
-        case .served: self = .served(Self.shards(&coder))
-        case .directoryAsked: self = .directoryAsked
-        case .directoryKnown: self = .directoryKnown(coder.read(), coder.readChoice(blank: .unconfirmed))
-        case .channelLost: self = .channelLost(name: coder.readBytes(limit: Key.bytesMax, prefix: .fourBytes))
-        case .channelOver: self = .channelOver(name: coder.readBytes(limit: Key.bytesMax, prefix: .fourBytes))
-        case .tokenRefused:
-            self = .tokenRefused(
-                kind: coder.read(), app: coder.readText(limit: Key.appBytesMax),
-                address: coder.readBytes(limit: Self.addressBytesMax, prefix: .fourBytes), fault: coder.read())
-        case .tokenUsed:
-            self = .tokenUsed(
-                kind: coder.read(), app: coder.readText(limit: Key.appBytesMax),
-                address: coder.readBytes(limit: Self.addressBytesMax, prefix: .fourBytes))
-        default: return nil
+        case .charter: .charter(.blank)
+        case .leaseRequest: .leaseRequest(request: 0, .blank, wallMilliseconds: 0, isProven: false)
+        case .lease: .lease(request: 0, term: 0, milliseconds: 0, index: 0)
+        case .leaseRefused: .leaseRefused(request: 0, term: 0, .removed)
+        case .notCoordinator: .notCoordinator(request: 0, coordinator: .blank)
+        case .progress: .progress(.blank)
+        case .handOver: .handOver(term: 0, [])
+        case .acceptLoss: .acceptLoss(term: 0, [])
+        case .waiting: .waiting([])
+        case .served: .served([])
+        case .directoryAsked: .directoryAsked
+        case .directoryKnown: .directoryKnown(.blank, .unconfirmed)
+        case .channelLost: .channelLost(name: [])
+        case .channelOver: .channelOver(name: [])
+        case .tokenRefused: .tokenRefused(kind: 0, app: "", address: [], fault: 0)
+        case .tokenUsed: .tokenUsed(kind: 0, app: "", address: [])
+        default: nil
         }
     }
 
-    private static func shards(_ coder: inout Coder) -> [Progress.ShardEpoch] {
-        coder.readList(limit: Progress.shardsMax, smallest: 10)
-    }
-
-    func write(to coder: inout Coder) {
+    mutating func code(_ coder: inout Coder) {
         switch self {
-        case .charter(let charter): coder.nested { $0.write(charter) }
+        case .charter(let charter): coder.nested { self = .charter($0.coded(charter)) }
         case .leaseRequest(let request, let member, let wallMilliseconds, let isProven):
-            coder.write(request)
-            coder.write(member)
-            coder.write(wallMilliseconds)
-            coder.write(isProven)
+            self = .leaseRequest(
+                request: coder.coded(request), coder.coded(member), wallMilliseconds: coder.coded(wallMilliseconds),
+                isProven: coder.coded(isProven))
         case .lease(let request, let term, let milliseconds, let index):
-            coder.write(request)
-            coder.write(term)
-            coder.write(milliseconds)
-            coder.write(index)
+            self = .lease(
+                request: coder.coded(request), term: coder.coded(term), milliseconds: coder.coded(milliseconds),
+                index: coder.coded(index))
         case .leaseRefused(let request, let term, let refusal):
-            coder.write(request)
-            coder.write(term)
-            coder.write(refusal.rawValue)
+            self = .leaseRefused(request: coder.coded(request), term: coder.coded(term), coder.coded(refusal))
         case .notCoordinator(let request, let coordinator):
-            coder.write(request)
-            coder.write(coordinator)
-        case .progress(let progress): coder.write(progress)
-        case .handOver(let term, let shards), .acceptLoss(let term, let shards):
-            coder.write(term)
-            coder.writeList(shards)
-        case .waiting(let shards), .served(let shards): coder.writeList(shards)
+            self = .notCoordinator(request: coder.coded(request), coordinator: coder.coded(coordinator))
+        case .progress(let progress): self = .progress(coder.coded(progress))
+        case .handOver(let term, let shards): self = .handOver(term: coder.coded(term), coder.coded(shards: shards))
+        case .acceptLoss(let term, let shards): self = .acceptLoss(term: coder.coded(term), coder.coded(shards: shards))
+        case .waiting(let shards): self = .waiting(coder.coded(shards: shards))
+        case .served(let shards): self = .served(coder.coded(shards: shards))
         case .directoryAsked: break
-        case .directoryKnown(let mark, let standing):
-            coder.write(mark)
-            coder.write(standing.rawValue)
-        case .channelLost(let name), .channelOver(let name): coder.writeBytes(name, prefix: .fourBytes)
+        case .directoryKnown(let mark, let standing): self = .directoryKnown(coder.coded(mark), coder.coded(standing))
+        case .channelLost(let name):
+            self = .channelLost(name: coder.coded(name, limit: Key.bytesMax, prefix: .fourBytes))
+        case .channelOver(let name):
+            self = .channelOver(name: coder.coded(name, limit: Key.bytesMax, prefix: .fourBytes))
         case .tokenRefused(let kind, let app, let address, let fault):
-            coder.write(kind)
-            coder.writeText(app)
-            coder.writeBytes(address, prefix: .fourBytes)
-            coder.write(fault)
+            self = .tokenRefused(
+                kind: coder.coded(kind), app: coder.coded(app, limit: Key.appBytesMax),
+                address: coder.coded(address, limit: Self.addressBytesMax, prefix: .fourBytes),
+                fault: coder.coded(fault))
         case .tokenUsed(let kind, let app, let address):
-            coder.write(kind)
-            coder.writeText(app)
-            coder.writeBytes(address, prefix: .fourBytes)
+            self = .tokenUsed(
+                kind: coder.coded(kind), app: coder.coded(app, limit: Key.appBytesMax),
+                address: coder.coded(address, limit: Self.addressBytesMax, prefix: .fourBytes))
         }
+    }
+}
+
+extension Coder {
+    fileprivate mutating func coded(shards: [Progress.ShardEpoch]) -> [Progress.ShardEpoch] {
+        coded(shards, limit: Progress.shardsMax, smallest: 10)
     }
 }

@@ -6,7 +6,7 @@ extension CopySection: MeshCoded {
     static let smallest = 2 + 3 * 16 + 4
 
     /// How many bytes the section takes in a frame.
-    public var encodedByteCount: Int { Coder.size { $0.write(self) } }
+    public var encodedByteCount: Int { Coder.size { $0.coded(self) } }
 
     static var blank: Self { Self(shard: 0, version: .zero, previous: .zero, rows: []) }
 

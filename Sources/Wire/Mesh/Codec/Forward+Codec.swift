@@ -7,11 +7,8 @@ extension Forward {
     /// Longest frame in bytes.
     public static let frameBytesMax = ProducerProtocol.documentBytesMax
 
-    /// Reads a request whose content is of the same case as `blank`. Only the message's kind tells which that is.
-    init(_ coder: inout Coder, blank: Content) {
-        self.init(request: 0, hops: 0, user: [], session: 0, content: blank)
-        code(&coder)
-    }
+    /// The request that reading fills in. Only the message's kind tells which case its content has.
+    static func blank(_ content: Content) -> Self { Self(request: 0, hops: 0, user: [], session: 0, content: content) }
 
     mutating func code(_ coder: inout Coder) {
         coder.field(&request)
@@ -27,6 +24,11 @@ extension Forward {
             if coder.isReading { content = .frames(frames) }
         }
     }
+}
+
+extension Forward.Content {
+    /// It is made once, because the case lies on the heap.
+    static let blankEvent = event(.blank, .blank)
 }
 
 extension Forwarded: MeshCoded {

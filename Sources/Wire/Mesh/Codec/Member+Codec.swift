@@ -22,18 +22,20 @@ extension Incarnation: MeshCoded {
 /// A member is length-prefixed, because it is the structure most likely to gain fields in later versions.
 extension Member: MeshCoded {
     /// A member for a `Coder` to fill in.
-    public static var blank: Self { Self(id: .none, incarnation: .blank, name: "", control: "", data: "") }
+    public static let blank = Self(id: .none, incarnation: .blank, name: "", control: "", data: "")
 
     mutating func code(_ coder: inout Coder) {
+        var texts = texts
+        defer { if coder.isReading { self.texts = texts } }
         coder.nested { coder in
             id.code(&coder)
             incarnation.code(&coder)
-            coder.text(&name, limit: Self.nameBytesMax)
-            coder.text(&zone, limit: Self.nameBytesMax)
+            coder.text(&texts.name, limit: Self.nameBytesMax)
+            coder.text(&texts.zone, limit: Self.nameBytesMax)
             coder.field(&weight)
-            coder.text(&control, limit: Self.endpointBytesMax)
-            coder.text(&data, limit: Self.endpointBytesMax)
-            coder.text(&producers, limit: Self.endpointBytesMax)
+            coder.text(&texts.control, limit: Self.endpointBytesMax)
+            coder.text(&texts.data, limit: Self.endpointBytesMax)
+            coder.text(&texts.producers, limit: Self.endpointBytesMax)
             coder.field(&minor)
             codeMarks(&coder)
             coder.field(&mark)
@@ -56,23 +58,14 @@ extension MemberUpdate: MeshCoded {
     static var blank: Self { .alive(.blank) }
 
     mutating func code(_ coder: inout Coder) {
-        guard coder.isReading else { return write(to: &coder) }
-        switch coder.readChoice(blank: MemberState.alive) {
-        case .alive: self = .alive(coder.read())
-        case let state: self = .verdict(state, node: coder.read(), incarnation: coder.read(), by: coder.read())
-        }
-    }
-
-    private func write(to coder: inout Coder) {
+        var state = MemberState.alive
+        if case .verdict(let said, _, _, _) = self { state = said }
+        coder.choice(&state)
+        if coder.isReading, state != .alive { self = .verdict(state, node: .blank, incarnation: .blank, by: .blank) }
         switch self {
-        case .alive(let member):
-            coder.write(MemberState.alive.rawValue)
-            coder.write(member)
-        case .verdict(let state, let node, let incarnation, let by):
-            coder.write(state.rawValue)
-            coder.write(node)
-            coder.write(incarnation)
-            coder.write(by)
+        case .alive(let member): self = .alive(coder.coded(member))
+        case .verdict(_, let node, let incarnation, let by):
+            self = .verdict(state, node: coder.coded(node), incarnation: coder.coded(incarnation), by: coder.coded(by))
         }
     }
 }

@@ -33,50 +33,40 @@ extension MembershipMessage: MeshMessage {
         }
     }
 
-    init?(_ kind: MeshKind, _ coder: inout Coder) {
+    static func blank(_ kind: MeshKind) -> Self? {
         switch kind {
-        case .ping: self = .ping(sequence: coder.read(), coder.read())
-        case .ack: self = .ack(sequence: coder.read(), coder.read())
-        case .pingRequest:
-            self = .pingRequest(sequence: coder.read(), node: coder.read(), coder.read())
-        case .nack: self = .nack(sequence: coder.read())
-        case .gossip: self = .gossip(coder.read())
-        case .exchange:
-            self = .exchange(
-                rows: coder.readList(limit: Self.rowsMax, smallest: 3), isReply: coder.read(), coder.read())
-        case .join:
-            self = .join(clusterName: coder.readText(limit: Member.nameBytesMax), coder.read())
-        case .refused:
-            self = .refused(code: coder.readChoice(blank: .removed), detail: coder.readText(limit: Self.detailBytesMax))
-        case .leave: self = .leave(coder.read())
-        case .wrongGeneration: self = .wrongGeneration(coder.read())
-        default: return nil
+        case .ping: .ping(sequence: 0, .blank)
+        case .ack: .ack(sequence: 0, .blank)
+        case .pingRequest: .pingRequest(sequence: 0, node: .blank, .blank)
+        case .nack: .nack(sequence: 0)
+        case .gossip: .gossip(.blank)
+        case .exchange: .exchange(rows: [], isReply: false, .blank)
+        case .join: .join(clusterName: "", .blank)
+        case .refused: .refused(code: .removed, detail: "")
+        case .leave: .leave(.blank)
+        case .wrongGeneration: .wrongGeneration(.blank)
+        default: nil
         }
     }
 
-    func write(to coder: inout Coder) {
+    mutating func code(_ coder: inout Coder) {
         switch self {
-        case .ping(let sequence, let gossip), .ack(let sequence, let gossip):
-            coder.write(sequence)
-            coder.write(gossip)
+        case .ping(let sequence, let gossip): self = .ping(sequence: coder.coded(sequence), coder.coded(gossip))
+        case .ack(let sequence, let gossip): self = .ack(sequence: coder.coded(sequence), coder.coded(gossip))
         case .pingRequest(let sequence, let node, let gossip):
-            coder.write(sequence)
-            coder.write(node)
-            coder.write(gossip)
-        case .nack(let sequence): coder.write(sequence)
-        case .gossip(let gossip): coder.write(gossip)
+            self = .pingRequest(sequence: coder.coded(sequence), node: coder.coded(node), coder.coded(gossip))
+        case .nack(let sequence): self = .nack(sequence: coder.coded(sequence))
+        case .gossip(let gossip): self = .gossip(coder.coded(gossip))
         case .exchange(let rows, let isReply, let gossip):
-            coder.writeList(rows)
-            coder.write(isReply)
-            coder.write(gossip)
+            self = .exchange(
+                rows: coder.coded(rows, limit: Self.rowsMax, smallest: 3), isReply: coder.coded(isReply),
+                coder.coded(gossip))
         case .join(let clusterName, let member):
-            coder.writeText(clusterName)
-            coder.write(member)
+            self = .join(clusterName: coder.coded(clusterName, limit: Member.nameBytesMax), coder.coded(member))
         case .refused(let code, let detail):
-            coder.write(code.rawValue)
-            coder.writeText(detail)
-        case .leave(let incarnation): coder.write(incarnation)
-        case .wrongGeneration(let member): coder.write(member)
+            self = .refused(code: coder.coded(code), detail: coder.coded(detail, limit: Self.detailBytesMax))
+        case .leave(let incarnation): self = .leave(coder.coded(incarnation))
+        case .wrongGeneration(let member): self = .wrongGeneration(coder.coded(member))
         }
     }
 }

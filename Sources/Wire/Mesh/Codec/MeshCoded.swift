@@ -13,7 +13,7 @@ extension MeshCoded {
     func encoded(form: UInt8) -> [UInt8] {
         Coder.encode { coder in
             coder.version(form)
-            coder.write(self)
+            coder.coded(self)
         }
     }
 
@@ -36,24 +36,14 @@ extension Coder {
         list(&values, limit: limit, smallest: smallest, blank: .blank) { $0.code(&$1) }
     }
 
-    mutating func read<Value: MeshCoded>() -> Value {
-        var value = Value.blank
+    /// The value that was read, or `value` once it is written.
+    @discardableResult mutating func coded<Value: MeshCoded>(_ value: consuming Value) -> Value {
         value.code(&self)
         return value
     }
 
-    mutating func readList<Value: MeshCoded>(limit: Int, smallest: Int) -> [Value] {
-        var values: [Value] = []
+    mutating func coded<Value: MeshCoded>(_ values: consuming [Value], limit: Int, smallest: Int) -> [Value] {
         list(&values, limit: limit, smallest: smallest)
         return values
-    }
-
-    mutating func write(_ value: some MeshCoded) {
-        var value = value
-        value.code(&self)
-    }
-
-    mutating func writeList(_ values: [some MeshCoded]) {
-        for index in 0..<writeCount(values.count, .twoBytes) { write(values[index]) }
     }
 }

@@ -82,9 +82,9 @@ public enum MeshFrame {
         _: Message.Type, _ coder: inout Coder
     ) throws(WireFault) -> Message? {
         let kind = MeshKind(rawValue: coder.read())
-        var message: Message?
+        var message = kind.flatMap(Message.blank)
         coder.nested(prefix: .fourBytes) { body in
-            if let kind { message = Message(kind, &body) }
+            message?.code(&body)
             if message == nil { body.skipRest() }
         }
         if let problem = coder.problem { throw problem.fault(in: kind?.name ?? "frame") }
@@ -92,7 +92,8 @@ public enum MeshFrame {
     }
 
     static func write(_ message: some MeshMessage, to coder: inout Coder) {
+        var message = message
         coder.write(message.kind.rawValue)
-        coder.nested(prefix: .fourBytes) { message.write(to: &$0) }
+        coder.nested(prefix: .fourBytes) { message.code(&$0) }
     }
 }

@@ -1,9 +1,9 @@
-/// One of the three families of control messages, or of data messages: told apart by their kind.
+/// A family of control or data messages, which are told apart by their kind.
 protocol MeshMessage {
     /// Which message it is.
     var kind: MeshKind { get }
-    /// Reads the fields of a message of `kind`; nil when that is not of this family.
-    init?(_ kind: MeshKind, _ coder: inout Coder)
-    /// Writes the fields.
-    func write(to coder: inout Coder)
+    /// The message of this kind that reading fills in; nil when the kind is not of this family.
+    static func blank(_ kind: MeshKind) -> Self?
+    /// Reads or writes the fields in their order.
+    mutating func code(_ coder: inout Coder)
 }

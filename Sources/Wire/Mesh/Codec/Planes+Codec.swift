@@ -8,23 +8,22 @@ extension ControlMessage: MeshMessage {
         }
     }
 
-    init?(_ kind: MeshKind, _ coder: inout Coder) {
-        if let message = MembershipMessage(kind, &coder) {
-            self = .membership(message)
-        } else if let message = ConsensusMessage(kind, &coder) {
-            self = .consensus(message)
-        } else if let message = CoordinationMessage(kind, &coder) {
-            self = .coordination(message)
-        } else {
-            return nil
-        }
+    static func blank(_ kind: MeshKind) -> Self? {
+        MembershipMessage.blank(kind).map(membership) ?? ConsensusMessage.blank(kind).map(consensus)
+            ?? CoordinationMessage.blank(kind).map(coordination)
     }
 
-    func write(to coder: inout Coder) {
+    mutating func code(_ coder: inout Coder) {
         switch self {
-        case .membership(let message): message.write(to: &coder)
-        case .consensus(let message): message.write(to: &coder)
-        case .coordination(let message): message.write(to: &coder)
+        case .membership(var message):
+            message.code(&coder)
+            self = .membership(message)
+        case .consensus(var message):
+            message.code(&coder)
+            self = .consensus(message)
+        case .coordination(var message):
+            message.code(&coder)
+            self = .coordination(message)
         }
     }
 }
@@ -42,22 +41,26 @@ extension DataMessage: MeshMessage {
         }
     }
 
-    init?(_ kind: MeshKind, _ coder: inout Coder) {
+    static func blank(_ kind: MeshKind) -> Self? {
         switch kind {
-        case .forward: self = .forward(Forward(&coder, blank: .frames([])))
-        case .forwardEvent: self = .forward(Forward(&coder, blank: .event(.blank, .blank)))
-        case .forwarded: self = .forwarded(coder.read())
-        default:
-            guard let message = ReplicationMessage(kind, &coder) else { return nil }
-            self = .replication(message)
+        case .forward: .forward(.blank(.frames([])))
+        case .forwardEvent: .forward(.blank(.blankEvent))
+        case .forwarded: .forwarded(.blank)
+        default: ReplicationMessage.blank(kind).map(replication)
         }
     }
 
-    func write(to coder: inout Coder) {
+    mutating func code(_ coder: inout Coder) {
         switch self {
-        case .replication(let message): message.write(to: &coder)
-        case .forward(var message): message.code(&coder)
-        case .forwarded(var message): message.code(&coder)
+        case .replication(var message):
+            message.code(&coder)
+            self = .replication(message)
+        case .forward(var message):
+            message.code(&coder)
+            self = .forward(message)
+        case .forwarded(var message):
+            message.code(&coder)
+            self = .forwarded(message)
         }
     }
 }

@@ -58,15 +58,11 @@ extension Target: MeshCoded {
     static var blank: Self { Self(name: Key(checked: []), instance: nil) }
 
     mutating func code(_ coder: inout Coder) {
-        guard coder.isReading else {
-            coder.writeBytes(self.name.bytes)
-            return coder.write(self.instance ?? 0)
-        }
+        let bytes = coder.coded(name.bytes, limit: Key.bytesMax)
+        let instance = coder.coded(instance ?? 0)
+        guard coder.isReading else { return }
         // A name is written as its first instance, so that there is one way to write it.
-        guard let name = Key(bytes: coder.readBytes(limit: Key.bytesMax)), name.instance == 1 else {
-            return coder.refuse()
-        }
-        let instance: UInt32 = coder.read()
+        guard let name = Key(bytes: bytes), name.instance == 1 else { return coder.refuse() }
         self = Target(name: name, instance: instance == 0 ? nil : instance)
     }
 }
@@ -75,8 +71,8 @@ extension EventID: MeshCoded {
     static var blank: Self { Self(checked: []) }
 
     mutating func code(_ coder: inout Coder) {
-        guard coder.isReading else { return coder.writeBytes(bytes) }
-        guard let id = EventID(bytes: coder.readBytes(limit: Self.bytesMax)) else { return coder.refuse(.badText) }
-        self = id
+        let bytes = coder.coded(bytes, limit: Self.bytesMax)
+        guard coder.isReading else { return }
+        if let id = EventID(bytes: bytes) { self = id } else { coder.refuse(.badText) }
     }
 }

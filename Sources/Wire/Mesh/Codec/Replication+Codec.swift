@@ -25,54 +25,43 @@ extension ReplicationMessage: MeshMessage {
         }
     }
 
-    init?(_ kind: MeshKind, _ coder: inout Coder) {
+    static func blank(_ kind: MeshKind) -> Self? {
         switch kind {
-        case .copies:
-            self = .copies(
-                stream: coder.read(), sections: Self.list(&coder, smallest: CopySection.smallest))
-        case .copied: self = .copied(stream: coder.read(), refused: Self.list(&coder, smallest: 26))
-        case .promise: self = .promise(Self.list(&coder, smallest: 10))
-        case .promised: self = .promised(Self.list(&coder, smallest: 27))
-        case .rows: self = .rows(coder.read())
-        case .rowsTaken:
-            var shard: UInt16 = 0
-            coder.shard(&shard)
-            self = .rowsTaken(shard: shard, epoch: coder.read(), piece: coder.read(), to: coder.read())
-        case .rowsWanted: self = .rowsWanted(Self.list(&coder, smallest: 26))
-        case .digests: self = .digests(Self.list(&coder, smallest: 30))
-        case .linkAsked:
-            self = .linkAsked(number: coder.read(), padding: coder.readBytes(limit: Self.paddingMax))
-        case .linkHeard:
-            self = .linkHeard(number: coder.read(), padding: coder.readBytes(limit: Self.paddingMax))
-        default: return nil
+        case .copies: .copies(stream: 0, sections: [])
+        case .copied: .copied(stream: 0, refused: [])
+        case .promise: .promise([])
+        case .promised: .promised([])
+        case .rows: .rows(.blank)
+        case .rowsTaken: .rowsTaken(shard: 0, epoch: 0, piece: 0, to: .blank)
+        case .rowsWanted: .rowsWanted([])
+        case .digests: .digests([])
+        case .linkAsked: .linkAsked(number: 0, padding: [])
+        case .linkHeard: .linkHeard(number: 0, padding: [])
+        default: nil
         }
     }
 
-    private static func list<Element: MeshCoded>(_ coder: inout Coder, smallest: Int) -> [Element] {
-        coder.readList(limit: sectionsMax, smallest: smallest)
-    }
-
-    func write(to coder: inout Coder) {
+    mutating func code(_ coder: inout Coder) {
         switch self {
         case .copies(let stream, let sections):
-            coder.write(stream)
-            coder.writeList(sections)
+            self = .copies(
+                stream: coder.coded(stream),
+                sections: coder.coded(sections, limit: Self.sectionsMax, smallest: CopySection.smallest))
         case .copied(let stream, let refused):
-            coder.write(stream)
-            coder.writeList(refused)
-        case .promise(let requests): coder.writeList(requests)
-        case .promised(let answers): coder.writeList(answers)
-        case .rows(let piece): coder.write(piece)
-        case .rowsTaken(let shard, let epoch, let piece, let to):
-            coder.write(shard)
-            coder.write(epoch)
-            coder.write(piece)
-            coder.write(to)
-        case .rowsWanted(let requests): coder.writeList(requests)
-        case .digests(let digests): coder.writeList(digests)
-        case .linkAsked(let number, let padding), .linkHeard(let number, let padding):
-            coder.write(number)
-            coder.writeBytes(padding)
+            self = .copied(
+                stream: coder.coded(stream), refused: coder.coded(refused, limit: Self.sectionsMax, smallest: 26))
+        case .promise(let requests): self = .promise(coder.coded(requests, limit: Self.sectionsMax, smallest: 10))
+        case .promised(let answers): self = .promised(coder.coded(answers, limit: Self.sectionsMax, smallest: 27))
+        case .rows(let piece): self = .rows(coder.coded(piece))
+        case .rowsTaken(var shard, let epoch, let piece, let to):
+            coder.shard(&shard)
+            self = .rowsTaken(shard: shard, epoch: coder.coded(epoch), piece: coder.coded(piece), to: coder.coded(to))
+        case .rowsWanted(let requests): self = .rowsWanted(coder.coded(requests, limit: Self.sectionsMax, smallest: 26))
+        case .digests(let digests): self = .digests(coder.coded(digests, limit: Self.sectionsMax, smallest: 30))
+        case .linkAsked(let number, let padding):
+            self = .linkAsked(number: coder.coded(number), padding: coder.coded(padding, limit: Self.paddingMax))
+        case .linkHeard(let number, let padding):
+            self = .linkHeard(number: coder.coded(number), padding: coder.coded(padding, limit: Self.paddingMax))
         }
     }
 }
