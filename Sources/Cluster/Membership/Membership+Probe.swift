@@ -8,6 +8,7 @@ extension Membership {
 
     func runProbe(now: Moment) {
         let time = now.bootMilliseconds
+        guard time >= probe?.deadline ?? probeDue else { return }
         if let current = probe {
             if current.isAnswered {
                 if time >= current.end { probe = nil }

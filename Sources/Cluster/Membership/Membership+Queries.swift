@@ -52,11 +52,7 @@ extension Membership {
             if hasNews { next = min(next, gossipDue) }
             guard !isLeaving else { return next }
             next = min(next, exchangeDue, earliestSuspicion)
-            if let probe {
-                next = min(next, probe.isAnswered ? probe.end : probe.askDeadline ?? probe.end)
-            } else {
-                next = min(next, probeDue)
-            }
+            next = min(next, probe?.deadline ?? probeDue)
         }
         return next
     }

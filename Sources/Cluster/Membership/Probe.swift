@@ -15,6 +15,9 @@ struct Probe: Hashable, Sendable {
     /// The relays that sent a nack: they are reachable but got no answer from the target.
     var nacks: [NodeID] = []
     var isAnswered = false
+
+    /// When its next step is due.
+    var deadline: Int64 { isAnswered ? end : askDeadline ?? end }
 }
 
 /// A ping sent on behalf of another member.

@@ -16,6 +16,8 @@ public struct Placement: Hashable, Sendable {
 
     /// The entries by shard number.
     public private(set) var entries: [ShardEntry]
+    /// Each entry's owner once more. Every request asks for one, and its list of replicas is rarely in the cache.
+    private var owners = [NodeID?](repeating: nil, count: entryCount)
     /// Grows with every change of an entry.
     public private(set) var version: UInt64
 
@@ -30,9 +32,9 @@ public struct Placement: Hashable, Sendable {
         Int(shard) < entries.count ? entries[Int(shard)] : ShardEntry()
     }
 
-    /// The owner of a shard, or nil. Avoids copying the entry, because it is called for every request.
+    /// The owner of a shard, or nil.
     public func owner(of shard: UInt16) -> NodeID? {
-        Int(shard) < entries.count ? entries[Int(shard)].replicas.first : nil
+        Int(shard) < owners.count ? owners[Int(shard)] : nil
     }
 
     /// Replaces an entry. Returns false and does nothing when the shard does not exist, or the epoch does not grow or
@@ -41,7 +43,7 @@ public struct Placement: Hashable, Sendable {
         guard Int(shard) < entries.count, entry.epoch > entries[Int(shard)].epoch,
             entry.epoch - entries[Int(shard)].epoch <= Self.epochLeapMax
         else { return false }
-        entries[Int(shard)] = entry
+        (entries[Int(shard)], owners[Int(shard)]) = (entry, entry.owner)
         version += 1
         return true
     }
@@ -101,6 +103,6 @@ public struct Placement: Hashable, Sendable {
         PlacedShard.code(&placed, &coder)
         // The shards ascend strictly, so a list of this length has each at its index.
         coder.require(placed.count == Self.entryCount)
-        if coder.isReading { entries = placed.map { $0.entry } }
+        if coder.isReading { (entries, owners) = (placed.map { $0.entry }, placed.map { $0.entry.owner }) }
     }
 }

@@ -1,9 +1,9 @@
 extension Admission {
     /// What `Admission` knows about one key. `clock` is milliseconds since boot, and `interval` is the key interval.
     struct Entry: Sendable {
-        /// The heap that holds the key.
+        /// The heap or line that holds the key.
         enum Place: Equatable, Sendable {
-            case nowhere, due, resting
+            case nowhere, due, resting, cooling
             case queued(onCredit: Bool, urgent: Bool)
         }
 

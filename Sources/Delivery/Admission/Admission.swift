@@ -18,13 +18,16 @@ public struct Admission: Sendable {
 
     private var entries: [Entry] = []
     private var free: [Int32] = []
-    private var index: [UInt64: Int32] = [:]
+    private var index = NumberMap<Int32>()
     private var positions: [Int32] = []
     /// Keys that are not due yet.
     private var due = SlotHeap()
     /// Idle keys, which are kept until their rate limit has reset. They set no deadline and go with the next call:
     /// waking the thread for each would add a third to the turns of a lightly loaded node.
     private var resting = SlotHeap()
+    /// The same for released keys without a bucket, whose limits reset in the order of their releases. A key that has
+    /// asked again stays in this line, and is skipped.
+    private var cooling = FIFO<(until: Int64, slot: Int)>()
     private var apps: [App] = []
     /// The app that the next `release` starts with: the first that the previous call skipped because of `atMost`.
     private var firstApp = 0
@@ -177,6 +180,12 @@ public struct Admission: Sendable {
             detach(Int(node.slot))
             remember(Int(node.slot))
         }
+        while let (until, slot) = cooling.first, until <= clock {
+            cooling.removeFirst()
+            guard entries[slot].place == .cooling else { continue }
+            detach(slot)
+            remember(slot)
+        }
     }
 
     // MARK: The queue of the app
@@ -210,7 +219,9 @@ public struct Admission: Sendable {
         if entries[slot].urgent { counters.releasedUrgent += 1 }
         entries[slot].release(clock: clock)
         waitingCount -= 1
-        remember(slot)
+        guard entries[slot].bucket == nil, settings.keyIntervalMilliseconds > 0 else { return remember(slot) }
+        entries[slot].place = .cooling
+        cooling.append((clock + settings.keyIntervalMilliseconds, slot))
     }
 
     private mutating func note(_ cause: Deferral, _ slot: Int) {
@@ -232,7 +243,7 @@ public struct Admission: Sendable {
             entries.append(entry)
             positions.append(SlotHeap.nowhere)
         }
-        index[ticket] = Int32(slot)
+        index.set(Int32(slot), for: ticket)
         return slot
     }
 
@@ -252,7 +263,7 @@ public struct Admission: Sendable {
     private mutating func detach(_ slot: Int) {
         let app = Int(entries[slot].account.app)
         switch entries[slot].place {
-        case .nowhere: return
+        case .nowhere, .cooling: break
         case .due: due.remove(slot, positions: &positions)
         case .resting: resting.remove(slot, positions: &positions)
         case .queued(onCredit: false, let urgent): apps[app].paying.remove(slot, urgent: urgent, positions: &positions)
@@ -266,7 +277,7 @@ public struct Admission: Sendable {
     private mutating func remember(_ slot: Int) {
         let until = entries[slot].limitsResetAt(clock: clock, interval: settings.keyIntervalMilliseconds)
         guard until > clock else {
-            index[entries[slot].ticket] = nil
+            index.remove(entries[slot].ticket)
             free.append(Int32(slot))
             if index.isEmpty, entries.count > Self.slotsKept { giveBackMemory() }
             return
@@ -277,7 +288,8 @@ public struct Admission: Sendable {
 
     /// Replaces the empty table and heaps, which would otherwise keep the size of their peak for ever.
     private mutating func giveBackMemory() {
-        (entries, free, index, positions, due, resting) = ([], [], [:], [], SlotHeap(), SlotHeap())
+        (entries, free, index, positions, due, resting) = ([], [], NumberMap(), [], SlotHeap(), SlotHeap())
+        cooling = FIFO()
         for app in apps.indices { (apps[app].paying, apps[app].borrowing) = (Queue(), Queue()) }
     }
 

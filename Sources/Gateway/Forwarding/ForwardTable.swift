@@ -1,3 +1,4 @@
+import Delivery
 import Wire
 
 /// Tracks forwarded requests until they are answered, time out or their node is gone. When the table is full, further
@@ -22,7 +23,7 @@ struct ForwardTable {
         let user: [UInt8]
     }
 
-    private var entries: [UInt64: Entry] = [:]
+    private var entries = NumberMap<Entry>()
     private var line: [(deadline: Int64, origin: UInt64)] = []
     private var head = 0
     private var counts: [Destination: Int] = [:]
@@ -37,7 +38,9 @@ struct ForwardTable {
     private var isFull: Bool { entries.count >= Self.capacity || line.count - head >= 2 * Self.capacity }
 
     /// Whether another request of this user may be forwarded.
-    func hasRoom(for user: [UInt8]) -> Bool { !isFull && countsByUser[user, default: 0] < Self.nameMax }
+    func hasRoom(for user: [UInt8]) -> Bool {
+        !isFull && (count < Self.nameMax || countsByUser[user, default: 0] < Self.nameMax)
+    }
 
     /// Records a request sent to the owner of `shard`, or to another member such as the coordinator if `shard` is nil.
     /// On a detour, `member` is the relaying node.
@@ -46,8 +49,9 @@ struct ForwardTable {
         isDetour: Bool = false, now: Int64
     ) {
         let destination = Destination(node: member.id, generation: member.incarnation.generation)
-        entries[origin] = Entry(
+        let entry = Entry(
             destination: destination, shard: shard, secondShard: secondShard, isDetour: isDetour, user: user)
+        entries.set(entry, for: origin)
         countsByUser[user, default: 0] += 1
         if isDetour {
             for case let shard? in [shard, secondShard] { detours[shard, default: (member.id, 0)].count += 1 }
@@ -80,11 +84,9 @@ struct ForwardTable {
     }
 
     private mutating func remove(_ origin: UInt64, _ entry: Entry) {
-        entries[origin] = nil
-        let left = (counts[entry.destination] ?? 1) - 1
-        counts[entry.destination] = left > 0 ? left : nil
-        let ofUser = (countsByUser[entry.user] ?? 1) - 1
-        countsByUser[entry.user] = ofUser > 0 ? ofUser : nil
+        entries.remove(origin)
+        counts.countDown(entry.destination)
+        countsByUser.countDown(entry.user)
         guard entry.isDetour else { return }
         for case let shard? in [entry.shard, entry.secondShard] {
             guard let detour = detours[shard] else { continue }
@@ -145,5 +147,13 @@ struct ForwardTable {
         guard let entry = entries[origin] else { return false }
         remove(origin, entry)
         return true
+    }
+}
+
+extension Dictionary where Value == Int {
+    /// Takes one off a key's count, and drops the key with the last.
+    fileprivate mutating func countDown(_ key: Key) {
+        guard let index = index(forKey: key) else { return }
+        if values[index] > 1 { values[index] -= 1 } else { remove(at: index) }
     }
 }

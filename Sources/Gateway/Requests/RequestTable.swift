@@ -1,3 +1,4 @@
+import Delivery
 public import Wire
 
 /// The source of a request, to which its answer is returned.
@@ -99,7 +100,7 @@ struct RequestTable {
     /// The least time between two searches for late requests, in milliseconds, since each reads the whole table.
     private static let searchMilliseconds: Int64 = 100
 
-    private var pending: [UInt64: PendingRequest] = [:]
+    private var pending = NumberMap<PendingRequest>()
     private var searchAt = Int64.max
     private var lastSerial: UInt32 = 0
     private static let receiptsBit: UInt64 = 1 << 31
@@ -111,18 +112,18 @@ struct RequestTable {
     mutating func add(_ request: PendingRequest, session: UInt32, receipts: Bool = false) -> UInt64 {
         lastSerial = (lastSerial &+ 1) & 0x7FFF_FFFF
         let origin = UInt64(session) << 32 | (receipts ? Self.receiptsBit : 0) | UInt64(lastSerial)
-        pending[origin] = request
+        pending.set(request, for: origin)
         searchAt = min(searchAt, request.deadline)
         return origin
     }
 
-    mutating func take(_ origin: UInt64) -> PendingRequest? { pending.removeValue(forKey: origin) }
+    mutating func take(_ origin: UInt64) -> PendingRequest? { pending.remove(origin) }
 
     /// Removes and returns the requests whose deadline has passed.
     mutating func takeLate(now: Int64) -> [PendingRequest] {
         guard now >= searchAt else { return [] }
-        let late = pending.filter { $0.value.deadline <= now }.keys.sorted().compactMap { take($0) }
-        searchAt = max(pending.values.lazy.map(\.deadline).min() ?? .max, now + Self.searchMilliseconds)
+        let late = pending.all.filter { $0.value.deadline <= now }.map { $0.key }.sorted().compactMap { take($0) }
+        searchAt = max(pending.all.lazy.map { $0.value.deadline }.min() ?? .max, now + Self.searchMilliseconds)
         return late
     }
 

@@ -16,12 +16,9 @@ struct SentStates {
         var isTaken = false
     }
 
-    private struct Identity: Hashable {
-        let ticket: UInt64
-        let sequence: UInt64
-
-        /// One word hashes in a third of the time of two.
-        func hash(into hasher: inout Hasher) { hasher.combine(ticket &+ sequence &* 0x9e37_79b9_7f4a_7c15) }
+    /// One number for a version of a name. If two of the kept states ever shared it, one would be left out.
+    private static func identity(_ ticket: UInt64, _ sequence: UInt64) -> UInt64 {
+        ticket &+ sequence &* 0x9e37_79b9_7f4a_7c15
     }
 
     /// The most states returned for one name.
@@ -30,9 +27,7 @@ struct SentStates {
     private static let overhead = 96
 
     /// Where each state is in the ring.
-    private var places: [Identity: Int] = [:]
-    /// The state marked last. Reports for one state arrive together, so this saves all but the first lookup.
-    private var lastTaken: Identity?
+    private var places = NumberMap<Int32>()
     /// A ring buffer starting at `oldest`; evicted entries are nil.
     private var former: [State?] = []
     private var oldest = 0
@@ -50,28 +45,24 @@ struct SentStates {
     }
 
     mutating func offered(_ state: State) {
-        let identity = Identity(ticket: state.ticket, sequence: state.sequence)
+        let identity = Self.identity(state.ticket, state.sequence)
         guard places[identity] == nil else { return }
-        places[identity] = next % formerMax
-        lastTaken = nil
+        places.set(Int32(next % formerMax), for: identity)
         keep(state)
     }
 
     /// Marks a state as accepted by APNs for at least one destination.
     mutating func taken(ticket: UInt64, sequence: UInt64) {
-        let identity = Identity(ticket: ticket, sequence: sequence)
-        guard identity != lastTaken, let place = places[identity] else { return }
-        lastTaken = identity
-        former[place]?.isTaken = true
+        if let place = places[Self.identity(ticket, sequence)] { former[Int(place)]?.isTaken = true }
     }
 
     private mutating func keep(_ state: State) {
         bytes += state.payload.count + Self.overhead
         while bytes > bytesMax || next - oldest >= formerMax, oldest < next {
-            let place = oldest % formerMax
-            bytes -= (former[place]?.payload.count ?? 0) + Self.overhead
-            if let old = former[place] { places[Identity(ticket: old.ticket, sequence: old.sequence)] = nil }
-            former[place] = nil
+            if let old = former[oldest % formerMax].take() {
+                bytes -= old.payload.count + Self.overhead
+                places.remove(Self.identity(old.ticket, old.sequence))
+            }
             oldest += 1
         }
         if former.count < formerMax { former.append(state) } else { former[next % formerMax] = state }

@@ -1,0 +1,82 @@
+/// A dictionary for numbers that this process gives out, such as tickets. Every event passes through several of them.
+///
+/// It hashes with two multiplications and keeps each key beside its value, where `Dictionary` runs SipHash and reads
+/// three places in memory. Keys that a caller can choose do not belong in it, because they could be made to collide.
+public struct NumberMap<Value> {
+    @usableFromInline struct Slot {
+        @usableFromInline var key: UInt64 = 0
+        @usableFromInline var value: Value?
+
+        @inlinable init() {}
+        @inlinable var isEmpty: Bool { value == nil }
+    }
+
+    /// A table with linear probing. Its size is a power of two, and at least a quarter of it is empty.
+    @usableFromInline var slots = ContiguousArray(repeating: Slot(), count: 4)
+    @usableFromInline var used = 0
+
+    /// Makes an empty map.
+    @inlinable public init() {}
+
+    /// How many keys have a value.
+    @inlinable public var count: Int { used }
+    /// Whether no key has one.
+    @inlinable public var isEmpty: Bool { used == 0 }
+
+    /// Every key with its value, in no order.
+    @inlinable public var all: some Sequence<(key: UInt64, value: Value)> {
+        slots.lazy.compactMap { slot in slot.value.map { (slot.key, $0) } }
+    }
+
+    /// The value of a key.
+    @inlinable public subscript(key: UInt64) -> Value? { slots[place(of: key)].value }
+
+    /// Adds or replaces the value of a key.
+    @inlinable public mutating func set(_ value: consuming Value, for key: UInt64) {
+        if 4 * used >= 3 * slots.count { grow() }
+        let place = place(of: key)
+        if slots[place].isEmpty { used += 1 }
+        slots[place].key = key
+        slots[place].value = value
+    }
+
+    /// Removes and returns the value of a key.
+    @inlinable @discardableResult public mutating func remove(_ key: UInt64) -> Value? {
+        var hole = place(of: key)
+        guard let value = slots[hole].value.take() else { return nil }
+        used -= 1
+        // A search ends at an empty slot, so each later slot whose search passes the hole moves into it.
+        var next = (hole + 1) & mask
+        while !slots[next].isEmpty {
+            if (next - home(of: slots[next].key)) & mask >= (next - hole) & mask {
+                slots.swapAt(hole, next)
+                hole = next
+            }
+            next = (next + 1) & mask
+        }
+        return value
+    }
+
+    @inlinable var mask: Int { slots.count - 1 }
+
+    @inlinable func home(of key: UInt64) -> Int {
+        let mixed = key &* 0x9e37_79b9_7f4a_7c15
+        return Int(truncatingIfNeeded: ((mixed ^ mixed >> 32) &* 0xbf58_476d_1ce4_e5b9) &>> mask.leadingZeroBitCount)
+    }
+
+    /// The slot that has the key, or else the empty one where it belongs.
+    @inlinable func place(of key: UInt64) -> Int {
+        var place = home(of: key)
+        while !slots[place].isEmpty, slots[place].key != key { place = (place + 1) & mask }
+        return place
+    }
+
+    @inlinable mutating func grow() {
+        let old = slots
+        slots = ContiguousArray(repeating: Slot(), count: 2 * old.count)
+        for slot in old where !slot.isEmpty { slots[place(of: slot.key)] = slot }
+    }
+}
+
+extension NumberMap.Slot: Sendable where Value: Sendable {}
+extension NumberMap: Sendable where Value: Sendable {}
