@@ -43,7 +43,8 @@ import Wire
         #expect(GatewayMessage.movedReport(GatewayMessage.receipt(moved).frames()) == moved)
         #expect(node.take(try event(3)) == ["1/3 ack"])
         for _ in 0..<200 { node.turn() }
-        #expect(node.receipts.map(\.outcome) == [.accepted, .superseded] && node.gateway.requestCount == 0)
+        // No row tells the new owner whether the event was sent before.
+        #expect(node.receipts.map(\.outcome) == [.accepted, .unknown] && node.gateway.requestCount == 0)
     }
 
     @Test func aMovedEventThatMayHaveArrivedIsNotCalledUnsent() throws {

@@ -45,22 +45,27 @@ struct ClockWatch: Sendable {
         offMaxMilliseconds = settings.clockOffMaxMilliseconds
     }
 
-    /// Records and judges the wall time in a member's lease request. `isProven` means that the member has had a lease
-    /// with this clock. A verdict needs the clocks of a majority of the voters; otherwise the only known clock could be
-    /// the wrong one.
-    mutating func judge(
-        _ node: NodeID, wallMilliseconds: Int64, isProven: Bool, voters: [NodeID], now: Int64
-    ) -> Judgement {
+    /// Records the wall time in a member's lease request. `isProven` means that the member has had a lease with this
+    /// clock.
+    mutating func note(_ node: NodeID, wallMilliseconds: Int64, isProven: Bool, now: Int64) {
         let shown = min(max(wallMilliseconds, -Self.wallMost), Self.wallMost) - now
         firstSeenAt = firstSeenAt ?? now
         clocks = clocks.filter { now - $0.value.seenAt <= Self.memoryMilliseconds }
         var clock = clocks[node] ?? Clock(milliseconds: shown, seenAt: now, isProven: isProven)
         (clock.milliseconds, clock.seenAt, clock.isProven) = (shown, now, isProven)
         clocks[node] = clock
-        guard voters.count(where: { clocks[$0] != nil }) * 2 > voters.count, let median = median(now: now) else {
-            return .unknown
-        }
-        clock.offset = shown - median
+    }
+
+    /// Records and judges a member's time. A verdict needs the clocks of a majority of the voters; otherwise the only
+    /// known clock could be the wrong one.
+    mutating func judge(
+        _ node: NodeID, wallMilliseconds: Int64, isProven: Bool, voters: [NodeID], now: Int64
+    ) -> Judgement {
+        note(node, wallMilliseconds: wallMilliseconds, isProven: isProven, now: now)
+        guard voters.count(where: { clocks[$0] != nil }) * 2 > voters.count, let median = median(now: now),
+            var clock = clocks[node]
+        else { return .unknown }
+        clock.offset = clock.milliseconds - median
         let isOff = clock.offset.magnitude > offMaxMilliseconds.magnitude
         clock.offSince = isOff ? clock.offSince ?? now : nil
         clocks[node] = clock

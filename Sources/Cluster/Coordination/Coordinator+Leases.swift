@@ -1,3 +1,4 @@
+import Delivery
 import Wire
 
 /// Grants and refuses leases.
@@ -44,6 +45,12 @@ extension Coordinator {
                     request: request, term: term, milliseconds: UInt32(clamping: settings.leaseMilliseconds),
                     index: settings.mutant == .leaseBeforeState ? 0 : lastIndex),
                 to: member.id))
+    }
+
+    /// Counts the clock of a member whose request is not answered.
+    func noteClock(of node: NodeID, wallMilliseconds: Int64, isProven: Bool, now: Moment) {
+        guard isActive else { return }
+        clocks.note(node, wallMilliseconds: wallMilliseconds, isProven: isProven, now: now.bootMilliseconds)
     }
 
     /// Whether no later run of the node is known. A new run proves the previous one over, so the old lease is dropped.

@@ -70,6 +70,8 @@ public enum Mutant: String, CaseIterable, Sendable {
     case noEpochFence
     /// A promise is not written to disk.
     case promiseNotPersisted
+    /// A replica answers an outdated request with the epoch of its log, without promising that.
+    case epochNamedUnpromised
     /// A new owner takes the lowest watermark it reads.
     case lowestWatermarkWins
     /// A new owner acts before its epoch is open on W copies.
@@ -153,6 +155,8 @@ public enum Mutant: String, CaseIterable, Sendable {
     case receiptUntrue
     /// Replaced events whose outcome was lost with their owner never get one.
     case lostEventsStayOpen
+    /// A new owner takes a plain update without an outcome for one that was never sent.
+    case formerSendsDenied
     /// An event for two names is acknowledged when the channel's half is on W copies.
     case secondHalfNotAwaited
     /// A start whose answer was lost is followed by its fallback alert.

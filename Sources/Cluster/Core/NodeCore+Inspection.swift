@@ -47,6 +47,9 @@ extension NodeCore {
     /// The epoch that this node opened for a shard, and the last version before it; nil unless the shard is open here.
     public func opened(_ shard: UInt16) -> (epoch: UInt64, base: ShardVersion)? { shards?.opened(shard) }
 
+    /// The epoch below which this node refuses a shard's copies.
+    public func promised(of shard: UInt16) -> UInt64 { shards?.shards[Int(shard)].promised ?? 0 }
+
     /// Whether this node keeps the shard while it opens the next epoch.
     public func isRenewing(_ shard: UInt16) -> Bool { shards?.isRenewing(shard) ?? false }
 

@@ -66,7 +66,6 @@ extension NodeCore {
         if row.state == .dead || row.state == .left, directory.isDone, markAt != .max { markAt = now.bootMilliseconds }
         guard row.state == .alive else { return }
         directory.hurry()
-        linkWatch.meet(row.member, now: now.bootMilliseconds)
         if before == .suspect || before == .dead { linkWatch.hurry() }
         shards?.peerChanged(
             row.member.id, generation: row.member.incarnation.generation, now: now.bootMilliseconds)

@@ -55,6 +55,7 @@ public final class NodeCore {
     var reachWatch: ReachWatch
     var diskWatch: DiskWatch
     var linkWatch = LinkWatch()
+    var messageAges = MessageAges(startedAt: 0)
     /// When a coordinator that cannot serve looks next whether another voter should lead.
     var resignAt = Int64.min
     /// What the stored rows have said so far; nil once `finishRestore` was called.

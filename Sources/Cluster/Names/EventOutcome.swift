@@ -35,6 +35,9 @@ public enum EventOutcome: Hashable, Sendable {
 
     var isFailure: Bool { if case .failed = self { true } else { false } }
 
+    /// Whether it says that APNs has not taken the event.
+    var deniesArrival: Bool { self == .superseded || self == .expired || isFailure }
+
     /// Whether the event is settled.
     public var isFinal: Bool { self != .accepted && self != .deferred }
 

@@ -11,13 +11,12 @@ extension Name {
         return !followers.hasTokensBehind(sending.record.instance)
     }
 
-    /// Turns a failure into `unknown` if the tokens were found dead after a request that may have arrived: an `end`
-    /// makes its own token dead. Other refusals stay failures, whose reasons operators need. So does a lost channel,
-    /// because that is what has the event sent again and its outcome corrected.
+    /// Turns an outcome that denies an arrival into `unknown` if a request may have arrived. That includes tokens that
+    /// were found dead, because an `end` makes its own token dead. Other refusals stay failures, whose reasons
+    /// operators need. So does a lost channel, because that is what has the event sent again and its outcome corrected.
     func allowingForLostAnswers(_ outcome: EventOutcome, of sending: Sending) -> EventOutcome {
-        guard sending.mayHaveArrived else { return outcome }
-        // A lane says `unknown` instead of these two, but no lane here knows what a former owner has sent.
-        if sending.acceptedHereAt == nil, outcome == .expired || outcome == .superseded { return .unknown }
+        guard sending.mayHaveArrived || sending.mayHaveLeftUnnoted else { return outcome }
+        if outcome == .expired || outcome == .superseded { return .unknown }
         guard outcome.isFailure else { return outcome }
         return isChannel || sending.tally.failed > 0 || outcome.blamesSettings ? outcome : .unknown
     }

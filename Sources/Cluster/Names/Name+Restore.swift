@@ -68,6 +68,9 @@ extension Name {
             } else {
                 // An intent that was not taken back says that a former owner may have sent the record.
                 sending.mayHaveArrived = hasIntent(for: sending)
+                let isStillToCome = sending.dueAtMilliseconds > .min
+                sending.mayHaveLeftUnnoted =
+                    sending === newest && !sending.needsIntent && !isStillToCome && mutant != .formerSendsDenied
                 unsettled.append(sending)
             }
         }

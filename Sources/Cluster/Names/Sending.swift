@@ -50,6 +50,8 @@ final class Sending {
     var isSettled = false
     /// Whether the answer to one of its requests was lost, or a former owner has stored the intent to send it.
     var mayHaveArrived = false
+    /// Whether a former owner may have sent it without a trace in the rows.
+    var mayHaveLeftUnnoted = false
     var tally = Tally()
     /// How many offers that count for the receipt are in lanes.
     var inLanes: UInt32 = 0
@@ -88,6 +90,8 @@ final class Sending {
     var keepsPlace: Bool { record.important || record.event != .update }
     /// Whether followers that it has not reached lose something if another owner has to finish it.
     var isFragile: Bool { record.layout.hasAlert || keepsPlace }
+    /// Whether it leaves only after an intent is stored, so that a record without one was never sent.
+    var needsIntent: Bool { isStart || record.layout.hasAlert }
     var isReleased: Bool { release != nil }
     var isDeferred: Bool { !deferral.isEmpty }
     /// Whether it has yet to be handed to the lane of a follower that counts.
@@ -171,8 +175,8 @@ final class Sending {
         if tally.accepted > 0 { return .apnsAccepted }
         if tally.unknown > 0 { return .unknown }
         if tally.superseded > 0 { return .superseded }
-        if tally.expired > 0 { return mayHaveArrived ? .unknown : .expired }
-        if foundRunning, refusal.isEmpty { return mayHaveArrived ? .unknown : .superseded }
+        if tally.expired > 0 { return .expired }
+        if foundRunning, refusal.isEmpty { return .superseded }
         return .failed(reason: refusal.isEmpty ? Self.followersLeft : refusal)
     }
 

@@ -67,6 +67,6 @@ extension HeldShard {
         stage = .opening
         ownDurable = 0
         committed = 0
-        note(count: 1, batch: batch, limit: uncommittedMax)
+        uncommitted.add(count: 1, batch: batch, limit: uncommittedMax)
     }
 }

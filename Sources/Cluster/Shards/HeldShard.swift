@@ -3,12 +3,6 @@ import Wire
 
 /// This node's state for one shard: its table, its promise and, on the owner, the progress of replication.
 final class HeldShard {
-    /// A change that is not committed yet, with the batch that it was written in.
-    struct Uncommitted: Sendable {
-        var count: UInt64
-        var batch: UInt64
-    }
-
     /// The owner's way into its next epoch (ShardSet+Renewal.swift).
     struct Renewal: Sendable {
         /// When it is abandoned, in milliseconds.
@@ -27,7 +21,11 @@ final class HeldShard {
     }
 
     let number: UInt16
-    var entry = ShardEntry()
+    var entry = ShardEntry() {
+        didSet { copiesNeeded = entry.copiesNeeded }
+    }
+    /// That of `entry`, whose list of replicas is rarely in the cache when a change asks for it.
+    private(set) var copiesNeeded = ShardEntry().copiesNeeded
     var table = ShardTable()
     /// The highest epoch that was promised; lower ones are refused.
     var promised: UInt64 = 0
@@ -45,7 +43,7 @@ final class HeldShard {
     var ownDurable: UInt64 = 0
     /// The count of the last change of this epoch that is durable on W replicas.
     var committed: UInt64 = 0
-    var uncommitted = FIFO<Uncommitted>()
+    var uncommitted = UncommittedChanges()
     /// The peer that a take-over fetches rows from, and when the fetch last made progress.
     var source: ShardPeer?
     var sourceSince: Int64 = 0
@@ -107,27 +105,9 @@ final class HeldShard {
         }
     }
 
-    /// Remembers a change's batch until it is committed. At `limit`, the change replaces the newest entry.
-    func note(count: UInt64, batch: UInt64, limit: Int) {
-        let change = Uncommitted(count: count, batch: batch)
-        if uncommitted.count >= limit { uncommitted.replaceLast(change) } else { uncommitted.append(change) }
-    }
-
     /// Raises `committed` to the last change that is durable on enough replicas.
     func advanceCommitted(copiesNeeded: Int) {
         committed = max(committed, members.durable(on: copiesNeeded, own: ownDurable))
-    }
-
-    /// The latest batch whose changes are all committed now; nil when none is.
-    func takeCommitted() -> UInt64? {
-        var batch: UInt64?
-        while let next = uncommitted.first, next.count <= committed {
-            batch = next.batch
-            uncommitted.removeFirst()
-        }
-        // A turn may make two changes of a shard, one of them without rows: its batch waits for both.
-        if let last = batch, uncommitted.first?.batch == last { return last - 1 }
-        return batch
     }
 
     /// Clears the state that only an owner keeps.
@@ -136,7 +116,7 @@ final class HeldShard {
         members = []
         ownDurable = 0
         committed = 0
-        uncommitted = FIFO()
+        uncommitted = UncommittedChanges()
         source = nil
         acceptsLoss = false
         isPartial = false

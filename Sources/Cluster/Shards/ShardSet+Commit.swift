@@ -22,12 +22,12 @@ extension ShardSet {
     }
 
     private func check(_ shard: HeldShard) {
-        var needed = shard.entry.copiesNeeded
+        var needed = shard.copiesNeeded
         if settings.mutant == .copiesOnOwnerOnly { needed = 1 }
         if settings.mutant == .twoCopiesAreEnough { needed = min(needed, 2) }
         shard.advanceCommitted(copiesNeeded: needed)
         guard shard.committed > 0 else { return }
-        let batch = shard.takeCommitted()
+        let batch = shard.uncommitted.remove(upTo: shard.committed)
         if shard.stage == .opening {
             shard.stage = .active
             counters.activations += 1

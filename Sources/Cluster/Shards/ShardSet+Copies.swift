@@ -50,6 +50,7 @@ extension ShardSet {
         peer.received = stream
         peer.isAcknowledgementDue = true
         var writes: [StoreWrite] = []
+        writes.reserveCapacity(sections.count)
         for section in sections {
             guard section.shard <= Shard.registry else {
                 counters.unknownShards += 1

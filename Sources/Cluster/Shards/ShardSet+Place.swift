@@ -102,7 +102,7 @@ extension ShardSet {
         shard.stage = .opening
         shard.members = members(of: shard.entry)
         shard.ownDurable = shard.table.watermark.count
-        shard.note(count: shard.table.watermark.count, batch: 0, limit: 1)
+        shard.uncommitted.add(count: shard.table.watermark.count, batch: 0, limit: 1)
         shard.askMembers()
         scheduleCheck(shard)
     }

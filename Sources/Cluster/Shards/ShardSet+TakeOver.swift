@@ -66,15 +66,18 @@ extension ShardSet {
                 if isSameOwner, shard.lacksUnknownRows { continue }
                 shard.unknownRows = nil
             }
-            if request.epoch > shard.promised, request.epoch >= shard.epoch {
+            // The answer to an outdated request names the log's epoch, so that is promised too. The same node may own
+            // both epochs, and would count the answer as a promise of the later one.
+            let epoch = max(request.epoch, shard.epoch)
+            if epoch > shard.promised, epoch == request.epoch || settings.mutant != .epochNamedUnpromised {
                 fence(shard)
                 dropArrival(request.shard)
-                shard.promised = request.epoch
+                shard.promised = epoch
                 writes.append(stateRow(shard))
             }
             answers.append(
                 PromiseAnswer(
-                    shard: request.shard, epoch: max(shard.promised, shard.epoch),
+                    shard: request.shard, epoch: max(shard.promised, epoch),
                     watermark: shard.table.watermark, isValid: shard.table.isValid))
         }
         if !writes.isEmpty { effects.append(.store(writes)) }

@@ -8,6 +8,7 @@ extension ShardSet {
     public func write(_ writes: [ShardWrite], batch: UInt64, now: Int64) {
         serial += 1
         var sections: [CopySection] = []
+        sections.reserveCapacity(min(writes.count, shards.count))
         for write in writes {
             guard write.shard <= Shard.registry, shards[Int(write.shard)].isServed else {
                 counters.writesDropped += 1
@@ -44,7 +45,7 @@ extension ShardSet {
         shard.sectionTurn = serial
         shard.section = sections.count
         shard.table.watermark = version
-        shard.note(count: version.count, batch: batch, limit: settings.uncommittedMax)
+        shard.uncommitted.add(count: version.count, batch: batch, limit: settings.uncommittedMax)
         ownChanges.append(
             OwnChange(batch: batch, shard: shard.number, epoch: version.epoch, count: version.count, madeAt: now))
         let purge = shard.purgeWithWrite(mutant: settings.mutant)
@@ -60,7 +61,7 @@ extension ShardSet {
     func finish(_ section: CopySection, rows: inout [StoreWrite], now: Int64) {
         let shard = shards[Int(section.shard)]
         apply(section, rows: &rows)
-        let first = shard.entry.copiesNeeded == 2 ? shard.members.promptestReplica(now: now) : nil
+        let first = shard.copiesNeeded == 2 ? shard.members.promptestReplica(now: now) : nil
         for member in shard.members where member.state == .streaming {
             let mayWait = first != nil && member !== first && shard.number != Shard.registry
             member.peer.add(section, due: mayWait ? now + settings.spareCopyMilliseconds : now)
@@ -108,19 +109,16 @@ extension ShardSet {
     func flushCopies(_ peer: ShardPeer, now: Int64) {
         guard !peer.sections.isEmpty else { return }
         let sections = peer.takeSections()
-        var message: [CopySection] = []
-        var byteCount = 0
-        for section in sections {
-            let size = section.rows.reduce(40) { $0 + $1.key.count + ($1.value?.count ?? 0) + 16 }
-            if byteCount + size > settings.messageBytes, !message.isEmpty {
-                sendCopies(message, byteCount, peer, now: now)
-                message = []
-                byteCount = 0
+        var (first, byteCount) = (0, 0)
+        for index in sections.indices {
+            let size = sections[index].rows.reduce(40) { $0 + $1.key.count + ($1.value?.count ?? 0) + 16 }
+            if byteCount + size > settings.messageBytes, index > first {
+                sendCopies(Array(sections[first..<index]), byteCount, peer, now: now)
+                (first, byteCount) = (index, 0)
             }
-            message.append(section)
             byteCount += size
         }
-        sendCopies(message, byteCount, peer, now: now)
+        sendCopies(Array(sections[first...]), byteCount, peer, now: now)
         if peer.bytesUnderWay > settings.copiesBytesMax || peer.isStreamWornOut { loseStream(peer, now: now) }
     }
 

@@ -20,11 +20,6 @@ public struct FIFO<Element> {
         items.append(element)
     }
 
-    /// Puts an element in the place of the newest; the queue must not be empty.
-    @inlinable public mutating func replaceLast(_ element: Element) {
-        items[items.count - 1] = element
-    }
-
     /// Takes the oldest element out; nil when there is none.
     @inlinable @discardableResult
     public mutating func removeFirst() -> Element? {

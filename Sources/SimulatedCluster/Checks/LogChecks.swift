@@ -83,8 +83,9 @@ struct LogChecks: Sendable {
                 continue
             }
             committed[index] = Committed(term: entry.term, hash: hash)
-            if entry.kind == .voters { votersIndex = max(votersIndex, index) }
         }
+        // The entries do not tell this, because a snapshot may have replaced them in the same turn.
+        votersIndex = max(votersIndex, core.possibleVoters.first?.index ?? 0)
         guard upTo > newest.index, let term = core.logTerm(at: upTo) else { return (false, nil) }
         newest = (upTo, term, core.term)
         return (true, nil)

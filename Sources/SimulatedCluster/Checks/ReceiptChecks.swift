@@ -51,9 +51,9 @@ struct ReceiptChecks: Sendable {
     var moved: [EventMark: Move] = [:]
     /// What APNs has accepted.
     private var taken: Set<EventMark> = []
-    /// What APNs has accepted from the event's first owner, for a follower that counts for its receipt.
+    /// What APNs has accepted from any owner, for a follower that counts for the event's receipt.
     private var counted: Set<EventMark> = []
-    /// The requests of `counted` whose answers are on their way.
+    /// The first owners' requests of `counted` whose answers are on their way.
     private var answering: [Request: EventMark] = [:]
     /// The part of `counted` whose answers have reached that owner.
     private var confirmed: Set<EventMark> = []
@@ -85,9 +85,9 @@ struct ReceiptChecks: Sendable {
     /// APNs has answered 200 to a request.
     mutating func accepted(_ mark: EventMark, _ push: PushUnderWay? = nil) {
         taken.insert(mark)
-        guard let push, push.item.offer.counts, let owner = owners[mark] else { return }
-        guard owner.node == push.node, owner.run == push.run else { return }
+        guard let push, push.item.offer.counts else { return }
         counted.insert(mark)
+        guard let owner = owners[mark], owner.node == push.node, owner.run == push.run else { return }
         answering[Request(node: push.node, run: push.run, id: push.id)] = mark
     }
 
@@ -122,6 +122,14 @@ struct ReceiptChecks: Sendable {
     }
 
     func isTold(_ mark: EventMark) -> Bool { outcomes[mark] != nil }
+
+    /// Checks that APNs has not taken an event after a receipt said that it was never sent.
+    func contradiction(of mark: EventMark) -> Checks.Problem? {
+        guard let told = outcomes[mark], told == .superseded || told == .expired, counted.contains(mark) else {
+            return nil
+        }
+        return (.answersAreTrue, "\(mark) was said to be \(told.rawValue), and APNs has taken it since")
+    }
 
     /// Checks a receipt as it reaches its producer. `newest` is the producer's latest event. `isForgotten` says that
     /// the event's name was forgotten, so that its owner could not wait to hear whether the lanes have sent it.
@@ -160,15 +168,15 @@ struct ReceiptChecks: Sendable {
         return holds ? nil : (.answersAreTrue, "\(said), and that is not true")
     }
 
-    /// Outcomes are stored after they are told, so only a witness is sure to know what was sent and answered.
+    /// Only a witness knows what was sent and answered. A later owner may say `unknown`, but nothing false.
     private func isTrue(
         _ report: EventReport, of mark: EventMark, newest: EventMark, mayHaveExpired: Bool, isWitness: Bool
     ) -> Bool {
         let hasRead200 = isWitness && confirmed.contains(mark)
         return switch report.outcome {
         case .apnsAccepted: taken.contains(mark)
-        case .superseded: newest > mark && !hasRead200
-        case .expired: mayHaveExpired && !(isWitness && counted.contains(mark))
+        case .superseded: newest > mark && !counted.contains(mark)
+        case .expired: mayHaveExpired && !counted.contains(mark)
         case .failed: !hasRead200 && Self.ownReasons.union(refusals[mark.producer] ?? []).contains(report.reason)
         case .unknown: !isWitness || sent.contains(mark)
         case .accepted, .deferred: true

@@ -142,6 +142,12 @@ extension World {
         }
     }
 
+    /// I14: a node that names an epoch in an answer refuses the copies of earlier ones.
+    mutating func checkPromises(_ answers: [PromiseAnswer], by node: SimulatedNode) {
+        guard let answer = answers.first(where: { node.core.promised(of: $0.shard) < $0.epoch }) else { return }
+        fail(.acknowledgedIsCopied, node, "names epoch \(answer.epoch) of shard \(answer.shard) without promising it")
+    }
+
     /// Checks that a shard's epoch is open on W replicas when a node starts to serve it.
     private mutating func serves(_ node: SimulatedNode, _ shard: UInt16) {
         guard let opened = node.core.opened(shard) else { return }

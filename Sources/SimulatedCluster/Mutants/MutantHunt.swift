@@ -66,13 +66,13 @@ public struct MutantHunt: Sendable {
         MutantHunt(.truncateNotSaved, .tails, [.logMatching], hint: 3),
         MutantHunt(.commitEarlierTermWithoutNoOp, .tails, [.acceptedSurvives, .stateMachineSafety], hint: 2),
         MutantHunt(.ackBeforeSave, .none, [.acceptedSurvives], hint: 1),
-        MutantHunt(.doubleVote, .none, [.oneVotePerTerm, .oneLeaderPerTerm], hint: 2),
+        MutantHunt(.doubleVote, .none, [.oneVotePerTerm, .oneLeaderPerTerm], hint: 15),
         MutantHunt(.snapshotKeepsConflictingTail, .tails, [.logMatching, .stateMachineSafety], hint: 2),
         MutantHunt(.singleStepRuleDropped, .voters, [.oneLeaderPerTerm], hint: 2),
     ]
 
     private static let membership = [
-        MutantHunt(.newRunIgnored, .none, [.restartIsSeen], hint: 54)
+        MutantHunt(.newRunIgnored, .none, [.restartIsSeen], hint: 36)
     ]
 
     private static let coordinator = [
@@ -80,14 +80,14 @@ public struct MutantHunt: Sendable {
         MutantHunt(.leaseNotBoundToGeneration, .none, [.restartIsSeen], hint: 1),
         MutantHunt(.reassignWithoutLeaseEnd, .none, [.versionsAreUnique], hint: 3),
         // This mutant breaks liveness, which I6 and I10 check.
-        MutantHunt(.edgeTriggered, .none, [.coordinatorReturns, .restartIsSeen], hint: 1),
-        MutantHunt(.formerNotKept, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 5),
+        MutantHunt(.edgeTriggered, .none, [.coordinatorReturns, .restartIsSeen], hint: 21),
+        MutantHunt(.formerNotKept, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 3),
         MutantHunt(.swapInUnsyncedLearner, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(
             .leaseBeforeState, .none, faults: [.weather, .cuts, .crashes, .restarts, .slowDisks, .aimed],
-            [.versionsAreUnique], hint: 18),
+            [.versionsAreUnique], hint: 63),
         MutantHunt(.clockRuleDropped, .clocks, [.leaseBeforeWrite], hint: 2),
-        MutantHunt(.clockStepIgnored, .clocks, [.stampsGrow, .leaseBeforeWrite], hint: 4),
+        MutantHunt(.clockStepIgnored, .clocks, [.stampsGrow, .leaseBeforeWrite], hint: 14),
         MutantHunt(.zonesIgnored, .none, nodes: 5, [.oneOwnerPerEpoch], hint: 5),
         MutantHunt(.givenUpAtOnce, .none, nodes: 5, [.placementIsCalm], hint: 1),
         MutantHunt(.planFromNothing, .moves, nodes: 5, [.placementIsCalm], hint: 2),
@@ -99,7 +99,8 @@ public struct MutantHunt: Sendable {
         MutantHunt(.twoCopiesAreEnough, .none, nodes: 5, [.acknowledgedIsCopied], hint: 7),
         MutantHunt(.noQuorumRead, .none, [.acknowledgedIsCopied], hint: 2),
         MutantHunt(.noEpochFence, .fence, [.acknowledgedIsCopied], hint: 8),
-        MutantHunt(.promiseNotPersisted, .fence, [.acknowledgedIsCopied], hint: 1),
+        MutantHunt(.promiseNotPersisted, .fence, [.acknowledgedIsCopied], hint: 3),
+        MutantHunt(.epochNamedUnpromised, .none, [.acknowledgedIsCopied], hint: 2),
         MutantHunt(.lowestWatermarkWins, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.epochNotOpened, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.copiedBeforeStored, .none, [.acknowledgedIsCopied], hint: 1),
@@ -107,7 +108,7 @@ public struct MutantHunt: Sendable {
         MutantHunt(.divergentTailKept, .none, [.replicasAgree], hint: 4),
         MutantHunt(.tombstonesDroppedEarly, .gaps, [.deletedStaysDeleted, .replicasAgree], hint: 1),
         MutantHunt(.formerNotRead, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 7),
-        MutantHunt(.countReusedAfterRestart, .none, [.versionsAreUnique], hint: 23),
+        MutantHunt(.countReusedAfterRestart, .none, [.versionsAreUnique], hint: 16),
     ]
 
     private static let owner = [
@@ -115,7 +116,7 @@ public struct MutantHunt: Sendable {
         MutantHunt(.retryLacksRows, .disks, [.replicasAgree, .acknowledgedIsCopied], hint: 14),
         MutantHunt(.sickDiskHidden, .disks, [.sickNodesAreRelieved], hint: 21),
         MutantHunt(.strandingHidden, .links, faults: [.offline], [.strandedNodesAreRelieved], hint: 1),
-        MutantHunt(.sendWithoutLease, .none, [.leaseBeforeWrite, .versionsAreUnique], hint: 2),
+        MutantHunt(.sendWithoutLease, .none, [.leaseBeforeWrite, .versionsAreUnique], hint: 1),
         // This mutant breaks liveness, which I17 checks.
         MutantHunt(.noReassertion, .none, [.lastStateArrives], hint: 1),
         MutantHunt(.timesForgotten, .times, [.nothingIsEarly], hint: 1),
@@ -123,19 +124,19 @@ public struct MutantHunt: Sendable {
         MutantHunt(.stampFromClockOnly, .none, [.stampsGrow, .deviceNeverGoesBack], hint: 1),
         MutantHunt(.staleStampSent, .none, [.stampsGrow], hint: 1),
         MutantHunt(
-            .lostAnswersGivenUp, .none, faults: [.resets, .apple, .outages], [.lastStateArrives], hint: 190),
+            .lostAnswersGivenUp, .none, faults: [.resets, .apple, .outages], [.lastStateArrives], hint: 1),
         MutantHunt(.ackBeforeCommit, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(
             .sendBeforeCommit, .none, [.stampsGrow, .versionsAreUnique, .deviceNeverGoesBack], hint: 1),
-        MutantHunt(.endNotFinal, .none, [.deviceNeverGoesBack], hint: 2),
-        MutantHunt(.repeatsForgotten, .none, [.ringsOnce], hint: 8),
+        MutantHunt(.endNotFinal, .none, [.deviceNeverGoesBack], hint: 1),
+        MutantHunt(.repeatsForgotten, .none, [.ringsOnce], hint: 65),
         MutantHunt(.lanesKeepMovedShards, .none, [.leaseBeforeWrite], hint: 3),
-        MutantHunt(.startSentAgain, .none, [.ringsOnce], hint: 1),
+        MutantHunt(.startSentAgain, .none, [.ringsOnce], hint: 14),
         MutantHunt(.registryForgotten, .none, [.acknowledgedIsCopied], hint: 2),
-        MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 1),
+        MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 3),
         MutantHunt(.tokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
         MutantHunt(.startTokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
-        MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 9),
+        MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 1),
         MutantHunt(.importantNotHeld, .followers, [.followersAreServed], hint: 1),
         MutantHunt(.givenBackForgotten, .followers, [.lastStateArrives, .followersAreServed], hint: 3),
         MutantHunt(.expiryNotPassedOn, .expiry, [.nothingIsLate], hint: 2),
@@ -145,6 +146,7 @@ public struct MutantHunt: Sendable {
         MutantHunt(.receiptWithheld, .none, [.answersAreTrue], hint: 2),
         MutantHunt(.receiptUntrue, .none, [.answersAreTrue], hint: 1),
         MutantHunt(.lostEventsStayOpen, .followers, faults: [.crashes, .restarts], [.answersAreTrue], hint: 43),
+        MutantHunt(.formerSendsDenied, .expiry, [.answersAreTrue], hint: 16),
         // With three nodes all shards have the same replicas, and both halves are mostly copied together.
         MutantHunt(.secondHalfNotAwaited, .pairs, nodes: 5, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.fallbackAfterLostAnswer, .fallbacks, faults: [.resets, .apple], [.ringsOnce], hint: 11),
@@ -156,6 +158,6 @@ public struct MutantHunt: Sendable {
         MutantHunt(.creditKept, .none, [.answersAreTrue], hint: 1),
         MutantHunt(.receiptToldTwice, .none, [.answersAreTrue], hint: 1),
         MutantHunt(
-            .outdatedRequestTaken, .echoes, [.acknowledgedIsCopied, .deviceNeverGoesBack, .answersAreTrue], hint: 7),
+            .outdatedRequestTaken, .echoes, [.acknowledgedIsCopied, .deviceNeverGoesBack, .answersAreTrue], hint: 4),
     ]
 }

@@ -23,7 +23,6 @@ extension World {
         guard !isPutOff(push.destination) else { return refuse(push, 503, "ServiceUnavailable") }
         if isChannel { noteBroadcast(push) }
         let isDenied = isChannel && denies(push.destination.address)
-        if !isDenied { noteArrival(push) }
         let effects = apple.push(
             connection: push.appleConnection, stream: push.stream, app: push.destination.app, channel: isChannel,
             ordinary: push.destination.kind == .ordinaryToken,
@@ -88,10 +87,12 @@ extension World {
     }
 
     private mutating func noteAccepted(_ push: PushUnderWay) {
+        noteArrival(push)
         if scheme.plan == .fallbacks { checkRing(push) }
         guard let mark = EventMark(in: push.item.payload) else { return }
         let own = half(mark, isChannel: push.destination.kind == .channel)
         checks.receipts.accepted(own, push)
+        if let problem = checks.receipts.contradiction(of: own) { fail(problem.0, nodes[push.node], problem.1) }
         noteReached(push.destination, own)
         for phone in audience[push.destination] ?? [] { phone.take(mark.number) }
     }

@@ -198,6 +198,7 @@ extension World {
         let header = node.core.header(to: member)
         if case .replication(let replication) = message {
             trace(node, "-> \(member.data) \(replication)")
+            if case .promised(let answers) = replication { checkPromises(answers, by: node) }
             if let problem = checks.sent(replication, header, by: node.index) {
                 return fail(problem.0, node, problem.1)
             }

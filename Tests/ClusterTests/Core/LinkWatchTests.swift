@@ -5,7 +5,6 @@ import Wire
 
 @Suite struct LinkWatchTests {
     private static let peer = NodeID(high: 0, low: 7)
-    private var member = Member(id: peer, incarnation: Incarnation(generation: 1), name: "n", control: "c", data: "d")
     private var watch = LinkWatch()
     private var now: Int64 = 0
 
@@ -14,7 +13,7 @@ import Wire
         for _ in 0..<times {
             now += milliseconds
             for question in watch.ask([Self.peer], of: [Self.peer], now: now) where question.isLarge ? large : small {
-                watch.answered(question.number, by: Self.peer, now: now)
+                watch.answered(question.number, isLarge: question.isLarge, by: Self.peer, now: now)
             }
         }
     }
@@ -39,40 +38,6 @@ import Wire
         #expect(trouble == .smallOnly)
         ask(130)
         #expect(trouble == nil)
-    }
-
-    private var mayBeOutdated: Bool {
-        watch.mayBeOutdated(from: Self.peer, generation: member.incarnation.generation, now: now)
-    }
-
-    @Test mutating func whatAStalledLinkDeliversIsOutdatedUntilARecentProbeIsAnswered() {
-        watch.meet(member, now: now)
-        ask(10)
-        let first = UInt64(now + 500)
-        ask(5, small: false, large: false)
-        #expect(!mayBeOutdated)
-        ask(5, small: false, large: false)
-        watch.answered(first, by: Self.peer, now: now)
-        #expect(mayBeOutdated, "the answer was held up too")
-        ask(1)
-        #expect(!mayBeOutdated)
-    }
-
-    @Test mutating func aNewRunDoesNotPayForTheSilenceOfTheOneBefore() {
-        watch.meet(member, now: now)
-        ask(10, small: false, large: false)
-        member.incarnation.generation += 1
-        #expect(!mayBeOutdated)
-        watch.meet(member, now: now)
-        #expect(!mayBeOutdated)
-    }
-
-    /// A node that has just started knows no members to probe until it hears a coordinator.
-    @Test mutating func aPeerThatWasNeverProbedIsJudgedFromWhenItWasMet() {
-        watch.meet(member, now: now)
-        now += 4_000
-        _ = watch.ask([], of: [], now: now)
-        #expect(mayBeOutdated)
     }
 
     /// A machine that stood still has asked nobody meanwhile.

@@ -178,6 +178,25 @@ import Wire
         #expect(second.isActive(shard) && second.rows(of: shard).count == 1)
     }
 
+    /// The owner of both epochs takes the answer for a promise of the later one.
+    @Test func anEpochThatAnAnswerNamesIsPromised() {
+        let set = set(2)
+        let effects = turn(set, batch: 1) {
+            $0.place(shard, entry(3, [1, 0, 2]), batch: 1, now: 0)
+            $0.handle(
+                .promise([PromiseRequest(shard: shard, epoch: 2)]), from: Self.ids[1], generation: 1, batch: 1, now: 0)
+        }
+        let restarted = self.set(2, rows: stored(effects), generation: 2)
+        let later = turn(restarted, batch: 1) {
+            $0.handle(
+                .promise([PromiseRequest(shard: shard, epoch: 1)]), from: Self.ids[0], generation: 1, batch: 1, now: 0)
+        }
+        let answer = ReplicationMessage.promised([
+            PromiseAnswer(shard: shard, epoch: 3, watermark: .zero, isValid: set.isValid(shard))
+        ])
+        #expect(messages(effects, to: 1) == [answer] && messages(later, to: 0) == [answer])
+    }
+
     @Test func aSectionThatDoesNotFollowIsRefused() {
         let set = set(1)
         _ = turn(set, batch: 1) { $0.place(shard, entry(1, [0, 1, 2]), batch: 1, now: 0) }

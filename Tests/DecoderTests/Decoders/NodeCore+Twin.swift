@@ -36,6 +36,7 @@ extension NodeCore {
         twin.handing = handing
         twin.reachWatch = reachWatch
         twin.diskWatch = diskWatch
+        twin.messageAges = messageAges
         twin.resignAt = resignAt
         twin.loading = nil
         twin.random = random

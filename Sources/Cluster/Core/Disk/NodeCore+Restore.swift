@@ -27,6 +27,7 @@ extension NodeCore {
         if let obstacle { return refuseStart(obstacle) }
         _ = clock.read(now)
         startRun(randomBytes, now: now)
+        messageAges = MessageAges(startedAt: now.bootMilliseconds)
         guard let record else { return [Fault(.noRandomness, "too few random bytes")] }
         let shards = ShardSet(settings: settings.shards, me: record.id, generation: record.generation, loaded: loaded)
         counters.spoiltRows = UInt64(faults.count)

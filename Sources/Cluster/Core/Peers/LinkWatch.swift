@@ -14,9 +14,6 @@ public enum LinkTrouble: Hashable, Sendable {
 /// Each live member is probed regularly, now and then with a large probe. After several unanswered probes a link is in
 /// trouble until a large one is answered. A node whose changes get no second copy for that reason is *stranded* until
 /// its links have worked for a while. That wait grows with each relapse.
-///
-/// A probe's number is the time at which it was sent. Its answer travels in one stream with the peer's other messages,
-/// so whatever arrives after it was sent after that time. That bounds a message's age without trusting any clock.
 struct LinkWatch: Sendable {
     struct Question {
         let node: NodeID
@@ -36,13 +33,6 @@ struct LinkWatch: Sendable {
         var trouble: LinkTrouble?
     }
 
-    /// The latest run of a peer. It is known from when the peer is first heard of, which is before it is probed.
-    private struct Run {
-        let generation: UInt64
-        /// Its messages that arrive now were sent after this time, in milliseconds since boot.
-        var sentAfter: Int64
-    }
-
     /// The interval between probes of a member, in milliseconds.
     private static let askMilliseconds: Int64 = 500
     /// Consecutive unanswered probes that make a link silent. By then membership would have noticed a dead node.
@@ -51,16 +41,12 @@ struct LinkWatch: Sendable {
     private static let largeMilliseconds: Int64 = 60_000
     /// The initial interval between large probes while they get lost. Each delays the messages behind it for seconds.
     private static let lostMilliseconds: Int64 = 15_000
-    /// The age from which a request may be outdated. Its caller may go on elsewhere after 3 s
-    /// (Docs/Protocol/Producer.md 7).
-    private static let outdatedMilliseconds: Int64 = 2_500
     private static let wellMilliseconds: Int64 = 5_000
     private static let doublingsMax = 4
     /// After this long without trouble, the count of relapses starts over.
     private static let forgivenMilliseconds: Int64 = 600_000
 
     private var links: [NodeID: Link] = [:]
-    private var runs: [NodeID: Run] = [:]
     private var number: UInt64 = 0
     private(set) var nextDeadline: Int64? = .min
     private(set) var isStranded = false
@@ -75,31 +61,15 @@ struct LinkWatch: Sendable {
 
     func trouble(with node: NodeID) -> LinkTrouble? { links[node]?.trouble }
 
-    /// Whether a message that arrives now from this run of a node may have been held up for seconds.
-    func mayBeOutdated(from node: NodeID, generation: UInt64, now: Int64) -> Bool {
-        guard let run = runs[node], run.generation == generation else { return false }
-        return now - run.sentAfter > Self.outdatedMilliseconds
-    }
-
-    /// The time before which a node's messages have arrived or are lost, in milliseconds since boot.
-    func heardUntil(_ node: NodeID) -> Int64? { runs[node]?.sentAfter }
-
     /// The members whose links are in trouble.
     var troubled: Set<NodeID> { Set(links.filter { $0.value.trouble != nil }.keys) }
 
     // MARK: Links
 
-    /// Notes that a member is alive. A new run does not pay for the silence of the one before.
-    mutating func meet(_ member: Member, now: Int64) {
-        let generation = member.incarnation.generation
-        if runs[member.id]?.generation != generation { runs[member.id] = Run(generation: generation, sentAfter: now) }
-    }
-
     /// Returns the probes to send now. State is kept for all `members`, but only the `living` are probed.
     mutating func ask(_ living: [NodeID], of members: Set<NodeID>, now: Int64) -> [Question] {
         nextDeadline = now + Self.askMilliseconds
         links = links.filter { members.contains($0.key) }
-        runs = runs.filter { members.contains($0.key) || now - $0.value.sentAfter < Self.forgivenMilliseconds }
         for node in links.keys where !living.contains(node) { links[node]?.unanswered = 0 }
         number = UInt64(clamping: now)
         return living.map { ask($0, now: now) }
@@ -120,11 +90,10 @@ struct LinkWatch: Sendable {
     }
 
     /// Records the answer to a probe. Answers arrive in the order of the probes.
-    mutating func answered(_ number: UInt64, by node: NodeID, now: Int64) {
+    mutating func answered(_ number: UInt64, isLarge: Bool, by node: NodeID, now: Int64) {
         guard var link = links[node], number <= self.number else { return }
         link.unanswered = 0
-        if let known = runs[node]?.sentAfter { runs[node]?.sentAfter = max(known, Int64(number)) }
-        if let large = link.large, number >= large {
+        if let large = link.large, number > large || number == large && isLarge {
             link.large = nil
             if number == large {
                 link.largeLost = 0

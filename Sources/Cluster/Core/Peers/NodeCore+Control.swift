@@ -74,7 +74,10 @@ extension NodeCore {
     func hear(_ message: CoordinationMessage, _ header: MeshHeader, now: Moment) {
         switch message {
         case .charter: break
-        case .leaseRequest where isDeaf(header): break
+        case .leaseRequest(_, _, let wall, let isProven) where isDeaf(header):
+            // The sender gets no lease, but its clock may outvote a wrong one.
+            guard isPresent(header.sender) else { return }
+            coordinator?.noteClock(of: header.sender, wallMilliseconds: wall, isProven: isProven, now: now)
         case .leaseRequest, .progress, .waiting:
             meet(message, header, now: now)
             coordinator?.handle(

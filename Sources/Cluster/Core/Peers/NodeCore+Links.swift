@@ -14,6 +14,7 @@ extension NodeCore {
         let members = Set(state.present.map(\.member.id)).subtracting([me])
         let rows = members.compactMap { membership?.row($0) }.filter { $0.state == .alive }
         let living = rows.map(\.member.id).sorted()
+        messageAges.keep(members, now: now.bootMilliseconds)
         for question in linkWatch.ask(living, of: members, now: now.bootMilliseconds) {
             let padding = [UInt8](repeating: 0, count: question.isLarge ? Self.largeBytes : 0)
             replicate(
@@ -31,8 +32,7 @@ extension NodeCore {
     /// Whether a request that a peer has forwarded may have been held up for so long that its caller has gone on
     /// through another node. It would then undo a later one.
     public func mayBeOutdated(_ header: MeshHeader, now: Moment) -> Bool {
-        settings.mutant != .outdatedRequestTaken
-            && linkWatch.mayBeOutdated(from: header.sender, generation: header.generation, now: now.bootMilliseconds)
+        settings.mutant != .outdatedRequestTaken && messageAges.mayBeOutdated(header, now: now.bootMilliseconds)
     }
 
     /// Whether link trouble leaves a shard of which this node is a replica with too few reachable replicas to commit.
@@ -55,18 +55,32 @@ extension NodeCore {
     /// Answers probes and records answers as proof of a working link. Returns true if the message needs no further
     /// handling.
     func hearLink(_ message: ReplicationMessage, _ header: MeshHeader, now: Moment) -> Bool {
+        greet(header, after: message, now: now)
         switch message {
         case .linkAsked(let number, let padding):
             replicate(
                 .linkHeard(number: number, padding: padding), to: header.sender, isAfterStored: false)
             return true
-        case .linkHeard(let number, _):
-            linkWatch.answered(number, by: header.sender, now: now.bootMilliseconds)
+        case .linkHeard(let number, let padding):
+            linkWatch.answered(number, isLarge: !padding.isEmpty, by: header.sender, now: now.bootMilliseconds)
+            if isPresent(header.sender) { messageAges.answered(number, header, now: now.bootMilliseconds) }
             return true
         case .copied, .promised, .rowsTaken:
             linkWatch.heard(header.sender)
             return false
         case .copies, .promise, .rows, .rowsWanted, .digests: return false
         }
+    }
+
+    /// Probes a member whose requests would be refused as outdated. Probes are no reason for that, or two nodes with a
+    /// slow link would keep each other asking.
+    private func greet(_ header: MeshHeader, after message: ReplicationMessage, now: Moment) {
+        switch message {
+        case .linkAsked, .linkHeard: return
+        default: break
+        }
+        guard isPresent(header.sender), messageAges.claimGreeting(header, now: now.bootMilliseconds) else { return }
+        let probe = ReplicationMessage.linkAsked(number: UInt64(clamping: now.bootMilliseconds), padding: [])
+        replicate(probe, to: header.sender, isAfterStored: false)
     }
 }

@@ -154,7 +154,7 @@ extension OwnerCore {
             let oldest = name.unsettled.first(where: { $0 !== name.beside })
         {
             counters.followingDropped += 1
-            conclude(oldest, of: name, .unknown, afterWrites: false)
+            conclude(oldest, of: name, .unknown)
         }
         touchRecord(name)
         if mutant != .eventIsNoUse { noteUse(name, notBefore: event.notBeforeMilliseconds) }

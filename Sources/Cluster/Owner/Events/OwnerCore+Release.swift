@@ -140,9 +140,9 @@ extension OwnerCore {
             follower.noteOffer(of: sending, number: name.offerCount)
             if mutant == .importantNotHeld { follower.giveWay() }
         }
-        let rings = sending.isStart || sending.record.layout.hasAlert && groups.contains { !$0.treatment.isQuiet }
+        let isOpen = !sending.isSettled || groups.contains { !$0.treatment.isQuiet }
         var batch = sending.batch
-        if rings || name.beside != nil, !name.hasIntent(for: sending) {
+        if sending.needsIntent && isOpen || name.beside != nil, !name.hasIntent(for: sending) {
             writeIntent(for: sending, of: name)
             batch = openBatch.number
         }

@@ -60,7 +60,7 @@ extension OwnerCore {
             sending.tally.accepted += 1
         default: break
         }
-        if name.maySettle(sending) { conclude(sending, of: name, sending.outcome, afterWrites: false) }
+        if name.maySettle(sending) { conclude(sending, of: name, sending.outcome) }
     }
 
     private func noteDeferred(_ sending: Sending, _ reason: String, _ name: Name) {
@@ -126,20 +126,17 @@ extension OwnerCore {
     }
 
     private func settleIfOver(_ sending: Sending, of name: Name) {
-        if name.maySettle(sending) { conclude(sending, of: name, sending.outcome, afterWrites: false) }
+        if name.maySettle(sending) { conclude(sending, of: name, sending.outcome) }
         if sending.isExpired(now: now) { giveUp(sending, of: name, as: .expired) }
     }
 
     /// Offers an event to nobody any more. It is settled once the lanes have reported on the offers that they have.
     func giveUp(_ sending: Sending, of name: Name, as outcome: EventOutcome) {
         guard !sending.isSettled else { return }
-        // Unless it has expired, the reason is in the rows of this turn, and the producer hears of it only after them.
-        guard !sending.isUnoffered, !sending.isDeserted else {
-            return conclude(sending, of: name, outcome, afterWrites: outcome != .expired)
-        }
+        guard !sending.isUnoffered, !sending.isDeserted else { return conclude(sending, of: name, outcome) }
         if sending.isStart { giveUpStarts(of: sending, name, as: outcome) }
         sending.giveUpWaiting(as: outcome)
-        if sending.isAnswered { conclude(sending, of: name, sending.outcome, afterWrites: false) }
+        if sending.isAnswered { conclude(sending, of: name, sending.outcome) }
     }
 
     /// Gives up the record beside the newest, and deletes its row.
@@ -153,17 +150,19 @@ extension OwnerCore {
         name.queueOffer(after: openBatch.number)
     }
 
-    /// Settles an event. `afterWrites` holds the receipt back until the shard's pending writes are committed.
-    func conclude(_ sending: Sending, of name: Name, _ found: EventOutcome, afterWrites: Bool) {
+    /// Settles an event.
+    func conclude(_ sending: Sending, of name: Name, _ found: EventOutcome) {
         let outcome = name.allowingForLostAnswers(found, of: sending)
         name.settle(sending, outcome)
-        noteOutcome(name, sending.sequence, outcome, isRefusal: sending.tally.failed > 0)
+        // Devices may lack a state that has expired, whatever its producer is told.
+        noteOutcome(name, sending.sequence, found == .expired ? found : outcome, isRefusal: sending.tally.failed > 0)
         if outcome == .apnsAccepted { notePartialMiss(name, sending) }
         touchSettlement(name)
         if sending.wantsReceipts, mutant != .receiptWithheld || outcome != .superseded {
             let told = mutant == .receiptUntrue && sending !== name.newest ? .superseded : outcome
             let receipt = OwnerEffect.receipt(name.receipt(for: sending, told))
-            if afterWrites { self.afterWrites(of: name, receipt) } else { effects.append(receipt) }
+            // Until such an outcome is committed, the next owner could send the event after all.
+            if outcome.deniesArrival { afterWrites(of: name, receipt) } else { effects.append(receipt) }
         }
         if settings.traces { effects.append(.stage(eventID: sending.record.eventID, .settled(outcome))) }
         // The devices go on waiting for the event that replaces this one, whatever its producer is told.

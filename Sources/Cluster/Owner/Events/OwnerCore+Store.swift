@@ -87,7 +87,7 @@ extension OwnerCore {
     }
 
     /// The outcomes of a name are to be written with the next batch, or after `settlementMilliseconds` at the latest.
-    /// Nobody waits for them, and a flush of their own would double the flushes of a lightly loaded node. If they are
+    /// Few receipts wait for them, and a flush of their own would double those of a lightly loaded node. If they are
     /// lost, the event is sent once more, without its alert.
     func touchSettlement(_ name: Name) {
         let wait = isStopping || shards[Int(name.shard)].isPaused ? 0 : settings.settlementMilliseconds

@@ -80,8 +80,9 @@ extension OwnerCore {
     /// Forgets a name, and gives its open events their receipts. `unoffered` is the outcome of those that went to
     /// nobody. `answer` is sent once all its rows are deleted.
     func forget(_ name: Name, unoffered: EventOutcome, answer: (origin: UInt64, reply: Reply)? = nil) {
-        let receipts = name.unsettled.filter(\.wantsReceipts).map {
-            name.receipt(for: $0, $0.isUnoffered ? unoffered : $0.tally.accepted > 0 ? .apnsAccepted : .unknown)
+        let receipts = name.unsettled.filter(\.wantsReceipts).map { sending in
+            let outcome = sending.isUnoffered ? unoffered : sending.tally.accepted > 0 ? .apnsAccepted : .unknown
+            return name.receipt(for: sending, name.allowingForLostAnswers(outcome, of: sending))
         }
         counters.forgotten += 1
         keepStamp(name)

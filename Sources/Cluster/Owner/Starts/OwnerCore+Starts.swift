@@ -56,7 +56,7 @@ extension OwnerCore {
         if sending.devices.isEmpty {
             // No lane will report on the event, so settle it here.
             let reason = (firstFailure ?? .tokenless).name
-            conclude(sending, of: name, sending.foundRunning ? .superseded : .failed(reason: reason), afterWrites: true)
+            conclude(sending, of: name, sending.foundRunning ? .superseded : .failed(reason: reason))
         }
     }
 
