@@ -120,7 +120,7 @@ let suites: [Target] = [
     tests("Codes"),
     tests("LiveActivity", ["Codes", "Randomness"]),
     tests("Wire", ["Codes", "Randomness", "LiveActivity"], resources: [.copy("Golden"), .copy("Regressions")]),
-    tests("API", ["Codes", "LiveActivity", "Wire"]),
+    tests("API", ["Codes", "Randomness", "LiveActivity", "Wire"]),
     tests("Pages", ["Codes", "LiveActivity", "Wire", "API", "Overview"]),
     tests("Cluster", ["Codes", "Randomness", "LiveActivity", "Wire", "Delivery"], resources: [.copy("Golden")]),
     tests("Delivery", ["Codes", "Randomness", "LiveActivity"]),
@@ -133,7 +133,7 @@ let suites: [Target] = [
     tests("Terminal", ["Codes", "Randomness", "LiveActivity", "CLinux"]),
     tests("Messaging", ["Codes", "Loops", "CZeroMQ", "CLinux"]),
     tests("HTTP2", ["Codes", "Randomness", "Loops", "COpenSSL", "CLinux"]),
-    tests("Storage", ["Codes", "Loops", "CSQLite", "CLinux"]),
+    tests("Storage", ["Codes", "Randomness", "Loops", "CSQLite", "CLinux"]),
     tests("Web", ["Codes", "LiveActivity", "Wire", "API", "Loops", "HTTP2", "COpenSSL", "CLinux"]),
     tests(
         "APNs",
@@ -154,7 +154,7 @@ let suites: [Target] = [
         name: "CommandTests",
         dependencies: ["carillon", "Codes", "LiveActivity", "Wire", "Overview", "Loops", "Configuration", "Terminal"],
         swiftSettings: strict),
-    .testTarget(name: "TidyTests", swiftSettings: strict),
+    .testTarget(name: "TidyTests", dependencies: ["Randomness"], swiftSettings: strict),
     .testTarget(
         name: "DecoderTests", dependencies: decoding + ["Randomness"], exclude: ["Fuzzer", "Inputs"],
         swiftSettings: strict),

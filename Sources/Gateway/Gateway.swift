@@ -46,8 +46,8 @@ public struct Gateway {
     var effects: [GatewayEffect] = []
     /// Counts since the start.
     public internal(set) var counters = GatewayCounters()
-    /// Whether new events are taken; a node that stops refuses them and finishes what is under way.
-    public var takesEvents = true
+    /// How far the node has come with stopping.
+    public internal(set) var stage = Stage.serving
     /// The shell's high-resolution clock. It is only echoed in `served`, to measure latency, and affects no decision.
     public var nanoseconds: Int64 = 0
 
@@ -113,18 +113,6 @@ public struct Gateway {
     /// A connection has ended, and its session with it.
     public mutating func ended(_ connection: UInt64) {
         if let session = sessions.session(of: connection) { sessions.close(session) }
-    }
-
-    /// Tells every session that this node is stopping, and which other nodes to connect to.
-    public mutating func sendAway(_ core: NodeCore) {
-        let own = core.record?.id
-        let others = core.state.present.map(\.member).filter { $0.id != own && !$0.producers.isEmpty }
-        let goAway = GoAway(
-            reason: "the node stops", endpoints: others.prefix(16).map(\.producers), afterMilliseconds: 1000)
-        for serial in sessions.serials {
-            guard let session = sessions[serial] else { continue }
-            answer(.goAway(goAway), to: session.connection)
-        }
     }
 
     /// Tells every session when its credit changes; a turn that changes nothing costs a comparison. `waiting`: answers

@@ -17,16 +17,9 @@ actor CoreLoop {
     /// What the loop is doing.
     enum Phase {
         case running
-        /// The node hands its shards over to other nodes and still accepts events.
-        case handing
-        /// New events are refused; accepted ones are still delivered.
-        case draining
         /// The loop only waits for pending store batches to become durable.
         case finishing
         case stopped
-
-        /// Whether new events are taken.
-        var takesEvents: Bool { self == .running || self == .handing }
     }
 
     /// The mailboxes through which the store and the APNs loops report to this loop.
@@ -244,7 +237,7 @@ actor CoreLoop {
     func wait() {
         let now = moment()
         let gathers = gateway.gathering.until - min(now.bootMilliseconds, gateway.gathering.until)
-        isGathering = gathers > 0 && phase == .running
+        isGathering = gathers > 0 && gateway.stage == .serving
         let milliseconds = sleepMilliseconds(now: now)
         // Requests that are left unread would end every wait at once.
         let leavesRequests = isGathering || !startGate.opens(core, now: now)
@@ -253,6 +246,21 @@ actor CoreLoop {
             ignoring: leavesRequests ? produced : nil)
         counters.turns += 1
         if poll.isReadable(woken) { thread.wakeup.clear() }
+    }
+
+    /// The longest sleep of the loop, in milliseconds: a bound for whatever has no deadline.
+    static let sleepMilliseconds: Int64 = 250
+
+    /// How long the loop may sleep, in milliseconds.
+    func sleepMilliseconds(now: Moment) -> Int {
+        // Poll: the sending threads free mailbox space within about a millisecond, but do not signal it.
+        if core.lanesAreFull { return 1 }
+        // A finishing loop ends after a turn without work, so start that turn soon.
+        if phase == .finishing { return 1 }
+        let longest = min(Self.sleepMilliseconds, connectionLook)
+        let deadline = min(core.nextDeadline ?? .max, gateway.nextDeadline ?? .max)
+        guard deadline > now.bootMilliseconds else { return 0 }
+        return Int(min(longest, deadline - now.bootMilliseconds))
     }
 
     /// Which sockets the last `wait` found readable. The others are skipped, because each read is a system call.
@@ -292,14 +300,10 @@ actor CoreLoop {
 
     // MARK: From other threads
 
-    /// Redirects producers and hands this node's shards to other nodes; `handedOver` is signalled when that is complete
-    /// or impossible. Events are still accepted and routed to their new owners. With `isFinal` the node leaves the
-    /// cluster permanently.
+    /// Begins an orderly stop. `handedOver` is signalled when the hand-over of shards is complete or impossible.
     func handOver(isFinal: Bool) {
-        guard phase == .running else { return }
-        phase = .handing
-        gateway.sendAway(core)
-        core.handle(.drain(isFinal: isFinal), now: moment())
+        gateway.beginStop(isFinal: isFinal, core)
+        carryOutGateway(now: moment())
     }
 
     func endHandOver() {
@@ -308,16 +312,12 @@ actor CoreLoop {
         handedOver.signal()
     }
 
-    /// Refuses new events.
-    func drain() {
-        if phase.takesEvents { phase = .draining }
-        gateway.takesEvents = false
-    }
+    func refuseEvents() { gateway.refuseEvents() }
 
     /// Ends the loop once nothing comes in any more and everything handed to the disk is durable, or after
     /// `milliseconds`.
     func finish(withinMilliseconds milliseconds: Int64) {
-        drain()
+        refuseEvents()
         phase = .finishing
         finishBy = Clock.bootMilliseconds() + milliseconds
     }

@@ -23,7 +23,7 @@ extension CoreLoop {
         takeChannelAnswers(now: now)
         watchReach(now: now)
         gateway.watch(core, now: now)
-        endTurn(now: now)  // Admit: budgets release keys; the turn's batch is closed
+        core.endTurn(now: now)  // timers and leases; Admit: budgets release keys; the turn's batch is closed
         carryOut(now: now)  // Replicate, Dispatch, Settle: what the core wants done
         maintainMesh(now: now)
         watchHealth(now: now)

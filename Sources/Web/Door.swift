@@ -13,7 +13,7 @@ public enum DoorRequest: Sendable {
     /// The node's whole status, for the probes.
     case status(number: Int64)
     /// Reports the tokens that expire soon, whenever that list changes.
-    case endingTokens([TokenTable.End])
+    case endingTokens([AccessTokens.End])
     /// Reports why the TLS files cannot be used, or nil when they can again.
     case identityFault(Fault?)
     /// Reports when the certificate in use is valid, in milliseconds since 1970, whenever that changes.
@@ -23,7 +23,7 @@ public enum DoorRequest: Sendable {
 /// The caller of an HTTP request.
 public struct DoorCaller: Sendable, Hashable {
     /// The owner of the caller's token.
-    public let owner: TokenTable.Owner
+    public let owner: AccessTokens.Owner
     /// The caller's address, without a port.
     public let address: String
     /// The earliest time at which the request may have arrived, in milliseconds since boot. It is nil for questions
@@ -52,7 +52,7 @@ public struct DoorNode: Sendable {
     /// Counts a request that was refused because the named caller has used up its `WorkBudget`.
     public let workRefused: @Sendable (_ name: String) -> Void
     /// Returns the linter for a target's payloads, or a fault if the token's owner may not use the target.
-    public let linter: @Sendable (_ owner: TokenTable.Owner, _ target: Target) -> Result<PayloadLinter, Fault>
+    public let linter: @Sendable (_ owner: AccessTokens.Owner, _ target: Target) -> Result<PayloadLinter, Fault>
     /// The status document as figures for Prometheus.
     public let figures: @Sendable (JSONValue) -> String
     /// Reports a caller that failed authentication or speaks ZeroMQ.
@@ -64,7 +64,7 @@ public struct DoorNode: Sendable {
     public init(
         asked: Mailbox<DoorRequest>, limitReached: @escaping @Sendable (String, Int, Int) -> String?,
         batchRefused: @escaping @Sendable (String) -> Void, workRefused: @escaping @Sendable (String) -> Void,
-        linter: @escaping @Sendable (TokenTable.Owner, Target) -> Result<PayloadLinter, Fault>,
+        linter: @escaping @Sendable (AccessTokens.Owner, Target) -> Result<PayloadLinter, Fault>,
         figures: @escaping @Sendable (JSONValue) -> String, refused: @escaping @Sendable (Fault, String) -> Void,
         warn: @escaping @Sendable (Fault) -> Void
     ) {

@@ -1,5 +1,6 @@
 import Codes
 import LiveActivity
+import Randomness
 import Testing
 import Wire
 
@@ -141,10 +142,9 @@ import Wire
     }
 
     @Test func anyBytesAreAnswered() throws {
-        var state: UInt64 = 5
+        var generator = SplitMix64(seed: 5)
         func next(_ most: Int) -> Int {
-            state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-            return Int(state >> 33) % most
+            return Int(generator.next() >> 33) % most
         }
         let pieces = [
             "/v1", "/apps", "/a", "%2F", "%", "/channels", "/events", "?", "&", "=", "instance", "1", "\u{0}",

@@ -15,7 +15,7 @@ import Testing
     func anythingElseIsNone(text: String) { #expect(TokenFile(Array(text.utf8)) == nil) }
 
     @Test func aTokenIsGoodUntilItExpires() throws {
-        var table = TokenTable()
+        var table = AccessTokens()
         table.add(file, name: "scores", role: "producer")
         table.add(file, name: "thief", role: "admin")
         #expect(try table.owner(hash: file.hash, nowMilliseconds: 999).get().name == "scores")
@@ -29,6 +29,6 @@ import Testing
     ])
     func itComesAsABearerToken(value: String, token: String?) {
         let request = HTTPRequest(method: "GET", target: "/", header: ["authorization": value])
-        #expect(TokenTable.token(in: request) == token)
+        #expect(AccessTokens.token(in: request) == token)
     }
 }

@@ -403,7 +403,7 @@ import Wire
     @Test func aNodeThatStopsTakesNoNewEvents() throws {
         let node = LoneNode()
         _ = node.take(hello(), scores)
-        node.change { $0.takesEvents = false }
+        node.change { $0.refuseEvents() }
         #expect(node.take(try event(2)) == ["1/2 draining"])
         #expect(node.take(.bye(sequence: 3)) == ["1/3 bye"] && node.gateway.sessionCount == 0)
     }

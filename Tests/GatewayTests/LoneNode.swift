@@ -122,7 +122,7 @@ final class LoneNode {
     func hand(_ message: ProducerMessage, of user: String) { hand(content: .frames(message.frames()), of: user) }
 
     func hand(content: Forward.Content, of user: String) {
-        guard let record = core.record, let charter = core.charter else { return }
+        guard let record = core.identity, let charter = core.charter else { return }
         let header = MeshHeader(
             cluster: charter.cluster, sender: record.id, generation: record.generation, target: record.id,
             targetGeneration: record.generation)
@@ -134,7 +134,7 @@ final class LoneNode {
 
     /// Hands a caller's question on to another node, which answers with these frames, and says others unasked.
     func handOn(_ question: ProducerMessage, answer: GatewayMessage, unasked: [GatewayMessage] = []) -> [String] {
-        guard let record = core.record, let charter = core.charter else { return [] }
+        guard let record = core.identity, let charter = core.charter else { return [] }
         let header = MeshHeader(
             cluster: charter.cluster, sender: other.id, generation: 1, target: record.id,
             targetGeneration: record.generation)

@@ -103,10 +103,10 @@ import Testing
         for _ in 0..<20 { loop.turn() }
         #expect(loop.client.hasUndeliveredRequests)
         loop.client.abandon(into: &loop.clientEvents)
-        let handedOver = loop.failures.values.filter { $0 != .unprocessed }.count
+        let bytesWritten = loop.failures.values.filter { $0 != .unprocessed }.count
         loop.serverPaused = false
         #expect(loop.run { loop.servers[0].isClosed })
-        #expect(loop.requests.count < handedOver, "\(loop.requests.count) of \(handedOver) arrived")
+        #expect(loop.requests.count < bytesWritten, "\(loop.requests.count) of \(bytesWritten) arrived")
     }
 
     @Test func aRequestWhoseBodyDidNotLeaveIsUnprocessed() throws {

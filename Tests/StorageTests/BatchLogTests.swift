@@ -1,4 +1,5 @@
 import Codes
+import Randomness
 import Testing
 
 @testable import Storage
@@ -11,10 +12,9 @@ import Testing
     }
 
     @Test(arguments: 1...8 as ClosedRange<UInt64>) func noSliceAndNoRestartChangesWhatIsStored(seed: UInt64) throws {
-        var state = seed
+        var generator = SplitMix64(seed: seed)
         func random(_ bound: UInt64) -> UInt8 {
-            state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-            return UInt8((state >> 33) % bound)
+            return UInt8((generator.next() >> 33) % bound)
         }
         let database = try database()
         var log = try BatchLog(database, sliceBytes: 60)

@@ -2,6 +2,7 @@ import CLinux
 import CSQLite
 import Codes
 import Loops
+import Randomness
 import Storage
 import Testing
 
@@ -193,10 +194,9 @@ import Testing
     @Test func agreesWithADictionary() throws {
         let scratch = Scratch()
         var expected: [Name: [UInt8]] = [:]
-        var state: UInt64 = 42
+        var generator = SplitMix64(seed: 42)
         func random(_ bound: Int) -> Int {
-            state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-            return Int((state >> 33) % UInt64(bound))
+            return Int((generator.next() >> 33) % UInt64(bound))
         }
         var number: UInt64 = 0
         // Several lives, with settings that sweep at different moments.

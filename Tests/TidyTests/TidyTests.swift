@@ -1,3 +1,4 @@
+import Randomness
 import Testing
 
 /// The rules of this repository, as tests.
@@ -104,13 +105,12 @@ import Testing
     }
 
     @Test func everythingOfAnyLengthKeepsItsLines() {
-        var state: UInt64 = 9
+        var generator = SplitMix64(seed: 9)
         let pieces = ["\"", "\"\"\"", "#", "\\(", ")", "//", "/*", "*/", "\n", "x", "\\"]
         for _ in 0..<500 {
             var text = ""
             for _ in 0..<20 {
-                state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-                text += pieces[Int(state >> 33) % pieces.count]
+                text += pieces[Int(generator.next() >> 33) % pieces.count]
             }
             let blanked = SwiftText.blanked(text)
             #expect(blanked.utf8.count == text.utf8.count)

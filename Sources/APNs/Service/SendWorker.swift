@@ -71,10 +71,10 @@ final class SendWorker {
         settle()
         while !isDone {
             turn()
-            handOver(onReports)
+            postReports(onReports)
         }
         closeAll()
-        handOver(onReports)
+        postReports(onReports)
         publish()
     }
 
@@ -246,7 +246,7 @@ final class SendWorker {
         loop.reach.withLock { $0 = now }
     }
 
-    private func handOver(_ onReports: @Sendable ([LaneReport]) -> Void) {
+    private func postReports(_ onReports: @Sendable ([LaneReport]) -> Void) {
         var reports = sender.takeReports()
         reports += refusals
         refusals = []

@@ -13,7 +13,7 @@ extension ClientSession {
             let fault = Fault(.tooLarge, "\(submission.publish.payload.count) bytes", at: "payload")
             return report(submission, .failure(Refusal(fault)))
         }
-        if gate.isActive, !gate.admit(submission, mark: nextRequest) { return }
+        if gate.isActive, !gate.letThrough(submission, mark: nextRequest) { return }
         waiting.append(submission)
     }
 

@@ -39,11 +39,11 @@ struct ForgetGate {
         guard firstMarks[name] != nil else { return [] }
         let waited = deferred
         (deferred, firstMarks) = ([], [:])
-        return waited.filter { admit($0.submission, mark: $0.mark) }.map(\.submission)
+        return waited.filter { letThrough($0.submission, mark: $0.mark) }.map(\.submission)
     }
 
     /// Whether an event may go on; otherwise the gate keeps it. An event with two names holds up both.
-    mutating func admit(_ submission: Submission, mark: Int64) -> Bool {
+    mutating func letThrough(_ submission: Submission, mark: Int64) -> Bool {
         let names = submission.publish.names.map(\.name)
         guard names.contains(where: { firstMarks[$0] != nil || forgets[$0]?.first ?? .max < mark }) else {
             count(submission, by: 1)

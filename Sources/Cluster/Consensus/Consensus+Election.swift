@@ -155,7 +155,7 @@ extension Consensus {
         if leader != nil { leaderHeardAt = now }
         peers = [:]
         votes = []
-        handOver = nil
+        succession = nil
         if let incoming, incoming.term != ballot.term { self.incoming = nil }
     }
 

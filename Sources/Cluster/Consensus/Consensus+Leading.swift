@@ -17,7 +17,7 @@ extension Consensus {
         role = .leader
         leader = me
         leaderSince = now
-        handOver = nil
+        succession = nil
         incoming = nil
         votes = []
         peers = [:]
@@ -39,10 +39,10 @@ extension Consensus {
             counters.quorumsLost += 1
             return resign(now)
         }
-        if let handOver, now >= handOver.deadline {
-            self.handOver = nil
+        if let succession, now >= succession.deadline {
+            self.succession = nil
             // The transfer request may still arrive and start an election at any time, so this leader must resign.
-            if handOver.isAsked { return resign(now) }
+            if succession.isAsked { return resign(now) }
         }
         guard now >= heartbeatAt else { return }
         heartbeat(now)
@@ -60,7 +60,7 @@ extension Consensus {
     /// when the payload exceeds `LogEntry.bytesMax`, or when too much is uncommitted.
     public func propose(_ payload: [UInt8], now: Int64) -> UInt64? {
         let waiting = log.lastIndex - committed
-        guard role == .leader, handOver == nil, payload.count <= LogEntry.bytesMax,
+        guard role == .leader, succession == nil, payload.count <= LogEntry.bytesMax,
             waiting < UInt64(settings.logEntriesMax),
             waiting == 0 || log.bytes(above: committed) + payload.count <= settings.logBytesMax
         else {
@@ -210,19 +210,19 @@ extension Consensus {
     /// then, the leader resigns.
     public func transfer(to target: NodeID?, now: Int64) {
         let candidates = configuration.voters.filter { $0 != me && (target == nil || $0 == target) }
-        guard role == .leader, handOver == nil,
+        guard role == .leader, succession == nil,
             let best = candidates.max(by: { (peers[$0]?.matched ?? 0) < (peers[$1]?.matched ?? 0) })
         else { return }
-        handOver = HandOver(target: best, deadline: now + settings.electionMilliseconds.upperBound)
+        succession = Succession(target: best, deadline: now + settings.electionMilliseconds.upperBound)
         replicate(to: best, now)
         askTarget()
     }
 
     private func askTarget() {
-        guard let target = handOver?.target, handOver?.isAsked == false, let peer = peers[target],
+        guard let target = succession?.target, succession?.isAsked == false, let peer = peers[target],
             peer.matched == log.lastIndex
         else { return }
-        handOver?.isAsked = true
+        succession?.isAsked = true
         effects.append(.send(.transfer(term: ballot.term), to: target, isAfterSave: false))
     }
 }

@@ -6,7 +6,7 @@ extension Consensus {
     /// node is not the leader or has committed no entry in its term, when the previous set is uncommitted, when more
     /// than one voter would change, or when the new voter is not a learner that has caught up.
     public func changeVoters(_ set: VoterSet, now: Int64) -> Bool {
-        guard role == .leader, handOver == nil, isWellFormed(set), set != configuration else { return false }
+        guard role == .leader, succession == nil, isWellFormed(set), set != configuration else { return false }
         guard settings.mutant == .singleStepRuleDropped || isSingleStep(to: set) else { return false }
         let before = standing
         make(.voters, set.encoded())

@@ -75,13 +75,13 @@ public final class Consensus {
     var heartbeatAt: Int64 = 0
     /// Answers to heartbeats sent up to this time do not count towards `hasQuorum`.
     var doubtedUntil = Int64.min
-    var handOver: HandOver?
+    var succession: Succession?
 
     // Following.
     var incoming: IncomingSnapshot?
 
     /// A leadership transfer in progress.
-    struct HandOver: Hashable, Sendable {
+    struct Succession: Hashable, Sendable {
         var target: NodeID
         var deadline: Int64
         /// The target was told to start an election, so another leader may exist at any moment.
@@ -228,7 +228,7 @@ public final class Consensus {
     /// Whether this node is certainly the only leader: a majority answered a heartbeat sent less than the shortest
     /// election time-out ago, and none of them votes for another node within that time.
     public func hasQuorum(now: Int64) -> Bool {
-        guard role == .leader, handOver?.isAsked != true else { return false }
+        guard role == .leader, succession?.isAsked != true else { return false }
         return hasHeardMajority(since: max(doubtedUntil, now - settings.leaseMilliseconds) + 1, now)
     }
 

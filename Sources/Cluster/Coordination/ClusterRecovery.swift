@@ -38,7 +38,7 @@ public struct ClusterRecovery: Sendable {
         public var writes: [StoreWrite]
     }
 
-    private var record: NodeRecord?
+    private var record: NodeIdentity?
     private var charter: Charter?
     private var log = StoredLog()
     /// Why this program must not write into the directory.
@@ -56,7 +56,7 @@ public struct ClusterRecovery: Sendable {
         var isRead = true
         switch known {
         case .node:
-            record = NodeRecord(row: value)
+            record = NodeIdentity(row: value)
             isRead = record != nil
         case .charter:
             charter = try? Charter.decode(value).get()

@@ -141,6 +141,10 @@ public enum Mutant: String, CaseIterable, Sendable {
     case importantNotHeld
     /// A follower whose lane gave an offer back counts as having the record.
     case givenBackForgotten
+    /// A channel that replaces a lost one counts as having the name's state.
+    case newChannelLacksNothing
+    /// An alert that was passed on rings on all tokens, also on those that have had it.
+    case passedOnAlertRingsForAll
     /// Lanes are not told when an event expires.
     case expiryNotPassedOn
     /// A pool is not told that a connection fails its requests.

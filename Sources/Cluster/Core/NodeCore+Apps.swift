@@ -6,7 +6,7 @@ extension NodeCore {
     /// Takes what `new` says of apps, and serves what the cluster already has of new ones. The apps known so far must
     /// come first in it, in their order.
     public func useApps(of new: OwnerSettings, now: Moment) {
-        guard record != nil, !isOver else { return }
+        guard identity != nil, !isOver else { return }
         let now = look(at: now)
         let known = owner.settings.apps.count
         owner.useApps(of: new, now: now)

@@ -62,7 +62,7 @@ extension NodeCore {
         coordinator?.begin(term: term, formerLease: lease?.longestLease(now: now.bootMilliseconds) ?? 0, now: now)
         // Ask for a lease again at once. This node's request at the election came too early, and the coordinator needs
         // this node's clock to decide between two others that disagree.
-        lease?.know(coordinator: record?.id, now: now.bootMilliseconds)
+        lease?.know(coordinator: identity?.id, now: now.bootMilliseconds)
         lease?.hurry()
         channels.lead(state.channels, appIndex: owner.appIndex)
     }
@@ -84,9 +84,9 @@ extension NodeCore {
     private func resignIfHindered(now: Moment) {
         guard isHindered, now.bootMilliseconds >= resignAt, let consensus, let membership else { return }
         resignAt = now.bootMilliseconds + Self.resignMilliseconds
-        guard !state.placement.entries.contains(where: { $0.owner == record?.id }) else { return }
+        guard !state.placement.entries.contains(where: { $0.owner == identity?.id }) else { return }
         let heir = consensus.voters.voters.first { voter in
-            guard voter != record?.id, let row = membership.row(voter) else { return false }
+            guard voter != identity?.id, let row = membership.row(voter) else { return false }
             return row.state == .alive && !row.member.isDraining && !row.member.isHindered
         }
         guard let heir else { return }
@@ -124,7 +124,7 @@ extension NodeCore {
     /// asks all live members, as when it joins a cluster whose first voters were all replaced.
     private func whoMayCoordinate(_ consensus: Consensus, _ membership: Membership) -> [NodeID] {
         let voters = consensus.voters.voters
-        guard let me = record?.id, !voters.contains(me) else { return voters }
+        guard let me = identity?.id, !voters.contains(me) else { return voters }
         func lives(_ row: MemberRow?) -> Bool { row?.state == .alive || row?.state == .suspect }
         guard !voters.contains(where: { lives(membership.row($0)) }) else { return voters }
         return membership.rows.filter { $0.member.id != me && lives($0) }.map(\.member.id)

@@ -4,10 +4,10 @@ public import Wire
 /// Read-only views of the core, for operators and the shell.
 extension NodeCore {
     /// This node's ID; nil until `finishRestore`.
-    public var id: NodeID? { record?.id }
+    public var id: NodeID? { identity?.id }
 
     /// The present run of this node; 0 until `finishRestore`.
-    public var generation: UInt64 { record?.generation ?? 0 }
+    public var generation: UInt64 { identity?.generation ?? 0 }
 
     /// This node's failure domain.
     public var zone: String { description.zone }
@@ -147,7 +147,7 @@ extension NodeCore {
     /// Whether the node is ready for callers: it has its lease and all its shards. It may still be reading their
     /// rows; a request then has its own shard read first.
     public func isServing(now: Moment) -> Bool {
-        guard let record, maySend(now: now), state.placement.version > 0 else { return false }
-        return shards?.activeCount ?? 0 >= state.placement.entries.count { $0.owner == record.id }
+        guard let identity, maySend(now: now), state.placement.version > 0 else { return false }
+        return shards?.activeCount ?? 0 >= state.placement.entries.count { $0.owner == identity.id }
     }
 }

@@ -25,10 +25,10 @@ extension NodeCore {
     }
 
     private func hearMyself(now: Moment) {
-        guard let record, let charter else { return loopback.removeAll() }
+        guard let identity, let charter else { return loopback.removeAll() }
         let header = MeshHeader(
-            cluster: charter.cluster, sender: record.id, generation: record.generation, target: record.id,
-            targetGeneration: record.generation)
+            cluster: charter.cluster, sender: identity.id, generation: identity.generation, target: identity.id,
+            targetGeneration: identity.generation)
         let messages = loopback
         loopback = []
         for message in messages {
@@ -61,12 +61,12 @@ extension NodeCore {
     }
 
     private func changed(_ row: MemberRow, _ before: MemberState?, now: Moment) {
-        guard row.member.id != record?.id else { return }
+        guard row.member.id != identity?.id else { return }
         // Copies of the directory from before a member went away must be recognisable; `watchDirectory` says why.
         if row.state == .dead || row.state == .left, directory.isDone, markAt != .max { markAt = now.bootMilliseconds }
         guard row.state == .alive else { return }
         directory.hurry()
-        if before == .suspect || before == .dead { linkWatch.hurry() }
+        if before != .alive { linkWatch.hurry() }
         shards?.peerChanged(
             row.member.id, generation: row.member.incarnation.generation, now: now.bootMilliseconds)
     }
@@ -133,6 +133,7 @@ extension NodeCore {
 
     /// Introduces a newly enrolled node to membership, which has ignored gossip about it so far.
     private func noteEnrolled(_ node: NodeID, now: Moment) {
+        linkWatch.hurry()
         noteMembers()
         guard membership?.knowsEnrolled == true, let charter, let member = state.members[node]?.member else { return }
         membership?.meet(member, cluster: charter.cluster, now: clock.uncorrected(now))
@@ -172,8 +173,8 @@ extension NodeCore {
 
     private func place(_ shard: UInt16, before: ShardEntry, now: Moment) {
         let entry = state.placement[shard]
-        if entry.owner == record?.id {
-            if let former = before.owner, former != record?.id { taken[shard] = former }
+        if entry.owner == identity?.id {
+            if let former = before.owner, former != identity?.id { taken[shard] = former }
             placedAt[shard] = now.bootMilliseconds
             if before.epoch != entry.epoch { handing.forget(shard) }
         }

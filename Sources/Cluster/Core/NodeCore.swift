@@ -17,7 +17,7 @@ public final class NodeCore {
     /// The part that serves the shards this node owns.
     public let owner: OwnerCore
     /// The node's stored identity; nil until `finishRestore`.
-    public internal(set) var record: NodeRecord?
+    public internal(set) var identity: NodeIdentity?
     /// The cluster's identity, shard seed and first voters; nil until the node belongs to a cluster.
     public internal(set) var charter: Charter?
     /// What the log has built so far: members, placement, channels.
@@ -129,7 +129,7 @@ public final class NodeCore {
 
     /// Takes one input.
     public func handle(_ input: NodeInput, now: Moment) {
-        guard record != nil, !isOver else { return }
+        guard identity != nil, !isOver else { return }
         let now = look(at: now)
         switch input {
         case .request(let request): self.request(request, now: now)
@@ -138,7 +138,7 @@ public final class NodeCore {
         case .replication(let message, let header): replication(message, header, now: now)
         case .stored(let batch): stored(upTo: batch, now: now)
         case .storeFailed(let batch, let cause): storeFailed(batch, cause, now: now)
-        case .report(let reports): handOver(.report(reports), now: now)
+        case .report(let reports): tellOwner(.report(reports), now: now)
         case .acceptLoss(let origin, let shards): acceptLoss(of: shards, for: origin, now: now)
         case .remove(let origin, let name, let acceptsLoss):
             remove(named: name, acceptsLoss: acceptsLoss, for: origin, now: now)
@@ -152,7 +152,7 @@ public final class NodeCore {
     /// Ends a turn: advances everything that waits for time, releases what is due, sends the copies that are due
     /// and closes its batch. Call it after the inputs of every turn, and when `nextDeadline` passes.
     public func endTurn(now: Moment) {
-        guard record != nil, !isOver else { return }
+        guard identity != nil, !isOver else { return }
         let now = look(at: now)
         disk.retry(now: now.bootMilliseconds)
         watchDisk(now: now)
@@ -251,11 +251,11 @@ public final class NodeCore {
     }
 
     func serve(_ request: OwnerInput, now: Moment) {
-        if !waitsForChannel(request, now: now) { handOver(request, now: now) }
+        if !waitsForChannel(request, now: now) { tellOwner(request, now: now) }
     }
 
     /// Gives the owner an input and carries out what it wants.
-    func handOver(_ input: OwnerInput, now: Moment) {
+    func tellOwner(_ input: OwnerInput, now: Moment) {
         owner.handle(input, now: now)
         translateOwner(now: now)
     }
@@ -268,7 +268,7 @@ public final class NodeCore {
         if wasInTrouble, !disk.isInTrouble {
             diskWatch.recover(now: now.bootMilliseconds)
             consensus?.mayStand = true
-            handOver(.storeRecovered, now: now)
+            tellOwner(.storeRecovered, now: now)
         }
         shards?.stored(upTo: disk.durableBatch, now: now.bootMilliseconds)
         if let mark = disk.takeMark() {
@@ -299,7 +299,7 @@ public final class NodeCore {
         diskWatch.fail(cause, since: since, now: now.bootMilliseconds)
         // The node must not stand for election, because it could not store its own vote.
         consensus?.mayStand = false
-        handOver(.storeFailed(batch: batch), now: now)
+        tellOwner(.storeFailed(batch: batch), now: now)
     }
 
     /// Whether the node is alive but cannot serve its shards, which should then move to other nodes if possible.

@@ -99,9 +99,9 @@ public struct NodeDescription: Hashable, Sendable {
         self.producers = producers
     }
 
-    func member(_ record: NodeRecord) -> Member {
+    func member(_ identity: NodeIdentity) -> Member {
         Member(
-            id: record.id, incarnation: Incarnation(generation: record.generation), name: name, zone: zone,
+            id: identity.id, incarnation: Incarnation(generation: identity.generation), name: name, zone: zone,
             weight: weight, control: control, data: data, producers: producers, minor: minor)
     }
 }

@@ -60,10 +60,10 @@ final class Follower {
 
     func hasUnderWay(_ sending: Sending) -> Bool { flight?.sending === sending }
 
-    /// Whether it has the record under way, and its lane would lose that if it were offered a newer one.
+    /// Whether a newer offer would replace this record in the follower's lane.
     func isHeld(by sending: Sending) -> Bool { hasUnderWay(sending) && holds }
 
-    /// Whether neither the record nor a newer one can have arrived, unless by the record's offer that is under way.
+    /// Whether no earlier offer can have delivered this record or a newer one.
     func isNew(to sending: Sending) -> Bool {
         guard let flight, flight.sending === sending else { return sent < sending.born }
         return flight.sentBefore < sending.born

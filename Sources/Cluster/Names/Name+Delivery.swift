@@ -26,12 +26,12 @@ extension Name {
     func isApart(_ older: Sending) -> Bool { !isChannel && older.record.instance != instance }
 
     /// Whether the newest record is the end of the older one's instance. An end waits for nothing.
-    func isPassed(_ older: Sending) -> Bool { hasEnded && older.record.instance == instance }
+    func isEndedByNewest(_ older: Sending) -> Bool { hasEnded && older.record.instance == instance }
 
     /// Whether followers get nothing newer until their lanes have delivered the older record. A lane has only one place
     /// to wait in, so the newer record would replace it.
     func holdsBack(_ older: Sending) -> Bool {
-        older.keepsPlace && !older.isStart && !isApart(older) && !isPassed(older)
+        older.keepsPlace && !older.isStart && !isApart(older) && !isEndedByNewest(older)
     }
 
     /// The followers that a record is meant for.
@@ -41,14 +41,14 @@ extension Name {
 
     // MARK: Joining and leaving
 
-    /// Makes a follower that lacks everything. Whatever has left before it came is old news to it, and does not ring.
+    /// Makes a follower that lacks everything. Events released before it joined are sent without their alert.
     func makeFollower(_ destination: Destination, instance: UInt32?) -> Follower {
         let follower = Follower(destination, instance: instance, since: offerCount)
         catchUp(follower, hasSettled: false)
         return follower
     }
 
-    /// Tells a new or restored follower what may have rung, and with `hasSettled` that it has the settled records.
+    /// Marks the events that may have rung as sent to a follower, and with `hasSettled` the released ones as answered.
     func catchUp(_ follower: Follower, hasSettled: Bool) {
         for case let sending? in [beside, newest] where follower.follows(sending) {
             if sending.isReleased || hasIntent(for: sending) { follower.sent = sending.born }
@@ -78,7 +78,7 @@ extension Name {
     }
 
     /// Sets where a channel's events go. `isRevised` says that APNs had lost a channel and knows it again, and
-    /// `doubted` which ones it has refused to this node, which the outcome does not show if another has accepted.
+    /// `doubted` lists the channels that it has refused. The outcome hides a refusal if another channel accepted.
     func setChannels(_ destinations: [Destination], isRevised: Bool, doubted: Set<Destination> = [], now: Moment) {
         // An event that found no channel is released again, with its alert.
         if !destinations.isEmpty, let newest, newest.isUnoffered, !newest.isStart { newest.release = nil }
@@ -157,7 +157,7 @@ extension Name {
             isUrgent: !isNewest && waiting.keepsPlace || newestIsUrgent)
     }
 
-    /// The turn for what single followers are owed; nil if that is nothing.
+    /// The turn that serves the followers in `owed`; nil if there are none.
     var turnForOwed: Turn? {
         guard !owed.isEmpty else { return nil }
         let isUrgent = [beside, newest].contains { $0.map { $0.keepsPlace && $0.waitingCount > 0 } ?? false }

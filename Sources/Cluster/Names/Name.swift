@@ -10,7 +10,7 @@ import Wire
 /// A name holds the rules that need nothing else; Name+Delivery.swift has the central one, who lacks what. `OwnerCore`
 /// adds rows, budgets and answers.
 final class Name {
-    /// What few names have. It is kept apart so that the others do not pay for it.
+    /// Rarely used fields, allocated on demand to keep a name small.
     private final class Rare {
         var formerRepeatsUntil = Int64.min
         var dismissedCount = 0

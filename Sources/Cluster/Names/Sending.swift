@@ -5,7 +5,7 @@ import LiveActivity
 ///
 /// Every name keeps one, so the fields are ordered to leave little padding (`InstanceSizeTests`).
 final class Sending {
-    /// What only starts and troubled events have. It is kept apart so that the others do not pay for it.
+    /// Fields that only starts and troubled events use, allocated on demand.
     private final class Rare {
         var devices: [Follower] = []
         var startsMax: Int?
@@ -39,7 +39,7 @@ final class Sending {
     var isStored = false
     /// Whether its lanes were asked to give it back for a hand-over.
     var isRecalled = false
-    /// Whether it was recalled so that the next owner rings where it has not. It is then never offered here again.
+    /// Whether it was recalled so that the next owner alerts the remaining tokens. This owner never offers it again.
     var isPassedOn = false
     /// Whether it was offered to followers that `tally` knows nothing of: to latecomers, or by a former owner.
     var wentToOthers = false
@@ -96,8 +96,7 @@ final class Sending {
     var isDeferred: Bool { !deferral.isEmpty }
     /// Whether it has yet to be handed to the lane of a follower that counts.
     var isUnsent: Bool { !isReleased || waitingCount > 0 }
-    /// Whether it has no follower that counts, because it is not released or found none. In the second case it stays
-    /// unsettled for the first follower that comes.
+    /// Whether the event is unreleased or has found no follower. Without one it stays unsettled until one joins.
     var isUnoffered: Bool { !isSettled && tally.offered == 0 }
     /// The stamp, if it was certainly never sent.
     var unusedStamp: Int64? { mayHaveLeft ? nil : record.stampSeconds }

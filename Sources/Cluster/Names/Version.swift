@@ -1,6 +1,4 @@
 /// Which of two states of a key is newer: the epoch of the owner that assigned it, then the owner's count.
-///
-/// With one node the epoch stays 1; a take-over will raise it.
 public struct Version: Hashable, Sendable, Comparable {
     /// Ownership epoch of the key's shard, from 1.
     public var epoch: UInt64

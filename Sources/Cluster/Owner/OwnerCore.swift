@@ -40,7 +40,7 @@ public final class OwnerCore {
     let mutant: Mutant?
     var appIndex: [String: UInt16]
 
-    // MARK: Shards/: adopting and handing over
+    // MARK: Moves/: adopting and handing over
 
     var shardSeed: (UInt64, UInt64)
     var shards = [ShardPlace](repeating: ShardPlace(), count: Int(Shard.registry) + 1)
@@ -53,7 +53,7 @@ public final class OwnerCore {
     /// devices may show newer ones.
     var retiresBefore = Int64.min
 
-    // MARK: Names/: making and forgetting
+    // MARK: Lifetimes/: making and forgetting
 
     var names = NameTable()
     var channels = KnownChannels()
@@ -217,7 +217,7 @@ public final class OwnerCore {
 
     /// Admit also pauses when too many effects wait for replication. Events keep conflating meanwhile.
     private var mayRelease: Bool {
-        maySend && !lanesAreFull && !storeIsFailing && backlog < settings.handoversMax + settings.pendingRepliesMax
+        maySend && !lanesAreFull && !storeIsFailing && backlog < settings.pendingOffersMax + settings.pendingRepliesMax
     }
 
     private func releaseDue() {
@@ -280,6 +280,7 @@ public final class OwnerCore {
         name.account = channels.account(of: key, app: app)
         let destinations = channels.destinations(of: key, app: app)
         name.setChannels(destinations, isRevised: isRevised, doubted: doubted, now: now)
+        if mutant == .newChannelLacksNothing { for channel in name.owed { channel.has = name.lastSequence } }
         // A channel that has left the catalogue has no followers to be late for.
         if entry == nil { name.unsentSinceMilliseconds = nil }
         review(name)

@@ -30,7 +30,7 @@ public struct OwnerSettings: Hashable, Sendable {
     /// Most effects of stuck shards that the node's limits leave out. Further ones count, so that memory stays bounded.
     public var stuckEffectsMax = 262_144
     /// Most releases waiting for the disk; further ones wait in Admit.
-    public var handoversMax = 65_536
+    public var pendingOffersMax = 65_536
     /// Most releases in one turn, some milliseconds' work, so that pings are answered between two; the others go in the
     /// next turn, which follows at once.
     public var releasesPerTurn = 1_000

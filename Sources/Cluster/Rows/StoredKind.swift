@@ -25,7 +25,7 @@ public enum StoredKind: UInt8, Sendable, CaseIterable {
 
     // Rows of the node itself, not of a shard.
 
-    /// This node's identity: `NodeRecord`.
+    /// This node's identity: `NodeIdentity`.
     case node = 32
     /// The cluster's charter.
     case charter = 33

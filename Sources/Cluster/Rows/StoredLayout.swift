@@ -6,9 +6,9 @@ import Codes
 /// when. The store writes it into the file, and a program that knows only lower numbers refuses to start on that file.
 /// The versions inside rows let nodes read each other's rows during an upgrade.
 public enum StoredLayout {
-    /// The layout that this program writes. It differs from 4 only in the store's table `gaps`.
+    /// The layout that this program writes. It adds the store's table `gaps` and `UnrungRow` to 4.
     public static let number = 5
-    /// The lowest layout that it reads: that of 0.2. A release must read at least the layout of the one before it.
+    /// The lowest layout that it reads: that of the first builds of 0.2. A release must read that of the one before.
     public static let oldest = 4
 
     /// Kinds of rows without which a node cannot start. They bear no checksum of their own: the store checks them.

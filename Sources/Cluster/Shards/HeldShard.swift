@@ -24,7 +24,7 @@ final class HeldShard {
     var entry = ShardEntry() {
         didSet { copiesNeeded = entry.copiesNeeded }
     }
-    /// That of `entry`, whose list of replicas is rarely in the cache when a change asks for it.
+    /// A copy of `entry.copiesNeeded`, which saves each write a cache miss.
     private(set) var copiesNeeded = ShardEntry().copiesNeeded
     var table = ShardTable()
     /// The highest epoch that was promised; lower ones are refused.
@@ -84,12 +84,12 @@ final class HeldShard {
     /// a forged watermark would make this replica refuse the real owner's changes.
     func mayBeLed(by peer: ShardPeer, in epoch: UInt64) -> Bool { entry.epoch != epoch || entry.owner == peer.node }
 
-    /// Whether the table stays behind in the newest epoch, because it cannot keep what it was sent.
+    /// Whether this copy is incomplete because it was sent rows of an unknown kind.
     var lacksUnknownRows: Bool { unknownRows?.epoch == max(promised, epoch) }
 
     /// Whether the table can keep all of these rows; notes their sender if not. A table that left some out would count
     /// as a copy of them, and would erase them everywhere once this node owned the shard.
-    func admits(_ rows: [ShardRow], from peer: ShardPeer) -> Bool {
+    func checkKinds(of rows: [ShardRow], from peer: ShardPeer) -> Bool {
         if rows.allSatisfy({ StoredKind(inShardTable: $0.kind) != nil }) { return true }
         unknownRows = (peer, promised)
         return false

@@ -12,7 +12,7 @@ public enum ShardEffect: Hashable, Sendable {
     case committed(shard: UInt16, upTo: UInt64)
     /// The take-over is done: the shard's rows may be handed to the owner's core.
     case activated(shard: UInt16, epoch: UInt64)
-    /// The same for a shard that the owner's core has kept since the epoch before: it goes on with what it has.
+    /// The owner has kept the shard into a new epoch, and need not load its rows again.
     case renewed(shard: UInt16)
     /// This node stopped serving the shard: it was released or placed anew, or a higher epoch was promised.
     case deactivated(shard: UInt16)

@@ -31,6 +31,8 @@ final class ShardMember {
     var since: UInt64 = 0
     /// The serial of the member's newest `RowsJob`; older jobs are skipped.
     var job: UInt64 = 0
+    /// The version up to which the last transfer of several pieces went.
+    var piecedTo: ShardVersion?
     /// Whether it was reported as in step.
     var isReported = false
 

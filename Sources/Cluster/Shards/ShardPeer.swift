@@ -167,6 +167,9 @@ struct RowsTransfer: Sendable {
     /// Pieces that were not answered.
     var underWay = FIFO<(piece: UInt32, byteCount: Int)>()
     var progressAt: Int64
+    /// Whether an earlier transfer of several pieces went up to the same version. The answer to one of its pieces,
+    /// which were only staged, would look like the answer to this one's last.
+    var hasLookalike = false
 
     var bytesUnderWay: Int { underWay.all.reduce(0) { $0 + $1.byteCount } }
 
@@ -194,6 +197,7 @@ struct RowsTransfer: Sendable {
 struct RowsArrival {
     var peer: ShardPeer
     var epoch: UInt64
+    var from: ShardVersion
     var to: ShardVersion
     var isWhole: Bool
     var nextPiece: UInt32 = 0

@@ -16,7 +16,7 @@ extension ShardSet {
             counters.piecesDropped += 1
             return
         }
-        guard shard.admits(piece.rows, from: peer) else {
+        guard shard.checkKinds(of: piece.rows, from: peer) else {
             counters.piecesDropped += 1
             return dropArrival(piece.shard)
         }
@@ -25,7 +25,7 @@ extension ShardSet {
             counters.piecesDropped += 1
             return
         }
-        guard arrival.peer === peer, arrival.epoch == piece.epoch, arrival.to == piece.to,
+        guard arrival.peer === peer, arrival.epoch == piece.epoch, arrival.from == piece.from, arrival.to == piece.to,
             arrival.isWhole == piece.isWhole, arrival.nextPiece == piece.piece
         else {
             stagedBytes -= arrival.byteCount
@@ -69,7 +69,8 @@ extension ShardSet {
             if !shard.isLeading { peer.refuse(shard.number, piece.to) }
             return
         }
-        arrivals[piece.shard] = RowsArrival(peer: peer, epoch: piece.epoch, to: piece.to, isWhole: piece.isWhole)
+        arrivals[piece.shard] = RowsArrival(
+            peer: peer, epoch: piece.epoch, from: piece.from, to: piece.to, isWhole: piece.isWhole)
         guard piece.isWhole else { return }
         if table.isValid || piece.isLast {
             arrivals[piece.shard]?.comparison = TableComparison(table)

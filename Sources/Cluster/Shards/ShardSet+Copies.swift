@@ -63,7 +63,7 @@ extension ShardSet {
 
     private func take(_ section: CopySection, from peer: ShardPeer, writes: inout [StoreWrite]) {
         let shard = shards[Int(section.shard)]
-        guard fits(section, from: peer), shard.admits(section.rows, from: peer) else {
+        guard fits(section, from: peer), shard.checkKinds(of: section.rows, from: peer) else {
             counters.sectionsRefused += 1
             return peer.refuse(shard.number, section.version)
         }

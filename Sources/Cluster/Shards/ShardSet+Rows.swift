@@ -88,8 +88,9 @@ extension ShardSet {
                 job: job, to: table.watermark, base: table.base, purge: table.purge, rows: rows, progressAt: now))
         retryAt = min(retryAt, now + fetchMilliseconds)
         sendPieces(peer, peer.transfers.count - 1, now: now)
-        guard byteCount <= settings.pieceBytes, !job.isForOwner, let member = shard.member(peer)
-        else { return }
+        guard !job.isForOwner, let member = shard.member(peer) else { return }
+        peer.transfers[peer.transfers.count - 1].hasLookalike = member.piecedTo == table.watermark
+        guard byteCount <= settings.pieceBytes else { return member.piecedTo = table.watermark }
         // The transfer fits in one piece, which precedes any later copies, so streaming can begin now.
         member.needsWhole = false
         member.beginStreaming()
@@ -122,11 +123,16 @@ extension ShardSet {
         finish(shards[Int(number)], transfer, peer)
     }
 
-    /// All rows of a transfer are durable at the member.
+    /// Counts the rows of an answered transfer as durable at the member, or asks it if the answer may be another's.
     private func finish(_ shard: HeldShard, _ transfer: RowsTransfer, _ peer: ShardPeer) {
         guard shard.isOpen(in: transfer.job.epoch),
             let member = shard.member(peer), member.state != .unknown
         else { return }
+        guard !transfer.hasLookalike else {
+            member.needsWhole = false
+            member.forgetWatermark()
+            return shard.askMembers()
+        }
         member.noteDurable(upTo: transfer.to.count)
         scheduleCheck(shard)
         guard member.state == .syncing else { return }

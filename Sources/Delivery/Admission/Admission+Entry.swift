@@ -42,7 +42,7 @@ extension Admission {
 
         /// Takes the terms of the key's latest request.
         mutating func ask(payer: UInt32, cost: Int, needsCredit: Bool, urgent: Bool, notBefore: Int64?) {
-            // A turn in one of the app's queues means nothing in the other.
+            // A key loses its place when it moves between the ordinary queue and the one for credit.
             if needsCredit != self.needsCredit { turn = nil }
             self.needsCredit = needsCredit
             self.payer = payer

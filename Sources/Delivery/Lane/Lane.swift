@@ -278,11 +278,11 @@ final class SharedItem: Sendable {
 extension Lane.Current {
     /// How the item ends because a newer one waits; nil if the newer one has to wait for it.
     fileprivate func outcome(before newer: PushItem) -> LaneReport.Outcome? {
-        let isPassed = newer.event == .end && newer.ticket == item.ticket
+        let isEnded = newer.event == .end && newer.ticket == item.ticket
         // An `end` is retried until it is confirmed, even if the next instance waits.
-        if mayHaveArrived { return item.event != .end || isPassed ? .unknown : nil }
+        if mayHaveArrived { return item.event != .end || isEnded ? .unknown : nil }
         if let refusal { return refusal }
-        return isPassed || !(item.important || item.event == .end) ? .superseded : nil
+        return isEnded || !(item.important || item.event == .end) ? .superseded : nil
     }
 }
 

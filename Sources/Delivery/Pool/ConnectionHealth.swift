@@ -59,7 +59,7 @@ struct ConnectionHealth: Sendable {
     private var failed = Marked()
     private var ended = 0
 
-    /// A number that only grows, and what it was when this lap and the one before began.
+    /// A counter, with its values at the start of this lap and of the one before.
     private struct Marked: Sendable {
         var now = 0
         var before = 0

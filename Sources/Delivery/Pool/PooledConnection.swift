@@ -28,7 +28,7 @@ struct PooledConnection: Sendable {
     var penalty = 0
     var isDistrusted = false
     var health: ConnectionHealth
-    /// What is wrong with it; it is used only while there is no other, until it serves again or is replaced.
+    /// Why the connection is unhealthy. The pool uses it only while no healthy one exists.
     var sickness: Sickness?
     /// Whether the connection was already considered for a refund of its rate limit token.
     private var isRewarded = false

@@ -24,8 +24,8 @@ extension Gateway {
         return forwards.keepsOrder(of: request, for: member.id, by: neighbour.id) ? neighbour : nil
     }
 
-    /// Closes the way to this node's own core while earlier requests for the shard are on a detour. What other nodes
-    /// hand on passes, because it may be one of those requests coming back.
+    /// Refuses local requests while earlier ones for the shard are on a detour. Forwarded requests pass, because they
+    /// may be those earlier ones.
     func inOrder(_ way: Routing, of shard: @autoclosure () -> UInt16?, _ call: Call) -> Routing {
         guard forwards.hasDetours, way == .here, call.hops == 0, let shard = shard(), forwards.isOnDetour(shard)
         else { return way }

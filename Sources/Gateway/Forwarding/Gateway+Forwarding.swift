@@ -126,9 +126,9 @@ extension Gateway {
 
     /// Whether a message is addressed to this run of this node and does not come from an earlier run of the sender.
     private func isForThisRun(_ header: MeshHeader, _ core: NodeCore) -> Bool {
-        guard let record = core.record, let charter = core.charter else { return false }
-        guard header.cluster == charter.cluster, header.target == record.id,
-            header.targetGeneration == record.generation
+        guard let identity = core.identity, let charter = core.charter else { return false }
+        guard header.cluster == charter.cluster, header.target == identity.id,
+            header.targetGeneration == identity.generation
         else { return false }
         return header.generation >= core.member(header.sender)?.member.incarnation.generation ?? 0
     }

@@ -171,7 +171,7 @@ public struct ProducerBook: Sendable {
 
     /// Counts an HTTP request, and returns the limit that its caller exceeds with these connections and request bytes
     /// in progress, if any.
-    public mutating func limitReached(by name: String, connections: Int, bytes: Int, now: Int64) -> String? {
+    public mutating func countRequest(of name: String, connections: Int, bytes: Int, now: Int64) -> String? {
         let limit: CallerLimit? = with(name) { account in
             if connections > account.limits.httpRequests { return .httpRequests }
             if bytes > account.limits.waitingBytes { return .waitingBytes }

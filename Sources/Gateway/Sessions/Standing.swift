@@ -16,7 +16,7 @@ public enum Standing: Sendable {
         }
     }
 
-    /// Whether an open connection with this key may stay. The handshake admits only listed keys, so an unlisted one has
+    /// Whether an open connection with this key may stay. The handshake takes only listed keys, so an unlisted one has
     /// been withdrawn since.
     public var keepsConnection: Bool {
         switch self {

@@ -146,7 +146,7 @@ public final class ClientConnection {
         return (0..<table.capacity).contains { index in
             let slot = table.slots + index
             return slot.pointee.inUse && !slot.pointee.reported && !slot.pointee.answered
-                && slot.pointee.endPosition > channel.handedOver
+                && slot.pointee.endPosition > channel.bytesWritten
         }
     }
 
@@ -268,7 +268,7 @@ public final class ClientConnection {
         isOver = true
         if openStreams == 0 { channel.close() } else { channel.abandon() }
         for index in 0..<table.capacity where table.slots[index].inUse {
-            settle(index, left: table.slots[index].endPosition <= channel.handedOver, .noError)
+            settle(index, left: table.slots[index].endPosition <= channel.bytesWritten, .noError)
         }
         events.append(.closed(fault))
     }

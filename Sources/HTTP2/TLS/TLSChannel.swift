@@ -19,7 +19,7 @@ final class TLSChannel {
     /// Plaintext bytes staged since the start.
     private(set) var staged: UInt64 = 0
     /// Plaintext bytes that may have left the process: all that were encrypted when the kernel last took bytes.
-    private(set) var handedOver: UInt64 = 0
+    private(set) var bytesWritten: UInt64 = 0
 
     private let acceptsMissingALPN: Bool
     private let ssl: OpaquePointer
@@ -227,7 +227,7 @@ final class TLSChannel {
             let sent = CLinux.send(descriptor, start, output.pointee.count, Int32(MSG_NOSIGNAL))
             if sent > 0 {
                 output.pointee.consume(sent)
-                handedOver = encrypted
+                bytesWritten = encrypted
             } else if crl_errno() == EAGAIN {
                 isBlocked = true
                 return

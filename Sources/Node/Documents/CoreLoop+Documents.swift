@@ -1,6 +1,6 @@
 internal import Cluster
-internal import Codes
 internal import Delivery
+internal import Gateway
 internal import Loops
 internal import Wire
 
@@ -17,9 +17,6 @@ extension CoreLoop {
         shelf.wrote(subject, document, from: start, to: Clock.monotonicNanoseconds())
         return document
     }
-
-    /// The fault for a query that is refused because the time budget for documents is used up.
-    static let noTimeForQuestions = Fault(.overloaded, "too many questions about this node")
 
     private func write(_ subject: DocumentQuery.Subject, asker: UInt64, showsPayloads: Bool, now: Moment) -> [UInt8] {
         switch subject {
@@ -45,7 +42,7 @@ extension CoreLoop {
         let stuck = StuckGroup.groups(core.stuckShards(now: now), describe)
         let document = ShardsDocument(
             node: nodeName, seedIsKnown: core.charter != nil, rows: rows,
-            stuck: core.coordinatorID == core.record?.id ? stuck : nil)
+            stuck: core.coordinatorID == core.identity?.id ? stuck : nil)
         return document.bytes(keyShard: target.flatMap { core.shard(of: $0.name) })
     }
 

@@ -24,7 +24,7 @@ struct FigureSection<Source>: Sendable {
         }
     }
 
-    /// Writes the section as a list. `rest` adds to an element what tells it from the others.
+    /// Writes the section as a list. `rest` writes the fields that identify each element.
     func write(each sources: [Source], _ json: inout JSONWriter, rest: (Source, inout JSONWriter) -> Void) {
         json.name(group.path.last?.member ?? "")
         json.beginArray()

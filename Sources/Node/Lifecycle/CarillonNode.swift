@@ -203,7 +203,7 @@ public final class CarillonNode: Sendable {
     func stop(withinMilliseconds milliseconds: Int64, isFinal: Bool, patience: Int64) -> Bool {
         log.notice(isFinal ? "node leaves the cluster" : "node stops")
         var isWell = handOver(isFinal: isFinal, patience: patience)
-        if isWell { isWell = loop.tasks.wait(milliseconds: patience) { [loop] in await loop.drain() } }
+        if isWell { isWell = loop.tasks.wait(milliseconds: patience) { [loop] in await loop.refuseEvents() } }
         apns.stop(deadlineMilliseconds: milliseconds)
         if isWell { isWell = endLoop(within: 5000, patience: patience) }
         guard isWell else { return giveUp("core") }

@@ -246,3 +246,25 @@ extension Logger {
             ["app": .string(app), "code": .string(notice.fault.code.id), "text": .text(notice.fault)])
     }
 }
+
+extension AdmissionSettings {
+    /// The budgets of the configuration.
+    init(_ settings: Settings) {
+        self.init()
+        keyIntervalMilliseconds = Int64(settings.delivery.keyIntervalMilliseconds)
+        reservePermille = settings.budgets.app.reservePercent * 10
+        appDefault = Budget(settings.budgets.app)
+        channelStored = Budget(settings.budgets.channelStored)
+        channelUnstored = Budget(settings.budgets.channelUnstored)
+        ticketsMax = settings.limits.keys
+    }
+}
+
+extension Budget {
+    /// A token bucket as configured.
+    init(_ settings: BudgetSettings) {
+        self.init(
+            capacity: Int(settings.burst.rounded()),
+            refillMillitokensPerSecond: max(1, Int((settings.perSecond * 1000).rounded())))
+    }
+}

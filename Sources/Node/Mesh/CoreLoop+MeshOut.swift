@@ -18,7 +18,7 @@ extension CoreLoop {
 
     /// Sends a control message, now or not at all.
     func send(_ message: ControlMessage, to target: MeshTarget, now: Moment) {
-        guard let mesh, core.record != nil else { return }
+        guard let mesh, core.identity != nil else { return }
         let (name, addressee): (String, Member?)
         switch target {
         case .member(let member):
@@ -44,7 +44,7 @@ extension CoreLoop {
 
     /// Adds a message to the turn's frame for a member.
     func send(_ message: DataMessage, to member: Member, now: Moment) {
-        guard let mesh, core.record != nil, core.charter != nil, connect(member, now: now) else { return }
+        guard let mesh, core.identity != nil, core.charter != nil, connect(member, now: now) else { return }
         outbox.add(message, to: member, header: core.header(to: member, minor: meshMinor)) { member, bytes in
             mesh.sendData(bytes, to: member.name) == .sent
         }

@@ -97,18 +97,12 @@ extension CoreLoop {
         case .overLimit(let user, let limit): book.withLock { $0.refused(user, limit) }
         case .document(let query, let connection):
             let document = document(query.subject, asker: connection.number, now: now)
-            let answer =
-                document.map { GatewayMessage.nodeStatus(sequence: query.sequence, document: $0) }
-                ?? .nack(
-                    Nack(
-                        .overloaded, sequence: query.sequence, detail: Self.noTimeForQuestions.detail,
-                        retryMilliseconds: 500))
-            send(answer.frames(), to: connection.route)
+            send(DocumentShelf.answer(query, with: document).frames(), to: connection.route)
         case .look(let subject, let origin, let showsPayloads):
             if let document = document(subject, asker: 0, showsPayloads: showsPayloads, now: now) {
                 gateway.finish(origin, document: document)
             } else {
-                gateway.refuse(origin, Self.noTimeForQuestions)
+                gateway.refuse(origin, DocumentShelf.noTime)
             }
         case .reload(let origin, let isTrial): reload(for: origin, isTrial: isTrial)
         case .decision(let word, let user): note(word, by: user)

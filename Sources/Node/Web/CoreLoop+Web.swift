@@ -19,10 +19,8 @@ extension CoreLoop {
             case .message(let message, let caller): web.waiting.append((message, caller), from: caller.owner.name)
             case .pulse(let number):
                 // While the node shuts down, stopped sending loops are not a liveness failure.
-                let isLive = phase != .running || apns.loopsTurn(nowMilliseconds: now.bootMilliseconds)
-                // Requests that come before the start gate opens are kept until then.
-                let isReady = phase == .running && core.isReadyForCallers
-                web.answers.post(.pulse(number: number, isReady: isReady, isLive: isLive))
+                let isLive = gateway.stage != .serving || apns.loopsTurn(nowMilliseconds: now.bootMilliseconds)
+                web.answers.post(.pulse(number: number, isReady: gateway.isReady(core), isLive: isLive))
             case .endingTokens(let tokens): web.endingTokens = tokens
             case .identityFault(let fault): web.identityFault = fault.map { $0.detail }
             case .certificateValidity(let validity): web.certificateValidity = validity

@@ -18,7 +18,7 @@ final class WebEnd {
     /// Requests that wait for their turn, by their caller's name. Bounded by what callers may have under way.
     var waiting = FairQueue<String, (message: ProducerMessage, caller: DoorCaller)>()
     /// Access tokens that expire soon, as last reported by the web loop.
-    var endingTokens: [TokenTable.End] = []
+    var endingTokens: [AccessTokens.End] = []
     /// Why the TLS files cannot be used, if they cannot.
     var identityFault: String?
     /// When the certificate in use is valid, in milliseconds since 1970.

@@ -60,7 +60,7 @@ extension DoorNode {
             limitReached: { name, connections, bytes in
                 guard !isInsecure else { return nil }
                 let now = Clock.bootMilliseconds()
-                return book.withLock { $0.limitReached(by: name, connections: connections, bytes: bytes, now: now) }
+                return book.withLock { $0.countRequest(of: name, connections: connections, bytes: bytes, now: now) }
             },
             batchRefused: { name in book.withLock { $0.refused(name, .batchLines) } },
             workRefused: { name in book.withLock { $0.refused(name, .httpWork) } },

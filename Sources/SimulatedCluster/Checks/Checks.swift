@@ -32,12 +32,12 @@ struct Checks: Sendable {
     }
 
     /// A node has started.
-    mutating func started(_ core: NodeCore, on node: Int) -> Problem? {
+    mutating func started(_ core: NodeCore, on node: Int, isFromBackup: Bool) -> Problem? {
         let member = core.member
         leases.started(node)
         log.started(node, at: core.stateIndex)
         copies.started(node)
-        return membership.started(member, on: node)
+        return membership.started(member, isFromBackup: isFromBackup)
     }
 
     /// A node sends a control message.

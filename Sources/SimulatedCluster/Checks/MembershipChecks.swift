@@ -8,7 +8,9 @@ struct MembershipChecks: Sendable {
     /// The latest generation under which each node has sent anything. A run that died before may have left no trace.
     private var spoken: [NodeID: UInt64] = [:]
 
-    mutating func started(_ member: Member, on node: Int) -> Checks.Problem? {
+    /// A node that starts from a backup cannot know of later runs, whose clock may have been ahead.
+    mutating func started(_ member: Member, isFromBackup: Bool) -> Checks.Problem? {
+        if isFromBackup, let known = own[member.id], known > member.incarnation { return nil }
         own[member.id] = member.incarnation
         guard member.incarnation.generation <= spoken[member.id] ?? 0 else { return nil }
         return (.incarnationIsOwn, "it started with generation \(member.incarnation.generation) again")

@@ -79,8 +79,8 @@ struct ReceiptChecks: Sendable {
         return before
     }
 
-    /// Producers ask for receipts for every third event.
-    static func areWanted(_ mark: EventMark) -> Bool { mark.number % 3 == 0 }
+    /// Producers ask for receipts for eight events of nine, and for `status` where none comes.
+    static func areWanted(_ mark: EventMark) -> Bool { mark.number % 9 != 1 }
 
     /// APNs has answered 200 to a request.
     mutating func accepted(_ mark: EventMark, _ push: PushUnderWay? = nil) {

@@ -3,8 +3,9 @@ internal import Codes
 internal import Gateway
 internal import Wire
 
-/// I26 for `status`. Receipts are best effort, so at rest producers ask what became of their last acknowledged events.
-/// Each must have a true final outcome, or a reason to have none that the protocol names.
+/// I26 for `status`. Receipts are best effort, so producers ask about each acknowledged event that has none, for as
+/// long as its name remembers it. At rest they ask about all that are remembered.
+/// Each must then have a true final outcome, or a reason to have none that the protocol names.
 extension World {
     /// How long producers go on asking, in milliseconds: enough for several requests that time out.
     private static var questionsMilliseconds: Int64 { 15_000 }
@@ -12,6 +13,14 @@ extension World {
     private static var movedReceiptMilliseconds: Int64 { 30_000 }
     /// For how long after `moved` a gateway is sure to go on asking.
     private static var followedMilliseconds: Int64 { 240_000 }
+
+    /// Asks for the event's `status` soon, unless a final receipt comes first.
+    mutating func followUp(_ mark: EventMark) { plan(.retry(.status(mark)), after: 3_000) }
+
+    /// Whether a producer is still following the event up. After the faults, `askStatuses` takes over.
+    func lacksOutcome(_ mark: EventMark) -> Bool {
+        !isHealed && !checks.receipts.isTold(mark) && producer(of: mark).remembered.contains(mark)
+    }
 
     /// Runs after all other checks, so that the questions do not change what those see.
     mutating func askStatuses() {
@@ -47,11 +56,12 @@ extension World {
 
     /// Judges an answer to `status`, or asks again if a better one may yet come.
     mutating func heardStatus(of mark: EventMark, _ answer: ClientAnswer, from node: SimulatedNode) {
-        openQuestions[mark] = nil
+        let isAtRest = openQuestions.removeValue(forKey: mark) != nil
         switch answer {
         case .outcome(let said) where said.id.bytes != whole(mark).eventID:
             fail(.answersAreTrue, node, "the status of \(mark) is that of another event")
         case .outcome(let said) where said.outcome.isFinal: checkStatus(of: mark, said, node)
+        case .outcome where !isAtRest, .later where !isAtRest: followUp(mark)
         case .outcome(let said): if !mayStayOpen(mark) { askAgain(mark, after: said.outcome.rawValue) }
         case .later(let slug): askAgain(mark, after: slug)
         case .never(Code.unknownKey.slug):

@@ -260,8 +260,8 @@ extension World {
         checkClock(of: node, grantedBy: coordinator)
         // A node that is down takes no lease, and its next run ignores one that an earlier run requested.
         if node.isUp, checks.leases.hasAsked(node.index, request) { checkDirectory(of: node, grantedBy: coordinator) }
-        guard checks.leases.hasAsked(node.index, request), let record = node.core.record,
-            let known = coordinator.core.state.members[record.id]?.generation, known < record.generation
+        guard checks.leases.hasAsked(node.index, request), let identity = node.core.identity,
+            let known = coordinator.core.state.members[identity.id]?.generation, known < identity.generation
         else { return }
         fail(.restartIsSeen, coordinator, "gives a lease to a run of \(node.name) that the log does not know")
     }
@@ -280,7 +280,7 @@ extension World {
         let heard = others.filter { other in
             other === coordinator
                 || checks.leases.asked(coordinator.index, by: other.index, from: since, until: time - 3)
-                    && other.core.record.flatMap { members[$0.id] }?.isRemoved == false
+                    && other.core.identity.flatMap { members[$0.id] }?.isRemoved == false
         }
         let walls = heard.map { $0.now(time).wallMilliseconds }
         let far = walls.filter { abs($0 - mine) > Self.clockOffMilliseconds }

@@ -129,7 +129,7 @@ struct SimulatedDisk: Sendable {
     /// The newest event of a producer's name on this disk.
     func newest(_ producer: Producer) -> EventMark? {
         var newest: EventMark?
-        let isPaired = producer.twin != nil || producer.pairedWith != nil
+        let isPaired = producer.partner != nil || producer.pairedWith != nil
         for (place, var mark) in events where mark.producer == producer.source {
             // The halves of an event for two names differ only in the keys of their rows.
             if isPaired, !place.key.reversed().starts(with: producer.key.nameBytes.reversed()) { continue }

@@ -106,7 +106,8 @@ struct Seat: Sendable {
             return (
                 Self.user(producer.index),
                 AccessControl.Grant(
-                    apps: [producer.key.app], prefixes: [producer.key.name, producer.twin?.key.name].compactMap { $0 },
+                    apps: [producer.key.app],
+                    prefixes: [producer.key.name, producer.partner?.key.name].compactMap { $0 },
                     devices: [user], starts: [user])
             )
         }
@@ -126,7 +127,7 @@ extension NodeCore {
     /// The node as it describes itself at its start.
     var member: Member {
         Member(
-            id: record?.id ?? .none, incarnation: Incarnation(generation: record?.generation ?? 0),
+            id: identity?.id ?? .none, incarnation: Incarnation(generation: identity?.generation ?? 0),
             name: description.name, control: description.control, data: description.data)
     }
 }

@@ -7,6 +7,8 @@ internal import Wire
 enum CoreMail: Sendable {
     /// For the core itself.
     case input(NodeInput)
+    /// The signal to stop in order, or to leave for good.
+    case stop(isFinal: Bool)
     /// A producer's request that came in here.
     case client(UInt64)
     /// A request forwarded by another node.
@@ -93,7 +95,7 @@ final class SimulatedNode {
     var name: String { Seat.name(index) }
 
     /// The ID in the core's own record; nil while it has none.
-    var id: NodeID? { core.record?.id }
+    var id: NodeID? { core.identity?.id }
 
     /// The moment that this node's clocks show.
     func now(_ time: Int64) -> Moment { clock.moment(at: time) }

@@ -75,6 +75,8 @@ extension World {
             let id = node.id, lostIdentities[id] == nil, let kept = Self.mark(on: backup.disk),
             let known = node.core.state.members[id]?.mark, known > kept
         else { return }
+        // No node believes in a run that began more than a day ahead (Docs/Cluster.md, "What is open").
+        guard node.core.generation < SimulatedClock.start + 24 * 3_600_000 else { return }
         nemesis.disksToLose -= 1
         node.backup = nil
         trace(node, "gets a backup of its directory that is \(time - backup.madeAt) ms old")
@@ -84,7 +86,7 @@ extension World {
     }
 
     private static func mark(on disk: SimulatedDisk) -> Incarnation? {
-        disk.rows.first { $0.key.kind == StoredKind.node.rawValue }.flatMap { NodeRecord(row: $0.value)?.kept }
+        disk.rows.first { $0.key.kind == StoredKind.node.rawValue }.flatMap { NodeIdentity(row: $0.value)?.kept }
     }
 
     /// I14: a node with an outdated data directory gets no lease, since it would count as holding data that it lacks.

@@ -1,5 +1,6 @@
 internal import Cluster
 internal import Delivery
+internal import Gateway
 internal import Wire
 
 /// The plan `drains`, in which nodes shut down gracefully or leave the cluster.
@@ -7,7 +8,7 @@ extension World {
     mutating func plotDrains() {
         guard !isGentle, claimTurn(restMilliseconds: scheme.dice.between(4_000, 9_000)) else { return }
         let node = nodes[scheme.dice.below(nodes.count)]
-        guard !node.leaves else { return }
+        guard !node.leaves, node.gateway.stage == .serving else { return }
         node.leaves = nodes.count > 3 && scheme.dice.chance(perMille: 300)
         drain(node)
     }
@@ -55,7 +56,7 @@ extension World {
 
     mutating func drain(_ node: SimulatedNode) {
         trace(node, node.leaves ? "leaves" : "drains")
-        post(.input(.drain(isFinal: node.leaves)), to: node)
+        post(.stop(isFinal: node.leaves), to: node)
     }
 
     /// Stops a drained node. If it has left for good, it restarts with an empty disk and a new identity. It keeps its

@@ -6,15 +6,15 @@ internal import Wire
 extension World {
     mutating func makePairs() {
         for index in stride(from: 0, to: options.names - 1, by: 2) where index % 3 != 1 {
-            producers[index].twin = (index + 1, producers[index + 1].key)
+            producers[index].partner = (index + 1, producers[index + 1].key)
             producers[index + 1].pairedWith = index
         }
     }
 
     /// The mark of an event's half for the channel or for the activity. Both halves have the same payload.
     func half(_ mark: EventMark, isChannel: Bool) -> EventMark {
-        guard !isChannel, let twin = producer(of: mark).twin else { return mark }
-        return EventMark(producer: twin.index, instance: mark.instance, number: mark.number)
+        guard !isChannel, let partner = producer(of: mark).partner else { return mark }
+        return EventMark(producer: partner.index, instance: mark.instance, number: mark.number)
     }
 
     /// The mark of the event that a half belongs to, which is also its ID.
@@ -24,7 +24,7 @@ extension World {
 
     /// The mark of an event, and that of its second half if it is for two names.
     func halves(_ mark: EventMark) -> [EventMark] {
-        producer(of: mark).twin == nil ? [mark] : [mark, half(mark, isChannel: false)]
+        producer(of: mark).partner == nil ? [mark] : [mark, half(mark, isChannel: false)]
     }
 
     /// Remembers which half a core is given when the names have different owners, because its reply does not say.

@@ -43,7 +43,7 @@ final class Producer {
     /// Whether its starts ask for a fallback alert.
     var wantsFallbacks = false
     /// The activity that gets all events of this channel too.
-    var twin: (index: Int, key: Key)?
+    var partner: (index: Int, key: Key)?
     /// For such an activity, the channel's producer.
     var pairedWith: Int?
     /// The producer that makes the name's events.
@@ -127,6 +127,7 @@ final class Producer {
 
     /// Notes that a request about the name is sent.
     func ask(for wish: Attempt.Wish, at time: Int64) {
+        if case .status = wish { return }
         askedAt = time
         if case .publish = wish, waitsSince == nil { waitsSince = time }
     }

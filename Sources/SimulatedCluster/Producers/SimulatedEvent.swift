@@ -32,7 +32,7 @@ struct SimulatedEvent: Sendable {
     func message(_ sequence: Int64, of producer: Producer) -> ProducerMessage? {
         guard let id = EventID(bytes: mark.eventID) else { return nil }
         let key = producer.key
-        let activity = producer.twin.flatMap { Target(app: key.app, kind: .activity, name: $0.key.name) }
+        let activity = producer.partner.flatMap { Target(app: key.app, kind: .activity, name: $0.key.name) }
         // An event for two names must not name an instance.
         let instance = activity == nil ? UInt32(mark.instance) : nil
         guard let target = Target(app: key.app, kind: key.kind, name: key.name, instance: instance) else { return nil }

@@ -21,7 +21,6 @@ extension World {
         guard !node.coreThread.isStill(at: time) else { return wakeCore(node, at: node.coreThread.stillUntil) }
         let now = node.now(time)
         node.gateway.noteTime(now)
-        if let due = node.core.nextDeadline, due <= now.bootMilliseconds { apply(.tick, node, now) }
         let inbox = node.takeInbox()
         readRequests(node, now)
         for mail in inbox { hear(node, mail, now) }
@@ -53,6 +52,9 @@ extension World {
                 node.turnedAwayAt = time
             }
             apply(input, node, now)
+        case .stop(let isFinal):
+            node.gateway.beginStop(isFinal: isFinal, node.core)
+            carryOutGateway(node, now)
         case .client(let origin):
             node.unread.append(origin)
             readRequests(node, now)
@@ -135,7 +137,8 @@ extension World {
         case .clusterNotice(let notice): noticed(node, notice)
         case .drained:
             trace(node, "drained")
-            plan(.drained(node.index, run: node.run), after: 0)
+            node.gateway.refuseEvents()
+            plan(.drained(node.index, run: node.run), after: dice.below(50))
         case .directoryIsOld:
             trace(node, "has an old directory")
             plan(.beginAnew(node.index, run: node.run, keepsDisk: false), after: 0)

@@ -17,7 +17,9 @@ extension World {
         if let fault = node.restore(randomBytes: dice.bytes(32) + shardSeed + dice.bytes(16), now: now) {
             fail(.liveness, node, "one of its own rows is refused: \(fault)")
         }
-        if let problem = checks.started(node.core, on: node.index) { fail(problem.0, node, problem.1) }
+        if let problem = checks.started(node.core, on: node.index, isFromBackup: node.id == node.outdated) {
+            fail(problem.0, node, problem.1)
+        }
         carryOutCore(node, now)
         endTurn(node, now)
     }

@@ -94,7 +94,7 @@ extension World {
         case .deviceLeaves(let device): startDevices[device].registeredAt != nil
         case .ordinary(let device): startDevices[device].ordinarySince == nil
         case .channel(let producer): producers[producer].channelID == nil
-        case .status(let mark): openQuestions[mark] != nil
+        case .status(let mark): openQuestions[mark] != nil || lacksOutcome(mark)
         }
     }
 
@@ -118,7 +118,10 @@ extension World {
                 checks.receipts.heard(half, entry: attempt.entry, line: attempt.line, at: attempt.sentAt)
                 producer(of: half).noteUse(at: attempt.sentAt)
             }
-            for half in halves(mark) { producer(of: half).remember(half) }
+            for half in halves(mark) {
+                producer(of: half).remember(half)
+                followUp(half)
+            }
             producer(of: mark).stay(with: attempt.entry)
             acknowledged(mark)
         case (.status(let mark), _): heardStatus(of: mark, answer, from: nodes[attempt.entry])
@@ -151,7 +154,7 @@ extension World {
         }
         let instance = producer.instance
         producer.acknowledge(mark)
-        if let twin = producer.twin { producers[twin.index].shareAcknowledgements(of: producer) }
+        if let partner = producer.partner { producers[partner.index].shareAcknowledgements(of: producer) }
         expectServed(mark)
         producer.waitsSince = producer.unanswered.isEmpty ? nil : time
         if producer.instance != instance, !producer.startsByPush { addPhones(producer, instance: producer.instance) }

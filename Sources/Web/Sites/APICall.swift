@@ -6,7 +6,7 @@ internal import Loops
 final class APICall {
     let call: APIRequest
     /// Nil for routes that need no token.
-    let owner: TokenTable.Owner?
+    let owner: AccessTokens.Owner?
     /// The bytes charged to the caller's account for the body.
     let bytes: Int
     let deadline: Int64
@@ -20,7 +20,7 @@ final class APICall {
     /// Longest time for all answers, in milliseconds: channels have to be made at APNs.
     static let patienceMilliseconds: Int64 = 20_000
 
-    init(_ call: APIRequest, _ owner: TokenTable.Owner?, bytes: Int) {
+    init(_ call: APIRequest, _ owner: AccessTokens.Owner?, bytes: Int) {
         self.call = call
         self.owner = owner
         self.bytes = bytes

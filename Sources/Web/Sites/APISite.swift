@@ -17,7 +17,7 @@ final class APISite: HTTPHandler {
     private struct Watcher {
         let exchange: HTTPExchange
         let stream: HTTPStream
-        let owner: TokenTable.Owner?
+        let owner: AccessTokens.Owner?
     }
 
     /// Most bytes of all bodies together.
@@ -42,7 +42,7 @@ final class APISite: HTTPHandler {
     private static let lookAgainMilliseconds: Int64 = 100
     /// When to check next for tokens that expire soon, and the result of the last check.
     private var endsLookAt: Int64 = 0
-    private var endingTokens: [TokenTable.End] = []
+    private var endingTokens: [AccessTokens.End] = []
     private static let endsLookMilliseconds: Int64 = 60_000
     private static let endsAheadMilliseconds: Int64 = 30 * 86_400_000
     private var accounts: [String: Account] = [:]
@@ -75,7 +75,7 @@ final class APISite: HTTPHandler {
 
     func begin(_ exchange: HTTPExchange) -> HTTPOpening {
         if Page.serves(exchange.request.target) {
-            return console.begin(exchange) { owner(of: exchange, TokenTable.password(in: exchange.request)) }
+            return console.begin(exchange) { owner(of: exchange, AccessTokens.password(in: exchange.request)) }
         }
         let call: APIRequest
         switch APIRequest.find(method: exchange.request.method, target: exchange.request.target) {
@@ -86,7 +86,7 @@ final class APISite: HTTPHandler {
             exchange.note = APICall(call, nil, bytes: 0)
             return .read(bytesMax: 0)
         }
-        switch owner(of: exchange, TokenTable.token(in: exchange.request)) {
+        switch owner(of: exchange, AccessTokens.token(in: exchange.request)) {
         case .failure(let fault):
             exchange.isKnown = false
             node.refused(fault, exchange.address)
@@ -97,7 +97,7 @@ final class APISite: HTTPHandler {
         }
     }
 
-    private func owner(of exchange: HTTPExchange, _ token: String?) -> Result<TokenTable.Owner, Fault> {
+    private func owner(of exchange: HTTPExchange, _ token: String?) -> Result<AccessTokens.Owner, Fault> {
         guard let tokens else {
             // Without tokens any page that a browser on this machine shows could publish.
             if exchange.request.header["origin"] != nil { return .failure(Fault(.notAllowed, "it comes from a page")) }
@@ -106,7 +106,7 @@ final class APISite: HTTPHandler {
             if let host = exchange.request.header["host"], Self.isPublicName(host) {
                 return .failure(Fault(.notAllowed, "without tokens this node does not answer as \(host)"))
             }
-            return .success(TokenTable.Owner(name: "", role: "admin", mark: ""))
+            return .success(AccessTokens.Owner(name: "", role: "admin", mark: ""))
         }
         guard let token else { return .failure(Fault(.tokenMissing)) }
         let owner = tokens.owner(of: token)
@@ -126,7 +126,7 @@ final class APISite: HTTPHandler {
     }
 
     /// Charges one connection and the announced body size to the caller's account, or refuses the request.
-    private func open(_ exchange: HTTPExchange, _ call: APIRequest, _ owner: TokenTable.Owner) -> HTTPOpening {
+    private func open(_ exchange: HTTPExchange, _ call: APIRequest, _ owner: AccessTokens.Owner) -> HTTPOpening {
         if let refusal = overspent(owner.name) { return .refuse(refusal) }
         var size = call.bodyBytesMax
         if case .bytes(let announced) = exchange.bodyLength { size = min(announced, size) }
@@ -155,13 +155,13 @@ final class APISite: HTTPHandler {
 
     func take(_ exchange: HTTPExchange) -> HTTPAnswer? {
         if let visit = exchange.note as? ConsoleSite.Visit {
-            let fault = recheck(TokenTable.password(in: exchange.request), of: visit.owner, exchange)
+            let fault = recheck(AccessTokens.password(in: exchange.request), of: visit.owner, exchange)
             if let refusal = fault.map({ HTTPAnswer(page: $0) }) ?? overspent(visit.owner.name) { return refusal }
             budget.chargePage(to: visit.owner.name, now: arrivals.turnBegan)
             return console.take(exchange, visit)
         }
         guard let work = exchange.note as? APICall else { return HTTPAnswer(refusing: .internalTrouble) }
-        if let owner = work.owner, let fault = recheck(TokenTable.token(in: exchange.request), of: owner, exchange) {
+        if let owner = work.owner, let fault = recheck(AccessTokens.token(in: exchange.request), of: owner, exchange) {
             return HTTPAnswer(unauthorised: fault)
         }
         // Many requests may have begun while the budget still had room.
@@ -201,7 +201,7 @@ final class APISite: HTTPHandler {
 
     /// Checks a token again when its request is complete: it may have expired, been withdrawn or been given another
     /// role while the body was arriving. Reports and returns the fault, if there is one.
-    private func recheck(_ token: String?, of former: TokenTable.Owner, _ exchange: HTTPExchange) -> Fault? {
+    private func recheck(_ token: String?, of former: AccessTokens.Owner, _ exchange: HTTPExchange) -> Fault? {
         guard let tokens else { return nil }
         let fault: Fault
         switch tokens.owner(of: token ?? "") {
@@ -341,8 +341,8 @@ final class APISite: HTTPHandler {
     }
 
     /// Whether a stream may continue: its token must still be valid, with the same name and role.
-    private func isStill(_ owner: TokenTable.Owner?, _ exchange: HTTPExchange) -> Bool {
+    private func isStill(_ owner: AccessTokens.Owner?, _ exchange: HTTPExchange) -> Bool {
         guard let tokens else { return true }
-        return (try? tokens.owner(of: TokenTable.token(in: exchange.request) ?? "").get()) == owner
+        return (try? tokens.owner(of: AccessTokens.token(in: exchange.request) ?? "").get()) == owner
     }
 }

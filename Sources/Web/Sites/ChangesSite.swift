@@ -11,7 +11,7 @@ final class ChangesSite {
     /// A followed name and the caller. Each poll is authorized for that caller, so callers do not share answers.
     private struct Subject: Hashable {
         let target: Target
-        let owner: TokenTable.Owner
+        let owner: AccessTokens.Owner
     }
 
     private struct Watcher {
@@ -52,7 +52,7 @@ final class ChangesSite {
     static func asked(_ number: Int64) -> Bool { numbers.contains(number) }
 
     /// Adds a watcher of a name. `after` is the ID of the last state that the client received.
-    func follow(_ exchange: HTTPExchange, _ target: Target, as owner: TokenTable.Owner, after: String) {
+    func follow(_ exchange: HTTPExchange, _ target: Target, as owner: AccessTokens.Owner, after: String) {
         let subject = Subject(target: target, owner: owner)
         all[subject, default: Watched()].watchers.append(Watcher(exchange: exchange, after: after))
         subjects[ObjectIdentifier(exchange)] = subject
@@ -115,7 +115,7 @@ final class ChangesSite {
 
     /// Polls every followed name. `isStill` says whether a watcher is still authorized. With `isPulse`, streams send a
     /// keep-alive so that both sides notice a lost connection.
-    func look(now: Int64, isPulse: Bool, _ isStill: (TokenTable.Owner, HTTPExchange) -> Bool) {
+    func look(now: Int64, isPulse: Bool, _ isStill: (AccessTokens.Owner, HTTPExchange) -> Bool) {
         if isPulse { questions = questions.filter { all[$0.value] != nil } }
         // Where a caller's limits let only some polls through, the names take turns.
         for (subject, followed) in all.sorted(by: { $0.value.heardAt < $1.value.heardAt }) {

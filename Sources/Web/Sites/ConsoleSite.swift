@@ -13,7 +13,7 @@ final class ConsoleSite {
     /// One request for a page.
     final class Visit {
         let page: Page
-        let owner: TokenTable.Owner
+        let owner: AccessTokens.Owner
         let deadline: Int64
         /// The serving node's status. It is fetched first, because it lists the other nodes.
         var own: JSONValue?
@@ -22,7 +22,7 @@ final class ConsoleSite {
         /// Numbers of the questions under way.
         var waiting: [Int64: Question] = [:]
 
-        init(_ page: Page, _ owner: TokenTable.Owner, deadline: Int64) {
+        init(_ page: Page, _ owner: AccessTokens.Owner, deadline: Int64) {
             (self.page, self.owner, self.deadline) = (page, owner, deadline)
         }
     }
@@ -60,7 +60,7 @@ final class ConsoleSite {
     // MARK: Requests
 
     /// Begins a request for a console URL. `owner` authenticates the caller.
-    func begin(_ exchange: HTTPExchange, owner: () -> Result<TokenTable.Owner, Fault>) -> HTTPOpening {
+    func begin(_ exchange: HTTPExchange, owner: () -> Result<AccessTokens.Owner, Fault>) -> HTTPOpening {
         guard ["GET", "HEAD"].contains(exchange.request.method) else {
             var answer = HTTPAnswer(page: Fault(.unknownMethod))
             answer.header.append(HTTPAnswer.Field("Allow", "GET"))

@@ -29,7 +29,7 @@ struct TokenDirectory {
     private var isIncomplete = false
     /// The directories that could not be listed the last time.
     private var unreadable: Set<String> = []
-    private(set) var table = TokenTable()
+    private(set) var table = AccessTokens()
     /// What was in each file.
     private var contents: [File: TokenFile] = [:]
 
@@ -41,7 +41,7 @@ struct TokenDirectory {
         let found = places.flatMap { list($0, &faults) }
         guard found != files || isIncomplete else { return faults }
         (files, isIncomplete) = (found, false)
-        var table = TokenTable()
+        var table = AccessTokens()
         var contents: [File: TokenFile] = [:]
         for file in found.prefix(Self.tokensMax) {
             do throws(Fault) {
@@ -87,7 +87,7 @@ struct TokenDirectory {
     }
 
     /// Whose token it is.
-    func owner(of token: String) -> Result<TokenTable.Owner, Fault> {
+    func owner(of token: String) -> Result<AccessTokens.Owner, Fault> {
         table.owner(hash: AccessToken.hash(token), nowMilliseconds: Clock.wallMilliseconds())
     }
 

@@ -22,7 +22,7 @@ import Wire
     private func isAtRest(_ net: NodeNet) -> Bool {
         guard let lead = net.coordinator.flatMap({ net.nodes[$0]?.core }) else { return false }
         let cores = net.up.map { net.nodes[$0]!.core }
-        let ids = cores.compactMap { $0.record?.id }
+        let ids = cores.compactMap { $0.identity?.id }
         return lead.state.present.count == ids.count && lead.voters.count == 3
             && lead.unsettledVoters(now: net.now).isEmpty
             && Self.shards.allSatisfy { shard in
@@ -39,7 +39,7 @@ import Wire
         let lead = try #require(net.coordinator.flatMap { net.nodes[$0]?.core })
         let name = net.coordinator == "n3" ? "n2" : "n3"
         let (id, heir) = (
-            try #require(net.nodes[name]?.core.record?.id), try #require(net.nodes["n4"]?.core.record?.id)
+            try #require(net.nodes[name]?.core.identity?.id), try #require(net.nodes["n4"]?.core.identity?.id)
         )
 
         let (lives, unknown) = (try remove(name, &net), try remove("n9", &net))

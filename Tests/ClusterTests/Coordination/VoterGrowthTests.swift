@@ -31,7 +31,7 @@ import Wire
         net.kill("n1")
         for name in ["n1", "n2"] { net.start(name) }
         let first = try #require(net.nodes["n1"]?.core)
-        func ids(_ names: String...) -> [NodeID] { names.compactMap { net.nodes[$0]?.core.record?.id } }
+        func ids(_ names: String...) -> [NodeID] { names.compactMap { net.nodes[$0]?.core.identity?.id } }
         #expect(net.until(30_000) { $0.maySend("n2") })
         net.advance(3000)
         #expect(

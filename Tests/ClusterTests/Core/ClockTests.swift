@@ -23,7 +23,7 @@ import Testing
             net.advance(4_000)
             #expect(!net.maySend(name) && net.nodes[name]?.core.clockStep?.milliseconds == step)
             let coordinator = net.nodes.values.first { $0.core.coordinatesTerm != nil }
-            let clock = coordinator?.core.memberClock(of: net.nodes[name]!.core.record!.id, now: net.now)
+            let clock = coordinator?.core.memberClock(of: net.nodes[name]!.core.identity!.id, now: net.now)
             #expect((clock?.offForMilliseconds ?? 0) > 2_000)
             net.clocksSet[name] = 0
             let isBack = net.until(500) { $0.maySend(name) }

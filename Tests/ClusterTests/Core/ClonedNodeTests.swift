@@ -14,7 +14,7 @@ import Wire
 
     @Test func theOneThatRunsGoesOnAndTheOtherWaits() {
         var net = whole()
-        let id = net.nodes["n2"]!.core.record?.id
+        let id = net.nodes["n2"]!.core.identity?.id
         net.clone("n2", at: "copy")
         for _ in 0..<100 {
             net.advance(100)
@@ -31,7 +31,7 @@ import Wire
         net.advance(10_000)
         let left = net.nodes["n1"]!.core.twins.count
         #expect(left == 0 && net.isWhole && net.begunAnew == 0)
-        #expect(net.nodes["n2"]!.core.record?.id == id)
+        #expect(net.nodes["n2"]!.core.identity?.id == id)
     }
 
     /// Only the original, which kept running, knows which data the copy lacks.

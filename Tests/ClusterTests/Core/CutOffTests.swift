@@ -8,7 +8,7 @@ import Wire
 /// Nodes that do not reach APNs while others do.
 @Suite struct CutOffTests {
     private func owned(_ net: borrowing NodeNet, _ name: String) -> Int {
-        guard let node = net.nodes[name], let id = node.core.record?.id else { return -1 }
+        guard let node = net.nodes[name], let id = node.core.identity?.id else { return -1 }
         return node.core.state.placement.owned(by: id).count
     }
 

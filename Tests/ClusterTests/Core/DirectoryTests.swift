@@ -18,7 +18,7 @@ import Wire
     @Test func anOldCopyIsTreatedAsALostDisk() throws {
         var net = whole()
         let old = net.nodes["n2"]!.disk
-        let id = net.nodes["n2"]!.core.record?.id
+        let id = net.nodes["n2"]!.core.identity?.id
         // The copy was made while it ran, and the run has marked its directory since.
         net.advance(3_000)
         net.kill("n2")
@@ -26,7 +26,21 @@ import Wire
         net.nodes["n2"]!.disk = old
         net.start("n2")
         #expect(net.until(30_000) { $0.begunAnew == 1 && $0.isWhole })
-        #expect(net.nodes["n2"]!.core.record?.id != id)
+        #expect(net.nodes["n2"]!.core.identity?.id != id)
+    }
+
+    /// The peers ignore a run whose generation is below that of the lost one.
+    @Test func anOldCopyIsFoundOutAfterARunWhoseClockWasAhead() {
+        var net = whole()
+        let old = net.nodes["n2"]!.disk
+        net.clocksSet["n2"] = 3_600_000
+        net.start("n2")
+        net.advance(1_000)
+        net.clocksSet["n2"] = 0
+        #expect(net.until(20_000) { $0.maySend("n2") })
+        let id = net.nodes["n2"]!.core.id
+        net.start("n2", from: old)
+        #expect(net.until(60_000) { $0.nodes["n2"]!.core.id != id && $0.maySend("n2") })
     }
 
     /// The copy passes the check, and lacks entries that the coordinator has seen it confirm.
@@ -47,7 +61,7 @@ import Wire
     @Test func onlyWhoMayLeadCanTellANodeThatItWasRemoved() throws {
         var net = whole()
         let core = net.nodes["n1"]!.core
-        let (record, charter) = (try #require(core.record), try #require(core.charter))
+        let (record, charter) = (try #require(core.identity), try #require(core.charter))
         let header = MeshHeader(
             cluster: charter.cluster, sender: NodeID(high: 7, low: 7), generation: 1, target: record.id,
             targetGeneration: record.generation)
@@ -59,7 +73,7 @@ import Wire
 
     @Test func theNewestDirectoryIsKept() throws {
         var net = whole()
-        let ids = ["n1", "n2", "n3"].map { net.nodes[$0]!.core.record?.id }
+        let ids = ["n1", "n2", "n3"].map { net.nodes[$0]!.core.identity?.id }
         net.advance(5_000)
         net.kill("n2")
         net.advance(10_000)
@@ -68,7 +82,7 @@ import Wire
         for name in ["n1", "n2", "n3"] { net.kill(name) }
         for name in ["n1", "n2", "n3"] { net.start(name) }
         #expect(net.until(30_000) { $0.isWhole })
-        #expect(["n1", "n2", "n3"].map { net.nodes[$0]!.core.record?.id } == ids && net.begunAnew == 0)
+        #expect(["n1", "n2", "n3"].map { net.nodes[$0]!.core.identity?.id } == ids && net.begunAnew == 0)
     }
 
     @Test func whereAllAreRestoredNothingOldIsSent() throws {

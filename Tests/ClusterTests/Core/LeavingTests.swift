@@ -6,7 +6,7 @@ import Testing
 /// A node that leaves for good is no voter and no member any more when it ends.
 @Suite struct LeavingTests {
     private func leave(_ net: inout NodeNet, _ name: String) throws {
-        let id = try #require(net.nodes[name]?.core.record?.id)
+        let id = try #require(net.nodes[name]?.core.identity?.id)
         net.give(name, .drain(isFinal: true))
         let hasEnded = net.until(50_000) { $0.drained.contains(name) }
         #expect(hasEnded, "\(net.notices.suffix(20))")
@@ -88,7 +88,7 @@ import Testing
     @Test func whoTakesNoShardsStaysAMemberWhenItStops() throws {
         var net = NodeNet(["n1", "n2", "n3", "n4"], voters: ["n1", "n2", "n3"], weightless: ["n4"])
         #expect(net.until(30_000) { $0.isWhole && $0.nodes["n1"]!.core.state.present.count == 4 })
-        let id = try #require(net.nodes["n4"]?.core.record?.id)
+        let id = try #require(net.nodes["n4"]?.core.identity?.id)
         net.give("n4", .drain(isFinal: false))
         #expect(net.until(1_000) { $0.drained.contains("n4") }, "it has nothing to hand over")
         net.kill("n4")

@@ -31,7 +31,7 @@ import Wire
     }
 
     private func say(_ sender: NodeID, _ messages: [ConsensusMessage], to name: String, _ net: inout NodeNet) {
-        let record = net.nodes[name]!.core.record!
+        let record = net.nodes[name]!.core.identity!
         let header = MeshHeader(
             cluster: net.nodes[name]!.core.charter!.cluster, sender: sender, generation: 1 << 45, target: record.id,
             targetGeneration: record.generation)
@@ -40,7 +40,7 @@ import Wire
 
     @Test(arguments: ["a learner", "who was removed", "a stranger"]) func oneKeyEndsNoCluster(of liar: String) throws {
         var net = cluster()
-        var id = net.nodes["n4"]!.core.record!.id
+        var id = net.nodes["n4"]!.core.identity!.id
         if liar == "a stranger" { id = NodeID(high: 7, low: 7) }
         if liar == "who was removed" {
             net.kill("n4")
@@ -67,7 +67,7 @@ import Wire
     /// Docs/Security.md: what is left to a voter's key, and the way back.
     @Test func aRecoveryUndoesWhatAVotersKeyHasDone() throws {
         var net = cluster()
-        let liar = net.nodes["n3"]!.core.record!.id
+        let liar = net.nodes["n3"]!.core.identity!.id
         for name in Self.names where name != "n3" { say(liar, [end(net.nodes[name]!.core)[0]], to: name, &net) }
         net.kill("n3")
         net.advance(60_000)
@@ -105,11 +105,11 @@ import Wire
         let append = ConsensusMessage.append(
             term: term, previousIndex: last, previousTerm: core.logTerm(at: last) ?? 0, entries: entries,
             committed: last + 2, round: 1)
-        say(net.nodes[leader]!.core.record!.id, [append], to: "n4", &net)
+        say(net.nodes[leader]!.core.identity!.id, [append], to: "n4", &net)
         #expect(core.isLeftBehind == isNewer && core.takesPart != isNewer)
         #expect((core.state.channels[[1]] == nil) == isNewer, "nothing is applied behind what was not understood")
         #expect(net.maySend("n4") != isNewer, "its lease ends at once")
-        let seen = net.nodes[leader]!.core.member(core.record!.id)?.state
+        let seen = net.nodes[leader]!.core.member(core.identity!.id)?.state
         #expect(seen == (isNewer ? .left : .alive), "nobody counts on its copies")
     }
 

@@ -12,8 +12,8 @@ import Wire
 
     /// What n3 says to a node that `net` has.
     private func header(_ net: NodeNet, to name: String, generation: UInt64 = 0) -> MeshHeader {
-        let liar = net.nodes["n3"]!.core.record!
-        let target = net.nodes[name]!.core.record!
+        let liar = net.nodes["n3"]!.core.identity!
+        let target = net.nodes[name]!.core.identity!
         return MeshHeader(
             cluster: net.nodes[name]!.core.charter!.cluster, sender: liar.id,
             generation: max(liar.generation, generation), target: target.id, targetGeneration: target.generation)
@@ -160,7 +160,7 @@ import Wire
                 CopySection(
                     shard: shard, version: ShardVersion(epoch: held.epoch, count: .max - 1), previous: held, rows: [])
             }
-            let stream = (net.nodes["n3"]!.core.record!.generation & 0x7fff_ffff + 1 << 30) << 32 | 1
+            let stream = (net.nodes["n3"]!.core.identity!.generation & 0x7fff_ffff + 1 << 30) << 32 | 1
             net.give(name, .replication(.copies(stream: stream, sections: sections), header(net, to: name)))
             for shard in others.prefix(20) {
                 let far = ShardVersion(epoch: known[shard]!.epoch, count: .max - 1)

@@ -37,10 +37,10 @@ import Wire
         #expect(ages.mayBeOutdated(run(1), now: 5_000))
     }
 
-    @Test mutating func aPeerIsGreetedAtPausesUntilItAnswers() {
-        let greetings = [5_000, 5_010, 5_020].map { ages.claimGreeting(run(1), now: $0) }
+    @Test mutating func aPeerIsProbedAtPausesUntilItAnswers() {
+        let probes = [5_000, 5_010, 5_020].map { ages.claimProbe(run(1), now: $0) }
         ages.answered(5_020, run(1), now: 5_021)
-        let isGreetedAgain = ages.claimGreeting(run(1), now: 6_000)
-        #expect(greetings == [true, false, true] && !isGreetedAgain)
+        let isProbedAgain = ages.claimProbe(run(1), now: 6_000)
+        #expect(probes == [true, false, true] && !isProbedAgain)
     }
 }

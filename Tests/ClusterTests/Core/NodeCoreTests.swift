@@ -131,7 +131,7 @@ import Wire
 
     private func isReplaced(_ net: NodeNet, _ new: NodeID) -> Bool {
         guard net.isWhole,
-            let node = net.nodes.values.first(where: { $0.core.coordinatorID == $0.core.record?.id })
+            let node = net.nodes.values.first(where: { $0.core.coordinatorID == $0.core.identity?.id })
         else { return false }
         return node.core.consensus!.voters.voters.contains(new)
             && node.core.state.placement.entries.allSatisfy { $0.replicas.contains(new) && $0.former.isEmpty }
@@ -143,7 +143,7 @@ import Wire
         var net = NodeNet(["n1", "n2", "n3"])
         #expect(net.until(30_000) { $0.isWhole })
         let node = try #require(net.nodes["n1"])
-        let me = try #require(node.core.record?.id)
+        let me = try #require(node.core.identity?.id)
         let shard = try #require((0..<Shard.count).first { node.core.state.placement[$0].owner != me })
         var entry = node.core.state.placement[shard]
         entry.epoch += 1
@@ -219,7 +219,7 @@ import Wire
             net.advance(8_000)
             net.wipe(name)
             net.start(name)
-            let new = net.nodes[name]!.core.record!.id
+            let new = net.nodes[name]!.core.identity!.id
             #expect(net.until(200_000) { isReplaced($0, new) }, "\(name): \(net.notices.suffix(30))")
         }
     }
@@ -229,11 +229,11 @@ import Wire
         #expect(net.until(30_000) { $0.isWhole })
         try publishAll(&net)
         net.kill("n2")
-        let old = net.nodes["n2"]!.core.record!.id
+        let old = net.nodes["n2"]!.core.identity!.id
         net.advance(8_000)
         net.wipe("n2")
         net.start("n2")
-        let new = net.nodes["n2"]!.core.record!.id
+        let new = net.nodes["n2"]!.core.identity!.id
         #expect(old != new)
         let isBack = net.until(200_000) { net in
             let state = net.nodes["n1"]!.core.state
@@ -256,7 +256,7 @@ import Wire
         try publishAll(&net)
         net.start("n4")
         let joined = net.until(400_000) { net in
-            guard let id = net.nodes["n4"]?.core.record?.id else { return false }
+            guard let id = net.nodes["n4"]?.core.identity?.id else { return false }
             let entries = net.nodes["n1"]!.core.state.placement.entries
             return net.isWhole && entries.count { $0.owner == id } >= 1000
         }
@@ -309,7 +309,7 @@ import Wire
         for name in ["n1", "n2"] { net.give(name, .drain(isFinal: false)) }
         #expect(net.until(10_000) { $0.drained.count == 2 }, "\(net.notices.suffix(20))")
         let entries = net.nodes["n3"]!.core.state.placement.entries
-        let id = net.nodes["n3"]!.core.record!.id
+        let id = net.nodes["n3"]!.core.identity!.id
         #expect(entries.allSatisfy { $0.owner == id }, "\(entries.count { $0.owner != id }) were not handed over")
     }
 
@@ -332,10 +332,10 @@ import Wire
         var net = NodeNet(["n1", "n2", "n3"])
         #expect(net.until(5000) { $0.isWhole }, "\(net.notices.suffix(20))")
         let leader = try #require(net.nodes.first { $0.value.core.coordinatesTerm != nil })
-        let heir = try #require(leader.value.core.voters.first { $0 != leader.value.core.record?.id })
+        let heir = try #require(leader.value.core.voters.first { $0 != leader.value.core.identity?.id })
         let until = net.now.bootMilliseconds + 1_000
         // While another is to lead the log takes nothing.
-        leader.value.core.consensus?.handOver = Consensus.HandOver(target: heir, deadline: until)
+        leader.value.core.consensus?.succession = Consensus.Succession(target: heir, deadline: until)
         let key = try #require(Key(app: "cricket", kind: .channel, name: "match/1"))
         net.give(leader.key, .channel(.create(origin: 1, app: 0, key: key, policy: .none)))
         #expect(net.managed.isEmpty)
@@ -343,7 +343,7 @@ import Wire
             Issue.record("\(String(describing: net.replies[1]))")
             return
         }
-        leader.value.core.consensus?.handOver = nil
+        leader.value.core.consensus?.succession = nil
         net.advance(50)
         net.give(leader.key, .channel(.create(origin: 2, app: 0, key: key, policy: .none)))
         guard case .channel? = net.replies[2] else {

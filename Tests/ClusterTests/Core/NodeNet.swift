@@ -327,7 +327,7 @@ struct NodeNet {
 
     private func header(_ name: String, _ member: Member?) -> MeshHeader {
         let node = nodes[name]!
-        let record = node.core.record!
+        let record = node.core.identity!
         return MeshHeader(
             cluster: node.core.charter?.cluster ?? .none, sender: record.id, generation: record.generation,
             target: member?.id ?? .none, targetGeneration: member?.incarnation.generation ?? 0)

@@ -8,7 +8,7 @@ import Wire
 /// Nodes whose disks take no writes.
 @Suite struct SickDiskTests {
     private func owned(_ net: borrowing NodeNet, _ name: String) -> Int {
-        guard let node = net.nodes[name], let id = node.core.record?.id else { return -1 }
+        guard let node = net.nodes[name], let id = node.core.identity?.id else { return -1 }
         return node.core.state.placement.owned(by: id).count
     }
 

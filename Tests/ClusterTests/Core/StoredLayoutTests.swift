@@ -59,7 +59,9 @@ import Wire
         case .intent: SmallRows.decodeIntent(value) != nil
         case .settlement: SmallRows.decodeSettlement(value) != nil
         case .token: TokenRow(bytes: value) != nil && TokenRow.destination(key: key, apps: apps) != nil
-        case .behind: TokenRow.destination(key: key, apps: apps) != nil
+        case .behind:
+            TokenRow.destination(key: key, apps: apps) != nil
+                && (value.count < 2 || TokenDoubt(bytes: value) != nil || UnrungRow(bytes: value) != nil)
         case .deviceToken: DeviceRows.decodeToken(key: key, value: value, apps: apps) != nil
         case .start: DeviceRows.decodeStart(key: key, value: value) != nil
         case .startTimes: DeviceRows.decodeTimes(shard, key: key, value: value, apps: apps) != nil

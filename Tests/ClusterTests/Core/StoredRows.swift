@@ -57,7 +57,7 @@ enum StoredRows {
 
     private static var ofNode: [(name: String, row: StoreWrite)] {
         let identity: [UInt8] = [0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 2]
-        var record = NodeRecord(randomBytes: identity[...], wallMilliseconds: 1_000)!
+        var record = NodeIdentity(randomBytes: identity[...], wallMilliseconds: 1_000)!
         record.mark()
         let charter = Charter(
             cluster: other, name: "test", shardSeed: [5, 6], voters: [Charter.Voter(id: me, name: "n1")])
@@ -100,6 +100,8 @@ enum StoredRows {
         var row = TokenRow(activity: name, instance: 2, registeredAtMilliseconds: 5, user: [7], device: [8, 9])
         row.fault = .wrongTopic
         let start = DeviceStart(name: device, instance: 2, state: .pending, sinceMilliseconds: 6, reason: "why")
+        let doubt = TokenDoubt(fault: .wrongTopic, appChecksum: 7, sinceMilliseconds: 8)
+        let unrung = UnrungRow(RecordCodec.decode(record(.update))!.record, wasServed: true, besideIn: 3)
         let rows: [(String, StoredKind, [UInt8], [UInt8]?)] = [
             ("record", .record, name, record(.update)), ("record-start", .record, name, record(.start)),
             ("beside", .beside, name, record(.end)), ("intent", .intent, name, SmallRows.encodeIntent(born: 4)),
@@ -117,6 +119,14 @@ enum StoredRows {
             (
                 "start-times", .startTimes, DeviceRows.timesKey(device, app: "cricket"),
                 DeviceRows.timesValue([StartTime(shard: 1, milliseconds: 9, producer: 11)])
+            ),
+            (
+                "doubt", .behind, TokenRow.key(Destination(kind: .token, app: 0, address: [99]), app: "cricket"),
+                doubt.bytes
+            ),
+            (
+                "unrung", .behind, TokenRow.key(Destination(kind: .token, app: 0, address: [100]), app: "cricket"),
+                unrung.bytes
             ),
             ("tombstone", .record, name + [0], nil),
         ]

@@ -7,7 +7,7 @@ import Wire
 /// Nodes that everybody hears and whose copies nobody takes, because data ports are not reached.
 @Suite struct StrandedTests {
     private func owned(_ net: borrowing NodeNet, _ name: String) -> Int {
-        guard let node = net.nodes[name], let id = node.core.record?.id else { return -1 }
+        guard let node = net.nodes[name], let id = node.core.identity?.id else { return -1 }
         return node.core.state.placement.owned(by: id).count
     }
 
@@ -19,7 +19,7 @@ import Wire
     }
 
     private func trouble(_ name: String, with other: String, _ net: borrowing NodeNet) -> LinkTrouble? {
-        net.nodes[other]!.core.record.flatMap { net.nodes[name]!.core.linkTrouble(with: $0.id) }
+        net.nodes[other]!.core.identity.flatMap { net.nodes[name]!.core.linkTrouble(with: $0.id) }
     }
 
     enum Fault: CaseIterable { case notReached, reachesNobody, onlySmall }

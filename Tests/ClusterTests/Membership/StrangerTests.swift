@@ -58,9 +58,9 @@ import Wire
     @Test func inventedNamesKeepNoNewNodeOut() {
         var net = NodeNet(["n1", "n2", "n3"])
         #expect(net.until(30_000) { $0.isWhole })
-        let liar = net.nodes["n3"]!.core.record!
+        let liar = net.nodes["n3"]!.core.identity!
         for name in ["n1", "n2"] {
-            let record = net.nodes[name]!.core.record!
+            let record = net.nodes[name]!.core.identity!
             let header = MeshHeader(
                 cluster: net.nodes[name]!.core.charter!.cluster, sender: liar.id, generation: liar.generation,
                 target: record.id, targetGeneration: record.generation)

@@ -65,7 +65,7 @@ import Wire
     }
 
     @Test func othersAreAcceptedAndReleased() {
-        var driver = owner { ($0.pendingRepliesMax, $0.handoversMax) = (2, 0) }
+        var driver = owner { ($0.pendingRepliesMax, $0.pendingOffersMax) = (2, 0) }
         #expect(driver.publish(CoreDriver.event("b", two)).refusals == ["overloaded"])
         pass(seconds: 6, &driver)
         #expect(driver.publish(CoreDriver.event("b", two)).refusals.isEmpty)

@@ -1,6 +1,7 @@
-import Cluster
 import Testing
 import Wire
+
+@testable import Cluster
 
 /// Single rules of replication, with the messages carried by hand.
 @Suite struct ShardSetTests {
@@ -195,6 +196,35 @@ import Wire
             PromiseAnswer(shard: shard, epoch: 3, watermark: .zero, isValid: set.isValid(shard))
         ])
         #expect(messages(effects, to: 1) == [answer] && messages(later, to: 0) == [answer])
+    }
+
+    @Test func theAnswerToAStagedPieceDoesNotCompleteALaterTransfer() {
+        var settings = Self.timeless
+        settings.pieceBytes = 100
+        let sets = (0..<3).map { set($0, settings: settings) }
+        let placed = sets.map { set in turn(set, batch: 1) { $0.place(shard, entry(1, [0, 1, 2]), batch: 1, now: 0) } }
+        _ = settle(sets, placed.enumerated().map { ($0, $1) })
+        let owner = sets[0]
+        let value = [UInt8](repeating: 7, count: 60)
+        for key in 10...12 as ClosedRange<UInt8> {
+            _ = turn(owner, batch: UInt64(key)) { $0.write([write(key, value)], batch: UInt64(key), now: 0) }
+        }
+        owner.stored(upTo: 12, now: 0)
+        func hear(_ message: ReplicationMessage) {
+            _ = turn(owner, batch: 13) { $0.handle(message, from: Self.ids[1], generation: 2, batch: 13, now: 0) }
+        }
+        func report(_ count: UInt64) {
+            let watermark = ShardVersion(epoch: 1, count: count)
+            hear(.promised([PromiseAnswer(shard: shard, epoch: 1, watermark: watermark, isValid: true)]))
+        }
+        // A transfer of three pieces expires, and one of a single piece follows.
+        report(1)
+        owner.tick(batch: 13, now: 2_000)
+        report(3)
+        hear(.rowsTaken(shard: shard, epoch: 1, piece: 0, to: owner.watermark(shard)))
+        #expect(owner.committed(shard).count == 1)
+        report(4)
+        #expect(owner.committed(shard).count == 4)
     }
 
     @Test func aSectionThatDoesNotFollowIsRefused() {

@@ -36,8 +36,8 @@ extension Decoder {
     static let httpHeader = Decoder("http-header") { bytes in
         let text = String(decoding: bytes, as: UTF8.self)
         let request = HTTPRequest(method: "GET", target: "/", header: ["authorization": text])
-        _ = TokenTable.token(in: request)
-        _ = TokenTable.password(in: request)
+        _ = AccessTokens.token(in: request)
+        _ = AccessTokens.password(in: request)
         _ = ReceiptMemory(run: "run").beginning(after: text)
         if case .bytes(let count)? = BodyLength(contentLength: text, transferEncoding: nil), count < 0 {
             return "a negative length"

@@ -7,7 +7,7 @@ extension NodeCore {
     /// A second one that stands where this one does between two turns. This one must have no names yet.
     func twin() -> NodeCore {
         let twin = NodeCore(settings: settings, description: description, random: 1)
-        twin.record = record
+        twin.identity = identity
         twin.charter = charter
         twin.state = state
         twin.membership = membership.map {

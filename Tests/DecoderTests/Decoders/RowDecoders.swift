@@ -60,7 +60,7 @@ extension Decoder {
         if let entry = ChannelEntry(row: bytes, app: 0), ChannelEntry(row: entry.row, app: 0) != entry {
             return "another channel when read again"
         }
-        if let record = NodeRecord(row: bytes), NodeRecord(row: record.write.value ?? []) != record {
+        if let record = NodeIdentity(row: bytes), NodeIdentity(row: record.write.value ?? []) != record {
             return "another node when read again"
         }
         _ = FormerChannels(row: bytes)

@@ -18,8 +18,8 @@ extension EndToEnd {
             return TextFile.read(path)
         }
 
-        private func unpack(_ release: String, _ trial: Trial) throws {
-            let archive = Self.releases + release + "/data.tar.gz"
+        private func unpack(_ release: String, _ name: String, _ trial: Trial) throws {
+            let archive = Self.releases + "\(release)/\(name).tar.gz"
             _ = try run("/bin/tar", ["-xzf", archive, "-C", trial.cluster.directory + "/data"], trial)
         }
 
@@ -35,10 +35,11 @@ extension EndToEnd {
             _ = try run("/bin/tar", ["-czf", archive] + options + ["n1"], trial)
         }
 
-        @Test(.timeLimit(.minutes(1)), arguments: ["0.2"]) func aNodeGoesOnFromItsDirectory(release: String) throws {
+        @Test(.timeLimit(.minutes(1)), arguments: [("0.2", "data"), ("0.2", "data-layout-4")])
+        func aNodeGoesOnFromItsDirectory(release: String, archive: String) throws {
             let trial = try Trial(startsNode: false)
             defer { trial.end() }
-            try unpack(release, trial)
+            try unpack(release, archive, trial)
             try trial.cluster.startNode()
             try SessionScript(path: Self.releases + release + "/resumed.txt").play(try RawProducer(trial))
             #expect(trial.log.count("row left out") == 0)
@@ -47,7 +48,7 @@ extension EndToEnd {
         @Test(.timeLimit(.minutes(1))) func aDirectoryOf01IsRefusedAndStaysAsItIs() throws {
             let trial = try Trial(startsNode: false)
             defer { trial.end() }
-            try unpack("0.1", trial)
+            try unpack("0.1", "data", trial)
             let sums = [trial.cluster.node("n1").dataDirectory, "-type", "f", "-exec", "cksum", "{}", "+"]
             let before = try run("/usr/bin/find", sums, trial)
             let start = try trial.run(["node", "--name", "n1"])

@@ -52,7 +52,9 @@ extension NodeCore {
     /// Rebuilds the catalogue from the log after one of its rows was rejected.
     func resumeChannels() {
         // The log rejects proposals during a leadership transfer, so a channel created now could not be recorded.
-        guard coordinatesTerm != nil, consensus?.handOver == nil, channels.resumes(applied: stateIndex) else { return }
+        guard coordinatesTerm != nil, consensus?.succession == nil, channels.resumes(applied: stateIndex) else {
+            return
+        }
         channels.lead(state.channels, appIndex: owner.appIndex)
     }
 
@@ -69,7 +71,7 @@ extension NodeCore {
         var entry = state.channels[name].flatMap { ChannelEntry(row: $0, app: app) }
         let former = state.channels[FormerChannels.key(beside: name)].flatMap { FormerChannels(row: $0) }
         entry?.alsoServed = former?.served ?? []
-        handOver(.channelChanged(key: key, entry), now: now)
+        tellOwner(.channelChanged(key: key, entry), now: now)
         if entry?.takesEvents == true, earlyEvents.nextDeadline != nil { serveEarlyEvents(now: now) }
     }
 
@@ -97,7 +99,7 @@ extension NodeCore {
 
     private func serveEarlyEvents(now: Moment) {
         for event in earlyEvents.takeDue(now: now.bootMilliseconds, lacksChannel: lacksChannel) {
-            handOver(event, now: now)
+            tellOwner(event, now: now)
         }
     }
 

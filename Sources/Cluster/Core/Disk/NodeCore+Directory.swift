@@ -11,7 +11,7 @@ extension NodeCore {
     /// it stays out for the rest of its run and an operator chooses.
     public var isContradicted: Bool { consensus?.isContradicted == true }
     /// Whether the node is kept out because its directory belongs to another history, or to another process.
-    public var isKeptWaiting: Bool { isContradicted || !isConfirmed && record?.kept.generation == 0 }
+    public var isKeptWaiting: Bool { isContradicted || !isConfirmed && identity?.kept.generation == 0 }
     /// Whether callers should be sent to this node. The answer does not depend on whether peers are up, so that their
     /// failure does not take this node out of service too.
     public var isReadyForCallers: Bool { !isRemoved && !isKeptWaiting && !isLeftBehind }
@@ -20,9 +20,9 @@ extension NodeCore {
     /// Starts the check once the charter is known, from disk or from a peer. A directory of an earlier run is checked
     /// in both cases, because a copy made before the node joined has the same node ID.
     func beginDirectoryCheck(among voters: VoterSet, now: Int64) {
-        if let record, record.kept.generation != record.generation {
+        if let identity, identity.kept.generation != identity.generation {
             directory = DirectoryCheck(
-                kept: record.kept, isRestored: settings.isRestored, voters: voters, me: record.id, now: now)
+                kept: identity.kept, isRestored: settings.isRestored, voters: voters, me: identity.id, now: now)
         }
         if directory.isDone { keepDirectory(now: now) }
     }
@@ -45,13 +45,13 @@ extension NodeCore {
         // acknowledged states. So the directory is marked when it goes, and then often.
         let isVoterAway = voters.contains { member($0)?.state != .alive }
         markAt = boot + (isVoterAway ? min(settings.markMilliseconds, 5_000) : settings.markMilliseconds)
-        record?.mark()
-        writeRecord()
-        if let mark = record?.kept.counter { marked = (disk.openBatch, mark) }
+        identity?.mark()
+        writeIdentity()
+        if let mark = identity?.kept.counter { marked = (disk.openBatch, mark) }
     }
 
     private func askAboutDirectory() {
-        for row in members where row.member.id != record?.id && row.state == .alive {
+        for row in members where row.member.id != identity?.id && row.state == .alive {
             // Send the peer its own mark unasked: it may be running on an old directory and have stopped asking.
             tellDirectory(of: row.member.id)
             send(.coordination(.directoryAsked), to: row.member.id)
@@ -61,8 +61,8 @@ extension NodeCore {
     /// Marks the directory with this run's generation. No lease is requested until that is durable; otherwise the log
     /// could record a newer run than the directory does.
     func keepDirectory(now: Int64) {
-        record?.keep()
-        writeRecord()
+        identity?.keep()
+        writeIdentity()
         keptBatch = disk.openBatch
         markAt = now + settings.markMilliseconds
     }
@@ -70,13 +70,13 @@ extension NodeCore {
     /// From now on, and after every restart, this directory counts as an old copy. Only a recovery undoes that.
     func distrustDirectory() {
         directory.distrust()
-        guard record?.kept.generation != 0 else { return }
-        record?.distrust()
-        writeRecord()
+        guard identity?.kept.generation != 0 else { return }
+        identity?.distrust()
+        writeIdentity()
     }
 
-    func writeRecord() {
-        if let record { disk.write([record.write]) }
+    func writeIdentity() {
+        if let identity { disk.write([identity.write]) }
     }
 
     /// Answers a starting node with its mark from the local log, or with `diverged` if it is a witness.
@@ -131,7 +131,7 @@ extension NodeCore {
         // Store the distrust: the peers forget the divergence when they restart, and this node's rows must never be
         // merged with theirs.
         if standing == .diverged { distrustDirectory() }
-        let living = voters.filter { $0 != record?.id && member($0)?.state == .alive }
+        let living = voters.filter { $0 != identity?.id && member($0)?.state == .alive }
         let mayDecide = directory.collect(standing, from: node, living: living, now: now.bootMilliseconds)
         guard mayDecide || directory.isOutdated(by: known, standing) else { return }
         let isOld = directory.hear(known, standing, from: node)

@@ -28,8 +28,9 @@ extension NodeCore {
         _ = clock.read(now)
         startRun(randomBytes, now: now)
         messageAges = MessageAges(startedAt: now.bootMilliseconds)
-        guard let record else { return [Fault(.noRandomness, "too few random bytes")] }
-        let shards = ShardSet(settings: settings.shards, me: record.id, generation: record.generation, loaded: loaded)
+        guard let identity else { return [Fault(.noRandomness, "too few random bytes")] }
+        let shards = ShardSet(
+            settings: settings.shards, me: identity.id, generation: identity.generation, loaded: loaded)
         counters.spoiltRows = UInt64(faults.count)
         disk.write(shards.finishRestore())
         promisedBefore = shards.shards.map(\.promised)
@@ -38,7 +39,7 @@ extension NodeCore {
         // The registry's owner sends only changes, so the stored copy is loaded first.
         observeRegistry()
         alignBatches()
-        let me = description.member(record)
+        let me = description.member(identity)
         membership = Membership(
             settings: settings.membership, clusterName: settings.clusterName, me: me, seeds: settings.seeds,
             random: random.next())
@@ -47,7 +48,7 @@ extension NodeCore {
             begin(charter, log, now: now)
         } else if settings.voters == [description.name], settings.seeds.isEmpty {
             charterCluster(
-                [Charter.Voter(id: record.id, name: description.name)], randomBytes, now: now)
+                [Charter.Voter(id: identity.id, name: description.name)], randomBytes, now: now)
         } else {
             seedBytes = randomBytes
         }
@@ -66,27 +67,27 @@ extension NodeCore {
         owner.retiresBefore = min(owner.retiresBefore, restoredAt &+ right)
     }
 
-    /// Clears `record`, which disables the core and keeps its pending writes from reaching the store.
+    /// Clears `identity`, which disables the core and keeps its pending writes from reaching the store.
     private func refuseStart(_ obstacle: Fault) -> [Fault] {
-        record = nil
+        identity = nil
         return [obstacle]
     }
 
     private func startRun(_ randomBytes: [UInt8], now: Moment) {
-        if record == nil {
-            record = NodeRecord(randomBytes: randomBytes[...], wallMilliseconds: now.wallMilliseconds)
+        if identity == nil {
+            identity = NodeIdentity(randomBytes: randomBytes[...], wallMilliseconds: now.wallMilliseconds)
         } else {
-            record?.startRun(wallMilliseconds: now.wallMilliseconds)
+            identity?.startRun(wallMilliseconds: now.wallMilliseconds)
         }
-        if let record { disk.write([record.write]) }
+        if let identity { disk.write([identity.write]) }
     }
 
     /// Returns whether the row could be read.
     private func restore(_ kind: StoredKind, _ key: [UInt8], _ value: [UInt8]) -> Bool {
         switch kind {
         case .node:
-            record = NodeRecord(row: value)
-            return record != nil
+            identity = NodeIdentity(row: value)
+            return identity != nil
         case .charter:
             charter = try? Charter.decode(value).get()
             return charter != nil
@@ -128,7 +129,7 @@ extension NodeCore {
     private func newcomer(named name: String) -> NodeID? {
         let found = (membership?.rows ?? []).filter { $0.member.name == name && $0.state == .alive }
         guard found.count == 1, let node = found.first?.member.id else { return nil }
-        return node == record?.id || clusterOf[node] == NodeID.none ? node : nil
+        return node == identity?.id || clusterOf[node] == NodeID.none ? node : nil
     }
 
     private func charterCluster(_ voters: [Charter.Voter], _ randomBytes: [UInt8], now: Moment) {
@@ -150,11 +151,11 @@ extension NodeCore {
     }
 
     private func begin(_ charter: Charter, _ log: StoredLog, now: Moment) {
-        guard let record else { return }
+        guard let identity else { return }
         membership?.setCluster(charter.cluster)
         owner.setShardSeed((charter.shardSeed[0], charter.shardSeed[1]))
         let consensus = Consensus(
-            settings: settings.consensus, me: record.id, voters: VoterSet(voters: charter.voters.map(\.id)),
+            settings: settings.consensus, me: identity.id, voters: VoterSet(voters: charter.voters.map(\.id)),
             stored: log,
             random: random.next(), now: now.bootMilliseconds)
         if settings.isRestored { consensus.beginAgain() }
@@ -165,7 +166,7 @@ extension NodeCore {
         var coordination = settings.coordinator
         coordination.voters = settings.voters
         coordinator = Coordinator(
-            settings: coordination, me: record.id, shardSeed: (charter.shardSeed[0], charter.shardSeed[1]))
+            settings: coordination, me: identity.id, shardSeed: (charter.shardSeed[0], charter.shardSeed[1]))
         beginDirectoryCheck(among: consensus.voters, now: now.bootMilliseconds)
     }
 }

@@ -11,13 +11,13 @@ extension NodeCore {
     }
 
     private func isMine(_ item: Progress.ShardEpoch) -> Bool {
-        state.placement[item.shard].owner == record?.id && state.placement[item.shard].epoch == item.epoch
+        state.placement[item.shard].owner == identity?.id && state.placement[item.shard].epoch == item.epoch
     }
 
     /// Handles a new owner's confirmation that it serves shards that this node handed over.
     func hearServed(_ items: [Progress.ShardEpoch], now: Moment) {
         for item in items where item.epoch >= state.placement[item.shard].epoch {
-            if state.placement[item.shard].owner != record?.id {
+            if state.placement[item.shard].owner != identity?.id {
                 handing.moveOn(item.shard, now: now.bootMilliseconds)
             }
             handing.noteServed(item.shard)
@@ -37,7 +37,7 @@ extension NodeCore {
     /// Releases quiet shards and reports them to the coordinator. Ends a drain when it is complete, times out, or no
     /// other node can take over.
     func watchHanding(now: Moment) {
-        guard handing.beginLook(now: now.bootMilliseconds), let record else { return }
+        guard handing.beginLook(now: now.bootMilliseconds), let identity else { return }
         if handing.isDraining {
             guard hasSomeoneElse else { return endDrain(now: now) }
             guard isKnownToDrain || now.bootMilliseconds >= handing.announceUntil else { return }
@@ -46,7 +46,7 @@ extension NodeCore {
         var released: [Progress.ShardEpoch] = []
         var gone: [UInt16] = []
         for (shard, item) in handing.shards.sorted(by: { $0.key < $1.key }) {
-            guard state.placement[shard].owner == record.id else {
+            guard state.placement[shard].owner == identity.id else {
                 handing.moveOn(shard, now: now.bootMilliseconds)
                 continue
             }
@@ -64,7 +64,7 @@ extension NodeCore {
         }
         guard handing.isDraining else { return }
         let hasMore = state.placement.entries.contains {
-            $0.owner == record.id && (handing.isFinal || hasSuccessor($0))
+            $0.owner == identity.id && (handing.isFinal || hasSuccessor($0))
         }
         let hasHanded = !hasMore && handing.count == 0 && !(handing.isFinal && holdsCopies)
         if hasHanded, handing.isFinal { resign(now: now) }
@@ -119,7 +119,7 @@ extension NodeCore {
             }
             return
         }
-        for shard in 0...Shard.registry where state.placement[shard].owner == record?.id && !handing.contains(shard) {
+        for shard in 0...Shard.registry where state.placement[shard].owner == identity?.id && !handing.contains(shard) {
             guard hasRoom(now: now) else { return }
             guard hasSuccessor(state.placement[shard]), !lingers(shard, since: handing.drainsSince, now: now)
             else { continue }
@@ -153,7 +153,7 @@ extension NodeCore {
     /// would pass it back and forth until they time out.
     private func hasSuccessor(_ entry: ShardEntry) -> Bool {
         entry.replicas.contains { node in
-            guard node != record?.id, let row = membership?.row(node) else { return false }
+            guard node != identity?.id, let row = membership?.row(node) else { return false }
             return row.state == .alive && !row.member.isDraining
         }
     }
@@ -163,18 +163,18 @@ extension NodeCore {
 
     /// Whether this node is still a replica or former replica of any shard.
     private var holdsCopies: Bool {
-        guard let me = record?.id, state.members[me]?.isRemoved == false else { return false }
+        guard let me = identity?.id, state.members[me]?.isRemoved == false else { return false }
         return state.placement.entries.contains { $0.replicas.contains(me) || $0.former.contains(me) }
     }
 
     /// Whether the log shows that this node takes no more shards.
     private var isKnownToDrain: Bool {
-        record.flatMap { state.members[$0.id] }.map { $0.member.isDraining || !$0.takesShards } ?? false
+        identity.flatMap { state.members[$0.id] }.map { $0.member.isDraining || !$0.takesShards } ?? false
     }
 
     /// Whether anybody is there who could take over.
     private var hasSomeoneElse: Bool {
-        state.present.contains { $0.member.id != record?.id && membership?.row($0.member.id)?.state == .alive }
+        state.present.contains { $0.member.id != identity?.id && membership?.row($0.member.id)?.state == .alive }
     }
 
     /// Pauses the shards that nobody has taken over and whose starts APNs has put off, so that the next run sends those

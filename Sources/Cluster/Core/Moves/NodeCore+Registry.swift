@@ -25,7 +25,7 @@ extension NodeCore {
         let entry = state.placement[Shard.registry]
         // A new owner answers probes before it has brought the copies into its epoch.
         guard shards.watermark(Shard.registry).epoch >= entry.epoch,
-            let heard = entry.owner.map(messageAges.heardUntil)
+            let heard = entry.owner.flatMap(messageAges.heardUntil)
         else { return .min }
         return now.wallMilliseconds - (now.bootMilliseconds - heard)
     }

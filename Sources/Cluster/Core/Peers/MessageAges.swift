@@ -11,13 +11,13 @@ struct MessageAges: Sendable {
         var generation: UInt64 = 0
         /// What arrives now from that run or a later one was sent after this time.
         var sentAfter: Int64
-        var greetAt = Int64.min
+        var probeAt = Int64.min
     }
 
     /// The age from which a request may be outdated. Its caller may go on elsewhere after 3 s
     /// (Docs/Protocol/Producer.md 7).
     private static let outdatedMilliseconds: Int64 = 2_500
-    private static let greetMilliseconds: Int64 = 20
+    private static let probeMilliseconds: Int64 = 20
 
     /// When this run began. Requests are addressed to a run, so none is older.
     private let startedAt: Int64
@@ -31,19 +31,19 @@ struct MessageAges: Sendable {
         return header.generation < peer.generation || now - peer.sentAfter > Self.outdatedMilliseconds
     }
 
-    /// The time before which a node's messages have arrived or are lost.
-    func heardUntil(_ node: NodeID) -> Int64 { peers[node]?.sentAfter ?? startedAt }
+    /// The time before which a node's messages have arrived or are lost; nil until it has answered.
+    func heardUntil(_ node: NodeID) -> Int64? { peers[node].flatMap { $0.generation > 0 ? $0.sentAfter : nil } }
 
     mutating func answered(_ number: UInt64, _ header: MeshHeader, now: Int64) {
         guard number <= now else { return }
-        let known = heardUntil(header.sender)
+        let known = heardUntil(header.sender) ?? startedAt
         peers[header.sender] = Peer(generation: header.generation, sentAfter: max(known, Int64(number)))
     }
 
     /// Whether to probe the sender of a message at once, so that a peer that is back has no request refused.
-    mutating func claimGreeting(_ header: MeshHeader, now: Int64) -> Bool {
-        guard mayBeOutdated(header, now: now), now >= peers[header.sender]?.greetAt ?? .min else { return false }
-        peers[header.sender, default: Peer(sentAfter: startedAt)].greetAt = now + Self.greetMilliseconds
+    mutating func claimProbe(_ header: MeshHeader, now: Int64) -> Bool {
+        guard mayBeOutdated(header, now: now), now >= peers[header.sender]?.probeAt ?? .min else { return false }
+        peers[header.sender, default: Peer(sentAfter: startedAt)].probeAt = now + Self.probeMilliseconds
         return true
     }
 

@@ -5,10 +5,10 @@ import Wire
 /// Validates messages from other nodes, dispatches them to the parts of the core, and sends messages.
 extension NodeCore {
     func control(_ message: ControlMessage, _ header: MeshHeader, now: Moment) {
-        guard let record, header.sender != record.id else { return }
-        guard header.target == .none || header.target == record.id else { return counters.misaddressed += 1 }
+        guard let identity, header.sender != identity.id else { return }
+        guard header.target == .none || header.target == identity.id else { return counters.misaddressed += 1 }
         guard header.generation <= Incarnation.generationMax else { return counters.leaps += 1 }
-        if header.target == record.id, header.targetGeneration != 0, header.targetGeneration != record.generation {
+        if header.target == identity.id, header.targetGeneration != 0, header.targetGeneration != identity.generation {
             counters.misaddressed += 1
             noteLaterRun(header.targetGeneration, now: now)
             membership?.wronglyAddressed(message, header)
@@ -114,12 +114,12 @@ extension NodeCore {
                 owner.owns(Shard.registry)
             else { return }
             let destination = Destination(kind: kind, app: app, address: address)
-            handOver(.deviceTokenRefused(destination, TokenFault(rawValue: fault)), now: now)
+            tellOwner(.deviceTokenRefused(destination, TokenFault(rawValue: fault)), now: now)
         case .tokenUsed(let kind, let app, let address):
             guard let kind = Destination.Kind(rawValue: kind), let app = owner.appIndex[app],
                 owner.owns(Shard.registry)
             else { return }
-            handOver(
+            tellOwner(
                 .deviceTokenUsed(Destination(kind: kind, app: app, address: address)), now: now)
         }
     }
@@ -150,8 +150,8 @@ extension NodeCore {
     }
 
     func replication(_ message: ReplicationMessage, _ header: MeshHeader, now: Moment) {
-        guard let record, let charter, header.cluster == charter.cluster, header.target == record.id,
-            header.targetGeneration == record.generation || header.targetGeneration == 0, !isOutdated(header)
+        guard let identity, let charter, header.cluster == charter.cluster, header.target == identity.id,
+            header.targetGeneration == identity.generation || header.targetGeneration == 0, !isOutdated(header)
         else { return counters.misaddressed += 1 }
         guard header.generation <= Incarnation.generationMax, let message = credible(message) else {
             return counters.leaps += 1
@@ -177,7 +177,7 @@ extension NodeCore {
     }
 
     private func outgoing(_ message: ControlMessage, to node: NodeID) -> NodeEffect? {
-        if node == record?.id {
+        if node == identity?.id {
             loopback.append(message)
             return nil
         }

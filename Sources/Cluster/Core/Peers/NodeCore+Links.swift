@@ -9,7 +9,7 @@ extension NodeCore {
     /// Probes the other members and announces whether this node is stranded. The coordinator decides whether to move
     /// its shards.
     func watchLinks(now: Moment) {
-        guard charter != nil, disk.durableBatch > 0, linkWatch.isDue(now: now.bootMilliseconds), let me = record?.id
+        guard charter != nil, disk.durableBatch > 0, linkWatch.isDue(now: now.bootMilliseconds), let me = identity?.id
         else { return }
         let members = Set(state.present.map(\.member.id)).subtracting([me])
         let rows = members.compactMap { membership?.row($0) }.filter { $0.state == .alive }
@@ -48,38 +48,34 @@ extension NodeCore {
     }
 
     private func lives(_ node: NodeID) -> Bool {
-        guard node != record?.id, let state = membership?.row(node)?.state else { return node == record?.id }
+        guard node != identity?.id, let state = membership?.row(node)?.state else { return node == identity?.id }
         return state == .alive || state == .suspect
     }
 
     /// Answers probes and records answers as proof of a working link. Returns true if the message needs no further
     /// handling.
     func hearLink(_ message: ReplicationMessage, _ header: MeshHeader, now: Moment) -> Bool {
-        greet(header, after: message, now: now)
         switch message {
         case .linkAsked(let number, let padding):
             replicate(
                 .linkHeard(number: number, padding: padding), to: header.sender, isAfterStored: false)
+            // A run's first probe is large. If small ones counted, a slow link would keep both nodes asking.
+            if !padding.isEmpty { probeIfOutdated(header, now: now) }
             return true
         case .linkHeard(let number, let padding):
             linkWatch.answered(number, isLarge: !padding.isEmpty, by: header.sender, now: now.bootMilliseconds)
             if isPresent(header.sender) { messageAges.answered(number, header, now: now.bootMilliseconds) }
             return true
-        case .copied, .promised, .rowsTaken:
-            linkWatch.heard(header.sender)
-            return false
-        case .copies, .promise, .rows, .rowsWanted, .digests: return false
+        case .copied, .promised, .rowsTaken: linkWatch.heard(header.sender)
+        case .copies, .promise, .rows, .rowsWanted, .digests: break
         }
+        probeIfOutdated(header, now: now)
+        return false
     }
 
-    /// Probes a member whose requests would be refused as outdated. Probes are no reason for that, or two nodes with a
-    /// slow link would keep each other asking.
-    private func greet(_ header: MeshHeader, after message: ReplicationMessage, now: Moment) {
-        switch message {
-        case .linkAsked, .linkHeard: return
-        default: break
-        }
-        guard isPresent(header.sender), messageAges.claimGreeting(header, now: now.bootMilliseconds) else { return }
+    /// Probes a member whose requests would be refused as outdated, because it has just come back.
+    private func probeIfOutdated(_ header: MeshHeader, now: Moment) {
+        guard isPresent(header.sender), messageAges.claimProbe(header, now: now.bootMilliseconds) else { return }
         let probe = ReplicationMessage.linkAsked(number: UInt64(clamping: now.bootMilliseconds), padding: [])
         replicate(probe, to: header.sender, isAfterStored: false)
     }

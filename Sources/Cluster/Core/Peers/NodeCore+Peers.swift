@@ -15,8 +15,8 @@ extension NodeCore {
     /// The header of this node's frames to a member; to a seed, whose identity is unknown, if `target` is nil.
     public func header(to target: Member?, minor: UInt8 = MeshHeader.minor) -> MeshHeader {
         MeshHeader(
-            minor: minor, cluster: charter?.cluster ?? .none, sender: record?.id ?? .none,
-            generation: record?.generation ?? 0, target: target?.id ?? .none,
+            minor: minor, cluster: charter?.cluster ?? .none, sender: identity?.id ?? .none,
+            generation: identity?.generation ?? 0, target: target?.id ?? .none,
             targetGeneration: target?.incarnation.generation ?? 0)
     }
 

@@ -37,15 +37,20 @@ extension NodeCore {
     /// started or the number is forged. The highest generation wins, so the number is stored and the next run starts
     /// above it. If this run has no lease, it ends as soon as that is durable.
     func noteLaterRun(_ generation: UInt64, now: Moment) {
-        guard let record, generation > record.generation, membership?.canHaveBegun(generation, now: now) == true else {
+        guard let identity, generation > identity.generation, membership?.canHaveBegun(generation, now: now) == true
+        else {
             return
         }
         if generation > laterRun {
             laterRun = generation
             laterRunBatch = disk.openBatch
-            disk.write([record.write(generation: generation)])
+            disk.write([identity.write(generation: generation)])
         }
-        guard disk.durableBatch >= laterRunBatch, takesPart, charter != nil, isShutOut(now: now) else { return }
+        // Peers ignore this run, so they would never answer its questions about the directory either.
+        let isAsking = !directory.isDone && !isKeptWaiting
+        guard disk.durableBatch >= laterRunBatch, takesPart || isAsking, charter != nil, isShutOut(now: now) else {
+            return
+        }
         isOver = true
         effects.append(.runIsOver)
     }

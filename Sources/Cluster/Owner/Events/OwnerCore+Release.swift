@@ -43,7 +43,7 @@ extension OwnerCore {
         let releasesNewest = waiting?.isDue(now: now) == true
         if releasesNewest {
             endStanding(name)
-            if let beside = name.beside, name.isPassed(beside) { dropBeside(name) }
+            if let beside = name.beside, name.isEndedByNewest(beside) { dropBeside(name) }
         }
         if let beside = name.beside { serveOwed(beside, of: name) }
         guard let newest = name.newest else { return }

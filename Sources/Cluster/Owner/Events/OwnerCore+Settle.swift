@@ -154,15 +154,19 @@ extension OwnerCore {
     func conclude(_ sending: Sending, of name: Name, _ found: EventOutcome) {
         let outcome = name.allowingForLostAnswers(found, of: sending)
         name.settle(sending, outcome)
-        // Devices may lack a state that has expired, whatever its producer is told.
-        noteOutcome(name, sending.sequence, found == .expired ? found : outcome, isRefusal: sending.tally.failed > 0)
+        // Devices may lack a state that has expired or failed, whatever its producer is told.
+        noteOutcome(name, sending.sequence, found, isRefusal: sending.tally.failed > 0)
         if outcome == .apnsAccepted { notePartialMiss(name, sending) }
         touchSettlement(name)
         if sending.wantsReceipts, mutant != .receiptWithheld || outcome != .superseded {
             let told = mutant == .receiptUntrue && sending !== name.newest ? .superseded : outcome
             let receipt = OwnerEffect.receipt(name.receipt(for: sending, told))
             // Until such an outcome is committed, the next owner could send the event after all.
-            if outcome.deniesArrival { afterWrites(of: name, receipt) } else { effects.append(receipt) }
+            if outcome.deniesArrival, sending.origin != nil {
+                afterWrites(of: name, receipt)
+            } else {
+                effects.append(receipt)
+            }
         }
         if settings.traces { effects.append(.stage(eventID: sending.record.eventID, .settled(outcome))) }
         // The devices go on waiting for the event that replaces this one, whatever its producer is told.

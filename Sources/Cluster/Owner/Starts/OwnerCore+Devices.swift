@@ -159,9 +159,9 @@ extension OwnerCore {
     /// The pause before a refused device token is tried again, by number of refusals, in milliseconds.
     private static let deviceTrialPauses: [Int64] = [60_000, 300_000, 3_600_000]
 
-    /// Whether a refused token of a device may be good. Nothing is sent to one without an occasion, so it is tried with
-    /// the next, as far as `StartTrials` allows: once after this node has read its row, because settings may have
-    /// changed since, at once when most others were refused as well, and else after pauses that grow.
+    /// Whether to try a refused device token with the next real push, if `StartTrials` allows. It is tried once after
+    /// its row was loaded, since settings may have changed; at once if most other tokens were refused too; and
+    /// otherwise after growing pauses.
     func isWorthATrial(_ token: DeviceToken) -> Bool {
         guard let refusal = token.refusal, !refusal.isDoubted else { return true }
         // A trial that got no answer has not confirmed that the token is dead.

@@ -98,7 +98,7 @@ extension OwnerCore {
     }
 
     private func refuseInstance(_ input: RegisterInput, _ name: Name?) {
-        // An app that is told `ended` ends its activity, which it must not do with one that it has only just begun.
+        // A future instance is not called `ended`, because the app would end the activity that it has just started.
         if let newest = name?.instance, input.instance ?? 0 > newest {
             let detail = "it has not begun, the newest is \(newest): register again after its first event"
             return refuse(input.origin, .badField, detail, at: "instance")

@@ -2,7 +2,7 @@ import Delivery
 
 /// A registered update token.
 final class TokenEntry {
-    /// What few tokens have, mostly those that APNs has refused. It is kept apart so that the others do not pay for it.
+    /// Fields that mostly refused tokens use, allocated on demand.
     private final class Rare {
         var disputedSequence: UInt64 = 0
         var doubt: TokenDoubt?

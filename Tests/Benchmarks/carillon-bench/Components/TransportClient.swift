@@ -3,6 +3,7 @@ import CLinux
 import Codes
 import HTTP2
 import Loops
+import Randomness
 
 /// The request of the transport benchmarks: a Live Activity update of usual size to one of 1000 devices.
 struct RequestShape {
@@ -13,12 +14,11 @@ struct RequestShape {
 
     init(port: UInt16) {
         self.port = port
-        var state: UInt64 = 42
+        var generator = SplitMix64(seed: 42)
         func digits(_ count: Int, of alphabet: [Character]) -> String {
             String(
                 (0..<count).map { _ -> Character in
-                    state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-                    return alphabet[Int(state >> 33) % alphabet.count]
+                    return alphabet[Int(generator.next() >> 33) % alphabet.count]
                 })
         }
         let hex = Array("0123456789abcdef")

@@ -1,6 +1,7 @@
 import CarillonClient
 import Codes
 import LocalCluster
+import Randomness
 import Wire
 
 /// Registers made-up update tokens, which only the neutral server accepts.
@@ -16,11 +17,10 @@ enum TokenLoad {
 
     /// A token of 64 digits that looks random and is different for each number.
     static func token(_ number: Int) -> PushToken {
-        var state = UInt64(number)
+        var generator = SplitMix64(seed: UInt64(number))
         var text = ""
         for _ in 0..<4 {
-            state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-            text += String(state | 1 << 63, radix: 16)
+            text += String(generator.next() | 1 << 63, radix: 16)
         }
         guard let token = PushToken(text) else { preconditionFailure("hexadecimal digits are a token") }
         return token

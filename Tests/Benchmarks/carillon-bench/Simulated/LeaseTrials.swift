@@ -53,7 +53,7 @@ extension LeaseWorld {
 
     private func coordinator() -> Int? {
         guard let id = nodes.first(where: \.isUp)?.core.coordinatorID else { return nil }
-        return nodes.firstIndex { $0.core.record?.id == id }
+        return nodes.firstIndex { $0.core.identity?.id == id }
     }
 
     func isServed(_ shard: UInt16) -> Bool {

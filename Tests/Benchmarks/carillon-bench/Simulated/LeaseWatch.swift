@@ -28,7 +28,7 @@ struct LeaseWatch {
         guard owners.count == latest.count else { return }
         let changed = Set(zip(owners, latest).compactMap { before, after in before == after ? nil : before })
         for (place, node) in nodes.enumerated() {
-            guard let id = node.core.record?.id, changed.contains(id), node.core.leaseUntil <= now,
+            guard let id = node.core.identity?.id, changed.contains(id), node.core.leaseUntil <= now,
                 counted[place] != node.core.leaseUntil
             else { continue }
             counted[place] = node.core.leaseUntil

@@ -203,8 +203,8 @@ struct LeaseWorld {
 extension LeaseWorld.Node {
     func header(to member: Member?) -> MeshHeader {
         MeshHeader(
-            cluster: core.charter?.cluster ?? .none, sender: core.record?.id ?? .none,
-            generation: core.record?.generation ?? 0, target: member?.id ?? .none,
+            cluster: core.charter?.cluster ?? .none, sender: core.identity?.id ?? .none,
+            generation: core.identity?.generation ?? 0, target: member?.id ?? .none,
             targetGeneration: member?.incarnation.generation ?? 0)
     }
 

@@ -27,7 +27,7 @@ extension CoreLoop {
             json.member("note", "a cluster of one node: R = W = 1, its disk holds the only copy")
         }
         json.member("version", CarillonNode.version)
-        json.member("phase", phase == .running ? "running" : "draining")
+        json.member("phase", gateway.stage == .serving ? "running" : "draining")
         json.member("time_ms", now.wallMilliseconds)
         json.member("uptime_ms", now.bootMilliseconds - startedAtMilliseconds)
         let readings = readings(now: now)

@@ -162,7 +162,7 @@ extension OwnerCore {
         }
     }
 
-    /// Loads update tokens before the shard's other rows. Returns the rows that need those, or that it cannot use.
+    /// Loads update tokens before the shard's other rows. Returns the rows that are left for the main pass.
     func readAhead(tokens rows: ArraySlice<Adoption.Row>, of shard: UInt16) -> [Adoption.Row] {
         rows.filter { row in
             guard let token = TokenRow(bytes: row.value), token.fault == nil,
@@ -298,7 +298,7 @@ extension OwnerCore {
         giveUpLoaded(name)
     }
 
-    /// Leaves it unknown what became of the newest event, if it has no outcome, instead of sending it again.
+    /// Settles a pending newest event as `unknown` instead of sending it again.
     private func giveUpLoaded(_ name: Name, keepsBeside: Bool = false) {
         if !keepsBeside { clearLoadedBeside(name) }
         guard let sequence = name.newest?.sequence, name.recent.isPending(sequence) else { return }

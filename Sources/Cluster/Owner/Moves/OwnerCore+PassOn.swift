@@ -74,6 +74,9 @@ extension OwnerCore {
                 follower.sent = 0
                 name.owe(follower, now: now)
             }
+            if mutant == .passedOnAlertRingsForAll, !unrung.isEmpty {
+                for follower in name.audience(of: alert) { follower.sent = 0 }
+            }
             // The newest alert also rings on the tokens that have yet to get the older one.
             guard !unrung.isEmpty || resumed != nil else { continue }
             name.queueOffer(after: openBatch.number)

@@ -1,7 +1,7 @@
 public import Wire
 
 /// The node's identity, stored as one row. It is created with the data directory and lost with it.
-public struct NodeRecord: Hashable, Sendable {
+public struct NodeIdentity: Hashable, Sendable {
     /// Version of the stored form.
     static let layoutVersion: UInt8 = 2
     static let key = Array("node".utf8)

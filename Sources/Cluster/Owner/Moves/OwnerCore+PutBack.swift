@@ -70,8 +70,8 @@ extension OwnerCore {
         shards[Int(name.shard)].putBack = openBatch.number
         guard sending === name.beside else { return }
         // An end waits for nothing that APNs has put off, and an instance that ends before its start is not started.
-        let isPassed = name.isPassed(sending) && name.newest?.isDue(now: now) == true
-        if isPassed { dropBeside(name) } else { writeBeside(name) }
+        let isEnded = name.isEndedByNewest(sending) && name.newest?.isDue(now: now) == true
+        if isEnded { dropBeside(name) } else { writeBeside(name) }
     }
 
     /// Offers a record that cannot be put back, because it may have reached a device, to the followers that lack it.
@@ -87,8 +87,7 @@ extension Name {
         follower.underWay.map { .offer(PushItem(recalling: $0.ticket, upTo: offerCount), [follower.destination]) }
     }
 
-    /// Whether only the recall has kept a lane from replaying a state whose answer was lost. The follower then still
-    /// lacks that state, and nobody would send it if the report settled it.
+    /// Whether a recall has stopped the retry after a lost answer. The event must stay unsettled to be sent again.
     func isReplayRecalled(_ report: LaneReport, from follower: Follower?, now: Moment) -> Bool {
         guard report.outcome == .unknown, let follower, follower.awaits(report.offer), let sending = follower.underWay
         else { return false }

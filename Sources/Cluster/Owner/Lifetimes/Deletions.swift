@@ -9,7 +9,7 @@ struct Deletions {
     private static let rowsPerPiece = 500
     private static let pauseMilliseconds: Int64 = 20
 
-    /// The one that the last piece did not finish, and those behind it.
+    /// The deletion in progress, and the deletions that wait.
     private var open: Remains?
     private var queue = FIFO<Remains>()
     private var pieceAt = Int64.min

@@ -1,7 +1,7 @@
 public import Codes
 
 /// Maps token hashes to their owners and expiry times.
-public struct TokenTable: Sendable {
+public struct AccessTokens: Sendable {
     /// Somebody who has a token.
     public struct Owner: Sendable, Hashable {
         /// The name, as in a certificate: rights and limits go by it.
