@@ -115,7 +115,8 @@ extension World {
     var isWhole: Bool {
         guard nodes.allSatisfy(\.isUp) else { return false }
         let first = nodes[0]
-        guard first.core.voters.count == Seat.voters(of: nodes.count),
+        // Until a new set of voters is committed, the former one may come back, with its lost voter.
+        guard first.core.possibleVoters.count == 1, first.core.voters.count == Seat.voters(of: nodes.count),
             nodes.allSatisfy({ $0.core.stateIndex == first.core.stateIndex && $0.core.voters == first.core.voters })
         else { return false }
         let copies = min(replicas, nodes.count)
