@@ -139,7 +139,8 @@ struct ReceiptChecks: Sendable {
     ) -> Checks.Problem? {
         guard Self.areWanted(mark) else { return (.answersAreTrue, "nobody wanted a receipt of \(mark)") }
         guard report.outcome.isFinal else { return nil }
-        if let before = outcomes.updateValue(report.outcome, forKey: mark) {
+        // A retry that was under way when its name was forgotten is a new event, with an outcome of its own.
+        if let before = outcomes.updateValue(report.outcome, forKey: mark), !isForgotten {
             return (
                 .answersAreTrue,
                 "\(mark) has two final outcomes: \(before.rawValue) and \(report.outcome.rawValue)"
