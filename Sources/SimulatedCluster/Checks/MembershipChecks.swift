@@ -10,7 +10,7 @@ struct MembershipChecks: Sendable {
 
     /// A node that starts from a backup cannot know of later runs, whose clock may have been ahead.
     mutating func started(_ member: Member, isFromBackup: Bool) -> Checks.Problem? {
-        if isFromBackup, let known = own[member.id], known > member.incarnation { return nil }
+        if isFromBackup, let known = own[member.id], known.generation > member.incarnation.generation { return nil }
         own[member.id] = member.incarnation
         guard member.incarnation.generation <= spoken[member.id] ?? 0 else { return nil }
         return (.incarnationIsOwn, "it started with generation \(member.incarnation.generation) again")

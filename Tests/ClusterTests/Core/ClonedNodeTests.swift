@@ -45,6 +45,17 @@ import Wire
         #expect(net.until(60_000) { $0.begunAnew == 1 && $0.isWhole })
     }
 
+    @Test func aCopyFollowsAMemberThatHasRestartedMeanwhile() {
+        var net = whole()
+        net.clone("n2", at: "copy")
+        net.advance(5_000)
+        net.start("n2")
+        net.advance(40_000)
+        #expect(net.begunAnew == 0 && net.maySend("n2") && !net.maySend("copy"))
+        net.kill("n2")
+        #expect(net.until(90_000) { $0.maySend("copy") })
+    }
+
     /// The original's machine was paused, and the copy was started because the original did not answer.
     @Test func whoWasAwayGivesWayToItsCopy() {
         var net = whole()

@@ -40,6 +40,11 @@ import Wire
         #expect(trouble == nil)
     }
 
+    @Test mutating func hurriedProbesMakeNoLinkSilent() {
+        ask(20, every: 10, small: false, large: false)
+        #expect(trouble == nil)
+    }
+
     /// A machine that stood still has asked nobody meanwhile.
     @Test mutating func nobodyOwesAnAnswerForAPause() {
         ask(1)

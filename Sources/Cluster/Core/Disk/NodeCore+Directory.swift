@@ -76,7 +76,7 @@ extension NodeCore {
     }
 
     func writeIdentity() {
-        if let identity { disk.write([identity.write]) }
+        if let identity { disk.write([identity.write(generation: max(identity.generation, laterRun))]) }
     }
 
     /// Answers a starting node with its mark from the local log, or with `diverged` if it is a witness.

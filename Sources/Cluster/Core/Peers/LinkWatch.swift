@@ -25,6 +25,8 @@ struct LinkWatch: Sendable {
         /// Probes since the last answer. They are counted rather than timed, so that a pause of this machine does not
         /// make its peers look silent.
         var unanswered = 0
+        /// When the next probe counts. Hurried ones in between leave a peer no time to answer.
+        var countsAt = Int64.min
         /// The number of the large probe in flight.
         var large: UInt64?
         /// Consecutive large probes that went unanswered although later probes were answered.
@@ -84,7 +86,7 @@ struct LinkWatch: Sendable {
         }
         let isLarge = !isSilent && link.large == nil && now >= link.largeAt
         if isLarge { link.large = number }
-        link.unanswered += 1
+        if now >= link.countsAt { (link.unanswered, link.countsAt) = (link.unanswered + 1, now + Self.askMilliseconds) }
         links[node] = link
         return Question(node: node, number: number, isLarge: isLarge)
     }

@@ -46,8 +46,10 @@ extension NodeCore {
             laterRunBatch = disk.openBatch
             disk.write([identity.write(generation: generation)])
         }
-        // Peers ignore this run, so they would never answer its questions about the directory either.
-        let isAsking = !directory.isDone && !isKeptWaiting
+        // Peers ignore this run, so they would never answer its questions about the directory either. A twin first
+        // gives its member time to come back. A restored node is left to its operator, because only the first run of a
+        // process counts as restored.
+        let isAsking = !directory.isDone && !settings.isRestored && (!isKeptWaiting || isAmongMembers)
         guard disk.durableBatch >= laterRunBatch, takesPart || isAsking, charter != nil, isShutOut(now: now) else {
             return
         }
