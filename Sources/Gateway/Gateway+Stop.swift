@@ -9,7 +9,7 @@ extension Gateway {
         case serving
         /// The node hands its shards to others. It still takes events, and routes them to their new owners.
         case handingOver
-        /// The node refuses new events, and finishes those that it has accepted.
+        /// The node finishes what it has accepted. It refuses new events, and making or deleting channels.
         case finishing
     }
 

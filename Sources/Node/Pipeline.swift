@@ -5,7 +5,8 @@ internal import Gateway
 internal import Loops
 internal import Wire
 
-/// The core thread's loop, which takes events through the pipeline. The stages are implemented in Stages/.
+/// The core thread's loop, which takes events through the pipeline. Stages/ connects it with the pure targets that
+/// decide: `Gateway` for Ingest and Route, `Cluster` for Replicate and Settle, `Delivery` for Admit and Dispatch.
 extension CoreLoop {
     /// One turn of the core thread.
     func turn() {

@@ -1,7 +1,7 @@
 /// Why a token is in quarantine: APNs reports the wrong environment or topic, which deleting the token would not fix
 /// (Docs/APNs.md 3.4), or has reported many tokens dead at once. The token is kept and shown, but not sent to until it
 /// is registered again or `TokenTrials` retries it.
-public enum TokenFault: UInt8, Hashable, Sendable {
+public enum TokenFault: UInt8, Hashable, Sendable, CaseIterable {
     /// 400 `BadDeviceToken`: no token, or one of the other environment.
     case wrongEnvironment = 1
     /// 400 `DeviceTokenNotForTopic`: a token of another app.
@@ -11,11 +11,16 @@ public enum TokenFault: UInt8, Hashable, Sendable {
 
     /// The fault that an answer means; nil when the token is dead instead.
     init?(status: UInt16, reason: String) {
-        guard status == 400 else { return nil }
-        switch reason {
-        case "BadDeviceToken": self = .wrongEnvironment
-        case "DeviceTokenNotForTopic": self = .wrongTopic
-        default: return nil
+        guard status == 400, let fault = Self.allCases.first(where: { $0.refusal == reason }) else { return nil }
+        self = fault
+    }
+
+    /// The reason that APNs gives with 400; nil for a dead token.
+    var refusal: String? {
+        switch self {
+        case .wrongEnvironment: "BadDeviceToken"
+        case .wrongTopic: "DeviceTokenNotForTopic"
+        case .dead: nil
         }
     }
 

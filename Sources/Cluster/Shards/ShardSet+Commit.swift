@@ -1,6 +1,7 @@
 import Wire
 
-/// When a change counts as committed: once enough of its shard's replicas have it on disk.
+/// When a change counts as committed: once enough of its shard's replicas have it on disk. `ShardEntry.copiesNeeded`
+/// says how many are enough, and `durable(on:own:)` in ShardMember.swift counts them.
 extension ShardSet {
     /// Puts a shard on the list of those whose changes may have become committed.
     func scheduleCheck(_ shard: HeldShard) {

@@ -60,7 +60,7 @@ extension Grammar {
         if case .integer(let range) = option.kind { text += " \(range.lowerBound) to \(range.upperBound)." }
         if option.isRepeatable { text += " Can be repeated." }
         if option.isRequired { text += " Required." }
-        if let fallback = option.fallback { text += " Default: \(fallback)." }
+        if let fallback = option.fallback, !fallback.isEmpty { text += " Default: \(fallback)." }
         if let variable = option.variable { text += " [\(variable)]" }
         return text
     }

@@ -6,13 +6,13 @@ public enum Outcome: String, Sendable, CaseIterable {
     case apnsAccepted = "apns_accepted"
     /// A newer event of its key took its place before it was sent.
     case superseded
-    /// The event waits longer than usual, for a budget or because APNs is paused. This outcome is not final.
+    /// APNs has put the event off or cannot be reached, and it is tried again. This outcome is not final.
     case deferred
     /// The event's `expires_at_ms` passed before it was sent.
     case expired
     /// APNs refused it, or every destination is gone; the reason says more.
     case failed
-    /// The event was sent and the answer was lost.
+    /// The event may have arrived: its answer was lost, or a former owner may have sent it.
     case unknown
 
     /// Whether nothing more will be heard of the event.

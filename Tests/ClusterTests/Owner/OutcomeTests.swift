@@ -69,6 +69,19 @@ import Wire
         #expect(out.outcomes == [isChannel ? "e failed" : "e unknown"])
     }
 
+    @Test func aRestartDoesNotHideAWrongEnvironment() throws {
+        var driver = CoreDriver()
+        driver.register("t")
+        let (item, places) = try #require(driver.publishDurably(CoreDriver.event("e")).offers.first)
+        driver.report(item, places[0], .gone(status: 400, reason: "BadDeviceToken", sinceMilliseconds: nil))
+        driver.publishDurably(CoreDriver.event("f"))
+        driver.restart()
+        driver.wait(milliseconds: 1_000)
+        #expect(driver.core.missedCount == 1 && driver.core.tokenlessCount == 0)
+        _ = driver.deliver(driver.register("good"), seconds: 2)
+        #expect(driver.core.missedCount == 0)
+    }
+
     @Test func aLostAnswerDoesNotHideAWrongEnvironment() throws {
         var driver = CoreDriver()
         driver.register("t")

@@ -51,10 +51,21 @@ extension OwnerCore {
     /// Rebuilds a name's miss from its stored outcome after a take-over.
     func resumeMiss(_ name: Name) {
         guard let last = name.recent.last else { return }
-        noteOutcome(name, last.sequence, last.outcome)
+        // An event that has found all tokens refused has no outcome, and their refusal is still the reason.
+        let refusal = last.outcome.isFinal ? nil : refusalOfAllTokens(of: name)
+        noteOutcome(name, last.sequence, refusal.map { .failed(reason: $0) } ?? last.outcome)
         // The time of the miss is not stored. Use the record's, so that a take-over does not make the miss recent
         // again.
         if let accepted = name.newest?.record.acceptedAtMilliseconds { misses.backdate(name, to: accepted) }
+    }
+
+    private func refusalOfAllTokens(of name: Name) -> String? {
+        guard name.tokenCount == 0 else { return nil }
+        for destination in quarantine.destinations(of: name) {
+            guard let token = quarantine[destination], token.row.instance == name.instance else { continue }
+            if let refusal = token.doubt.fault.refusal { return refusal }
+        }
+        return nil
     }
 
     func lastOutcome(_ name: Name) -> EventOutcome? {
