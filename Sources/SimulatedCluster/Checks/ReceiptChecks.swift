@@ -112,6 +112,14 @@ struct ReceiptChecks: Sendable {
         if isForwarded { forwarded.insert(mark) }
     }
 
+    /// A retry was accepted as a new event because its name had been forgotten. Its outcome says nothing about what
+    /// became of the first attempt.
+    mutating func beginAgain(_ mark: EventMark) {
+        outcomes[mark] = nil
+        counted.remove(mark)
+        confirmed.remove(mark)
+    }
+
     /// The acknowledgement has arrived at its producer.
     mutating func heard(_ mark: EventMark, entry: Int, line: UInt64, at time: Int64) {
         guard let owner = owners[mark] else { return }

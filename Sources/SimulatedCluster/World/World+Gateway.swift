@@ -199,6 +199,7 @@ extension World {
         guard let mark = EventMark(eventID: ack.eventID).map({ half($0, isChannel: isChannel) }) else { return }
         checkCopies(of: mark, ack, mayBeOld: ack.isRepeated || isHalf, node)
         if !ack.isRepeated {
+            if checks.deliveries.isForgotten(mark) { checks.receipts.beginAgain(mark) }
             checks.receipts.acknowledged(
                 mark, by: node.index, run: node.run, epoch: ack.version.epoch, isForwarded: Gateway.isForwarded(origin))
         }
