@@ -2,7 +2,7 @@ internal import CLinux
 internal import CSQLite
 import Codes
 
-/// One SQLite connection: opened by one thread, then used by one other.
+/// One SQLite connection: it is used by one thread at a time.
 final class Database {
     private let connection: OpaquePointer
     /// Written by SQLite after every commit; lives as long as the connection.

@@ -62,10 +62,15 @@ public final class Store: Sendable {
     ///
     /// Throws `storageCorrupt` when the disk has spoilt a key, or a value of one of the settings' `vitalKinds`.
     public func load(_ body: (UInt8, [UInt8], [UInt8]) -> Void) throws(Fault) {
-        let file = file.withLock { $0 }
-        precondition(file != nil, "load after start")
-        try file?.batches.load(vitalKinds: settings.vitalKinds) { entry in
-            body(entry.kind, Array(entry.key), entry.value.map { Array($0) } ?? [])
+        // Reading the file and skipping replaced entries take almost as long as the caller takes to restore the rows.
+        try ReadAhead.run(name: "load") { [self] (hand: (RawWrite) -> Void) throws(Fault) in
+            let file = file.withLock { $0 }
+            precondition(file != nil, "load after start")
+            try file?.batches.load(vitalKinds: settings.vitalKinds) { entry in
+                hand(RawWrite(kind: entry.kind, key: Array(entry.key), value: entry.value.map { Array($0) }))
+            }
+        } use: { row in
+            body(row.kind, row.key, row.value ?? [])
         }
     }
 

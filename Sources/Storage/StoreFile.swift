@@ -1,6 +1,6 @@
 import Codes
 
-/// The database of a directory, open and locked. Owned by one thread at a time: the opener, then the writer.
+/// The database of a directory, open and locked. Owned by one thread at a time: the opener, the loader, the writer.
 final class StoreFile {
     private let database: Database
     /// The places of the database file and its write-ahead log.

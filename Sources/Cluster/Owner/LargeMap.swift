@@ -18,12 +18,19 @@ struct LargeMap<Key: Hashable, Value> {
     var isEmpty: Bool { count == 0 }
 
     /// It has no setter, through which a change to an array would copy the array. `change` works in place.
-    subscript(key: Key) -> Value? { position(of: key, hash: Self.hash(key)).map { entry(at: $0).value } }
+    subscript(key: Key) -> Value? { position(of: key).map { entry(at: $0).value } }
+
+    func contains(_ key: Key) -> Bool { position(of: key) != nil }
 
     func entry(at position: Int) -> Entry { pages[position / Self.pageSize][position % Self.pageSize] }
 
+    var all: some Sequence<Entry> { pages.joined() }
+
     /// The entries at the lowest positions.
-    func prefix(_ most: Int) -> some Sequence<Entry> { pages.joined().prefix(most) }
+    func prefix(_ most: Int) -> some Sequence<Entry> { all.prefix(most) }
+
+    /// The entries at the highest positions, the last one first.
+    func last(_ most: Int) -> some Sequence<Entry> { (0..<count).suffix(most).reversed().lazy.map(entry) }
 
     /// Returns the value that was replaced.
     @discardableResult
@@ -40,13 +47,23 @@ struct LargeMap<Key: Hashable, Value> {
     /// Changes a value in place. Returns nil if the key has none.
     @discardableResult
     mutating func change<Result>(_ key: Key, _ body: (inout Value) -> Result?) -> Result? {
-        guard let position = position(of: key, hash: Self.hash(key)) else { return nil }
+        guard let position = position(of: key) else { return nil }
+        return body(&pages[position / Self.pageSize][position % Self.pageSize].value)
+    }
+
+    /// Changes a value in place, after adding `initial` if the key has none.
+    mutating func change<Result>(
+        _ key: Key, from initial: @autoclosure () -> Value, _ body: (inout Value) -> Result
+    ) -> Result {
+        let position = position(of: key) ?? count
+        if position == count { updateValue(initial(), forKey: key) }
         return body(&pages[position / Self.pageSize][position % Self.pageSize].value)
     }
 
     /// Removes and returns the key's value if it satisfies `holds`.
     @discardableResult
     mutating func removeValue(forKey key: Key, if holds: (Value) -> Bool = { _ in true }) -> Value? {
+        guard !isEmpty else { return nil }
         let hash = Self.hash(key)
         guard let position = position(of: key, hash: hash), holds(entry(at: position).value) else { return nil }
         index.remove(hash: hash, position: position)
@@ -63,6 +80,9 @@ struct LargeMap<Key: Hashable, Value> {
         pages[position / Self.pageSize][position % Self.pageSize] = new
         return old
     }
+
+    /// Many maps are usually empty, and every event asks them, so that case costs no hash.
+    private func position(of key: Key) -> Int? { isEmpty ? nil : position(of: key, hash: Self.hash(key)) }
 
     private func position(of key: Key, hash: UInt32) -> Int? {
         index.position(hash: hash) { entry(at: $0).key == key }

@@ -111,7 +111,7 @@ public final class OwnerCore {
     var unsent = TimeLine<Name>()
     var misses = Misses()
     /// The destinations whose pushes are being retried, by name.
-    var stragglers: [Name: Stragglers] = [:]
+    var stragglers = LargeMap<Name, Stragglers>()
     /// Names whose stamps were far in the future at take-over.
     var futureStamped: Set<Name> = []
 

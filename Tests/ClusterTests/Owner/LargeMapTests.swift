@@ -21,6 +21,13 @@ import Testing
         #expect(keys.allSatisfy { $0.timesHashed == 1 })
     }
 
+    @Test func theLastEntriesComeNewestFirst() {
+        var map = LargeMap<Int, Void>()
+        #expect(Array(map.last(3)).isEmpty && !map.contains(0))
+        for key in 0...4_096 { map.updateValue((), forKey: key) }
+        #expect(map.last(3).map(\.key) == [4_096, 4_095, 4_094] && map.contains(0))
+    }
+
     @Test func holdsWhatADictionaryHoldsOverSeveralPages() {
         var dice = Dice(seed: 1)
         var map = LargeMap<UInt64, Int>()

@@ -33,7 +33,7 @@ import Testing
         out += driver.wait(milliseconds: 2_000)
         #expect(out.offers.isEmpty && out.receipts.isEmpty && isQuiet(driver))
         #expect(offersOfNextOwner(&driver) == [[phone]])
-        #expect(driver.core.startHistory.times.values.map(\.count) == [1])
+        #expect(driver.core.startHistory.times.all.map(\.value.count) == [1])
     }
 
     @Test(arguments: [false, true]) func aShardKnowsTheDevicesWhoseTimesLeaveWithIt(restarts: Bool) {

@@ -5,7 +5,7 @@ import Delivery
 struct Expiries {
     /// The earliest time of each name, in milliseconds since 1970. Later ones are added when that has passed, so a
     /// stream of events costs one entry.
-    private var times: [Name: Int64] = [:]
+    private var times = LargeMap<Name, Int64>()
     private var line = TimeLine<Name>()
 
     var count: Int { line.count }
@@ -14,13 +14,13 @@ struct Expiries {
     mutating func watch(_ name: Name) {
         for sending in name.unsettled where sending.isReleased && sending.isUnoffered {
             guard let time = sending.record.expiresAtMilliseconds, time < times[name] ?? .max else { continue }
-            times[name] = time
+            times.updateValue(time, forKey: name)
             line.append(TimeLine.Entry(name: name, milliseconds: time))
         }
         if line.hasDoubled { line.keep { [times] in times[$0.name] == $0.milliseconds } }
     }
 
-    mutating func remove(_ name: Name) { times[name] = nil }
+    mutating func remove(_ name: Name) { times.removeValue(forKey: name) }
 
     /// Removes and returns a name whose time has come.
     mutating func takeDue(now: Moment) -> Name? {

@@ -176,7 +176,7 @@ extension OwnerCore {
             noteUnsent(name, since: since)
             keepLateForStragglers(name, after: sending)
         case .cleared:
-            if !stragglers.isEmpty { stragglers[name] = nil }
+            stragglers.removeValue(forKey: name)
         }
     }
 

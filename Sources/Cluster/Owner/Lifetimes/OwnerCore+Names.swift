@@ -26,7 +26,7 @@ extension OwnerCore {
     func vacate(_ name: Name) {
         admission.withdraw(ticket: name.tickets.first)
         misses.remove(name)
-        stragglers[name] = nil
+        stragglers.removeValue(forKey: name)
         expiries.remove(name)
         withheld[name] = nil
         startsAwaitingDevices.remove(name)

@@ -4,7 +4,7 @@ import Delivery
 struct StartHistory {
     private static let hour: Int64 = 3_600_000
 
-    private(set) var times: [DeviceName: [StartTime]] = [:]
+    private(set) var times = LargeMap<DeviceName, [StartTime]>()
     /// How many of the times each producer has caused, by `StartTime.producer`.
     private(set) var counts: [UInt32: Int] = [:]
     /// The devices that have times of each shard, so that a hand-over looks at no others.
@@ -26,7 +26,7 @@ struct StartHistory {
     }
 
     mutating func add(_ time: StartTime, of device: DeviceName, now: Moment) {
-        times[device, default: []].append(time)
+        times.change(device, from: []) { $0.append(time) }
         counts[time.producer, default: 0] += 1
         devicesByShard[time.shard, default: []].insert(device)
         watch(device, since: time.milliseconds, now: now)
@@ -73,7 +73,7 @@ struct StartHistory {
         for (place, time) in all.enumerated() {
             if goes(place, time) { gone.append(time) } else { kept.append(time) }
         }
-        times[device] = kept.isEmpty ? nil : kept
+        if kept.isEmpty { times.removeValue(forKey: device) } else { times.updateValue(kept, forKey: device) }
         for time in gone {
             let left = count(of: time.producer) - 1
             counts[time.producer] = left > 0 ? left : nil

@@ -5,7 +5,7 @@ struct StartTable {
     /// A start that awaits its update token, with the stored time of that state in milliseconds since 1970.
     private typealias Wait = (name: Name, device: DeviceName, instance: UInt32, since: Int64)
 
-    private(set) var lists: [Name: StartList] = [:]
+    private(set) var lists = LargeMap<Name, StartList>()
     /// How many starts and dismissals are recorded on the names that each producer has created, and the latter alone.
     private(set) var countsByCreator = Holdings()
     private(set) var dismissalsByCreator = Holdings()
@@ -32,14 +32,14 @@ struct StartTable {
         change(name) { $0.put(start) }
     }
 
-    mutating func sort(_ name: Name) { lists[name]?.sort() }
+    mutating func sort(_ name: Name) { lists.change(name) { $0.sort() } }
 
     /// Removes and returns a name's starts. Deleting their rows is up to the caller.
     mutating func take(_ name: Name) -> [DeviceStart] {
         guard let all = lists[name]?.all else { return [] }
         for start in all { endSending(start, name) }
         change(name) { $0 = StartList() }
-        lists[name] = nil
+        lists.removeValue(forKey: name)
         return all
     }
 
@@ -76,7 +76,7 @@ struct StartTable {
             change(&list)
             return (list.all.count - count, list.dismissals - dismissals, list.awaited - awaited)
         }
-        let added = apply(to: &lists[name, default: StartList()])
+        let added = lists.change(name, from: StartList(), apply)
         countsByCreator.add(name.creator, added.count)
         dismissalsByCreator.add(name.creator, added.dismissals)
         awaitedCount += added.awaited

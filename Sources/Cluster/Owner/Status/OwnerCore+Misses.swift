@@ -17,7 +17,7 @@ extension OwnerCore {
 
     /// Some of the names that `tokenlessCount` counts.
     public func tokenlessNames(atMost count: Int, now: Moment) -> [NameRow] {
-        misses.tokenless.prefix(count).map { nameRow($0, now) }
+        misses.tokenless.last(count).map { nameRow($0.key, now) }
     }
 
     /// `isRefusal` says that APNs objected to the request, and not to its destination.

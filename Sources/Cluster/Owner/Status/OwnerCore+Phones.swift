@@ -28,7 +28,7 @@ extension OwnerCore {
         }
         let wanted = Array(text.utf8)
         // Quarantined tokens come first, since they are the likely reason for the query.
-        var rows = quarantine.tokens.prefix(Self.phoneLookMax).filter {
+        var rows = quarantine.tokens.last(Self.phoneLookMax).filter {
             $0.value.row.user == wanted || $0.value.row.device == wanted
         }.map { row($0.key, $0.value, now) }
         if owns(Shard.registry) {
@@ -42,7 +42,7 @@ extension OwnerCore {
             if rows.count >= Self.phonesMax { break }
         }
         var startsSeen = 0
-        for (name, list) in starts.lists {
+        for (name, list) in starts.lists.last(Self.phoneLookMax + 1) {
             startsSeen += max(1, min(list.all.count, ActivityAnswer.entriesMax))
             guard startsSeen <= Self.phoneLookMax, rows.count < Self.phonesMax else { break }
             rows += list.all.suffix(ActivityAnswer.entriesMax).filter {

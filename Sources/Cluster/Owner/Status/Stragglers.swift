@@ -23,11 +23,11 @@ extension OwnerCore {
     func watchStragglers(_ report: LaneReport, _ name: Name) {
         switch report.outcome {
         case .deferred(let reason):
-            stragglers[name, default: Stragglers()].add(report.destination, reason: reason, now: now.bootMilliseconds)
+            let time = now.bootMilliseconds
+            stragglers.change(name, from: Stragglers()) { $0.add(report.destination, reason: reason, now: time) }
         case .accepted, .failed, .gone:
-            guard !stragglers.isEmpty else { return }
-            stragglers[name]?.since[report.destination] = nil
-            if stragglers[name]?.since.isEmpty == true { stragglers[name] = nil }
+            stragglers.change(name) { $0.since[report.destination] = nil }
+            stragglers.removeValue(forKey: name, if: \.since.isEmpty)
         case .superseded, .expired, .unknown, .stale, .overloaded: break
         }
     }
@@ -40,7 +40,7 @@ extension OwnerCore {
         }
         guard let oldest = found.since.values.min() else { return }
         found.areOvertaken = true
-        stragglers[name] = found
+        stragglers.updateValue(found, forKey: name)
         noteUnsent(name, since: oldest)
     }
 }

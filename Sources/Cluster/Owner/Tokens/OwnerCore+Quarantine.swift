@@ -103,7 +103,7 @@ extension OwnerCore {
     /// The settings of these apps have changed, so APNs may take the tokens now that it called foreign.
     func retryQuarantined(of apps: Set<UInt16>) {
         guard !apps.isEmpty else { return }
-        for (_, destinations) in quarantine.byName.sorted(by: { $0.key < $1.key }) {
+        for (_, destinations) in quarantine.byName.all.sorted(by: { $0.key < $1.key }) {
             for destination in destinations where apps.contains(destination.app) {
                 guard let doubt = quarantine[destination]?.doubt, doubt.fault != .dead else { continue }
                 if doubt.appChecksum != appChecksum(destination) { wait(for: destination, doubt) }

@@ -14,11 +14,11 @@ struct QuarantinedToken {
 
 /// The update tokens that APNs has refused. They are kept and shown, but nothing is sent to them.
 struct Quarantine {
-    private(set) var tokens: [Destination: QuarantinedToken] = [:]
+    private(set) var tokens = LargeMap<Destination, QuarantinedToken>()
     /// No list is empty.
-    private(set) var byName: [Name: [Destination]] = [:]
+    private(set) var byName = LargeMap<Name, [Destination]>()
     /// The tokens whose registration named a device.
-    private var byOwner: [TokenOwner: [Destination]] = [:]
+    private var byOwner = LargeMap<TokenOwner, [Destination]>()
     private(set) var countsByProducer = Holdings()
     /// How many of each app's tokens APNs calls dead, and how many it refuses for another reason.
     private(set) var deadCounts: [UInt16: Int] = [:]
@@ -33,9 +33,9 @@ struct Quarantine {
 
     mutating func add(_ destination: Destination, of name: Name, row: TokenRow, doubt: TokenDoubt) {
         let token = QuarantinedToken(name: name, row: row, doubt: doubt, position: byName[name]?.count ?? 0)
-        tokens[destination] = token
-        byName[name, default: []].append(destination)
-        if !row.device.isEmpty { byOwner[token.owner, default: []].append(destination) }
+        tokens.updateValue(token, forKey: destination)
+        byName.change(name, from: []) { $0.append(destination) }
+        if !row.device.isEmpty { byOwner.change(token.owner, from: []) { $0.append(destination) } }
         count(token, app: destination.app, 1)
     }
 
@@ -43,15 +43,15 @@ struct Quarantine {
         guard let token = tokens.removeValue(forKey: destination) else { return nil }
         count(token, app: destination.app, -1)
         if !token.row.device.isEmpty {
-            byOwner[token.owner]?.removeAll { $0 == destination }
-            if byOwner[token.owner]?.isEmpty == true { byOwner[token.owner] = nil }
+            byOwner.change(token.owner) { list in list.removeAll { $0 == destination } }
+            byOwner.removeValue(forKey: token.owner, if: \.isEmpty)
         }
-        guard let last = byName[token.name]?.popLast() else { return token }
+        guard let last = byName.change(token.name, { $0.popLast() }) else { return token }
         if last != destination {
-            byName[token.name]?[token.position] = last
-            tokens[last]?.position = token.position
-        } else if byName[token.name]?.isEmpty == true {
-            byName[token.name] = nil
+            byName.change(token.name) { $0[token.position] = last }
+            tokens.change(last) { $0.position = token.position }
+        } else {
+            byName.removeValue(forKey: token.name, if: \.isEmpty)
         }
         return token
     }

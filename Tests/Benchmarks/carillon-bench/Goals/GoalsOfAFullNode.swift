@@ -28,6 +28,8 @@ extension GoalsBenchmark {
         report.add(
             "slowest ack meanwhile, ms", [full.slowest], against: "empty node", [empty.slowest],
             goal: .atMost(empty.slowest + 10))
+        // A table that grows all at once shows here.
+        report.add("slowest ack of a new name, ms", [Double(load.latencies.max() ?? 0) / 1e6], goal: nil)
     }
 
     /// Publishes single events until the node is quiet: seconds of CPU, seconds in all, and the slowest ack in ms.

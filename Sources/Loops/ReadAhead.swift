@@ -1,0 +1,52 @@
+/// Makes elements on a second thread while the caller's thread uses the earlier ones.
+public enum ReadAhead {
+    /// Elements travel in pieces, so that the threads seldom wake each other.
+    private static let pieceCount = 512
+    /// The reader pauses while this many pieces wait.
+    private static let piecesMax = 8
+
+    /// Runs `read` on a thread called `name`, and passes each element that it hands out to `use`, in order. What `read`
+    /// throws is thrown after its last element was used. This is for start-up: it traps if it gets no thread.
+    public static func run<Element: Sendable, Failure: Error>(
+        name: String, read: @escaping @Sendable ((Element) -> Void) throws(Failure) -> Void, use: (Element) -> Void
+    ) throws(Failure) {
+        let mailbox = Mailbox<[Element]>(capacity: piecesMax)
+        let reader = LoopThread(name: name)
+        let failure = Lock<Failure?>(nil)
+        reader.start {
+            var piece: [Element] = []
+            func post() {
+                while !mailbox.post(piece) { pause(until: reader.wakeup) }
+                piece = []
+            }
+            do throws(Failure) {
+                try read { element in
+                    piece.append(element)
+                    if piece.count == pieceCount { post() }
+                }
+            } catch {
+                failure.withLock { $0 = error }
+            }
+            post()
+            mailbox.close()
+            mailbox.wakeup.signal()
+        }
+        var pieces: [[Element]] = []
+        var isLast = false
+        while !isLast {
+            pause(until: mailbox.wakeup)
+            // This is read before taking, so that nothing can be posted after the last take.
+            isLast = mailbox.isClosed
+            mailbox.take(into: &pieces)
+            reader.wakeup.signal()
+            for piece in pieces { piece.forEach(use) }
+        }
+        reader.join()
+        if let error = failure.withLock({ $0 }) { throw error }
+    }
+
+    private static func pause(until wakeup: Wakeup) {
+        wakeup.wait()
+        wakeup.clear()
+    }
+}
