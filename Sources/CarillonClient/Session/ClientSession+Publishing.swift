@@ -34,16 +34,12 @@ extension ClientSession {
     private func takeHeld() -> [Submission] {
         guard held.mayGo, credit.available > 0 else { return [] }
         let targets = targets
-        return held.take(credit.available) { targets[$0]?.unanswered ?? 0 }
+        return held.take(credit.available) { targets[$0] ?? TargetTrack() }
     }
 
     /// Whether an event must be held until earlier events for its names are answered.
     private func mustWait(_ publish: Publish) -> Bool {
-        func isBusy(_ name: Target) -> Bool {
-            held.holds(name)
-                || publish.revision == nil
-                    && (targets[name]?.unanswered ?? 0) >= HeldSubmissions.unansweredMax
-        }
+        func isBusy(_ name: Target) -> Bool { held.holds(name) || targets[name]?.hasRoom(for: publish) == false }
         return isBusy(publish.target) || publish.activity.map(isBusy) ?? false
     }
 
@@ -56,17 +52,8 @@ extension ClientSession {
     }
 
     private func track(_ publish: Publish) {
-        track(publish.target, publish.sequence)
-        if let activity = publish.activity { track(activity, publish.sequence) }
-    }
-
-    private func track(_ target: Target, _ sequence: Int64) {
-        if let index = targets.index(forKey: target) {
-            targets.values[index].unanswered += 1
-            targets.values[index].newestSent = sequence
-        } else {
-            targets[target] = TargetTrack(newestSent: sequence, unanswered: 1)
-        }
+        targets[publish.target, default: TargetTrack()].noteSent(publish)
+        if let activity = publish.activity { targets[activity, default: TargetTrack()].noteSent(publish) }
     }
 
     private func send(_ submission: Submission, _ now: Int64) {
@@ -88,7 +75,7 @@ extension ClientSession {
             guard credit.available > 0 else { break }
             done += 1
             guard let submission = pending[sequence] else { continue }
-            if submission.publish.revision == nil, isOvertaken(submission.publish) {
+            if !isOrderedByRevision(submission.publish), isOvertaken(submission.publish) {
                 settlePending(sequence, .failure(Refusal(Fault(.noAnswer))))
             } else {
                 statistics.repeated += 1
@@ -141,11 +128,17 @@ extension ClientSession {
         return isOvertaken(publish.target) || publish.activity.map(isOvertaken) ?? false
     }
 
+    /// Whether the node can tell that the event is older than those after it. Revisions count anew in each instance.
+    private func isOrderedByRevision(_ publish: Publish) -> Bool {
+        publish.revision != nil
+            && publish.names.allSatisfy { $0.instance != nil || targets[$0]?.newestBegun ?? -1 < publish.sequence }
+    }
+
     /// Whether an event may be sent once more on its own: not after a newer one of its key, unless its revision keeps
     /// it in order.
     private func mayRepeat(_ submission: Submission) -> Bool {
         let publish = submission.publish
-        guard publish.revision == nil else { return true }
+        guard !isOrderedByRevision(publish) else { return true }
         return targets[publish.target]?.newestSent == publish.sequence
             && publish.activity.map { targets[$0]?.newestSent == publish.sequence } ?? true
     }
@@ -244,15 +237,15 @@ extension ClientSession {
                 targets[activity]?.noteAck(sequence, version: half?.version ?? 0, isRepeat: half?.repeated ?? true)
             }
         }
-        untrack(publish.target)
-        if let activity = publish.activity { untrack(activity) }
+        untrack(publish.target, sequence)
+        if let activity = publish.activity { untrack(activity, sequence) }
         settle(submission, result)
         return true
     }
 
-    private func untrack(_ target: Target) {
+    private func untrack(_ target: Target, _ sequence: Int64) {
         guard let index = targets.index(forKey: target) else { return }
-        targets.values[index].unanswered -= 1
+        targets.values[index].noteResult(sequence)
         if targets.values[index].unanswered == 0 { targets.remove(at: index) }
         held.answered(target)
     }

@@ -31,17 +31,42 @@ final class ClientSession {
     /// What was sent for a target and may still be unanswered.
     struct TargetTrack {
         /// The highest number sent.
-        var newestSent: Int64
+        var newestSent: Int64 = -1
         /// The highest number acknowledged.
         var newestAcknowledged: Int64 = -1
         /// The events without a revision that were sent again after a lost session, with the version of each that was
         /// acknowledged.
         var resent: [Int64: Int64?] = [:]
         /// How many are unanswered.
-        var unanswered: Int
+        var unanswered = 0
+        private var sentCount = 0
+        /// The unanswered events that may begin an instance, each with the `sentCount` before it; the oldest first.
+        private(set) var beginnings: [(sequence: Int64, sentBefore: Int)] = []
+        /// The highest number of such an event that was acknowledged.
+        private(set) var newestBegun: Int64 = -1
+
+        /// Whether the node will still recognise every event that may be sent again, if this one is sent now.
+        func hasRoom(for publish: Publish) -> Bool {
+            let sinceBeginning = sentCount - (beginnings.first?.sentBefore ?? sentCount)
+            return max(unanswered, sinceBeginning) < HeldSubmissions.unansweredMax
+                || publish.revision != nil && beginnings.isEmpty && !publish.mayBeginInstance
+        }
+
+        mutating func noteSent(_ publish: Publish) {
+            if publish.mayBeginInstance { beginnings.append((publish.sequence, sentCount)) }
+            newestSent = publish.sequence
+            unanswered += 1
+            sentCount += 1
+        }
+
+        mutating func noteResult(_ sequence: Int64) {
+            unanswered -= 1
+            if !beginnings.isEmpty { beginnings.removeAll { $0.sequence == sequence } }
+        }
 
         mutating func noteAck(_ sequence: Int64, version: Int64, isRepeat: Bool) {
             newestAcknowledged = max(newestAcknowledged, sequence)
+            if beginnings.contains(where: { $0.sequence == sequence }) { newestBegun = max(newestBegun, sequence) }
             guard !resent.isEmpty else { return }
             if resent[sequence] != nil { resent[sequence] = version }
             // An event that is stored for the first time is newer than all before it.

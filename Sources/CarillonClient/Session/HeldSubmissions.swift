@@ -1,11 +1,13 @@
+import LiveActivity
 import Wire
 
 /// Events that wait for answers to earlier ones of their names, in the order in which they were handed over.
 ///
 /// A node recognises repeats of only the last 16 events of a name (Docs/Protocol/Producer.md 7, rule 2). If more were
-/// resent after a lost session, it would treat the oldest as new, and phones would show an older state.
+/// resent after a lost session, it would treat the oldest as new, and phones would show an older state. A revision
+/// prevents that only within an instance: a forgotten start that is resent after its end would begin another one.
 struct HeldSubmissions {
-    /// Events of a name, without revision, that may be unanswered at once.
+    /// Events of a name that may be unanswered at once, unless their revisions keep them in order.
     static let unansweredMax = 16
     /// While so many wait, nothing new is sent at all.
     static let countMax = 1024
@@ -30,24 +32,23 @@ struct HeldSubmissions {
     /// An event of this name has got its result.
     mutating func answered(_ name: Target) { if holds(name) { mayGo = true } }
 
-    /// Removes and returns up to `most` sendable events, in order. `unanswered` counts a name's unanswered events.
-    mutating func take(_ most: Int, unanswered: (Target) -> Int) -> [Submission] {
+    /// Removes and returns up to `most` sendable events, in order. `track` says what was sent for a name.
+    mutating func take(_ most: Int, track: (Target) -> ClientSession.TargetTrack) -> [Submission] {
         mayGo = false
         var taken: [Submission] = []
-        var sent: [Target: Int] = [:]
+        var tracks: [Target: ClientSession.TargetTrack] = [:]
         var blocked: Set<Target> = []
         waiting.removeAll { submission in
             let own = submission.publish.names
-            let hasRoom =
-                submission.publish.revision != nil
-                || own.allSatisfy { unanswered($0) + sent[$0, default: 0] < Self.unansweredMax }
-            let isFree = hasRoom && !own.contains(where: blocked.contains)
+            let isFree = own.allSatisfy {
+                !blocked.contains($0) && tracks[$0, default: track($0)].hasRoom(for: submission.publish)
+            }
             guard isFree, taken.count < most else {
                 blocked.formUnion(own)
                 mayGo = mayGo || isFree
                 return false
             }
-            for name in own { sent[name, default: 0] += 1 }
+            for name in own { tracks[name, default: track(name)].noteSent(submission.publish) }
             taken.append(submission)
             return true
         }
@@ -83,4 +84,7 @@ struct HeldSubmissions {
 extension Publish {
     /// Whom the event is for: one name or two.
     var names: [Target] { activity.map { [target, $0] } ?? [target] }
+
+    /// Whether the event would begin a new instance of a name that has ended. Only a start names a user or a device.
+    var mayBeginInstance: Bool { begin || event == .start || !user.isEmpty || !device.isEmpty }
 }

@@ -37,6 +37,10 @@ extension Name {
             }
             return .next(asked)
         }
+        // An end from a backup is not sent, and only its producer can tell whether devices still need it.
+        if hasEnded, event.event == .end, !event.mayBeginInstance, self.newest?.isRetired == true {
+            return .running(newest)
+        }
         if hasEnded { return event.mayBeginInstance && newest < .max ? .next(newest + 1) : .refused(Fault(.ended)) }
         if event.event == .start, event.key.kind == .activity { return .startedAlready }
         if let revision = event.revision, let highest = self.newest?.record.revision, revision < highest {

@@ -15,9 +15,10 @@ extension Name {
     /// were found dead, because an `end` makes its own token dead. Other refusals stay failures, whose reasons
     /// operators need. So does a lost channel, because that is what has the event sent again and its outcome corrected.
     func allowingForLostAnswers(_ outcome: EventOutcome, of sending: Sending) -> EventOutcome {
-        guard sending.mayHaveArrived || sending.mayHaveLeftUnnoted else { return outcome }
-        if outcome == .expired || outcome == .superseded { return .unknown }
-        guard outcome.isFailure else { return outcome }
+        let mayHaveArrived = sending.mayHaveArrived || sending.mayHaveLeftUnnoted
+        // An outcome does not wait for the answers of tokens that came late.
+        if outcome == .expired || outcome == .superseded, mayHaveArrived || sending.wentToOthers { return .unknown }
+        guard mayHaveArrived, outcome.isFailure else { return outcome }
         return isChannel || sending.tally.failed > 0 || outcome.blamesSettings ? outcome : .unknown
     }
 

@@ -117,6 +117,9 @@ final class Sending {
         record.expiresAtMilliseconds = min(record.expiresAtMilliseconds ?? .max, record.acceptedAtMilliseconds)
     }
 
+    /// Whether `expire` has kept the record from being sent.
+    var isRetired: Bool { record.expiresAtMilliseconds ?? .max <= record.acceptedAtMilliseconds }
+
     // MARK: What few events have
 
     /// The devices of a start, which goes to them and not to the name's followers.

@@ -32,6 +32,11 @@ struct LargeMap<Key: Hashable, Value> {
     /// The entries at the highest positions, the last one first.
     func last(_ most: Int) -> some Sequence<Entry> { (0..<count).suffix(most).reversed().lazy.map(entry) }
 
+    /// All entries, or at most `most` of them that are evenly spread.
+    func sample(_ most: Int) -> some Sequence<Entry> {
+        stride(from: 0, to: count, by: max(1, (count + most - 1) / most)).lazy.map(entry)
+    }
+
     /// Returns the value that was replaced.
     @discardableResult
     mutating func updateValue(_ value: Value, forKey key: Key) -> Value? {

@@ -215,8 +215,8 @@ struct WhyPage {
         }
         if name.outcome == "unknown", !name.isLate {
             return Finding(
-                isCause: true, fact: "The answer of APNs to the newest state of \(name.link) was lost.",
-                advice: "Publish the state again if the phone lacks it.", about: about)
+                isCause: true, fact: "It is not known whether APNs has taken the newest state of \(name.link).",
+                advice: "Publish the state again under a new ID if the phone lacks it.", about: about)
         }
         guard name.isLate else { return nil }
         return Finding(

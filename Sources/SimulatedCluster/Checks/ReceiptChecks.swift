@@ -51,13 +51,13 @@ struct ReceiptChecks: Sendable {
     var moved: [EventMark: Move] = [:]
     /// What APNs has accepted.
     private var taken: Set<EventMark> = []
-    /// What APNs has accepted from any owner, for a follower that counts for the event's receipt.
-    private var counted: Set<EventMark> = []
-    /// The first owners' requests of `counted` whose answers are on their way.
+    /// What APNs has accepted as a push of any owner, since the event was last accepted as new.
+    private var pushed: Set<EventMark> = []
+    /// The first owners' requests of `pushed` whose answers are on their way.
     private var answering: [Request: EventMark] = [:]
-    /// The part of `counted` whose answers have reached that owner.
+    /// The part of `pushed` whose answers have reached that owner.
     private var confirmed: Set<EventMark> = []
-    /// What any node has written to APNs.
+    /// What any node has written to APNs, or offered to a late follower, whose answer no receipt waits for.
     private var sent: Set<EventMark> = []
     /// The reasons with which APNs has refused events, by producer. A dead token fails the events that wait for it too.
     private var refusals: [Int: Set<String>] = [:]
@@ -85,9 +85,11 @@ struct ReceiptChecks: Sendable {
     /// APNs has answered 200 to a request.
     mutating func accepted(_ mark: EventMark, _ push: PushUnderWay? = nil) {
         taken.insert(mark)
-        guard let push, push.item.offer.counts else { return }
-        counted.insert(mark)
-        guard let owner = owners[mark], owner.node == push.node, owner.run == push.run else { return }
+        guard let push else { return }
+        pushed.insert(mark)
+        guard push.item.offer.counts, let owner = owners[mark], owner.node == push.node, owner.run == push.run else {
+            return
+        }
         answering[Request(node: push.node, run: push.run, id: push.id)] = mark
     }
 
@@ -116,7 +118,7 @@ struct ReceiptChecks: Sendable {
     /// became of the first attempt.
     mutating func beginAgain(_ mark: EventMark) {
         outcomes[mark] = nil
-        counted.remove(mark)
+        pushed.remove(mark)
         confirmed.remove(mark)
     }
 
@@ -133,7 +135,7 @@ struct ReceiptChecks: Sendable {
 
     /// Checks that APNs has not taken an event after a receipt said that it was never sent.
     func contradiction(of mark: EventMark) -> Checks.Problem? {
-        guard let told = outcomes[mark], told == .superseded || told == .expired, counted.contains(mark) else {
+        guard let told = outcomes[mark], told == .superseded || told == .expired, pushed.contains(mark) else {
             return nil
         }
         return (.answersAreTrue, "\(mark) was said to be \(told.rawValue), and APNs has taken it since")
@@ -184,8 +186,8 @@ struct ReceiptChecks: Sendable {
         let hasRead200 = isWitness && confirmed.contains(mark)
         return switch report.outcome {
         case .apnsAccepted: taken.contains(mark)
-        case .superseded: newest > mark && !counted.contains(mark)
-        case .expired: mayHaveExpired && !counted.contains(mark)
+        case .superseded: newest > mark && !pushed.contains(mark)
+        case .expired: mayHaveExpired && !pushed.contains(mark)
         case .failed: !hasRead200 && Self.ownReasons.union(refusals[mark.producer] ?? []).contains(report.reason)
         case .unknown: !isWitness || sent.contains(mark)
         case .accepted, .deferred: true

@@ -40,6 +40,8 @@ struct Scheme: Sendable {
     var hadSickness = false
     /// Until this time APNs answers 503 to starts.
     var startsPutOffUntil: Int64 = 0
+    /// When a coordinator last reported a clock that is too far off for a lease.
+    var clockRefusedAt = Int64.min
     /// When starts or their fallback alerts met a sick connection.
     var startsSufferedAt: [Int64] = []
     /// The log indices of the voter changes and placement changes that the plan has already seen.

@@ -18,6 +18,9 @@ extension World {
     /// The faults that may cost a start, which is never sent again once it may have arrived.
     static var ungentle: FaultKinds { FaultKinds.hindering.union([.apple, .slowDisks, .slowPeers, .weather, .resets]) }
 
+    /// How long such a start has to begin on a device.
+    private static var beginMilliseconds: Int64 { 20_000 }
+
     private var isGentle: Bool { scheme.plan == .drains && faults.isDisjoint(with: Self.ungentle) }
 
     func isPutOff(_ place: Destination) -> Bool { place.kind == .startToken && time < scheme.startsPutOffUntil }
@@ -31,7 +34,7 @@ extension World {
             claimTurn(restMilliseconds: 12_000)
         else { return }
         scheme.startsPutOffUntil = time + scheme.dice.between(1_500, 4_000)
-        producer(of: mark).endsNotBefore = time + 20_000
+        producer(of: mark).endsNotBefore = time + Self.beginMilliseconds
         let wait = scheme.dice.between(20, 1_200)
         var stopping = scheme.dice.chance(perMille: 300) ? nodes : [node]
         if nodes.count > 3, scheme.dice.chance(perMille: 600) {
@@ -42,11 +45,14 @@ extension World {
         for node in stopping {
             plan(.drain(node.index, run: node.run), after: wait + scheme.dice.below(5))
         }
-        plan(.begun(producer: mark.producer, instance: mark.instance), after: 20_000)
+        plan(.begun(producer: mark.producer, instance: mark.instance), after: Self.beginMilliseconds)
     }
 
     /// I17: a start that APNs has only put off survives the hand-over of its shard.
     mutating func checkBegun(_ producer: Int, _ instance: Int) {
+        // Two drifting clocks can be too far apart once the one between them has stopped. One of their nodes then
+        // loses its lease, which is no hand-over.
+        guard scheme.clockRefusedAt < time - Self.beginMilliseconds else { return }
         let devices = startDevices.filter { $0.producer == producer }
         guard devices.allSatisfy({ !$0.isDead && $0.phones[instance] == nil }) else { return }
         fail(.lastStateArrives, nil, "name \(producer)#\(instance) was put off, handed over, and began on no device")

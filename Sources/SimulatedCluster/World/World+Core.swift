@@ -125,6 +125,9 @@ extension World {
         case .offer(let item, let places):
             trace(node, "offers v\(item.sequence) of ticket \(item.ticket) to \(places.count)")
             if !item.isRecall { spend(node, item, places, now) }
+            if !item.offer.counts, let mark = EventMark(in: item.payload) {
+                checks.receipts.written(half(mark, isChannel: places.first?.kind == .channel))
+            }
             post(.offer(item, places), toLoopOf: node)
         case .withdraw(let tickets):
             trace(node, "withdraws tickets \(tickets)")
@@ -155,6 +158,8 @@ extension World {
         // The repair that follows would hide the fault from the comparison at rest. Mutants have checks of their own.
         case .digestsDiffer(let shard, _) where options.mutant == nil:
             fail(.replicasAgree, node, "finds that a replica of shard \(shard) differs at the same version")
+        case .clockOff(_, let offset) where abs(offset) > CoordinatorSettings().clockOffMaxMilliseconds:
+            scheme.clockRefusedAt = time
         case .tookOver(let shards, _):
             hash.mix(shards)
             nemesis.takeOver(node.index, at: time)

@@ -16,6 +16,32 @@ import Wire
         return driver
     }
 
+    /// Revisions count anew in each instance. A repeat that the node has forgotten would begin another after the end.
+    @Test(arguments: [false, true]) func anUnansweredBeginningStaysAmongTheLastSixteen(isStart: Bool) throws {
+        var driver = SessionDriver()
+        driver.open(credit: 100)
+        var first = try event(1, revision: 1)
+        if isStart { first.user = "ann" } else { first.begin = true }
+        driver.submit(first, tag: 1)
+        for number in 2...40 { driver.submit(try event(number, revision: Int64(number)), tag: UInt64(number)) }
+        #expect(driver.sent() == Array(1...16))
+        for sequence in Int64(2)...16 { driver.ack(sequence) }
+        #expect(driver.sent().isEmpty)
+        driver.ack(1)
+        #expect(driver.sent() == Array(17...40))
+    }
+
+    @Test func anUpdateIsNotRetriedIntoTheNextInstance() throws {
+        var driver = try sentOne()
+        driver.nack(.overloaded, 1, retry: 200)
+        var next = try event(2, revision: 1)
+        next.begin = true
+        driver.submit(next, tag: 2)
+        driver.ack(2)
+        driver.pass(300)
+        #expect(driver.sent() == [2] && driver.session.targets.isEmpty)
+    }
+
     /// The node knows sixteen of a name again: the seventeenth would make it take the first for new.
     @Test func noMoreEventsOfANameAreUnansweredThanTheNodeKnowsAgain() throws {
         var driver = SessionDriver()

@@ -21,11 +21,12 @@ import Testing
         #expect(keys.allSatisfy { $0.timesHashed == 1 })
     }
 
-    @Test func theLastEntriesComeNewestFirst() {
+    @Test func aLookAtSomeEntriesTakesTheLastOrSpreadsOverAll() {
         var map = LargeMap<Int, Void>()
         #expect(Array(map.last(3)).isEmpty && !map.contains(0))
         for key in 0...4_096 { map.updateValue((), forKey: key) }
         #expect(map.last(3).map(\.key) == [4_096, 4_095, 4_094] && map.contains(0))
+        #expect(map.sample(3).map(\.key) == [0, 1_366, 2_732] && Array(map.sample(4_097)).count == 4_097)
     }
 
     @Test func holdsWhatADictionaryHoldsOverSeveralPages() {

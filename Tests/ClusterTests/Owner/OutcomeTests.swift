@@ -47,6 +47,16 @@ import Wire
         #expect(driver.status(of: "e4")?.outcome == .expired && driver.core.expiries.count == 0)
     }
 
+    @Test func anEventThatIsOnItsWayToALateTokenIsNotCalledExpired() throws {
+        var driver = CoreDriver()
+        driver.register("early")
+        let event = CoreDriver.event("a", expiresAt: driver.now.wallMilliseconds + 3_000)
+        let (item, places) = try #require(driver.publishDurably(event).offers.first)
+        #expect((driver.register("late") + driver.wait(milliseconds: 2_000)).offers.count == 1)
+        driver.wait(milliseconds: 1_000)
+        #expect(driver.report(item, places[0], .expired).outcomes == ["a unknown"])
+    }
+
     @Test func statusKeepsTheCountsOfTheNewestEvent() throws {
         var driver = CoreDriver()
         for token in ["t1", "t2"] { driver.register(token) }

@@ -100,6 +100,33 @@ import Wire
         #expect(offers.first?.destinations.count == 2)
     }
 
+    /// The old end must not go out by itself: a token that registers again may be of an instance that was lost.
+    @Test(arguments: [nil, CoreDriver.start + 60_000]) func theEndOfALostShardCanBePublishedAgain(notBefore: Int64?) {
+        var (driver, out) = lost(after: [CoreDriver.event("end", key, .end, notBefore: notBefore)])
+        out += driver.register("t2", key) + driver.commitAll()
+        for (id, kind) in [("update", EventKind.update), ("again", .end), ("twice", .end)] {
+            driver.publish(CoreDriver.event(id, key, kind))
+            out += driver.commitAll() + driver.wait(milliseconds: 2_000) + driver.commitAll()
+        }
+        #expect(Set(out.offers.map(\.item.eventName)) == ["again"])
+        #expect(out.offers.flatMap(\.destinations).count == 2)
+    }
+
+    /// The events wait behind a goal; then the shard comes back without what may have followed.
+    private func lost(after events: [PublishInput]) -> (OwnerDriver, [OwnerEffect]) {
+        var driver = OwnerDriver(settings: OwnerSettings(apps: ["shop"]))
+        driver.adopt([driver.shard(key)])
+        driver.register("t1", key)
+        for event in [CoreDriver.event("goal", key)] + events {
+            driver.publish(event)
+            driver.commitAll()
+        }
+        driver.relinquish([driver.shard(key)])
+        driver.now = driver.now.advanced(byMilliseconds: 30_000)
+        let out = driver.adopt([driver.shard(key)], epoch: 2, isReassertion: true, isPartial: true) + driver.commitAll()
+        return (driver, out)
+    }
+
     /// Names without followers send nothing, however many there are.
     @Test func whatNobodyFollowsCostsNothing() {
         var admission = AdmissionSettings()

@@ -30,15 +30,13 @@ struct Misses {
     /// The names whose miss is recent, in no order.
     func recent(now: Moment) -> [Name] {
         let since = now.wallMilliseconds - Self.recentMilliseconds
-        let found = byName.last(Self.lookMax).filter { $0.value.at > since }.map(\.key)
+        let found = byName.sample(Self.lookMax).filter { $0.value.at > since }.map(\.key)
         // Very many old ones must not hide the latest.
         guard found.isEmpty, let latest, let miss = byName[latest], miss.at > since else { return found }
         return [latest]
     }
 
     mutating func add(_ miss: Miss, of name: Name) {
-        // The name moves to the end, where `recent` looks.
-        byName.removeValue(forKey: name)
         byName.updateValue(miss, forKey: name)
         latest = name
     }
