@@ -105,7 +105,7 @@ public struct MutantHunt: Sendable {
         MutantHunt(.epochNotOpened, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.copiedBeforeStored, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.gapAccepted, .gaps, [.replicasAgree], hint: 2),
-        MutantHunt(.divergentTailKept, .none, [.replicasAgree], hint: 4),
+        MutantHunt(.divergentTailKept, .none, [.replicasAgree], hint: 17),
         MutantHunt(.tombstonesDroppedEarly, .gaps, [.deletedStaysDeleted, .replicasAgree], hint: 2),
         MutantHunt(.formerNotRead, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 7),
         MutantHunt(.countReusedAfterRestart, .none, [.versionsAreUnique], hint: 97),
