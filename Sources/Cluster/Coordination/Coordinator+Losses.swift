@@ -119,7 +119,7 @@ extension ShardJudge {
             next.replicas = [owner] + entry.replicas.filter { $0 != owner }
             return .place(next, isMove: false)
         }
-        let begins = living.isEmpty ? newcomer(for: shard) : able.min(by: { rank($0) < rank($1) })
+        let begins = living.isEmpty ? heir(of: shard, entry, facts) : able.min(by: { rank($0) < rank($1) })
         guard let owner = begins else { return nil }
         // The owner starts as the only replica. If new replicas counted before they had its data, two empty ones could
         // form the next owner's read quorum. Other surviving copies go into `former` so that they are read.
@@ -128,6 +128,15 @@ extension ShardJudge {
             ShardEntry(
                 epoch: entry.epoch + 1, replicas: [owner], learners: learners,
                 former: living.filter { $0 != owner }), isMove: false)
+    }
+
+    /// Picks an owner for a shard with no surviving replica. A learner may have most of its rows, which any other owner
+    /// would have it discard, so the shard waits for a living learner as it does for a living replica.
+    private func heir(of shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row) -> NodeID? {
+        let learners = entry.learners.filter { situation.has($0, .living) }
+        guard !learners.isEmpty else { return newcomer(for: shard) }
+        let able = learners.filter { situation.has($0, .mayAct) }
+        return able.first(where: facts.synced.contains) ?? able.first
     }
 
     /// Picks an owner for a shard with no surviving copy, spreading such shards over the eligible members.

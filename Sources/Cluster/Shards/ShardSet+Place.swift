@@ -11,10 +11,10 @@ extension ShardSet {
         let shard = shards[Int(number)]
         guard entry.epoch >= shard.epoch, entry != shard.entry else { return }
         if entry.epoch == shard.epoch { return amend(shard, entry, now: now) }
-        // Several replicas shrink to this node alone, without it being in `former`, only if an operator accepted the
-        // loss of the others. The next epoch may come before the shard was adopted as partial.
-        let isPartial =
-            shard.isPartial || entry.replicas == [me] && !entry.former.contains(me) && shard.entry.replicas.count > 1
+        // This node takes the place of other replicas, alone and without being in `former`, only if an operator
+        // accepted their loss. The next epoch may come before the shard was adopted as partial.
+        let hadOthers = shard.entry.replicas.contains { $0 != me }
+        let isPartial = shard.isPartial || hadOthers && entry.replicas == [me] && !entry.former.contains(me)
         if keepsServing, !isPartial, mayRenew(shard, into: entry) {
             beginRenewal(shard, now: now)
         } else {

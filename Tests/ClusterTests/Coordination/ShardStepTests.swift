@@ -110,6 +110,15 @@ import Wire
         #expect(judge.withoutMissing(7, entry, facts) == .place(other, isMove: false), "the owner may not serve it")
     }
 
+    /// Seed 126497: the shard began empty on another node, although a learner had all its rows.
+    @Test(arguments: 0...4 as ClosedRange<UInt16>) func aShardWithoutReplicasGoesToItsBestLearner(shard: UInt16) {
+        let entry = ShardEntry(epoch: 3, replicas: [ids[0]], learners: [ids[2], ids[4]])
+        var facts = ShardFacts.Row()
+        facts.synced = [ids[4]]
+        let next = ShardEntry(epoch: 4, replicas: [ids[4]])
+        #expect(judge().withoutMissing(shard, entry, facts) == .place(next, isMove: false))
+    }
+
     /// A slow network kept two of three from their leases for a moment, and everything went to the third, whose disk
     /// was full: nobody served for as long as it took to get it back.
     @Test func whoCannotServeGetsNothingWhileOthersWaitForTheirLeases() {

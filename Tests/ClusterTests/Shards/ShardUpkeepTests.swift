@@ -69,6 +69,13 @@ extension ShardSetTests {
         #expect([last[0].takePartial(shard), last[0].takePartial(shard)] == [true, false])
     }
 
+    @Test func aLearnerThatSucceedsTheOnlyReplicaSendsNothingOld() {
+        let learner = set(1)
+        learner.place(shard, ShardEntry(epoch: 1, replicas: [Self.ids[0]], learners: [Self.ids[1]]), batch: 1, now: 0)
+        learner.place(shard, entry(2, [1]), batch: 1, now: 0)
+        #expect(learner.takePartial(shard))
+    }
+
     @Test func aLossThatIsReplayedFromTheLogExpiresNothingAgain() {
         let first = set(2)
         let entries = [entry(1, [0, 1, 2]), entry(2, [2])]
