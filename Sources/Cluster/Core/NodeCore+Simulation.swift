@@ -61,6 +61,11 @@ extension NodeCore {
 }
 
 extension NodeCore {
+    /// The offers that wait for a commit of the shard before they go to their lanes.
+    public func heldOffers(of shard: UInt16) -> [(item: PushItem, destinations: [Destination])] {
+        owner.gate.effects(of: shard).compactMap { if case .offer(let item, let to) = $0 { (item, to) } else { nil } }
+    }
+
     /// The token that this node would use for a device.
     public func deviceToken(of name: DeviceName, _ kind: Destination.Kind, attributesType: [UInt8]) -> Destination? {
         owner.deviceTable.token(of: name, kind, attributesType)?.destination

@@ -20,6 +20,8 @@ struct CopyChecks: Sendable {
         var openedEpoch: UInt64 = 0
         var purged = ShardVersion.zero
         var isActive = false
+        /// An epoch whose commits on this node the operator has given up, although the node was only cut off.
+        var lostEpoch: UInt64?
         /// When the node last ceased to serve it; never, while it keeps the shard for its next epoch.
         var leftAt = Int64.min
     }
@@ -51,11 +53,12 @@ struct CopyChecks: Sendable {
         return places[node][at].leftAt
     }
 
-    /// Forgets a shard's committed version after the operator has accepted data loss.
-    mutating func forget(_ shard: UInt16) {
+    /// Forgets a shard's committed version after the operator has accepted the loss of the `missing` nodes' data.
+    mutating func forget(_ shard: UInt16, missing: [Int]) {
         guard let at = watched.firstIndex(of: shard) else { return }
         committed[at] = .zero
         openings[at] = []
+        for node in missing { places[node][at].lostEpoch = places[node][at].openedEpoch }
     }
 
     /// Checks a core after its turn. Appends to `begun` the shards that it has started to serve, and to `purged` the
@@ -100,6 +103,7 @@ struct CopyChecks: Sendable {
             places[node][at].isActive = true
             begun.append(shard)
         }
+        guard opened.epoch != places[node][at].lostEpoch else { return nil }
         return commits(at, shard, core.committed(of: shard))
     }
 

@@ -18,8 +18,8 @@ struct PlacementChecks: Sendable {
     private var term: UInt64 = 0
     /// Since when the coordinator has considered each member dead.
     private var deadSince: [NodeID: Int64] = [:]
-    /// Members that were dead long enough for their copies to be replaced, with the time at which they became placement
-    /// candidates again (`.max` until then).
+    /// Members that began to leave, or were dead long enough for their copies to be replaced, with the time at which they
+    /// became placement candidates again (`.max` until then).
     private var gone: [NodeID: Int64] = [:]
     /// Members whose share has been added to `granted`.
     private var known: Set<NodeID> = []
@@ -58,7 +58,10 @@ struct PlacementChecks: Sendable {
             let id = member.member.id
             let state = core.member(id)?.state
             // A leaving member gives up its share. If it restarts before it is removed, it gets a new one.
-            if !member.takesShards { known.remove(id) }
+            if !member.takesShards {
+                known.remove(id)
+                gone[id] = .max
+            }
             guard id != me, state != .alive, state != .suspect else {
                 deadSince[id] = nil
                 continue

@@ -16,11 +16,12 @@ extension World {
         let least = isLost ? 1 : min(2, nodes.count, checks.placement.fewestReplicas)
         let needed = entry.epoch > epoch ? least : max(least, entry.copiesNeeded)
         let newest = nodes.map { $0.disk.newest(producer(of: mark)) }
-        // A recently lost disk still counts as a copy, because the owner cannot know of the loss yet. A repeated
-        // event gets the ack that it had, however long a copy has been gone. So does one of two names, whose ack
-        // has waited for the other's.
+        // A disk that was lost with the event on it still counts as a copy, until the owner can know that its replica
+        // was replaced. A repeated event gets the ack that it had, however long a copy has been gone. So does one of two
+        // names, whose ack has waited for the other's.
+        let unreplacedLosses = entry.replicas.compactMap { lostIdentities[$0] }
         let lost = nodes.count {
-            (mayBeOld || mayCountOn(diskLostAt: $0.lostAt, node))
+            (mayBeOld || mayCountOn(diskLostAt: $0.lostAt, node) || unreplacedLosses.contains($0.lostAt))
                 && $0.lostEvents[mark.producer].map { $0 >= mark } ?? false
         }
         let copies = lost + newest.count { $0.map { $0 >= mark } ?? false }

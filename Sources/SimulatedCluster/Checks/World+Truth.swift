@@ -1,5 +1,6 @@
 internal import Cluster
 internal import Delivery
+internal import Gateway
 internal import Wire
 
 /// Checks that compare the state of all nodes while the simulation runs, mostly after each turn of a core.
@@ -218,7 +219,7 @@ extension World {
     /// I10: if there was no fault since a node restarted, all other nodes now see it alive with its new generation.
     /// This includes nodes that started at the same moment, since they had just as much time.
     mutating func checkSeen(_ node: SimulatedNode) {
-        guard network.weather.isCalm, disturbedUntil <= node.startedAt,
+        guard network.weather.isCalm, disturbedUntil <= node.startedAt, node.gateway.stage == .serving,
             nodes.allSatisfy({ $0.isUp && $0.startedAt <= node.startedAt })
         else { return }
         report.restartsSeen += 1

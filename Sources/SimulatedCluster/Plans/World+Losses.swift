@@ -48,20 +48,20 @@ extension World {
         guard time < options.chaosMilliseconds + options.restMilliseconds - Self.operatorRests else { return }
         plan(.operatorLooks, after: Self.operatorLooks)
         guard let leader else { return }
-        let stuck = leader.core.stuckShards(now: leader.now(time)).map(\.shard)
-            .filter(scheme.lostShards.contains)
+        let found = leader.core.stuckShards(now: leader.now(time)).filter { scheme.lostShards.contains($0.shard) }
+        let stuck = found.map(\.shard)
         defer { scheme.stuckShards = Set(stuck) }
         guard !stuck.isEmpty, isHealed || scheme.stuckShards.isSuperset(of: stuck) else { return }
         trace(leader, "the operator accepts the loss of \(stuck)")
         report.shardsRecovered += stuck.count
-        for shard in stuck { giveUp(shard) }
+        for item in found { giveUp(item.shard, missing: item.missing) }
         post(.input(.acceptLoss(origin: Self.operatorOrigin, of: Set(stuck))), to: leader)
     }
 
     /// Allows for the loss of a shard's acknowledged data. Its producers stop retrying events that may be older than
     /// what devices show, and apps register their tokens again. Devices still must not go back to an older state.
-    private mutating func giveUp(_ shard: UInt16) {
-        checks.copies.forget(shard)
+    private mutating func giveUp(_ shard: UInt16, missing: [NodeID]) {
+        checks.copies.forget(shard, missing: missing.compactMap { node(withID: $0)?.index })
         for producer in producers where shardNumber(ofProducer: producer.index) == shard {
             checks.deliveries.forget(producer: producer.index)
             producer.loseAnswers(at: time)

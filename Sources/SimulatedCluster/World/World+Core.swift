@@ -120,14 +120,16 @@ extension World {
             node.gateway.reply(origin, reply)
         case .receipt(let receipt):
             noteDelivered(receipt, by: node)
+            if receipt.outcome == .unknown, let mark = EventMark(eventID: receipt.eventID) {
+                let shard = shardNumber(ofProducer: half(mark, isChannel: receipt.key.kind == .channel).producer)
+                for (item, places) in node.core.heldOffers(of: shard) { noteLateOffer(item, places) }
+            }
             node.gateway.tell(receipt, now: now)
         case .notice, .stage: break
         case .offer(let item, let places):
             trace(node, "offers v\(item.sequence) of ticket \(item.ticket) to \(places.count)")
             if !item.isRecall { spend(node, item, places, now) }
-            if !item.offer.counts, let mark = EventMark(in: item.payload) {
-                checks.receipts.written(half(mark, isChannel: places.first?.kind == .channel))
-            }
+            noteLateOffer(item, places)
             post(.offer(item, places), toLoopOf: node)
         case .withdraw(let tickets):
             trace(node, "withdraws tickets \(tickets)")

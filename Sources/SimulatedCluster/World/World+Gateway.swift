@@ -158,6 +158,12 @@ extension World {
         plan(.answer(origin, answer), after: dice.between(1, 3))
     }
 
+    /// No receipt waits for the answer to an offer to a late follower, so the event's outcome may be `unknown`.
+    mutating func noteLateOffer(_ item: PushItem, _ places: [Destination]) {
+        guard !item.offer.counts, let mark = EventMark(in: item.payload) else { return }
+        checks.receipts.written(half(mark, isChannel: places.first?.kind == .channel))
+    }
+
     private mutating func hearReceipt(_ frames: [[UInt8]], _ connection: Connection, _ node: SimulatedNode) {
         guard case .success(.receipt(let report)) = GatewayMessage.decode(frames),
             let mark = EventMark(eventID: report.id.bytes)

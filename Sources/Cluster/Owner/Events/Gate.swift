@@ -51,6 +51,12 @@ struct Gate: Sendable {
     /// Effects that wait for one shard.
     func count(of shard: UInt16) -> Int { queues[Int(shard)].count }
 
+    /// The effects that wait for one shard, in order.
+    func effects(of shard: UInt16) -> [OwnerEffect] {
+        sequence(first: queues[Int(shard)].first) { items[Int($0)].next }.prefix(count(of: shard))
+            .compactMap { items[Int($0)].effect }
+    }
+
     /// Whether effects wait for the shard and it has committed nothing for a long time.
     func isStuck(_ shard: UInt16) -> Bool { queues[Int(shard)].isStuck }
 
