@@ -20,7 +20,7 @@ extension NodeCore {
 
     private func showChannels(of apps: Set<String>, now: Moment) {
         let names: [[UInt8]] = state.channels.keys.filter { name in
-            guard let key = Key(bytes: name + Key.firstInstance) else { return false }
+            guard let key = Key(nameBytes: name) else { return false }
             return apps.contains(key.app)
         }
         for name in names.sorted(by: { $0.lexicographicallyPrecedes($1) }) {

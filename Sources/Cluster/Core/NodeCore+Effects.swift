@@ -355,8 +355,3 @@ extension NodeCore {
             .coordination(message(destination.kind.rawValue, app, destination.address)), to: keeper)
     }
 }
-
-extension Key {
-    /// What follows the name's bytes in the key of instance 1 and partition 0.
-    static var firstInstance: [UInt8] { [0, 0, 0, 1, 0, 0] }
-}

@@ -28,8 +28,7 @@ extension Name {
         sending.devices = []
         if !sending.isReleased { sending.markReleased(as: 0, to: 0) }
         recent.settle(sending.sequence, outcome)
-        // Most names rest for long with no event on its way, so an empty list gives its memory back.
-        if unsettled.count == 1 { unsettled = [] } else { unsettled.removeAll { $0 === sending } }
+        unsettled.remove(sending)
     }
 
     func receipt(for sending: Sending, _ outcome: EventOutcome) -> Receipt {

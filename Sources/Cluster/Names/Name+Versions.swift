@@ -12,7 +12,7 @@ extension Name {
             revision: event.revision ?? lastRevision, notBeforeMilliseconds: event.notBeforeMilliseconds,
             expiresAtMilliseconds: event.expiresAtMilliseconds, acceptedAtMilliseconds: now.wallMilliseconds,
             eventID: event.eventID, producer: event.producer, audience: event.audience, layout: event.layout,
-            payload: event.payload[...])
+            payload: event.payload)
         let sending = Sending(record, of: event, ticket: tickets.current, now: now)
         let wasOwed = newest?.isReleased == true
         self.instance = instance

@@ -17,10 +17,8 @@ final class Name {
         var deletion = ChannelDeletion()
     }
 
-    /// App, kind and name, with instance 1.
-    let key: Key
-    /// The key of the name's rows. The shard's table shares its memory.
-    let rowKey: [UInt8]
+    /// App, kind and name. The shard's table shares its memory.
+    let stem: KeyStem
     /// The name's index in `ShardPlace.names`.
     var position = 0
     /// The producer that created the name; empty if a restart found only tokens.
@@ -34,7 +32,7 @@ final class Name {
     /// previous instance, or the state that stands until the newest one is due.
     var beside: Sending?
     /// The events without an outcome, oldest first. Replaced ones stay until their lanes have reported.
-    var unsettled: [Sending] = []
+    var unsettled = UnsettledEvents()
     var recent = RecentEvents()
     var lastSequence: UInt64 = 0
     var lastStamp: Int64 = 0
@@ -76,13 +74,18 @@ final class Name {
     var hasLeft = false
 
     init(key: Key, shard: UInt16, account: Account, ticket: UInt64) {
-        self.key = key
         self.shard = shard
         self.account = account
-        rowKey = Array(key.nameBytes)
+        stem = KeyStem(key)
         isChannel = key.kind == .channel
         tickets = Tickets(first: ticket)
     }
+
+    /// The key of the first instance. It is made on demand, so scans of many names use `stem`.
+    var key: Key { stem.key }
+
+    /// The key of the name's rows.
+    var rowKey: [UInt8] { stem.bytes }
 
     /// The key of the newest instance, for people and answers.
     var instanceKey: Key { instance == 1 ? key : key.with(instance: instance) }
@@ -113,7 +116,7 @@ final class Name {
         isUsed = false
         // A start and its devices refer to each other while it is under way.
         for sending in unsettled { sending.devices = [] }
-        (newest, beside, unsettled, owed, asked) = (nil, nil, [], [], nil)
+        (newest, beside, unsettled, owed, asked) = (nil, nil, UnsettledEvents(), [], nil)
         recent = RecentEvents()
         unsentSinceMilliseconds = nil
     }

@@ -5,30 +5,36 @@ import LiveActivity
 ///
 /// Every name keeps one, so the fields are ordered to leave little padding (`InstanceSizeTests`).
 final class Sending {
-    /// Fields that only starts and troubled events use, allocated on demand.
+    /// Fields that only starts, scheduled and troubled events use, allocated on demand.
     private final class Rare {
         var devices: [Follower] = []
         var startsMax: Int?
+        var dueAtMilliseconds = Int64.min
         var foundRunning = false
         var deferral = ""
         var refusal = ""
     }
 
     var record: Record
+    var tally = Tally()
     /// Identifies the record's instance to the lanes.
     var ticket: UInt64
     /// The batch that makes the record's present version durable.
     var batch: UInt64 = 0
     /// The batch whose commit acknowledges the event; 0 if the record was loaded from a row.
     var firstBatch: UInt64 = 0
-    /// When it may be released, in milliseconds since 1970.
-    var dueAtMilliseconds: Int64
     private var rare: Rare?
     /// The name's `offerCount` when Admit released the record; nil while it waits for that. Followers that joined
     /// later get it without its alert, and do not count for its receipt.
     var release: UInt64?
     /// Whether the stamp may have reached a device, so that no other record may reuse it (rule S1).
     private(set) var mayHaveLeft: Bool
+    /// Whether the answer to one of its requests was lost, or a former owner has stored the intent to send it.
+    var mayHaveArrived = false
+    /// Whether a former owner may have sent it without a trace in the rows.
+    var mayHaveLeftUnnoted = false
+    /// How many offers that count for the receipt are in lanes.
+    var inLanes: UInt32 = 0
     /// When it was accepted, in milliseconds since boot; nil if that was before the name was served here.
     let acceptedHereAt: Int64?
     /// Whether the present version is too old for the lanes, although rule S2 may not say so on this thread yet.
@@ -48,25 +54,18 @@ final class Sending {
     let origin: UInt64?
     let wantsReceipts: Bool
     var isSettled = false
-    /// Whether the answer to one of its requests was lost, or a former owner has stored the intent to send it.
-    var mayHaveArrived = false
-    /// Whether a former owner may have sent it without a trace in the rows.
-    var mayHaveLeftUnnoted = false
-    var tally = Tally()
-    /// How many offers that count for the receipt are in lanes.
-    var inLanes: UInt32 = 0
     /// How many followers have it under way and may get nothing newer meanwhile.
     var heldFollowers: UInt32 = 0
 
     /// An event that a producer has just published.
     init(_ record: consuming Record, of event: PublishInput, ticket: UInt64, now: Moment) {
-        dueAtMilliseconds = record.notBeforeMilliseconds ?? .min
         self.record = record
         self.ticket = ticket
         mayHaveLeft = false
         acceptedHereAt = now.bootMilliseconds
         origin = event.origin
         wantsReceipts = event.wantsReceipts
+        dueAtMilliseconds = self.record.notBeforeMilliseconds ?? .min
         if event.event == .start { madeRare().startsMax = event.startsMax }
     }
 
@@ -75,7 +74,6 @@ final class Sending {
         self.record = record
         self.ticket = ticket
         mayHaveLeft = true
-        dueAtMilliseconds = .min
         acceptedHereAt = nil
         origin = nil
         wantsReceipts = true
@@ -121,6 +119,12 @@ final class Sending {
     var isRetired: Bool { record.expiresAtMilliseconds ?? .max <= record.acceptedAtMilliseconds }
 
     // MARK: What few events have
+
+    /// When it may be released, in milliseconds since 1970.
+    var dueAtMilliseconds: Int64 {
+        get { rare?.dueAtMilliseconds ?? .min }
+        set { (newValue == .min ? rare : madeRare())?.dueAtMilliseconds = newValue }
+    }
 
     /// The devices of a start, which goes to them and not to the name's followers.
     var devices: [Follower] {

@@ -322,11 +322,3 @@ public final class OwnerCore {
         afterWrites(shard, .reply(origin: origin, reply))
     }
 }
-
-extension Key {
-    /// The name's key with instance 1 and partition 0, by which names are indexed.
-    var base: Key {
-        if bytes[(bytes.count - 6)...].elementsEqual([0, 0, 0, 1, 0, 0]) { return self }
-        return Key(bytes: Array(nameBytes) + [0, 0, 0, 1, 0, 0]) ?? self
-    }
-}

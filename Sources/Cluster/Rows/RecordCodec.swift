@@ -31,7 +31,7 @@ enum RecordCodec {
         // The row stays in memory, so the guess is tight. One that is too small only costs a second pass.
         let capacity = size(of: record) + recent.usualBytes
         let bytes = Coder.encode(capacity: capacity) { place = code(&record, &recent, &$0) }
-        record.payload = bytes[place]
+        record.storedPayload = SharedBytes(place, of: bytes)
         return bytes
     }
 
@@ -53,7 +53,7 @@ enum RecordCodec {
         var recent = RecentEvents()
         var place = 0..<0
         guard Coder.decode(bytes, { place = code(&record, &recent, &$0) }) else { return nil }
-        record.payload = bytes[place]
+        record.storedPayload = SharedBytes(place, of: bytes)
         return (record, recent)
     }
 

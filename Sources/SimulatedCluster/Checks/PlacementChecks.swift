@@ -18,8 +18,8 @@ struct PlacementChecks: Sendable {
     private var term: UInt64 = 0
     /// Since when the coordinator has considered each member dead.
     private var deadSince: [NodeID: Int64] = [:]
-    /// Members that began to leave, or were dead long enough for their copies to be replaced, with the time at which they
-    /// became placement candidates again (`.max` until then).
+    /// Members that began to leave, or were dead long enough for their copies to be replaced, with the time at which
+    /// they became placement candidates again (`.max` until then).
     private var gone: [NodeID: Int64] = [:]
     /// Members whose share has been added to `granted`.
     private var known: Set<NodeID> = []

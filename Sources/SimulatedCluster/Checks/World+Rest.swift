@@ -17,8 +17,8 @@ extension World {
         let needed = entry.epoch > epoch ? least : max(least, entry.copiesNeeded)
         let newest = nodes.map { $0.disk.newest(producer(of: mark)) }
         // A disk that was lost with the event on it still counts as a copy, until the owner can know that its replica
-        // was replaced. A repeated event gets the ack that it had, however long a copy has been gone. So does one of two
-        // names, whose ack has waited for the other's.
+        // was replaced. A repeated event gets the ack that it had, however long a copy has been gone. So does one of
+        // two names, whose ack has waited for the other's.
         let unreplacedLosses = entry.replicas.compactMap { lostIdentities[$0] }
         let lost = nodes.count {
             (mayBeOld || mayCountOn(diskLostAt: $0.lostAt, node) || unreplacedLosses.contains($0.lostAt))

@@ -20,7 +20,7 @@ extension Key {
                 buffer[index] = byte
                 index += 1
             }
-            for byte: UInt8 in [0, 0, 0, 1, 0, 0] {
+            for byte in KeyStem.firstInstance {
                 buffer[index] = byte
                 index += 1
             }

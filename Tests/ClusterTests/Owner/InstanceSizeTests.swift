@@ -14,7 +14,7 @@ import Testing
 
     @Test func theObjectsOfNamesAndTokensStayInTheirSizeClasses() {
         #expect((225...256).contains(size(of: Name.self)))
-        #expect((257...320).contains(size(of: Sending.self)))
+        #expect((225...256).contains(size(of: Sending.self)))
         #expect((81...96).contains(size(of: Follower.self)))
         #expect((65...80).contains(size(of: TokenEntry.self)))
     }

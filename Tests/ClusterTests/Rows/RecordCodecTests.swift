@@ -20,7 +20,7 @@ import Wire
             eventID: [UInt8](repeating: 7, count: Int(dice.below(255))), producer: [1, 2],
             layout: PayloadLayout(
                 stampOffset: cut, stampLength: UInt16(payload.count) - cut, stampInsertion: .beforeMembers,
-                alertOffset: cut, alertLength: 0), payload: payload[...])
+                alertOffset: cut, alertLength: 0), payload: payload)
     }
 
     static func recent(_ dice: inout Dice) -> RecentEvents {

@@ -113,7 +113,7 @@ extension NodeTwin {
     func takeOver(_ rows: [(kind: UInt8, key: [UInt8], value: [UInt8])]) {
         change { core, now in
             let names = rows.filter { $0.kind == StoredKind.record.rawValue }.compactMap {
-                Key(bytes: $0.key + Key.firstInstance)
+                Key(nameBytes: $0.key)
             }
             let shard = names.first.map { core.owner.shard(of: $0) } ?? 0
             let adoptions = [shard, Shard.registry].map { Adoption(shard: $0, epoch: 2, rows: rows) }

@@ -39,7 +39,7 @@ struct ChannelDesk {
         // What an earlier term proposed is applied by now or was cut from the log, so nothing may wait for it.
         lastIndex = 0
         for (name, value) in rows.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
-            guard let key = Key(bytes: name + Key.firstInstance) else { continue }
+            guard let key = Key(nameBytes: name) else { continue }
             let former = rows[FormerChannels.key(beside: name)].flatMap { FormerChannels(row: $0) }
             guard let app = appIndex[key.app], let entry = ChannelEntry(row: value, app: app) else {
                 if let id = ChannelEntry(row: value, app: 0)?.channelID { catalogue.unloaded[id] = key }

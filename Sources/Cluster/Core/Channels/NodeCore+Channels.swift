@@ -64,7 +64,7 @@ extension NodeCore {
     /// Passes a channel's state from the log to `OwnerCore`, followed by the events that waited for the channel.
     func showChannel(_ row: [UInt8], now: Moment) {
         let name = FormerChannels.name(besideKey: row) ?? row
-        guard let key = Key(bytes: name + Key.firstInstance) else { return }
+        guard let key = Key(nameBytes: name) else { return }
         guard let app = owner.appIndex[key.app] else {
             return owner.unread.noteChannel(key, exists: state.channels[name] != nil)
         }

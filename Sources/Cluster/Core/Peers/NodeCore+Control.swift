@@ -103,11 +103,11 @@ extension NodeCore {
         case .directoryKnown(let mark, let standing):
             hearOfDirectory(mark, standing, from: header.sender, now: now)
         case .channelLost(let name):
-            guard let key = Key(bytes: name + Key.firstInstance) else { return }
+            guard let key = Key(nameBytes: name) else { return }
             channel(.lost(key), now: now)
         case .channelOver(let name):
             // A name that had ended in a backup may have begun again since.
-            guard !settings.isRestored, let key = Key(bytes: name + Key.firstInstance) else { return }
+            guard !settings.isRestored, let key = Key(nameBytes: name) else { return }
             channel(.over(key), now: now)
         case .tokenRefused(let kind, let app, let address, let fault):
             guard let kind = Destination.Kind(rawValue: kind), let app = owner.appIndex[app],

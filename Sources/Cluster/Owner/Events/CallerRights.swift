@@ -53,7 +53,7 @@ extension OwnerCore {
         guard let rights, !producer.isEmpty else { return true }
         return rights.allowsForwarded(
             user: String(decoding: producer, as: UTF8.self), app: settings.apps[Int(name.account.app)],
-            name: name.key.ownNameBytes)
+            name: name.stem.ownNameBytes)
     }
 
     private func mayLeave(_ record: Record, _ name: Name) -> Bool {

@@ -59,7 +59,7 @@ extension OwnerCore {
             let answer = accept(half.event, name, instance: half.instance)
             if half.event.key.kind == .channel { answers.insert(answer, at: 0) } else { answers.append(answer) }
         }
-        guard answers.count == 2, let first = names[channel.key.base], let second = names[activity.key.base] else {
+        guard answers.count == 2, let first = names[channel.key], let second = names[activity.key] else {
             return
         }
         for name in [first, second] { awaitSettlement(of: name) }

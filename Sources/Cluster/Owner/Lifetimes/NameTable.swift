@@ -7,14 +7,17 @@ struct NameTable {
     private(set) var slots: [Name?] = []
     /// How many names each producer has created. After a restart a name counts against its last publisher.
     private(set) var countsByCreator = Holdings()
-    private var byKey = LargeMap<Key, Name>()
+    /// Finds a slot by the name's stem.
+    private var index = HashIndex()
     private var freeSlots: [Int] = []
     private var lastSerial: UInt64 = 0
 
-    var count: Int { byKey.count }
+    var count: Int { index.count }
 
-    /// The name with this `Key.base`.
-    subscript(key: Key) -> Name? { byKey[key] }
+    /// The name that the key is an instance of.
+    subscript(key: Key) -> Name? {
+        index.position(hash: Self.hash(key.nameBytes)) { slots[$0]?.stem.begins(key) == true }.flatMap { slots[$0] }
+    }
 
     /// The name that a ticket was issued for; nil if it is no longer served here.
     subscript(ticket ticket: UInt64) -> Name? {
@@ -23,11 +26,12 @@ struct NameTable {
         return name
     }
 
+    /// Adds a name that the table lacks.
     mutating func make(_ key: Key, shard: UInt16, account: Account) -> Name {
         let slot = freeSlots.popLast() ?? slots.count
         let name = Name(key: key, shard: shard, account: account, ticket: makeTicket(slot: slot))
         if slot == slots.count { slots.append(name) } else { slots[slot] = name }
-        byKey.updateValue(name, forKey: key)
+        index.insert(hash: Self.hash(key.nameBytes), position: slot)
         return name
     }
 
@@ -35,7 +39,7 @@ struct NameTable {
         let slot = Tickets.slot(of: name.tickets.first)
         slots[slot] = nil
         freeSlots.append(slot)
-        byKey.removeValue(forKey: name.key)
+        index.remove(hash: Self.hash(name.rowKey[...]), position: slot)
         countsByCreator.remove(name.creator)
     }
 
@@ -53,5 +57,12 @@ struct NameTable {
     private mutating func makeTicket(slot: Int) -> UInt64 {
         lastSerial += 1
         return lastSerial << 32 | UInt64(slot)
+    }
+
+    /// The hash has a seed of this process's own, so that producers cannot make names collide.
+    private static func hash(_ nameBytes: ArraySlice<UInt8>) -> UInt32 {
+        var hasher = Hasher()
+        nameBytes.withUnsafeBytes { hasher.combine(bytes: $0) }
+        return UInt32(truncatingIfNeeded: hasher.finalize())
     }
 }

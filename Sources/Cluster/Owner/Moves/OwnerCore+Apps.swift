@@ -69,7 +69,7 @@ extension OwnerCore {
         case .start?: name = DeviceRows.decodeStart(key: key, value: value)?.activity
         default: name = nil
         }
-        guard let name, let app = Key(bytes: name + Key.firstInstance)?.app else { return false }
+        guard let name, let app = Key(nameBytes: name)?.app else { return false }
         return appIndex[app] == nil
     }
 }

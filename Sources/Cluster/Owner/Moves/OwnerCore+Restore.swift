@@ -84,7 +84,7 @@ extension OwnerCore {
     }
 
     private func key(stored bytes: [UInt8]) -> (key: Key, app: UInt16)? {
-        guard let key = Key(bytes: bytes + Key.firstInstance), let app = appIndex[key.app] else { return nil }
+        guard let key = Key(nameBytes: bytes), let app = appIndex[key.app] else { return nil }
         return (key, app)
     }
 

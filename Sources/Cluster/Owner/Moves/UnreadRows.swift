@@ -78,7 +78,7 @@ struct UnreadRows {
         for row in unread.rows {
             if row.kind == StoredKind.token.rawValue, let app = TokenRow.app(key: row.key) {
                 shares[app, default: Share()].tokens += 1
-            } else if row.kind == StoredKind.record.rawValue, let app = Key(bytes: row.key + Key.firstInstance)?.app {
+            } else if row.kind == StoredKind.record.rawValue, let app = Key(nameBytes: row.key)?.app {
                 shares[app, default: Share()].names += 1
                 if let time = Self.timeUnsent(row.value, settlements[row.key], now: now) {
                     shares[app]?.unsent.append(time)

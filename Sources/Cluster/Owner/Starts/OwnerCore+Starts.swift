@@ -239,7 +239,7 @@ extension OwnerCore {
     /// Records the app's report that the activity is over on a device, which a dead token alone would not prove.
     /// `known` is the owner of the token just removed; nil if the token was unknown.
     func noteEnd(_ end: ActivityEnd, _ input: RegisterInput, _ known: TokenOwner?) {
-        guard let name = known?.name ?? names[input.key.base] else { return }
+        guard let name = known?.name ?? names[input.key] else { return }
         // An app may report a dismissal hours after the end, so an unknown token need not be of the newest instance.
         guard let instance = known?.instance ?? input.instance ?? (name.instance == 1 ? 1 : nil) else { return }
         var device = input.deviceName

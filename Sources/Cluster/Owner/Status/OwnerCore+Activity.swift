@@ -6,7 +6,7 @@ import Wire
 /// Answers the question about an activity's tokens and starts.
 extension OwnerCore {
     func showActivity(_ origin: UInt64, _ key: Key) {
-        guard let name = names[key.base], key.kind == .activity else {
+        guard let name = names[key], key.kind == .activity else {
             return refuseUnknown(origin, key)
         }
         answerAfterWrites(name.shard, origin, .activity(activity(name)))

@@ -57,17 +57,17 @@ extension OwnerCore {
         var found: [UInt16: LateStates] = [:]
         let limit = now.bootMilliseconds &- milliseconds
         for entry in lacking(before: limit, atMost: Self.lateMax, now: now) where !isWithheld(entry.name) {
-            let (key, app) = (entry.name.key, entry.name.account.app)
-            var late = found[app] ?? LateStates(app: app, example: key)
+            let app = entry.name.account.app
+            var late = found[app] ?? LateStates(app: app, example: entry.name.key)
             let age = now.bootMilliseconds &- entry.milliseconds
             if age > late.milliseconds {
-                (late.milliseconds, late.example) = (age, key)
+                (late.milliseconds, late.example) = (age, entry.name.key)
                 late.reason = obstacle(entry.name)
                 late.delay = delay(entry.name)
             }
             late.names += 1
             late.destinations += max(1, unservedCount(entry.name))
-            if key.kind == .channel { late.channels += 1 }
+            if entry.name.isChannel { late.channels += 1 }
             // A name that was released recently is just waiting for its next regular turn, and is not counted.
             if entry.name.waiting != nil, entry.name.releasedAtMilliseconds < now.wallMilliseconds - milliseconds {
                 late.waiting += 1

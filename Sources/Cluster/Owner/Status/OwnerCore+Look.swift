@@ -64,7 +64,7 @@ extension OwnerCore {
         var slot = min(max(0, first), names.slots.count)
         let end = min(names.slots.count, slot + Self.lookMax)
         while slot < end, rows.count < count {
-            if let name = names.slots[slot], name.key.ownNameBytes.holds(text) { rows.append(nameRow(name, now)) }
+            if let name = names.slots[slot], name.stem.ownNameBytes.holds(text) { rows.append(nameRow(name, now)) }
             slot += 1
         }
         return (rows, slot < names.slots.count ? slot : nil)
@@ -83,12 +83,12 @@ extension OwnerCore {
     }
 
     /// The newest record of a name.
-    public func newestRecord(of key: Key) -> Record? { names[key.base]?.newest?.record }
+    public func newestRecord(of key: Key) -> Record? { names[key]?.newest?.record }
 
     /// Counts a name's starts by `StartState.name`. In addition, `updated` counts starts for whose update token APNs
     /// has accepted a state, `counted` the starts scanned, and `known` all starts.
     public func startCounts(of key: Key) -> [String: Int] {
-        guard let name = names[key.base], let all = starts[name]?.all else { return [:] }
+        guard let name = names[key], let all = starts[name]?.all else { return [:] }
         var counts = ["known": all.count, "counted": min(all.count, Self.lookMax)]
         for start in all.suffix(Self.lookMax) {
             counts[start.state.name, default: 0] += 1
@@ -113,7 +113,7 @@ extension OwnerCore {
     public func followerPage(
         of key: Key, holding text: [UInt8], from first: Int, atMost count: Int
     ) -> (rows: [ActivityToken], next: Int?) {
-        guard let name = names[key.base] else { return ([], nil) }
+        guard let name = names[key] else { return ([], nil) }
         let app = name.account.app
         let held: [Destination] = quarantine.destinations(of: name)
         let used: [Follower] = name.tokens
@@ -146,7 +146,7 @@ extension OwnerCore {
 
     /// One name; nil when nothing is known of it here.
     public func view(of key: Key, now: Moment) -> NameView? {
-        guard let name = names[key.base] else { return nil }
+        guard let name = names[key] else { return nil }
         return NameView(
             row: nameRow(name, now), record: name.newest?.record, ticket: name.tickets.current,
             events: zip(name.recent.items, name.recent.entries).map {

@@ -42,7 +42,7 @@ extension OwnerCore {
     }
 
     func noteTokenless(_ name: Name) {
-        guard name.key.kind == .activity else { return }
+        guard !name.isChannel else { return }
         // Later states find no token because APNs has refused them all, so that refusal is still the reason.
         if misses[name]?.outcome.blamesSettings == true, quarantine.byName[name] != nil { return }
         misses.markTokenless(name)

@@ -5,7 +5,7 @@ import Wire
 /// a crash could undo.
 extension OwnerCore {
     func get(_ origin: UInt64, _ key: Key, _ instance: UInt32?) {
-        guard let name = names[key.base], let record = name.newest?.record,
+        guard let name = names[key], let record = name.newest?.record,
             instance == nil || instance == record.instance
         else { return refuseUnknown(origin, key) }
         let current = name.standing?.record ?? record
@@ -33,7 +33,7 @@ extension OwnerCore {
 
     private func find(_ eventID: [UInt8], _ key: Key?) -> Name? {
         guard !eventID.isEmpty else { return nil }
-        if let key { return names[key.base] }
+        if let key { return names[key] }
         return names.slots.lazy.compactMap(\.self).first { $0.recent.find(id: eventID) != nil }
     }
 }

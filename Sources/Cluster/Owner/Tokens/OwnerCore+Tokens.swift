@@ -188,7 +188,7 @@ extension OwnerCore {
         guard serves(shard) else { return refuseMoved(input.origin) }
         // Leave the token alone if it now follows another activity: the request is late, or the caller has no right to
         // that activity.
-        let name = names[input.key.base]
+        let name = names[input.key]
         let known = tokens[input.destination].flatMap { $0.name == name ? $0 : nil }
         let isQuarantined = quarantine[input.destination].map { $0.name == name } ?? false
         let owner = known?.owner ?? (isQuarantined ? quarantine[input.destination]?.owner : nil)
