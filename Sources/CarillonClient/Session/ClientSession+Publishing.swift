@@ -111,12 +111,24 @@ extension ClientSession {
                 settlePending(retry.sequence, .failure(retry.refusal))
                 continue
             }
+            guard !mayHaveNextInstance(submission.publish) else {
+                retries.append(Retry(at: now + Self.moveMilliseconds, sequence: retry.sequence, refusal: retry.refusal))
+                continue
+            }
             guard credit.available > 0 else {
                 retries.append(retry)
                 continue
             }
             statistics.repeated += 1
             send(submission, now)
+        }
+    }
+
+    /// Whether a later event that may begin an instance is on its way. Only its answer tells where a retry would land.
+    private func mayHaveNextInstance(_ publish: Publish) -> Bool {
+        publish.names.contains { name in
+            guard name.instance == nil, let beginnings = targets[name]?.beginnings else { return false }
+            return beginnings.contains { $0.sequence > publish.sequence && pending[$0.sequence]?.isOut == true }
         }
     }
 

@@ -31,12 +31,13 @@ import Wire
         #expect(driver.sent() == Array(17...40))
     }
 
-    @Test func anUpdateIsNotRetriedIntoTheNextInstance() throws {
+    @Test(arguments: [0, 300] as [Int64]) func anUpdateIsNotRetriedIntoTheNextInstance(ackDelay: Int64) throws {
         var driver = try sentOne()
         driver.nack(.overloaded, 1, retry: 200)
         var next = try event(2, revision: 1)
         next.begin = true
         driver.submit(next, tag: 2)
+        driver.pass(ackDelay)
         driver.ack(2)
         driver.pass(300)
         #expect(driver.sent() == [2] && driver.session.targets.isEmpty)
