@@ -129,12 +129,13 @@ static inline void crl_survive_failed_writes(void) {
     signal(SIGXFSZ, SIG_IGN);
 }
 
-// The device and inode of a path, without its times.
-static inline int crl_file_identity(const char *path, uint64_t *device, uint64_t *number) {
+// The device, inode and size of a path, without its times.
+static inline int crl_file_identity(const char *path, uint64_t *device, uint64_t *number, uint64_t *size) {
     struct statx found;
-    if (syscall(SYS_statx, AT_FDCWD, path, 0, STATX_INO, &found) == 0) {
+    if (syscall(SYS_statx, AT_FDCWD, path, 0, STATX_INO | STATX_SIZE, &found) == 0) {
         *device = makedev(found.stx_dev_major, found.stx_dev_minor);
         *number = found.stx_ino;
+        *size = found.stx_size;
         return 0;
     }
     // Some container runtimes forbid the call.
@@ -142,6 +143,7 @@ static inline int crl_file_identity(const char *path, uint64_t *device, uint64_t
     if (stat(path, &plain) != 0) return -1;
     *device = plain.st_dev;
     *number = plain.st_ino;
+    *size = plain.st_size;
     return 0;
 }
 

@@ -4,11 +4,13 @@ import Codes
 final class StoreFile {
     private let database: Database
     /// The places of the database file and its write-ahead log.
-    private let places: [FilePlace]
+    private var places: (database: FilePlace, log: FilePlace)
     private let note: CommitNote
     private let lock: DirectoryLock
     let batches: BatchLog
     static let pageBytes = 8192
+    /// SQLite's smallest page. A file that another tool has rewritten need not have `pageBytes`.
+    private static let pageBytesMin = 512
 
     /// Pages in the write-ahead log.
     var logPages: Int { database.logPages }
@@ -36,16 +38,22 @@ final class StoreFile {
         let batches = try BatchLog(database, sliceBytes: settings.sliceBytes)
         if !settings.acceptsLoss { try CommitNote.check(directory, newest: batches.newest) }
         self.batches = batches
-        places = [try FilePlace(path), try FilePlace(path + "-wal")]
+        places = (try FilePlace(path), try FilePlace(path + "-wal"))
         note = try CommitNote(directory: directory)
     }
 
     /// Whether the files are still at their paths. Every commit checks this too.
-    var isInPlace: Bool { places.allSatisfy { (try? $0.check()) != nil } }
+    var isInPlace: Bool { (try? checkPlaces()) != nil }
+
+    /// On a full disk someone may empty the write-ahead log as if it were a log of messages.
+    private func checkPlaces() throws(Fault) {
+        try places.database.check()
+        try places.log.check(bytesMin: logPages * Self.pageBytesMin)
+    }
 
     /// Appends rows in one durable transaction; nothing is kept when it throws.
     func commit(_ batches: [StoreBatch]) throws(Fault) {
-        for place in places { try place.check() }
+        try checkPlaces()
         try self.batches.commit(batches)
         note.write(self.batches.newest)
     }

@@ -45,14 +45,16 @@ import Testing
     }
 
     /// The kernel would go on writing to it, and everything since would be gone with the process.
-    @Test(arguments: ["", "-wal"]) func aDatabaseThatWasRemovedTakesNothingMore(suffix: String) throws {
+    @Test(arguments: [("", false), ("-wal", false), ("-wal", true)])
+    func aDatabaseThatWasRemovedTakesNothingMore(suffix: String, isEmptied: Bool) throws {
         let scratch = Scratch()
         let reports = Reports()
         let store = try Store.open(directory: scratch.data)
         store.start { reports.add($0, $1) }
         #expect(store.submit(StoreBatch(number: 1, writes: [RawWrite("a", "1")])))
         #expect(reports.wait(for: 1))
-        #expect(unlink(scratch.data + "/node.sqlite" + suffix) == 0)
+        let path = scratch.data + "/node.sqlite" + suffix
+        #expect((isEmptied ? truncate(path, 0) : unlink(path)) == 0)
         #expect(store.submit(StoreBatch(number: 2, writes: [RawWrite("a", "2")])))
         store.stop()
         #expect(reports.all.map(\.failure) == [nil, .storageIO])
