@@ -25,6 +25,7 @@ extension Name {
     /// Records an event's final outcome.
     func settle(_ sending: Sending, _ outcome: EventOutcome) {
         sending.isSettled = true
+        sending.isSettledExpired = outcome == .expired
         sending.devices = []
         if !sending.isReleased { sending.markReleased(as: 0, to: 0) }
         recent.settle(sending.sequence, outcome)

@@ -65,6 +65,7 @@ extension Name {
         for case let sending? in [beside, newest] {
             if isLoadedSettled(sending) {
                 (sending.isSettled, sending.release) = (true, 0)
+                sending.isSettledExpired = recent.outcome(ofSequence: sending.sequence) == .expired
             } else {
                 // An intent that was not taken back says that a former owner may have sent the record.
                 sending.mayHaveArrived = hasIntent(for: sending)

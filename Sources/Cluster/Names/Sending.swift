@@ -54,6 +54,8 @@ final class Sending {
     let origin: UInt64?
     let wantsReceipts: Bool
     var isSettled = false
+    /// Whether its outcome is `expired`, which must stay true if the clocks are set back.
+    var isSettledExpired = false
     /// How many followers have it under way and may get nothing newer meanwhile.
     var heldFollowers: UInt32 = 0
 
@@ -100,7 +102,9 @@ final class Sending {
     var unusedStamp: Int64? { mayHaveLeft ? nil : record.stampSeconds }
 
     func isDue(now: Moment) -> Bool { dueAtMilliseconds <= now.wallMilliseconds }
-    func isExpired(now: Moment) -> Bool { record.expiresAtMilliseconds ?? .max <= now.wallMilliseconds }
+    func isExpired(now: Moment) -> Bool {
+        isSettledExpired || record.expiresAtMilliseconds ?? .max <= now.wallMilliseconds
+    }
 
     /// Whether the follower was there when the record was released.
     func counts(_ follower: Follower) -> Bool { release.map { follower.since < $0 } ?? false }

@@ -33,6 +33,8 @@ public struct Admission: Sendable {
     private var firstApp = 0
     private var serial: UInt64 = 0
     private var clock = Int64.min
+    /// The wall clock minus the boot clock at the last input.
+    private var wallOffset: Int64?
 
     /// Makes an Admit with full budgets.
     public init(settings: AdmissionSettings = AdmissionSettings()) {
@@ -148,6 +150,16 @@ public struct Admission: Sendable {
 
     private mutating func advance(_ now: Moment) {
         clock = max(clock, now.bootMilliseconds)
+        if let wallOffset, now.clockMilliseconds &- wallOffset > 1_000 { rescheduleAfterStep(now) }
+        wallOffset = now.clockMilliseconds
+    }
+
+    /// Keys wait by the boot clock, so they would be late for their `not_before` after the wall clock was set forward.
+    private mutating func rescheduleAfterStep(_ now: Moment) {
+        for slot in entries.indices where entries[slot].place == .due && entries[slot].cause == .notBefore {
+            detach(slot)
+            schedule(slot, keeping: nil, now)
+        }
     }
 
     private mutating func begin(_ slot: Int) {

@@ -31,6 +31,17 @@ import Testing
         }
     }
 
+    /// It would take scheduled events to be due, and drop the states that stand until then.
+    @Test func aNodeThatStartsWithAWrongClockAdoptsNothing() throws {
+        var net = running(["n1", "n2", "n3"])
+        #expect(net.until(20_000) { $0.isWhole })
+        let name = try #require(net.up.first { $0 != net.coordinator })
+        net.clocksSet[name] = 2 * Self.hour
+        net.start(name)
+        net.advance(3_000)
+        #expect(net.nodes[name]?.core.counters.takeOvers == 0)
+    }
+
     @Test func whenAllClocksAreSetTheNewTimeIsRight() {
         var net = running(["n1", "n2", "n3"])
         for name in ["n1", "n2", "n3"] { net.clocksSet[name] = -Self.hour }

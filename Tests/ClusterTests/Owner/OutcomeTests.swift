@@ -47,6 +47,14 @@ import Wire
         #expect(driver.status(of: "e4")?.outcome == .expired && driver.core.expiries.count == 0)
     }
 
+    @Test func anExpiredEventStaysUnsentWhenTheClocksAreSetBack() {
+        var driver = CoreDriver()
+        driver.publishDurably(CoreDriver.event("a", expiresAt: driver.now.wallMilliseconds + 60_000))
+        #expect(driver.wait(milliseconds: 60_000).outcomes == ["a expired"])
+        driver.now.wallMilliseconds -= 50_000
+        #expect((driver.register("late") + driver.wait(milliseconds: 2_000)).offers.isEmpty)
+    }
+
     @Test func anEventThatIsOnItsWayToALateTokenIsNotCalledExpired() throws {
         var driver = CoreDriver()
         driver.register("early")

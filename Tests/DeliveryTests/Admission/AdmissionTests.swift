@@ -176,6 +176,16 @@ import Testing
         #expect(release(&admission, 1_000) == [1])
     }
 
+    @Test func notBeforeIsNotLateWhenTheWallClockIsSetForward() {
+        var admission = admission()
+        let wanted = moment(900_000).wallMilliseconds
+        admission.request(
+            ticket: 1, account: activity, cost: 1, urgent: false, notBeforeMilliseconds: wanted, now: moment(0))
+        var released: [UInt64] = []
+        admission.release(now: Moment(wallMilliseconds: wanted, bootMilliseconds: 5_000), into: &released)
+        #expect(released == [1])
+    }
+
     @Test func notBeforeIsHonouredWhenTheWallClockSteps() {
         var admission = admission()
         let wanted = moment(5_000).wallMilliseconds

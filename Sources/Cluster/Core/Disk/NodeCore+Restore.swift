@@ -56,9 +56,9 @@ extension NodeCore {
         return faults
     }
 
-    /// Whether shards may be given to the owner. A restored node tells a backup's records from later ones by the time
-    /// of its start, so it waits until the coordinator has accepted its clock.
-    var mayAdopt: Bool { restoredAt == nil || clock.isProven }
+    /// Whether shards may be given to the owner. Adopting decides for good what is due and what comes from a backup, so
+    /// it waits until the coordinator has accepted the node's clock.
+    var mayAdopt: Bool { clock.isProven }
 
     /// Dates a restored start by the clock that the coordinator has just accepted. The earliest date counts, because
     /// records may have been accepted under any clock that had a lease.
