@@ -134,29 +134,26 @@ public struct ClusterState: Hashable, Sendable {
 
     // MARK: After a lost majority
 
-    /// A placeholder member for the nodes whose disks are lost. It never answers.
-    static let lost = NodeID(high: .max, low: .max)
-
     /// Makes every shard wait for the lost nodes, which may have had newer data, until an operator accepts the loss.
     mutating func doubtCopies(skipping epochs: UInt64) {
-        if members[Self.lost] == nil {
+        if members[ShardEntry.lost] == nil {
             let member = Member(
-                id: Self.lost, incarnation: Incarnation(generation: 0), name: "lost nodes", control: "", data: "")
-            members[Self.lost] = takeNumber().map {
+                id: ShardEntry.lost, incarnation: Incarnation(generation: 0), name: "lost nodes", control: "", data: "")
+            members[ShardEntry.lost] = takeNumber().map {
                 EnrolledMember(number: $0, generation: 0, member: member, isRemoved: true)
             }
         }
         for shard in 0...Shard.registry where placement[shard].epoch > 0 {
             var entry = placement[shard]
             entry.epoch += epochs
-            entry.former = [Self.lost]
+            entry.setFormer(ShardEntry.lost, and: entry.formerNodes)
             _ = placement.place(shard, entry)
         }
     }
 
     /// Whether this state and `other` come from recoveries of two different disks, and this one is ahead.
     func wasRecovered(besides other: ClusterState) -> Bool {
-        guard members[Self.lost] != nil, other.members[Self.lost] != nil else { return false }
+        guard members[ShardEntry.lost] != nil, other.members[ShardEntry.lost] != nil else { return false }
         return (0...Shard.registry).allSatisfy { shard in
             placement[shard].epoch >= other.placement[shard].epoch + ClusterRecovery.epochsSkipped / 2
         }

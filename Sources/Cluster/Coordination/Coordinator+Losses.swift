@@ -35,7 +35,7 @@ extension Coordinator {
             let isStuck =
                 mayBeClosed && judge.step(shard, entry, facts, goal: plan[shard]) == .closed
                 || judge.isUnread(entry, facts)
-            return isStuck ? judge.stuck(shard, entry) : nil
+            return isStuck ? judge.stuck(shard, entry, facts) : nil
         }
     }
 
@@ -43,7 +43,7 @@ extension Coordinator {
     /// affected; the others are served, or about to be.
     ///
     /// The acceptance lasts a minute and covers only the nodes that are missing now. The operator must repeat it if the
-    /// coordinator changes.
+    /// coordinator changes before it has placed the shards.
     public func acceptLoss(
         of shards: Set<UInt16>?, state: ClusterState, view: [MemberRow], now: Moment
     ) -> [StuckShard] {
@@ -54,6 +54,7 @@ extension Coordinator {
                 missing: item.missing)
         }
         if !stuck.isEmpty {
+            watch.writeOff(Set(stuck.flatMap(\.missing)))
             scanned = nil
             nextReconcile = now.bootMilliseconds
         }
@@ -65,15 +66,16 @@ extension Coordinator {
         _ step: ShardStep, _ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row, _ judge: ShardJudge
     ) -> ShardStep {
         guard let word = accepted[shard] else { return step }
-        // An acceptance covers the current take-over and the one that it triggers, never a later one.
-        guard judge.situation.now < word.until, entry.epoch <= word.epoch + 1, !facts.isActive || step == .closed,
-            judge.stuck(shard, entry).missing.allSatisfy(word.missing.contains)
+        // An acceptance covers one epoch. The entry that it leads to keeps it from then on.
+        guard judge.situation.now < word.until, entry.epoch == word.epoch, !facts.isActive || step == .closed,
+            judge.stuck(shard, entry, facts).missing.allSatisfy(word.missing.contains)
         else {
             accepted[shard] = nil
             return step
         }
-        if step == .closed { return judge.withoutMissing(shard, entry, facts) ?? .closed }
-        return judge.isUnread(entry, facts) ? .acceptLoss : step
+        guard step == .closed || judge.isUnread(entry, facts) else { return step }
+        if step != .closed, entry.isAfterLoss { return .acceptLoss }
+        return judge.withoutMissing(shard, entry, facts) ?? step
     }
 }
 
@@ -87,15 +89,17 @@ extension ShardJudge {
             && facts.waitingAt >= situation.now - settings.waitingMilliseconds
     }
 
-    func stuck(_ shard: UInt16, _ entry: ShardEntry) -> StuckShard {
+    func stuck(_ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row) -> StuckShard {
         let holders = holders(entry)
+        let living = holders.filter { situation.has($0, .living) }
         return StuckShard(
-            shard: shard, replicas: entry.replicas, living: holders.filter { situation.has($0, .living) },
+            shard: shard, replicas: entry.replicas,
+            living: living.isEmpty ? facts.synced.filter { situation.has($0, .living) } : living,
             missing: holders.filter { !situation.has($0, .living) })
     }
 
     private func holders(_ entry: ShardEntry) -> [NodeID] {
-        entry.replicas + entry.former.filter { !entry.replicas.contains($0) }
+        entry.replicas + entry.formerNodes.filter { !entry.replicas.contains($0) }
     }
 
     /// The step that reopens the shard without its missing copies. Nil when no living holder of a copy may act (which
@@ -104,42 +108,25 @@ extension ShardJudge {
         let living = holders(entry).filter { situation.has($0, .living) }
         let able = living.filter { situation.has($0, .mayAct) }
         let canWrite = entry.replicas.count(where: living.contains) >= entry.copiesNeeded
-        // An owner that can open its epoch with the living copies only needs to be told that the others are lost.
-        if canWrite, let owner = entry.owner, able.contains(owner), !facts.isActive, !facts.isReleased {
-            return .acceptLoss
-        }
         // Prefer the current owner, unless it has released the shard: then it may be unable to serve.
         func rank(_ node: NodeID) -> (Int, Int) {
             (node == entry.owner ? facts.isReleased ? 2 : 0 : 1, facts.synced.contains(node) ? 0 : 1)
         }
-        if canWrite {
-            guard let owner = able.filter(entry.replicas.contains).min(by: { rank($0) < rank($1) }) else { return nil }
-            var next = entry
-            next.epoch += 1
-            next.replicas = [owner] + entry.replicas.filter { $0 != owner }
-            return .place(next, isMove: false)
-        }
-        let begins = living.isEmpty ? heir(of: shard, entry, facts) : able.min(by: { rank($0) < rank($1) })
-        guard let owner = begins else { return nil }
-        // The owner starts as the only replica. If new replicas counted before they had its data, two empty ones could
-        // form the next owner's read quorum. Other surviving copies go into `former` so that they are read.
-        let learners = shard == Shard.registry ? listeners([owner]) : []
-        return .place(
-            ShardEntry(
-                epoch: entry.epoch + 1, replicas: [owner], learners: learners,
-                former: living.filter { $0 != owner }), isMove: false)
+        let best = (canWrite ? able.filter(entry.replicas.contains) : able).min { rank($0) < rank($1) }
+        guard let owner = living.isEmpty ? newcomer(for: shard) : best else { return nil }
+        // Without a write quorum the owner starts as the only replica. If new replicas counted before they had its
+        // data, two empty ones could form the next owner's read quorum.
+        let replicas = [owner] + entry.replicas.filter { canWrite && $0 != owner }
+        // A learner may have more than any replica that is left. Survivors go on as learners, and so keep their copies.
+        let survivors = living + entry.learners.filter { situation.has($0, .living) && !living.contains($0) }
+        var next = ShardEntry(
+            epoch: entry.epoch + 1, replicas: replicas,
+            learners: shard == Shard.registry ? listeners(replicas) : survivors.filter { !replicas.contains($0) })
+        next.setFormer(ShardEntry.givenUp, and: survivors)
+        return .place(next, isMove: false)
     }
 
-    /// Picks an owner for a shard with no surviving replica. A learner may have most of its rows, which any other owner
-    /// would have it discard, so the shard waits for a living learner as it does for a living replica.
-    private func heir(of shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row) -> NodeID? {
-        let learners = entry.learners.filter { situation.has($0, .living) }
-        guard !learners.isEmpty else { return newcomer(for: shard) }
-        let able = learners.filter { situation.has($0, .mayAct) }
-        return able.first(where: facts.synced.contains) ?? able.first
-    }
-
-    /// Picks an owner for a shard with no surviving copy, spreading such shards over the eligible members.
+    /// Picks an owner for a shard with no surviving replica, spreading such shards over the eligible members.
     private func newcomer(for shard: UInt16) -> NodeID? {
         let able = situation.present.map(\.member.id).filter {
             situation.has($0, [.mayAct, .takesShards]) && !situation.has($0, .draining)

@@ -20,6 +20,8 @@ struct MemberWatch: Sendable {
         var isAlive: Bool
         /// When `isAlive` last changed, in milliseconds since boot; nil if alive since this coordinator first saw it.
         var since: Int64?
+        /// An operator has said that the member is lost, and it has not come back since.
+        var isWrittenOff = false
         var flaps: [Int64] = []
         /// The member's lease lapsed while it was alive, and has not been renewed yet.
         var isWithoutLease = false
@@ -53,14 +55,22 @@ struct MemberWatch: Sendable {
                 if member.isAlive { row.flaps = (row.flaps + [now]).suffix(Self.flapsMax) }
                 row.isAlive = member.isAlive
                 row.since = now
+                row.isWrittenOff = false
             }
             watchLease(member, &row, now: now)
             row.flaps.removeAll { now - $0 > settings.flapMilliseconds }
             row.lapses.removeAll { now - $0 > settings.flapMilliseconds }
             seen[member.node] = row
         }
+        // Whoever removes a dead member has made sure that the fault is the member's own.
+        if rows.contains(where: { !$0.value.isAlive && seen[$0.key] == nil }) { brakeUntil = .min }
         rows = seen
         brakeIfManyDied(now: now)
+    }
+
+    /// Stops waiting for dead members whose loss an operator has accepted. Recovered shards may have a single copy.
+    mutating func writeOff(_ nodes: Set<NodeID>) {
+        for node in nodes where rows[node]?.isAlive == false { rows[node]?.isWrittenOff = true }
     }
 
     /// Counts lease lapses of living members. A dead member's return already counts as a flap.
@@ -78,11 +88,11 @@ struct MemberWatch: Sendable {
 
     private mutating func brakeIfManyDied(now: Int64) {
         let died = rows.values.filter { row in
-            !row.isAlive && row.since.map { now - $0 <= settings.brakeWindowMilliseconds } ?? false
+            !row.isAlive && !row.isWrittenOff && row.since.map { now - $0 <= settings.brakeWindowMilliseconds } ?? false
         }
         if died.count > 1, died.count * 3 > rows.count { brakeUntil = now + settings.brakeMilliseconds }
         // Release the brake once all members are back, so that shards short of copies need not wait.
-        if rows.values.allSatisfy(\.isAlive) { brakeUntil = .min }
+        if rows.values.allSatisfy({ $0.isAlive || $0.isWrittenOff }) { brakeUntil = .min }
     }
 
     /// Whether moves are paused because so many members look dead that this node or the network is the likelier fault.
@@ -91,7 +101,7 @@ struct MemberWatch: Sendable {
     /// Whether the member is dead for so long that its copies should be made elsewhere.
     func isGivenUp(_ node: NodeID, now: Int64) -> Bool {
         guard let row = rows[node], !row.isAlive, let since = row.since else { return false }
-        if settings.mutant == .givenUpAtOnce { return true }
+        if row.isWrittenOff || settings.mutant == .givenUpAtOnce { return true }
         return now - since >= doubled(settings.rebalanceAfterMilliseconds, row.flaps.count)
     }
 

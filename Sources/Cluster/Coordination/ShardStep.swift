@@ -14,7 +14,7 @@ enum ShardStep: Hashable {
     case confirm
     /// The owner should release the shard.
     case handOver
-    /// The owner should begin with the copies that it could read: an operator has accepted the loss of the others.
+    /// The owner should not wait for survivors that do not answer it: an operator has accepted their loss too.
     case acceptLoss
 }
 
@@ -40,7 +40,7 @@ struct ShardJudge {
         guard entry.former.isEmpty else {
             // An active owner has finished reading the former replicas, so they need not be alive any more.
             if facts.isActive { return .confirm }
-            return isReadable(entry.former) ? .wait : .closed
+            return areFormerReadable(entry) ? .wait : .closed
         }
         return improve(shard, entry, facts, wanted)
     }
@@ -77,7 +77,7 @@ struct ShardJudge {
     private mutating func succeed(
         _ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row, _ wanted: [NodeID]
     ) -> ShardStep {
-        guard isReadable(entry.replicas), entry.former.isEmpty || isReadable(entry.former) else { return .closed }
+        guard isReadable(entry.replicas), areFormerReadable(entry) else { return .closed }
         let able = entry.replicas.filter(mayAct)
         // Do not pick a replica that cannot serve when a healthy one is about to regain its lease.
         if !able.isEmpty, able.allSatisfy({ situation.has($0, .hindered) }), entry.replicas.contains(where: returns) {
@@ -126,6 +126,8 @@ struct ShardJudge {
         living(nodes) >= ShardEntry.readsNeeded(of: nodes.count)
     }
 
+    private func areFormerReadable(_ entry: ShardEntry) -> Bool { living(entry.formerNodes) >= entry.formerReadsNeeded }
+
     private func living(_ nodes: [NodeID]) -> Int {
         nodes.count { situation.has($0, .living) }
     }
@@ -155,7 +157,8 @@ struct ShardJudge {
     /// committed change, so the new replica need not catch up first.
     private func rescue(_ shard: UInt16, _ entry: ShardEntry, _ wanted: [NodeID]) -> ShardStep? {
         guard entry.replicas.count == 2, let owner = entry.owner, !wanted.isEmpty,
-            entry.former.isEmpty || entry.former.contains(owner) && entry.former.count <= 2,
+            entry.former.isEmpty || entry.former.contains(owner) && entry.formerReadsNeeded == 1,
+            !entry.isAfterLoss,
             let lost = entry.replicas.first(where: { $0 != owner }), !wanted.contains(lost), living([lost]) == 0,
             wanted.allSatisfy({ $0 == owner || mayAct($0) })
         else { return nil }

@@ -243,7 +243,9 @@ extension NodeCore {
             guard case .nowhere(let fault) = way else { return way }
             return .nowhere(unserved(fault.detail, now: now))
         }
-        guard shards?.isActive(shard) == true, audienceRows.isEmpty || audienceRows[shard] == nil else {
+        guard let shards, shards.isActive(shard), !shards.isAfterLoss(shard),
+            audienceRows.isEmpty || audienceRows[shard] == nil
+        else {
             return .nowhere(unserved("shard \(shard) is being taken over", now: now))
         }
         guard !handing.contains(shard) else {

@@ -257,7 +257,8 @@ extension NodeCore {
                 adoptions.append(
                     Adoption(
                         shard: shard, epoch: epoch, copies: state.placement[shard].copiesNeeded, rows: rows,
-                        isReassertion: former != nil, isPartial: shards?.takePartial(shard) ?? false))
+                        isReassertion: former != nil, isPartial: state.placement[shard].isAfterLoss))
+                shards?.noteAdopted(shard)
                 if let since = placedAt.removeValue(forKey: shard) {
                     takingOver.milliseconds = max(takingOver.milliseconds, now.bootMilliseconds - since)
                 }

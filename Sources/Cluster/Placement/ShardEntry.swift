@@ -9,6 +9,7 @@ public struct ShardEntry: Hashable, Sendable {
     /// Members that get copies but count for no quorum: future replicas, or readers of the registry.
     public var learners: [NodeID]
     /// The replicas before the set changed, until the owner confirms `epoch`; empty when there is nothing to confirm.
+    /// After an accepted loss it is `givenUp` and the survivors.
     public var former: [NodeID]
 
     /// Makes an entry.
@@ -33,4 +34,29 @@ public struct ShardEntry: Hashable, Sendable {
 
     /// The read quorum: how many replicas a new owner must read, itself included. It overlaps every write quorum.
     public static func readsNeeded(of replicas: Int) -> Int { replicas - writesNeeded(of: replicas) + 1 }
+
+    // MARK: Lost copies
+
+    /// Stands in `former` for the nodes that were lost with a majority of the voters. It never answers.
+    static let lost = NodeID(high: .max, low: .max)
+    /// Stands in `former` for the copies whose loss an operator has accepted. Nobody waits for it.
+    static let givenUp = NodeID(high: .max, low: .max - 1)
+
+    /// Whether the shard may lack committed changes, and its owner has yet to confirm that the records which are left
+    /// have expired. It takes no requests until then, because each take-over would expire those as well.
+    public var isAfterLoss: Bool { former.contains(Self.givenUp) }
+
+    /// The nodes that `former` names.
+    var formerNodes: [NodeID] { isAfterLoss ? former.filter { $0 != Self.givenUp } : former }
+
+    /// How many of `formerNodes` a new owner must read. Once copies are lost, no quorum is sure to have the best one.
+    var formerReadsNeeded: Int {
+        former.isEmpty || isAfterLoss || former.contains(Self.lost)
+            ? formerNodes.count : Self.readsNeeded(of: former.count)
+    }
+
+    /// Makes `former` a placeholder and as many of the nodes as fit.
+    mutating func setFormer(_ placeholder: NodeID, and nodes: [NodeID]) {
+        former = [placeholder] + nodes.filter { $0 != placeholder }.prefix(Placement.replicasMax - 1)
+    }
 }

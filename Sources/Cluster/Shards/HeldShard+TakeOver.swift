@@ -9,30 +9,40 @@ extension HeldShard {
         table.validity = .valid
     }
 
-    /// Accepts a damaged table as valid if no other node has a copy of the shard.
+    /// Accepts a damaged table as valid if no other node has a copy of the shard. After a loss the only replica must
+    /// take over all the same, and prefers any survivor's table to its own.
     func trustOnlyCopy(me: NodeID) {
-        let validity = table.validity
-        guard validity == .spoilt || validity == .distrusted, entry.replicas == [me],
-            entry.former.allSatisfy({ $0 == me })
-        else { return }
-        table.validity = .valid
+        guard table.validity == .spoilt || table.validity == .distrusted, entry.replicas == [me] else { return }
+        if entry.isAfterLoss {
+            table.validity = .spoilt
+        } else if entry.former.allSatisfy({ $0 == me }) {
+            table.validity = .valid
+        }
     }
 
-    /// Whether the epoch can be opened without reading another replica.
-    func readsNobodyElse(mutant: Mutant?) -> Bool {
-        table.isValid && (mutant == .noQuorumRead || members.allSatisfy { $0.isLearner })
+    /// Whether the epoch can be opened before its promise is durable. A crash could then have the epoch used twice, so
+    /// there must be nobody, not even a learner, who could have got its first versions.
+    func mayOpenAtOnce(mutant: Mutant?) -> Bool {
+        table.isValid && (mutant == .noQuorumRead || members.isEmpty)
     }
 
     /// Whether every change that was ever committed is in one of the tables that were read.
     func hasReadEnough(me: NodeID, mutant: Mutant?) -> Bool {
-        guard mutant != .noQuorumRead, !acceptsLoss else { return true }
+        guard mutant != .noQuorumRead else { return true }
+        guard !entry.isAfterLoss else { return hasReadSurvivors }
         let mine = table.isValid ? 1 : 0
         let read = members.filter { $0.hasPromised && $0.isValid }
         let ofReplicas = mine + read.reduce(0) { $0 + ($1.isReplica ? 1 : 0) }
         guard ofReplicas >= ShardEntry.readsNeeded(of: entry.replicas.count) else { return false }
         guard !entry.former.isEmpty, mutant != .formerNotRead else { return true }
         let ofFormer = (entry.former.contains(me) ? mine : 0) + read.reduce(0) { $0 + ($1.isFormer ? 1 : 0) }
-        return ofFormer >= ShardEntry.readsNeeded(of: entry.former.count)
+        return ofFormer >= entry.formerReadsNeeded
+    }
+
+    /// Whether every survivor of a loss has said what it has. One that has reported a valid table is never passed over:
+    /// its transfer has only stalled, and may have left a fragment here.
+    private var hasReadSurvivors: Bool {
+        members.allSatisfy { !$0.isFormer || $0.hasPromised || acceptsLoss && !$0.isValid }
     }
 
     /// The member with the highest watermark; nil when nobody has more than this node.

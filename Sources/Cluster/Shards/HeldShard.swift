@@ -49,10 +49,10 @@ final class HeldShard {
     var sourceSince: Int64 = 0
     /// The watermark and the time at which tombstones were first seen.
     var tombstonesSince: (version: ShardVersion, time: Int64)?
-    /// An operator has accepted the loss of the copies that cannot be read.
+    /// An operator has accepted the loss of the survivors that do not answer, too.
     var acceptsLoss = false
-    /// The epoch may begin without some committed changes, because an operator has accepted their loss.
-    var isPartial = false
+    /// Whether the owner's core has adopted the shard in this epoch, which after a loss expires its records.
+    var isAdopted = false
     /// Whether to keep telling the coordinator that this node will not serve the shard in this epoch.
     var isGivenUp = false
     /// Whether the shard is in `ShardSet.led`.
@@ -74,6 +74,8 @@ final class HeldShard {
     var isOpen: Bool { stage == .opening || stage == .active }
     /// Whether the owner's core was told to serve the shard, and not yet to let it go.
     var isServed: Bool { stage == .active || renewal != nil }
+    /// Whether the coordinator may forget `entry.former`. It must remember a loss until the expiry is committed.
+    var mayBeConfirmed: Bool { !entry.isAfterLoss || isAdopted && committed == table.watermark.count }
     /// How reports to the coordinator name the shard in its present epoch.
     var placed: Progress.ShardEpoch { Progress.ShardEpoch(shard: number, epoch: epoch) }
 
@@ -119,7 +121,7 @@ final class HeldShard {
         uncommitted = UncommittedChanges()
         source = nil
         acceptsLoss = false
-        isPartial = false
+        isAdopted = false
         isGivenUp = false
         tombstonesSince = nil
     }

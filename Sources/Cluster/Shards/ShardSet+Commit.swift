@@ -32,7 +32,7 @@ extension ShardSet {
         if shard.stage == .opening {
             shard.stage = .active
             counters.activations += 1
-            openProgress.active.append(shard.placed)
+            if shard.mayBeConfirmed { openProgress.active.append(shard.placed) }
             let (number, epoch) = (shard.number, shard.epoch)
             effects.append(shard.renewal == nil ? .activated(shard: number, epoch: epoch) : .renewed(shard: number))
         } else if let batch {

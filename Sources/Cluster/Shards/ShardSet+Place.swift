@@ -11,11 +11,7 @@ extension ShardSet {
         let shard = shards[Int(number)]
         guard entry.epoch >= shard.epoch, entry != shard.entry else { return }
         if entry.epoch == shard.epoch { return amend(shard, entry, now: now) }
-        // This node takes the place of other replicas, alone and without being in `former`, only if an operator
-        // accepted their loss. The next epoch may come before the shard was adopted as partial.
-        let hadOthers = shard.entry.replicas.contains { $0 != me }
-        let isPartial = shard.isPartial || hadOthers && entry.replicas == [me] && !entry.former.contains(me)
-        if keepsServing, !isPartial, mayRenew(shard, into: entry) {
+        if keepsServing, mayRenew(shard, into: entry) {
             beginRenewal(shard, now: now)
         } else {
             leave(shard, stage: nil)
@@ -24,8 +20,6 @@ extension ShardSet {
         shard.trustFreshTable(me: me)
         if entry.owner == me {
             take(shard, batch: batch, now: now)
-            // An epoch that is closed at once is replayed from the log, and its loss was dealt with in an earlier run.
-            shard.isPartial = isPartial && shard.stage != .closed
             if shard.stage == .closed { abandonRenewal(shard) }
         } else {
             forgetIfUnneeded(shard)
@@ -55,7 +49,7 @@ extension ShardSet {
     /// The other nodes of an entry. Those among `known` keep their progress.
     private func members(of entry: ShardEntry, known: [ShardMember] = []) -> [ShardMember] {
         var members: [ShardMember] = []
-        for node in entry.replicas + entry.former + entry.learners where node != me {
+        for node in entry.replicas + entry.formerNodes + entry.learners where node != me {
             guard !members.contains(where: { $0.peer.node == node }) else { continue }
             let member = known.first { $0.peer.node == node } ?? ShardMember(peer(node))
             member.isReplica = entry.replicas.contains(node)
@@ -93,7 +87,7 @@ extension ShardSet {
         shard.members = members(of: shard.entry)
         shard.stage = .promising
         promises.append(PromiseUnderWay(batch: batch, shard: shard.number, epoch: epoch))
-        // An owner with no other replica to read opens the epoch in the same batch as its promise.
+        // An owner without other members opens the epoch in the same batch as its promise.
         evaluate(shard)
     }
 

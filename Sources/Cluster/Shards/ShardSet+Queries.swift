@@ -23,13 +23,8 @@ extension ShardSet {
         shard <= Shard.registry && shards[Int(shard)].stage == .active
     }
 
-    /// Whether an owned shard may lack committed changes because an operator accepted their loss. It is true
-    /// only once, for the adoption that expires what is left.
-    func takePartial(_ shard: UInt16) -> Bool {
-        guard shard <= Shard.registry else { return false }
-        defer { shards[Int(shard)].isPartial = false }
-        return shards[Int(shard)].isPartial
-    }
+    /// `ShardEntry.isAfterLoss`.
+    func isAfterLoss(_ shard: UInt16) -> Bool { shard <= Shard.registry && shards[Int(shard)].entry.isAfterLoss }
 
     /// The version up to which the table of a shard is complete.
     public func watermark(_ shard: UInt16) -> ShardVersion {

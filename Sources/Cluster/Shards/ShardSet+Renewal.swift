@@ -9,7 +9,7 @@ extension ShardSet {
     /// Whether the owner may keep the shard through the epoch of `entry`. Acks that are waiting have named a number of
     /// copies, so that number must not fall.
     func mayRenew(_ shard: HeldShard, into entry: ShardEntry) -> Bool {
-        shard.isServed && entry.owner == me && entry.epoch == shard.epoch + 1
+        shard.isServed && entry.owner == me && entry.epoch == shard.epoch + 1 && !entry.isAfterLoss
             && entry.copiesNeeded >= shard.entry.copiesNeeded && settings.mutant != .nextEpochRestarts
     }
 

@@ -16,7 +16,6 @@ extension ShardSet {
             promises.removeFirst()
             let shard = shards[Int(promise.shard)]
             guard shard.isLeading, shard.epoch == promise.epoch else { continue }
-            // An owner with no other replica to read has already opened the epoch, but must still ask its learners.
             shard.askMembers()
             guard shard.stage == .promising else { continue }
             shard.stage = .asking
@@ -127,7 +126,7 @@ extension ShardSet {
     private func advanceTakeOver(_ shard: HeldShard, batch: UInt64, now: Int64, writes: inout [StoreWrite]) {
         switch shard.stage {
         case .promising:
-            guard shard.readsNobodyElse(mutant: settings.mutant) else { return }
+            guard shard.mayOpenAtOnce(mutant: settings.mutant) else { return }
         case .asking, .fetching:
             break
         default:
@@ -144,18 +143,18 @@ extension ShardSet {
         }
     }
 
-    /// Continues a take-over without its read quorum, because an operator accepts the loss of the silent members'
-    /// copies. The most advanced table available, possibly this node's, is used. Does nothing unless the shard is
-    /// asking or fetching.
+    /// Continues a take-over after a loss without the survivors that have not answered, because an operator accepts the
+    /// loss of their copies too. Does nothing unless the shard is asking or fetching.
     public func acceptLoss(_ number: UInt16) {
-        guard number <= Shard.registry else { return }
+        guard isAfterLoss(number) else { return }
         let shard = shards[Int(number)]
         guard shard.stage == .asking || shard.stage == .fetching else { return }
-        abandonRenewal(shard)
         shard.acceptsLoss = true
-        shard.isPartial = true
         evaluate(shard)
     }
+
+    /// Notes that the owner's core adopts an active shard, and writes what that changes before the turn ends.
+    func noteAdopted(_ number: UInt16) { shards[Int(number)].isAdopted = true }
 
     private func fetch(_ shard: HeldShard, from member: ShardMember, now: Int64) {
         let peer = member.peer

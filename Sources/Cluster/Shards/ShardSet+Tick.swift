@@ -124,10 +124,7 @@ extension ShardSet {
             if shard.isGivenUp { giveUp(shard) } else { shard.isGivenUp = true }
         }
         for shard in led where shard.stage == .active {
-            if !shard.entry.former.isEmpty {
-                openProgress.active.append(
-                    shard.placed)
-            }
+            if !shard.entry.former.isEmpty, shard.mayBeConfirmed { openProgress.active.append(shard.placed) }
             for member in shard.members where member.isLearner && member.isInStep {
                 openProgress.synced.append(synced(shard, member))
             }
@@ -144,8 +141,7 @@ extension ShardSet {
     public func reportAll() {
         openProgress = Progress()
         for shard in led where shard.stage == .active {
-            openProgress.active.append(
-                shard.placed)
+            if shard.mayBeConfirmed { openProgress.active.append(shard.placed) }
             for member in shard.members where member.isInStep {
                 openProgress.synced.append(synced(shard, member))
             }

@@ -62,7 +62,7 @@ extension ShardsDocument.State {
         switch core.role(of: shard) {
         case .none: self = .elsewhere
         case .learner, .replica: self = core.isValid(shard) ? .copy : .behind
-        case .owner(.active): self = .active
+        case .owner(.active) where !core.state.placement[shard].isAfterLoss: self = .active
         case .owner(.closed): self = .closed
         case .owner(.asking): self = .waiting
         case .owner: self = .opening

@@ -152,7 +152,9 @@ struct NodeHealth {
         },
         Rule(.shardsStuck) { facts in
             guard awaitsNodes(facts) else { return [] }
-            return facts.stuck.filter { !$0.missing.isEmpty }.map { shards, missing in
+            // Groups differ in their living nodes too, and only one trouble is kept for the same missing ones.
+            let sums = Dictionary(facts.stuck.filter { !$0.missing.isEmpty }.map { ($1, $0) }, uniquingKeysWith: +)
+            return sums.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { missing, shards in
                 let count = shards == 1 ? "1 shard is" : "\(shards) shards are"
                 let text = "\(count) stuck: copies are missing on \(missing.joined(separator: ", "))"
                 return (missing.joined(separator: " and "), text)

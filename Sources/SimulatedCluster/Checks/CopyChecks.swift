@@ -53,10 +53,10 @@ struct CopyChecks: Sendable {
         return places[node][at].leftAt
     }
 
-    /// Forgets a shard's committed version after the operator has accepted the loss of the `missing` nodes' data.
-    mutating func forget(_ shard: UInt16, missing: [Int]) {
+    /// The operator has accepted the loss of the `missing` nodes' data. Only changes up to `surviving` must be kept.
+    mutating func forget(_ shard: UInt16, above surviving: ShardVersion, missing: [Int]) {
         guard let at = watched.firstIndex(of: shard) else { return }
-        committed[at] = .zero
+        committed[at] = min(committed[at], surviving)
         openings[at] = []
         for node in missing { places[node][at].lostEpoch = places[node][at].openedEpoch }
     }

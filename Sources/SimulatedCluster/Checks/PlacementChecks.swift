@@ -58,10 +58,7 @@ struct PlacementChecks: Sendable {
             let id = member.member.id
             let state = core.member(id)?.state
             // A leaving member gives up its share. If it restarts before it is removed, it gets a new one.
-            if !member.takesShards {
-                known.remove(id)
-                gone[id] = .max
-            }
+            if !member.takesShards { giveUp(id) }
             guard id != me, state != .alive, state != .suspect else {
                 deadSince[id] = nil
                 continue
@@ -70,8 +67,7 @@ struct PlacementChecks: Sendable {
             deadSince[id] = since
             // A clock may run 1 % too fast.
             guard time - since >= rebalanceAfterMilliseconds * 98 / 100 else { continue }
-            gone[id] = .max
-            known.remove(id)
+            giveUp(id)
         }
         let counted = core.placementCandidates
         guard !counted.isEmpty, counted != candidates else { return }
@@ -79,6 +75,12 @@ struct PlacementChecks: Sendable {
         // When all shards are placed, a new plan may move one more copy per member to even out remainders.
         if placesEveryShard, !known.isEmpty { granted += counted.count }
         for id in counted where deadSince[id] == nil { grant(id, at: time) }
+    }
+
+    /// Allows a member's copies to be replaced.
+    mutating func giveUp(_ id: NodeID) {
+        gone[id] = .max
+        known.remove(id)
     }
 
     /// Adds the share of a new placement candidate to the number of copies that may move.

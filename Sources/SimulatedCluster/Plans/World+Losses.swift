@@ -54,14 +54,31 @@ extension World {
         guard !stuck.isEmpty, isHealed || scheme.stuckShards.isSuperset(of: stuck) else { return }
         trace(leader, "the operator accepts the loss of \(stuck)")
         report.shardsRecovered += stuck.count
-        for item in found { giveUp(item.shard, missing: item.missing) }
+        for item in found {
+            let missing = item.missing.compactMap { node(withID: $0)?.index }
+            checks.copies.forget(item.shard, above: bestSurviving(item, leader), missing: missing)
+            for id in item.missing { checks.placement.giveUp(id) }
+            giveUp(item.shard)
+        }
+        if !isHealed, scheme.dice.chance(perMille: 500), let survivor = found[0].living.first.flatMap(node(withID:)) {
+            strike(survivor.index, within: 200)
+        }
         post(.input(.acceptLoss(origin: Self.operatorOrigin, of: Set(stuck))), to: leader)
+    }
+
+    /// The highest version on a living replica or learner. A second acceptance gives up any survivor that does not
+    /// answer.
+    private func bestSurviving(_ item: StuckShard, _ leader: SimulatedNode) -> ShardVersion {
+        let entry = leader.core.state.placement[item.shard]
+        guard !entry.isAfterLoss || entry.former.contains(where: item.missing.contains) else { return .zero }
+        let learners = entry.learners.filter { $0 == leader.id || leader.core.member($0)?.state == .alive }
+        let survivors = (item.living + learners).compactMap(node(withID:)).filter(\.isUp).map(\.core)
+        return survivors.filter { $0.isValid(item.shard) }.map { $0.watermark(of: item.shard) }.max() ?? .zero
     }
 
     /// Allows for the loss of a shard's acknowledged data. Its producers stop retrying events that may be older than
     /// what devices show, and apps register their tokens again. Devices still must not go back to an older state.
-    private mutating func giveUp(_ shard: UInt16, missing: [NodeID]) {
-        checks.copies.forget(shard, missing: missing.compactMap { node(withID: $0)?.index })
+    private mutating func giveUp(_ shard: UInt16) {
         for producer in producers where shardNumber(ofProducer: producer.index) == shard {
             checks.deliveries.forget(producer: producer.index)
             producer.loseAnswers(at: time)

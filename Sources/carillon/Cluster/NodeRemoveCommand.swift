@@ -38,6 +38,9 @@ enum NodeRemoveCommand {
             }
             if let members = leader?["members"]?.array, !members.contains(where: { $0["name"]?.string == name }) {
                 program.console.say(Printable.text("\(name) is removed; its copies are made on the others now."))
+                if invocation.flag("accept-loss") {
+                    program.console.say("Shards that waited for it stay stuck until: carillon shard recover --all")
+                }
                 return .success
             }
             Waiting.pause(milliseconds: 200)

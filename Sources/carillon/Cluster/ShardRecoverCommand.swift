@@ -50,6 +50,9 @@ enum ShardRecoverCommand {
             return .unhealthy
         }
         program.console.say("\(Self.count(shards.count)) served again, with what was left.")
+        program.console.say(
+            "Next: register the tokens of running activities again, publish their newest states, and replace or "
+                + "remove the lost nodes (carillon node remove).")
         return status(undecided: unserved.subtracting(shards), program)
     }
 
@@ -142,7 +145,7 @@ enum ShardRecoverCommand {
     private static func explain(
         _ shard: UInt16?, _ unserved: Set<Int64>, _ program: Program, _ invocation: Invocation
     ) throws(Fault) -> ExitStatus {
-        let circle = try NodeCircle(program, invocation)
+        let circle = try NodeCircle(program, invocation, asksAll: true)
         defer { circle.close() }
         let answers = circle.ask(.shards(of: nil))
         let documents = try answers.documents()

@@ -28,7 +28,8 @@ enum ShardsCommand {
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         var target: Target?
         if let text = invocation.text("key") { target = try key(text) }
-        let circle = try NodeCircle(program, invocation)
+        // Only the coordinator knows what is stuck, whichever node was named.
+        let circle = try NodeCircle(program, invocation, asksAll: invocation.flag("stuck"))
         defer { circle.close() }
         let answers = circle.ask(.shards(of: target))
         let documents = try answers.documents()

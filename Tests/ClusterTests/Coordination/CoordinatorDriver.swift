@@ -145,8 +145,7 @@ struct CoordinatorDriver {
                 continue
             }
             guard !entry.former.isEmpty || !entry.learners.isEmpty, alive(entry.replicas).count >= entry.copiesNeeded,
-                entry.former.isEmpty || told[shard] == entry.epoch
-                    || alive(entry.former).count >= ShardEntry.readsNeeded(of: entry.former.count)
+                alive(entry.formerNodes).count >= entry.formerReadsNeeded, !waiting.contains(shard)
             else { continue }
             reports[owner, default: Progress()].active.append(item)
             reports[owner, default: Progress()].synced += alive(entry.learners).map {

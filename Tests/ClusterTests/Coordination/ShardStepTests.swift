@@ -104,19 +104,26 @@ import Wire
         #expect(judge.step(7, entry, facts, goal: nodes(1, 2, 3)) == .confirm)
         facts.isActive = false
         #expect(judge.step(7, entry, facts, goal: nodes(1, 2, 3)) == .closed)
-        #expect(judge.withoutMissing(7, entry, facts) == .acceptLoss)
+        var next = ShardEntry(epoch: 13, replicas: entry.replicas, former: [ShardEntry.givenUp, ids[1], ids[3]])
+        #expect(judge.withoutMissing(7, entry, facts) == .place(next, isMove: false))
         facts.isReleased = true
-        let other = ShardEntry(epoch: 13, replicas: [ids[3], ids[1], lost[0]], former: entry.former)
-        #expect(judge.withoutMissing(7, entry, facts) == .place(other, isMove: false), "the owner may not serve it")
+        next.replicas = [ids[3], ids[1], lost[0]]
+        #expect(judge.withoutMissing(7, entry, facts) == .place(next, isMove: false), "the owner may not serve it")
     }
 
-    /// Seed 126497: the shard began empty on another node, although a learner had all its rows.
-    @Test(arguments: 0...4 as ClosedRange<UInt16>) func aShardWithoutReplicasGoesToItsBestLearner(shard: UInt16) {
-        let entry = ShardEntry(epoch: 3, replicas: [ids[0]], learners: [ids[2], ids[4]])
-        var facts = ShardFacts.Row()
-        facts.synced = [ids[4]]
-        let next = ShardEntry(epoch: 4, replicas: [ids[4]])
-        #expect(judge().withoutMissing(shard, entry, facts) == .place(next, isMove: false))
+    @Test func noQuorumStandsInForLostNodesOrForASurvivor() {
+        var judge = judge()
+        for former in [[ShardEntry.lost] + nodes(1, 2, 3), [ShardEntry.givenUp] + nodes(0, 1, 2, 3)] {
+            let entry = ShardEntry(epoch: 3, replicas: nodes(1), former: former)
+            #expect(judge.step(7, entry, ShardFacts.Row(), goal: nodes(1, 2, 3)) == .closed)
+        }
+    }
+
+    @Test func livingLearnersAreReadAfterALoss() {
+        let entry = ShardEntry(epoch: 3, replicas: nodes(0), learners: nodes(2, 4))
+        let next = ShardEntry(
+            epoch: 4, replicas: nodes(1), learners: nodes(2, 4), former: [ShardEntry.givenUp] + nodes(2, 4))
+        #expect(judge().withoutMissing(0, entry, ShardFacts.Row()) == .place(next, isMove: false))
     }
 
     /// A slow network kept two of three from their leases for a moment, and everything went to the third, whose disk

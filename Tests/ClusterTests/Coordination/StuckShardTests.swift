@@ -1,3 +1,4 @@
+import Delivery
 import Testing
 import Wire
 
@@ -48,7 +49,7 @@ import Wire
         driver.run(milliseconds: 3000)
         let entry = driver.state.placement[one.shard]
         #expect(entry.owner == one.living.first, "who has a copy that is left")
-        #expect(entry.replicas == one.living && entry.former.isEmpty)
+        #expect(!entry.replicas.contains(where: one.missing.contains) && !entry.isAfterLoss)
         let areLeft = driver.stuck.map(\.shard) == stuck.dropFirst().map(\.shard)
         #expect(areLeft)
     }
@@ -61,6 +62,23 @@ import Wire
         let isNobodyLeftOut = driver.state.placement.entries.allSatisfy { $0.owner != four && $0.owner != five }
         #expect(isNobodyLeftOut)
         #expect(driver.acceptLoss(of: nil).count == 0, "saying it again changes nothing")
+    }
+
+    /// Two deaths of five brake all moves for five minutes, in which a third one would cost whole shards.
+    @Test func copiesGrowAtOnceAfterALossIsAccepted() {
+        var driver = halfDead()
+        _ = driver.acceptLoss(of: nil)
+        let isWhole = driver.run(upTo: 45_000) {
+            $0.state.placement.entries.allSatisfy { $0.replicas.count == 3 && !isOnBoth($0) }
+        }
+        #expect(isWhole)
+    }
+
+    @Test func removingADeadMemberReleasesTheBrake() {
+        var driver = halfDead()
+        #expect(driver.remove("n4", acceptsLoss: true) == nil)
+        driver.run(milliseconds: 1000)
+        #expect(!driver.coordinator.watch.isBraked(now: driver.now.bootMilliseconds))
     }
 
     @Test func aShardOfWhichNothingIsLeftBeginsEmptyOnMembersThatLive() throws {
@@ -114,7 +132,6 @@ import Wire
         let one = try #require(driver.stuck.first)
         driver.losesProposals = true
         #expect(driver.acceptLoss(of: [one.shard]).count == 1)
-        // Far into the brake, which holds for five minutes: nothing else happens.
         driver.run(milliseconds: Coordinator.acceptedMilliseconds + 1000)
         driver.losesProposals = false
         driver.run(milliseconds: 2000)
@@ -142,6 +159,9 @@ import Wire
         driver.run(milliseconds: 2000)
         let stuck = driver.acceptLoss(of: [7, 8])
         #expect(stuck.map(\.shard) == [7] && stuck.first?.missing.isEmpty == true)
+        driver.run(milliseconds: driver.settings.takeOverMilliseconds + 1000)
+        #expect(driver.state.placement[7].isAfterLoss && driver.told.isEmpty, "the survivors are asked first")
+        #expect(driver.acceptLoss(of: [7]).count == 1)
         driver.run(milliseconds: 500)
         #expect(driver.told == [7: driver.state.placement[7].epoch])
         #expect(driver.stuck.map(\.shard) == [7, 9])

@@ -351,7 +351,7 @@ struct NodeNet {
     var isWhole: Bool {
         var served = 0
         for name in up where maySend(name) {
-            served += nodes[name]!.core.shards?.activeCount ?? 0
+            served += nodes[name]!.core.shards?.led.count { $0.stage == .active && !$0.entry.isAfterLoss } ?? 0
         }
         return served == Int(Shard.count) + 1
     }

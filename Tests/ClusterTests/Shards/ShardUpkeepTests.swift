@@ -42,50 +42,70 @@ extension ShardSetTests {
         #expect(sets[0].peers.map(\.node) == [Self.ids[1]])
     }
 
-    @Test func aLossIsAcceptedOnlyWhereAShardWaits() {
+    /// After a crash the owner would give the same versions to other changes, and take the learner to be in step.
+    @Test func anOnlyReplicaTellsItsLearnerNothingBeforeItsPromiseIsDurable() {
+        let owner = set(0)
+        let entry = ShardEntry(epoch: 1, replicas: [Self.ids[0]], learners: [Self.ids[1]])
+        _ = turn(owner, batch: 1) { $0.place(shard, entry, batch: 1, now: 0) }
+        owner.peerChanged(Self.ids[1], generation: 1, now: 0)
+        #expect(messages(turn(owner, batch: 2) { $0.tick(batch: 2, now: 500) }, to: 1).isEmpty)
+    }
+
+    /// Node 0 is lost. Node 1 has its change, and node 2, which takes over, has nothing.
+    private func survivors() -> [ShardSet] {
         let sets = [set(0), set(1), set(2)]
-        _ = placed(sets, entry(1, [0, 1, 2]))
+        _ = placed(sets, ShardEntry(epoch: 1, replicas: [Self.ids[0]], learners: [Self.ids[1]]))
         _ = wrote(sets, [write(1, [7])], batch: 10)
-        // Two of three are gone for good, and nobody answers.
-        let last = [sets[2]]
-        last[0].acceptLoss(shard)
-        _ = turn(last[0], batch: 20) {
-            $0.place(shard, entry(2, [2], former: [0, 1, 2]), batch: 20, now: 0)
-        }
-        for batch in 21...24 as ClosedRange<UInt64> {
-            _ = turn(last[0], batch: batch) { $0.stored(upTo: batch - 1, now: 0) }
-        }
-        #expect(last[0].closedCount == 1 && last[0].activeCount == 0)
-        last[0].acceptLoss(shard)
-        last[0].acceptLoss(.max)
-        var effects: [ShardEffect] = []
-        for batch in 25...28 as ClosedRange<UInt64> {
-            effects += turn(last[0], batch: batch) { $0.stored(upTo: batch - 1, now: 0) }
-        }
-        #expect(effects.contains(.activated(shard: shard, epoch: 2)))
-        #expect(last[0].rows(of: shard).map(\.value) == [[7]])
-        // The coordinator adds learners before the shard is adopted.
-        last[0].place(shard, ShardEntry(epoch: 3, replicas: [Self.ids[2]], learners: [Self.ids[0]]), batch: 29, now: 0)
-        #expect([last[0].takePartial(shard), last[0].takePartial(shard)] == [true, false])
+        _ = ticked(sets, 100, batch: 11)
+        return [set(0), sets[1], sets[2]]
     }
 
-    @Test func aLearnerThatSucceedsTheOnlyReplicaSendsNothingOld() {
-        let learner = set(1)
-        learner.place(shard, ShardEntry(epoch: 1, replicas: [Self.ids[0]], learners: [Self.ids[1]]), batch: 1, now: 0)
-        learner.place(shard, entry(2, [1]), batch: 1, now: 0)
-        #expect(learner.takePartial(shard))
+    /// Places the shard on node 2, and carries all messages but those that are lost.
+    private func recover(_ sets: [ShardSet], loses: (ReplicationMessage) -> Bool = { _ in false }) -> [ShardEffect] {
+        let entry = ShardEntry(epoch: 2, replicas: [Self.ids[2]], former: [ShardEntry.givenUp, Self.ids[1]])
+        let effects = turn(sets[2], batch: 20) { $0.place(shard, entry, batch: 20, now: 0) }
+        return settle(sets, [(2, effects)], batch: 20, loses: loses)
     }
 
-    @Test func aLossThatIsReplayedFromTheLogExpiresNothingAgain() {
-        let first = set(2)
-        let entries = [entry(1, [0, 1, 2]), entry(2, [2])]
-        let effects = turn(first, batch: 1) { set in
-            for entry in entries { set.place(shard, entry, batch: 1, now: 0) }
+    /// Seed 126497: the shard began empty, although a learner had all its rows.
+    @Test(arguments: [.fresh, .valid, .spoilt, .distrusted] as [ShardTable.Validity])
+    func theBestSurvivorOfALossBecomesTheShard(own: ShardTable.Validity) {
+        let sets = survivors()
+        sets[2].shards[Int(shard)].table.validity = own
+        #expect(recover(sets).contains(.activated(shard: shard, epoch: 2)))
+        #expect(sets[2].rows(of: shard).map(\.value) == [[7]])
+    }
+
+    @Test func aSilentSurvivorIsAwaitedUntilItsLossIsAcceptedToo() {
+        let sets = survivors()
+        _ = recover(sets) { _ in true }
+        #expect(sets[2].role(shard) == .owner(.asking))
+        sets[2].acceptLoss(.max)
+        _ = turn(sets[2], batch: 21) { $0.acceptLoss(shard) }
+        #expect(sets[2].role(shard) == .owner(.opening))
+    }
+
+    @Test func aSurvivorWhoseTransferStallsIsNotPassedOver() {
+        let sets = survivors()
+        _ = recover(sets) { if case .rows = $0 { true } else { false } }
+        sets[2].acceptLoss(shard)
+        _ = turn(sets[2], batch: 21) { $0.tick(batch: 21, now: 5_000) }
+        #expect(sets[2].role(shard) == .owner(.asking))
+    }
+
+    /// The next take-over would not know of the loss, and would send old states to phones that show newer ones.
+    @Test func aLossIsNotConfirmedBeforeTheExpiryOfItsRecordsIsCommitted() {
+        func confirms(_ effects: [ShardEffect]) -> Bool {
+            effects.contains { if case .progress(let progress) = $0 { !progress.active.isEmpty } else { false } }
         }
-        let rows = effects.flatMap { if case .store(let rows) = $0 { rows } else { [StoreWrite]() } }
-        let next = set(2, rows: rows, generation: 2)
-        for entry in entries + [entry(3, [2])] { next.place(shard, entry, batch: 1, now: 0) }
-        #expect(first.takePartial(shard) && !next.takePartial(shard))
+        let sets = survivors()
+        #expect(!confirms(recover(sets)))
+        #expect(!confirms(turn(sets[2], batch: 21) { $0.reportAll() }))
+        sets[2].noteAdopted(shard)
+        sets[2].write([write(1, [8])], batch: 21, now: 0)
+        #expect(!confirms(turn(sets[2], batch: 22) { $0.tick(batch: 22, now: 1_000) }))
+        sets[2].stored(upTo: 22, now: 1_000)
+        #expect(confirms(turn(sets[2], batch: 23) { $0.tick(batch: 23, now: 2_000) }))
     }
 
     @Test func learnersOfTheRegistryHearOfEveryChange() {

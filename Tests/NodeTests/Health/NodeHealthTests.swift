@@ -118,6 +118,11 @@ import Wire
         #expect(NodeHealth.troubles(Self.facts()) == [])
     }
 
+    @Test func shardsThatLackTheSameNodesAreCountedTogether() {
+        let found = NodeHealth.troubles(Self.facts { $0.stuck = [(409, ["n4", "n5"]), (407, ["n4", "n5"])] })
+        #expect(found.map(\.text) == ["816 shards are stuck: copies are missing on n4, n5"])
+    }
+
     @Test func aSweepThatFailsIsNotBlamedOnTheLog() {
         let found = NodeHealth.troubles(Self.facts { $0.housekeeping = (.sweeping, .storageFull, 61_000, 9) })
         #expect(found.map(\.text) == ["n1 could not sweep its database for 61 s: storage-full"])

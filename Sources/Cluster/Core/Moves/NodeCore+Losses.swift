@@ -18,16 +18,9 @@ extension NodeCore {
         if !stuck.isEmpty { effects.append(.clusterNotice(.lossAccepted(shards: stuck.map(\.shard)))) }
     }
 
-    /// Opens shards with whatever copies could be read. Shards that are closed at these epochs are released, so that
-    /// the coordinator assigns new epochs.
+    /// Opens shards with whatever copies could be read.
     func beginWithLoss(_ items: [Progress.ShardEpoch]) {
-        var released: [Progress.ShardEpoch] = []
-        for item in items where shards?.epoch(item.shard) == item.epoch {
-            shards?.acceptLoss(item.shard)
-            if shards?.role(item.shard) == .owner(.closed) { released.append(item) }
-        }
-        guard let leader = consensus?.leader, !released.isEmpty else { return }
-        send(.coordination(.progress(Progress(released: released))), to: leader)
+        for item in items where shards?.epoch(item.shard) == item.epoch { shards?.acceptLoss(item.shard) }
     }
 
     func remove(named name: String, acceptsLoss: Bool, for origin: UInt64, now: Moment) {

@@ -105,7 +105,7 @@ extension NodeCore {
         LogSpeakers.Speaker(node: node, name: knownName(of: node), isRemoved: state.members[node]?.isRemoved == true)
     }
 
-    private var isRecovered: Bool { state.members[ClusterState.lost] != nil }
+    private var isRecovered: Bool { state.members[ShardEntry.lost] != nil }
 
     /// Takes note of whether anybody leads.
     func watchLeader(now: Int64) {
