@@ -45,8 +45,9 @@ final class StoreFile {
     /// Whether the files are still at their paths. Every commit checks this too.
     var isInPlace: Bool { (try? checkPlaces()) != nil }
 
-    /// On a full disk someone may empty the write-ahead log as if it were a log of messages.
-    private func checkPlaces() throws(Fault) {
+    /// On a full disk someone may empty the write-ahead log as if it were a log of messages. A commit or sweep
+    /// would hide that by giving the file its length back, so each is preceded by this check.
+    func checkPlaces() throws(Fault) {
         try places.database.check()
         try places.log.check(bytesMin: logPages * Self.pageBytesMin)
     }

@@ -153,9 +153,12 @@ struct StoreWriter {
 
     private mutating func sweep() {
         let batches = file.batches
-        let failure = attempt { () throws(Fault) in try batches.sweepSlice() }
+        let failure = attempt { [file] () throws(Fault) in
+            try file.checkPlaces()
+            try batches.sweepSlice()
+        }
         // Only a completed sweep clears a failure: a restarted sweep may pass its first slices and fail again.
-        if !batches.isSweeping { note(.sweeping, failure) }
+        if !batches.isSweeping || failure != nil { note(.sweeping, failure) }
         if failure != nil { sweepsRestUntil = Clock.bootMilliseconds() + Self.restMilliseconds }
         let hasEnded = failure == nil && !batches.isSweeping
         figures.withLock { figures in

@@ -113,12 +113,15 @@ extension ShardJudge {
             (node == entry.owner ? facts.isReleased ? 2 : 0 : 1, facts.synced.contains(node) ? 0 : 1)
         }
         let best = (canWrite ? able.filter(entry.replicas.contains) : able).min { rank($0) < rank($1) }
-        guard let owner = living.isEmpty ? newcomer(for: shard) : best else { return nil }
+        let learners = entry.learners.filter { situation.has($0, .living) && !living.contains($0) }
+        // An incomplete table is no source for others, so it is kept only if its own node takes over.
+        let heir = learners.filter { situation.has($0, .mayAct) }.min { rank($0) < rank($1) }
+        guard let owner = !living.isEmpty ? best : learners.isEmpty ? newcomer(for: shard) : heir else { return nil }
         // Without a write quorum the owner starts as the only replica. If new replicas counted before they had its
         // data, two empty ones could form the next owner's read quorum.
         let replicas = [owner] + entry.replicas.filter { canWrite && $0 != owner }
         // A learner may have more than any replica that is left. Survivors go on as learners, and so keep their copies.
-        let survivors = living + entry.learners.filter { situation.has($0, .living) && !living.contains($0) }
+        let survivors = living + learners
         var next = ShardEntry(
             epoch: entry.epoch + 1, replicas: replicas,
             learners: shard == Shard.registry ? listeners(replicas) : survivors.filter { !replicas.contains($0) })
@@ -126,7 +129,7 @@ extension ShardJudge {
         return .place(next, isMove: false)
     }
 
-    /// Picks an owner for a shard with no surviving replica, spreading such shards over the eligible members.
+    /// Picks an owner for a shard with no surviving copy, spreading such shards over the eligible members.
     private func newcomer(for shard: UInt16) -> NodeID? {
         let able = situation.present.map(\.member.id).filter {
             situation.has($0, [.mayAct, .takesShards]) && !situation.has($0, .draining)

@@ -167,6 +167,7 @@ extension Coordinator {
         guard needed == 0 || acceptsLoss else {
             return Fault(.memberNeeded, "\(needed) shards wait for copies that \(name) may have")
         }
+        watch.writeOff([node])
         effects.append(.propose([.remove(node)]))
         nextReconcile = now.bootMilliseconds
         return nil

@@ -62,15 +62,17 @@ struct MemberWatch: Sendable {
             row.lapses.removeAll { now - $0 > settings.flapMilliseconds }
             seen[member.node] = row
         }
-        // Whoever removes a dead member has made sure that the fault is the member's own.
-        if rows.contains(where: { !$0.value.isAlive && seen[$0.key] == nil }) { brakeUntil = .min }
         rows = seen
         brakeIfManyDied(now: now)
     }
 
-    /// Stops waiting for dead members whose loss an operator has accepted. Recovered shards may have a single copy.
+    /// Stops waiting for dead members that an operator has given up. That also releases the brake, because the
+    /// operator has made sure that the fault is their own, and recovered shards may have a single copy.
     mutating func writeOff(_ nodes: Set<NodeID>) {
-        for node in nodes where rows[node]?.isAlive == false { rows[node]?.isWrittenOff = true }
+        for node in nodes where rows[node]?.isAlive == false {
+            rows[node]?.isWrittenOff = true
+            brakeUntil = .min
+        }
     }
 
     /// Counts lease lapses of living members. A dead member's return already counts as a flap.

@@ -178,8 +178,10 @@ extension NodeCore {
             placedAt[shard] = now.bootMilliseconds
             if before.epoch != entry.epoch { handing.forget(shard) }
         }
+        let isReplayed = identity.flatMap { state.members[$0.id] }?.generation != membership?.me.incarnation.generation
         shards?.place(
-            shard, entry, keepsServing: owner.releases(shard), batch: disk.openBatch, now: now.bootMilliseconds)
+            shard, entry, keepsServing: owner.releases(shard), isReplayed: isReplayed, batch: disk.openBatch,
+            now: now.bootMilliseconds)
     }
 
     /// Takes a snapshot when the log is long. `consensus.applied` also counts entries that are still queued as

@@ -103,7 +103,7 @@ final class Sending {
 
     func isDue(now: Moment) -> Bool { dueAtMilliseconds <= now.wallMilliseconds }
     func isExpired(now: Moment) -> Bool {
-        isSettledExpired || record.expiresAtMilliseconds ?? .max <= now.wallMilliseconds
+        isSettledExpired || isRetired || record.expiresAtMilliseconds ?? .max <= now.wallMilliseconds
     }
 
     /// Whether the follower was there when the record was released.

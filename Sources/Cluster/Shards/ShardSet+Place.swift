@@ -5,8 +5,11 @@ import Wire
 extension ShardSet {
     /// Applies a shard's placement entry. Also called for every shard at the start; entries of lower epochs than the
     /// known one are ignored. `batch` is the open batch. `keepsServing` says that the owner's core is serving the
-    /// shard and would go on, which allows a renewal.
-    public func place(_ number: UInt16, _ entry: ShardEntry, keepsServing: Bool = false, batch: UInt64, now: Int64) {
+    /// shard and would go on, which allows a renewal. `isReplayed` says that the entry is older than this run.
+    public func place(
+        _ number: UInt16, _ entry: ShardEntry, keepsServing: Bool = false, isReplayed: Bool = false, batch: UInt64,
+        now: Int64
+    ) {
         guard number <= Shard.registry else { return counters.unknownShards += 1 }
         let shard = shards[Int(number)]
         guard entry.epoch >= shard.epoch, entry != shard.entry else { return }
@@ -19,6 +22,8 @@ extension ShardSet {
         shard.entry = entry
         shard.trustFreshTable(me: me)
         if entry.owner == me {
+            // The shard may have got other copies since an old entry, and a damaged table would overwrite them.
+            if !isReplayed { shard.trustOnlyCopy(me: me) }
             take(shard, batch: batch, now: now)
             if shard.stage == .closed { abandonRenewal(shard) }
         } else {
@@ -67,7 +72,6 @@ extension ShardSet {
             shard.wasLed = true
             led.insert(shard, at: led.lastIndex { $0.number < shard.number }.map { $0 + 1 } ?? 0)
         }
-        shard.trustOnlyCopy(me: me)
         let used = max(shard.promised, shard.table.watermark.epoch)
         if settings.mutant == .countReusedAfterRestart, shard.table.watermark.epoch == epoch {
             return reuseEpoch(shard)

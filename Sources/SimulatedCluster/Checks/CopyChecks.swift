@@ -47,6 +47,11 @@ struct CopyChecks: Sendable {
 
     func isWatched(_ shard: UInt16) -> Bool { watched.contains(shard) }
 
+    /// Whether any node has opened a later epoch of the shard, even if it has crashed since.
+    func wasOpened(_ shard: UInt16, after epoch: UInt64) -> Bool {
+        watched.firstIndex(of: shard).map { openings[$0].contains { $0.epoch > epoch } } ?? false
+    }
+
     /// When a node ceased to serve a shard; nil while it serves it.
     func leftAt(_ node: Int, _ shard: UInt16) -> Int64? {
         guard let at = watched.firstIndex(of: shard), !places[node][at].isActive else { return nil }

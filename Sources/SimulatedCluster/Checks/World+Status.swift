@@ -93,8 +93,9 @@ extension World {
     /// Whether the owner that acknowledged the event has served its shard ever since.
     private func hasFirstOwner(_ mark: EventMark) -> Bool {
         guard let first = checks.receipts.owner(of: mark), isCurrent(first.node, first.run) else { return false }
-        let epochs = nodes.map { $0.core.opened(shardNumber(ofProducer: mark.producer))?.epoch ?? 0 }
-        return epochs[first.node] == first.epoch && epochs.max() == first.epoch
+        let shard = shardNumber(ofProducer: mark.producer)
+        return nodes[first.node].core.opened(shard)?.epoch == first.epoch
+            && !checks.copies.wasOpened(shard, after: first.epoch)
     }
 
     /// Whether the event's name was forgotten, or its shard lost more copies than replication tolerates.

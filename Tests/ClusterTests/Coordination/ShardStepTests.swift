@@ -122,7 +122,7 @@ import Wire
     @Test func livingLearnersAreReadAfterALoss() {
         let entry = ShardEntry(epoch: 3, replicas: nodes(0), learners: nodes(2, 4))
         let next = ShardEntry(
-            epoch: 4, replicas: nodes(1), learners: nodes(2, 4), former: [ShardEntry.givenUp] + nodes(2, 4))
+            epoch: 4, replicas: nodes(2), learners: nodes(4), former: [ShardEntry.givenUp] + nodes(2, 4))
         #expect(judge().withoutMissing(0, entry, ShardFacts.Row()) == .place(next, isMove: false))
     }
 

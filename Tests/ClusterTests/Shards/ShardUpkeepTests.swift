@@ -51,6 +51,15 @@ extension ShardSetTests {
         #expect(messages(turn(owner, batch: 2) { $0.tick(batch: 2, now: 500) }, to: 1).isEmpty)
     }
 
+    @Test(arguments: [.spoilt, .distrusted] as [ShardTable.Validity])
+    func aDamagedTableIsNotTrustedForHavingBeenTheOnlyCopyOnce(validity: ShardTable.Validity) {
+        let owner = set(0)
+        owner.shards[Int(shard)].table.validity = validity
+        owner.place(shard, entry(1, [0]), isReplayed: true, batch: 1, now: 0)
+        _ = turn(owner, batch: 1) { $0.place(shard, entry(2, [0, 1, 2]), batch: 1, now: 0) }
+        #expect(!owner.isValid(shard))
+    }
+
     /// Node 0 is lost. Node 1 has its change, and node 2, which takes over, has nothing.
     private func survivors() -> [ShardSet] {
         let sets = [set(0), set(1), set(2)]
