@@ -60,7 +60,7 @@ public struct MutantHunt: Sendable {
 
     private static let consensus = [
         MutantHunt(.voteNotPersisted, .votes, [.oneVotePerTerm], hint: 3),
-        MutantHunt(.ignoreLogFreshness, .none, [.acceptedSurvives], hint: 16),
+        MutantHunt(.ignoreLogFreshness, .none, [.acceptedSurvives], hint: 1),
         MutantHunt(.majorityTooSmall, .none, [.oneLeaderPerTerm, .acceptedSurvives], hint: 1),
         MutantHunt(.staleTailAcknowledged, .tails, [.stateMachineSafety, .acceptedSurvives], hint: 2),
         MutantHunt(.truncateNotSaved, .tails, [.logMatching], hint: 3),
@@ -72,11 +72,11 @@ public struct MutantHunt: Sendable {
     ]
 
     private static let membership = [
-        MutantHunt(.newRunIgnored, .none, [.restartIsSeen], hint: 36)
+        MutantHunt(.newRunIgnored, .none, [.restartIsSeen], hint: 1)
     ]
 
     private static let coordinator = [
-        MutantHunt(.noLeaseWaitAfterElection, .none, [.versionsAreUnique], hint: 2),
+        MutantHunt(.noLeaseWaitAfterElection, .none, [.versionsAreUnique], hint: 3),
         MutantHunt(.leaseNotBoundToGeneration, .none, [.restartIsSeen], hint: 1),
         MutantHunt(.reassignWithoutLeaseEnd, .none, [.versionsAreUnique], hint: 3),
         // This mutant breaks liveness, which I6 and I10 check.
@@ -85,9 +85,9 @@ public struct MutantHunt: Sendable {
         MutantHunt(.swapInUnsyncedLearner, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(
             .leaseBeforeState, .none, faults: [.weather, .cuts, .crashes, .restarts, .slowDisks, .aimed],
-            [.versionsAreUnique], hint: 8),
+            [.versionsAreUnique], hint: 10),
         MutantHunt(.clockRuleDropped, .clocks, [.leaseBeforeWrite], hint: 2),
-        MutantHunt(.clockStepIgnored, .clocks, [.stampsGrow, .leaseBeforeWrite], hint: 20),
+        MutantHunt(.clockStepIgnored, .clocks, [.stampsGrow, .leaseBeforeWrite], hint: 22),
         MutantHunt(.zonesIgnored, .none, nodes: 5, [.oneOwnerPerEpoch], hint: 5),
         MutantHunt(.givenUpAtOnce, .none, nodes: 5, [.placementIsCalm], hint: 1),
         MutantHunt(.planFromNothing, .moves, nodes: 5, [.placementIsCalm], hint: 2),
@@ -97,18 +97,18 @@ public struct MutantHunt: Sendable {
     private static let shards = [
         MutantHunt(.copiesOnOwnerOnly, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.twoCopiesAreEnough, .none, nodes: 5, [.acknowledgedIsCopied], hint: 7),
-        MutantHunt(.noQuorumRead, .none, [.acknowledgedIsCopied], hint: 2),
+        MutantHunt(.noQuorumRead, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.noEpochFence, .fence, [.acknowledgedIsCopied], hint: 11),
         MutantHunt(.promiseNotPersisted, .fence, [.acknowledgedIsCopied], hint: 3),
-        MutantHunt(.epochNamedUnpromised, .none, [.acknowledgedIsCopied], hint: 17),
+        MutantHunt(.epochNamedUnpromised, .none, [.acknowledgedIsCopied], hint: 32),
         MutantHunt(.lowestWatermarkWins, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.epochNotOpened, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.copiedBeforeStored, .none, [.acknowledgedIsCopied], hint: 1),
-        MutantHunt(.gapAccepted, .gaps, [.replicasAgree], hint: 2),
+        MutantHunt(.gapAccepted, .gaps, [.replicasAgree], hint: 1),
         MutantHunt(.divergentTailKept, .none, [.replicasAgree], hint: 17),
         MutantHunt(.tombstonesDroppedEarly, .gaps, [.deletedStaysDeleted, .replicasAgree], hint: 2),
         MutantHunt(.formerNotRead, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 7),
-        MutantHunt(.countReusedAfterRestart, .none, [.versionsAreUnique], hint: 97),
+        MutantHunt(.countReusedAfterRestart, .none, faults: [.restarts, .slowDisks], [.versionsAreUnique], hint: 27),
     ]
 
     private static let owner = [
@@ -130,18 +130,18 @@ public struct MutantHunt: Sendable {
         MutantHunt(
             .sendBeforeCommit, .none, [.stampsGrow, .versionsAreUnique, .deviceNeverGoesBack], hint: 1),
         MutantHunt(.endNotFinal, .none, [.deviceNeverGoesBack], hint: 8),
-        MutantHunt(.repeatsForgotten, .none, [.ringsOnce], hint: 89),
+        MutantHunt(.repeatsForgotten, .none, [.ringsOnce], hint: 38),
         MutantHunt(.lanesKeepMovedShards, .none, [.leaseBeforeWrite], hint: 6),
-        MutantHunt(.startSentAgain, .none, [.ringsOnce], hint: 14),
+        MutantHunt(.startSentAgain, .none, [.ringsOnce], hint: 1),
         MutantHunt(.registryForgotten, .none, [.acknowledgedIsCopied], hint: 2),
-        MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 1),
+        MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 2),
         MutantHunt(.tokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
-        MutantHunt(.startTokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
-        MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 7),
+        MutantHunt(.startTokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 3),
+        MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 1),
         MutantHunt(.importantNotHeld, .followers, [.followersAreServed], hint: 1),
         MutantHunt(.givenBackForgotten, .followers, [.lastStateArrives, .followersAreServed], hint: 3),
         MutantHunt(.newChannelLacksNothing, .none, faults: [.lostChannels], [.lastStateArrives], hint: 1),
-        MutantHunt(.passedOnAlertRingsForAll, .followers, [.ringsOnce], hint: 45),
+        MutantHunt(.passedOnAlertRingsForAll, .drains, faults: [.apple], [.ringsOnce], hint: 53),
         MutantHunt(.expiryNotPassedOn, .expiry, [.nothingIsLate], hint: 2),
         MutantHunt(.sickConnectionKept, .none, faults: [.sickConnections], [.lastStateArrives], hint: 1),
         MutantHunt(.startNotPutBack, .drains, faults: [.offline], [.lastStateArrives], hint: 1),
@@ -149,7 +149,7 @@ public struct MutantHunt: Sendable {
         MutantHunt(.receiptWithheld, .none, [.answersAreTrue], hint: 2),
         MutantHunt(.receiptUntrue, .none, [.answersAreTrue], hint: 1),
         MutantHunt(.lostEventsStayOpen, .followers, faults: [.crashes, .restarts], [.answersAreTrue], hint: 14),
-        MutantHunt(.formerSendsDenied, .expiry, [.answersAreTrue], hint: 16),
+        MutantHunt(.formerSendsDenied, .expiry, [.answersAreTrue], hint: 2),
         // With three nodes all shards have the same replicas, and both halves are mostly copied together.
         MutantHunt(.secondHalfNotAwaited, .pairs, nodes: 5, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.fallbackAfterLostAnswer, .fallbacks, faults: [.resets, .apple], [.ringsOnce], hint: 3),
@@ -161,6 +161,6 @@ public struct MutantHunt: Sendable {
         MutantHunt(.creditKept, .none, [.answersAreTrue], hint: 1),
         MutantHunt(.receiptToldTwice, .none, [.answersAreTrue], hint: 1),
         MutantHunt(
-            .outdatedRequestTaken, .echoes, [.acknowledgedIsCopied, .deviceNeverGoesBack, .answersAreTrue], hint: 7),
+            .outdatedRequestTaken, .echoes, [.acknowledgedIsCopied, .deviceNeverGoesBack, .answersAreTrue], hint: 21),
     ]
 }

@@ -57,8 +57,8 @@ extension NodeCore {
     }
 
     /// Whether shards may be given to the owner. Adopting decides for good what is due and what comes from a backup, so
-    /// it waits until the coordinator has accepted the node's clock.
-    var mayAdopt: Bool { clock.isProven }
+    /// it waits until the coordinator has accepted the node's clock. The mutant could write nothing if it waited too.
+    var mayAdopt: Bool { clock.isProven || settings.shards.mutant == .countReusedAfterRestart }
 
     /// Dates a restored start by the clock that the coordinator has just accepted. The earliest date counts, because
     /// records may have been accepted under any clock that had a lease.
