@@ -77,9 +77,6 @@ import Wire
         #expect(StuckShards.advice([]) == nil)
         let lost = StuckShards.advice([StuckShards(shards: [1, 2], living: ["n1"], missing: ["n2 (removed)"])]) ?? ""
         #expect(lost.contains("until you accept the loss") && !lost.contains("not answer"), "\(lost)")
-        #expect(StuckShards.stillAccepted(stuck, of: stuck) == [1, 2, 3, 4096])
-        let accepted = [StuckShards(shards: [1, 3], living: ["n1"], missing: ["n2", "n3"])]
-        #expect(StuckShards.stillAccepted(stuck, of: accepted) == [1], "3 lacks n1 as well, and 2 was not accepted")
         #expect(StuckShards.table(stuck).text().split(separator: "\n").count == 4)
         #expect(StuckShards.table(stuck).text().contains("n2 (removed), n3"))
         #expect(StuckShards.json(stuck)[0]?["missing"]?[1]?.string == "n3")

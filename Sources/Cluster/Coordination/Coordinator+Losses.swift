@@ -66,8 +66,9 @@ extension Coordinator {
         _ step: ShardStep, _ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row, _ judge: ShardJudge
     ) -> ShardStep {
         guard let word = accepted[shard] else { return step }
-        // An acceptance covers one epoch. The entry that it leads to keeps it from then on.
-        guard judge.situation.now < word.until, entry.epoch == word.epoch, !facts.isActive || step == .closed,
+        // An acceptance outlasts one restart of the owner. The entry that it leads to keeps it from then on.
+        let isCurrent = entry.epoch == word.epoch || entry.epoch == word.epoch + 1 && !entry.isAfterLoss
+        guard judge.situation.now < word.until, isCurrent, !facts.isActive || step == .closed,
             judge.stuck(shard, entry, facts).missing.allSatisfy(word.missing.contains)
         else {
             accepted[shard] = nil

@@ -42,11 +42,11 @@ enum ShardRecoverCommand {
         guard !accepted.isEmpty else { return nothingToDo(shard, unserved, program) }
         let shards = Set(accepted.flatMap(\.shards))
         program.console.say("The loss is accepted. Waiting until \(Self.count(shards.count)) served again.")
-        let left = try wait(for: shards, accepted, until: deadline, program, invocation)
+        let left = try wait(for: shards, until: deadline, program, invocation)
         guard left.isEmpty else {
             program.console.say(
                 "\(left.count) of \(shards.count) are not served yet, shard \(left.min() ?? 0) for example; see "
-                    + "carillon shards --stuck")
+                    + "carillon status for failing disks and nodes, then carillon shards --stuck")
             return .unhealthy
         }
         program.console.say("\(Self.count(shards.count)) served again, with what was left.")
@@ -103,42 +103,25 @@ enum ShardRecoverCommand {
         return StuckShards.all(try NodeAnswer.read(bytes).get()["accepted"])
     }
 
-    /// Waits until the shards are served; returns those still unserved at the deadline. An acceptance is valid for one
-    /// take-over under one coordinator, so it is repeated for shards that are still stuck. It is not repeated for a
-    /// shard that now lacks another node, because the operator has not accepted that loss.
+    /// Waits until the shards are served; returns those still unserved at the deadline. The acceptance is never
+    /// repeated, because it would cover a survivor that has died since, whose loss the operator has not accepted.
     private static func wait(
-        for shards: Set<Int64>, _ accepted: [StuckShards], until deadline: Int64, _ program: Program,
+        for shards: Set<Int64>, until deadline: Int64, _ program: Program,
         _ invocation: Invocation
     ) throws(Fault) -> [Int64] {
         // Ask all nodes: the new owner need not be the node that took the request.
         let circle = try NodeCircle(program, invocation, asksAll: true)
         defer { circle.close() }
         var left = shards.sorted()
-        var sayAgainAt = Clock.bootMilliseconds() + repeatMilliseconds
         while Clock.bootMilliseconds() < deadline {
             let answers = circle.ask(.shards(of: nil))
             if let view = ShardView(answers, answers.compactMap(\.document)) {
                 left = view.rows.filter { shards.contains($0.shard) && $0.state != "active" }.map(\.shard)
                 guard !left.isEmpty else { return [] }
-                if Clock.bootMilliseconds() >= sayAgainAt {
-                    sayAgain(StuckShards.stillAccepted(view.stuck ?? [], of: accepted), program, invocation)
-                    sayAgainAt = Clock.bootMilliseconds() + repeatMilliseconds
-                }
             }
             Waiting.pause(milliseconds: 200)
         }
         return left
-    }
-
-    private static let repeatMilliseconds: Int64 = 8_000
-
-    /// Repeats the acceptance over one connection; failures are retried in the next round.
-    private static func sayAgain(_ shards: [UInt16], _ program: Program, _ invocation: Invocation) {
-        guard !shards.isEmpty else { return }
-        _ = try? program.ask(invocation) { client throws(Refusal) in
-            for shard in shards { _ = try await client.acceptLoss(ofShard: shard) }
-            return shards.count
-        }
     }
 
     /// Shows what would be lost. If shards are stuck it returns the usage status, because nothing was recovered.

@@ -27,18 +27,6 @@ struct StuckShards: Equatable {
         shards.contains(shard) ? StuckShards(shards: [shard], living: living, missing: missing) : nil
     }
 
-    /// The stuck shards whose missing nodes are all covered by an earlier acceptance of loss.
-    static func stillAccepted(_ stuck: [StuckShards], of accepted: [StuckShards]) -> [UInt16] {
-        var lost: [Int64: [String]] = [:]
-        for group in accepted {
-            // A missing node may have been removed since, which changes its label.
-            for shard in group.shards { lost[shard] = group.missing + group.missing.map(NodeLabel.removed) }
-        }
-        return stuck.flatMap { group in
-            group.shards.filter { shard in lost[shard].map { group.missing.allSatisfy($0.contains) } ?? false }
-        }.compactMap { UInt16(exactly: $0) }
-    }
-
     // MARK: Words
 
     /// Whether a missing node can still come back.
