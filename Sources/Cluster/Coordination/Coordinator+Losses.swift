@@ -117,12 +117,13 @@ extension ShardJudge {
         let learners = entry.learners.filter { situation.has($0, .living) && !living.contains($0) }
         // An incomplete table is no source for others, so it is kept only if its own node takes over.
         let heir = learners.filter { situation.has($0, .mayAct) }.min { rank($0) < rank($1) }
-        guard let owner = !living.isEmpty ? best : learners.isEmpty ? newcomer(for: shard) : heir else { return nil }
+        let survivors = living + learners
+        let bestSurvivor = living.isEmpty ? heir : best
+        guard let owner = survivors.isEmpty ? newcomer(for: shard) : bestSurvivor else { return nil }
         // Without a write quorum the owner starts as the only replica. If new replicas counted before they had its
         // data, two empty ones could form the next owner's read quorum.
         let replicas = [owner] + entry.replicas.filter { canWrite && $0 != owner }
         // A learner may have more than any replica that is left. Survivors go on as learners, and so keep their copies.
-        let survivors = living + learners
         var next = ShardEntry(
             epoch: entry.epoch + 1, replicas: replicas,
             learners: shard == Shard.registry ? listeners(replicas) : survivors.filter { !replicas.contains($0) })

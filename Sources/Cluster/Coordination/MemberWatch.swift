@@ -67,7 +67,7 @@ struct MemberWatch: Sendable {
     }
 
     /// Stops waiting for dead members that an operator has given up. That also releases the brake, because the
-    /// operator has made sure that the fault is their own, and recovered shards may have a single copy.
+    /// operator has made sure that the network is not to blame, and recovered shards may have a single copy.
     mutating func writeOff(_ nodes: Set<NodeID>) {
         for node in nodes where rows[node]?.isAlive == false {
             rows[node]?.isWrittenOff = true

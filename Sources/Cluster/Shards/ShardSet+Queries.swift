@@ -23,7 +23,7 @@ extension ShardSet {
         shard <= Shard.registry && shards[Int(shard)].stage == .active
     }
 
-    /// `ShardEntry.isAfterLoss`.
+    /// Whether the shard is still being recovered from an accepted loss.
     func isAfterLoss(_ shard: UInt16) -> Bool { shard <= Shard.registry && shards[Int(shard)].entry.isAfterLoss }
 
     /// The version up to which the table of a shard is complete.

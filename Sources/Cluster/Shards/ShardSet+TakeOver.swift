@@ -153,7 +153,7 @@ extension ShardSet {
         evaluate(shard)
     }
 
-    /// Notes that the owner's core adopts an active shard, and writes what that changes before the turn ends.
+    /// Notes that the owner's core adopts an active shard. The core must write its changes before the turn ends.
     func noteAdopted(_ number: UInt16) { shards[Int(number)].isAdopted = true }
 
     private func fetch(_ shard: HeldShard, from member: ShardMember, now: Int64) {
