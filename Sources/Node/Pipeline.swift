@@ -45,7 +45,7 @@ extension CoreLoop {
             case .receipt(let receipt): gateway.tell(receipt, now: now)  // Settle
             case .notice(let notice): note(notice)
             case .clusterNotice(let notice): note(notice)
-            case .stage(let eventID, let stage): trace.note(eventID, stage, at: now.wallMilliseconds)
+            case .stage(let mark, let stage): trace.note(mark: mark, stage, at: now.wallMilliseconds)
             case .sendControl(let message, let target): send(message, to: target, now: now)
             case .sendReplication(let message, let member): send(.replication(message), to: member, now: now)
             case .lease(let lease): apns.lease(lease)  // Dispatch

@@ -74,7 +74,7 @@ struct PushForm {
         if let channelSlot {
             request[channelSlot] = destination.address
         } else {
-            writePath(destination.address)
+            destination.withAddress { writePath($0) }
         }
         request.body = body
     }
@@ -88,14 +88,14 @@ struct PushForm {
         return connection.submit(request, tag: tag)
     }
 
-    private mutating func writePath(_ token: [UInt8]) {
+    private mutating func writePath(_ token: UnsafeRawBufferPointer) {
         let prefix = Self.devicePrefix.count
         if request.path.count != prefix + token.count {
             request.path = Self.devicePrefix + token
             return
         }
         request.path.withUnsafeMutableBytes { path in
-            token.withUnsafeBytes { UnsafeMutableRawBufferPointer(rebasing: path[prefix...]).copyMemory(from: $0) }
+            UnsafeMutableRawBufferPointer(rebasing: path[prefix...]).copyMemory(from: token)
         }
     }
 }

@@ -50,7 +50,7 @@ struct RequestIdentifiers {
     func halves(of item: PushItem, to destination: Destination) -> (UInt64, UInt64) {
         var mixed = Self.mix(key ^ item.ticket, item.sequence ^ 0x9E37_79B9_7F4A_7C15)
         mixed = Self.mix(mixed ^ UInt64(destination.app) << 8 ^ UInt64(destination.kind.rawValue), key)
-        destination.address.withUnsafeBytes { bytes in
+        destination.withAddress { bytes in
             var rest = bytes
             while rest.count >= 8 {
                 mixed = Self.mix(mixed ^ rest.loadUnaligned(as: UInt64.self), 0xE703_7ED1_A0B4_28DB)

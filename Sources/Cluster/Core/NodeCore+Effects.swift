@@ -218,7 +218,7 @@ extension NodeCore {
                     letGo(gone, now: now)
                     gone = []
                 }
-                owner.observe(registry: rows.map { (kind: $0.kind, key: $0.key, value: $0.value) }, isWhole: isWhole)
+                owner.observe(registry: rows.map(\.content), isWhole: isWhole)
             case .progress(let progress):
                 if let leader = consensus?.leader {
                     send(.coordination(.progress(progress)), to: leader)
@@ -296,8 +296,8 @@ extension NodeCore {
         }
     }
 
-    func rows(of shard: UInt16) -> [Adoption.Row] {
-        (shards?.rows(of: shard) ?? []).compactMap { row in row.value.map { (row.kind, row.key, $0) } }
+    func rows(of shard: UInt16) -> [RowContent] {
+        (shards?.rows(of: shard) ?? []).map(\.content)
     }
 
     private func letGo(_ gone: [UInt16], now: Moment) {
@@ -329,7 +329,7 @@ extension NodeCore {
             case .withdraw where settings.mutant == .lanesKeepMovedShards: break
             case .withdraw(let tickets): effects.append(.withdraw(tickets: tickets))
             case .notice(let notice): effects.append(.notice(notice))
-            case .stage(let id, let stage): effects.append(.stage(eventID: id, stage))
+            case .stage(let mark, let stage): effects.append(.stage(eventMark: mark, stage))
             case .channelLost(let key): tellCoordinator(.channelLost(name: Array(key.nameBytes)))
             case .channelOver(let key): tellCoordinator(.channelOver(name: Array(key.nameBytes)))
             case .deviceTokenRefused(let destination, let fault):

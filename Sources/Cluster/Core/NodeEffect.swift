@@ -40,7 +40,7 @@ public enum NodeEffect: Hashable, Sendable {
     /// Something about the cluster that is worth a line in the log.
     indirect case clusterNotice(ClusterNotice)
     /// Where an event is on its way, for `carillon trace`.
-    case stage(eventID: [UInt8], TraceStage)
+    case stage(eventMark: UInt64, TraceStage)
     /// The data directory is older than the one that the cluster has seen of this node. The core has stopped: move the
     /// directory's files aside and restart empty, as after a lost disk.
     case directoryIsOld

@@ -3,17 +3,24 @@ import Delivery
 /// One destination of a name, and how far it has come: a channel, an update token, or a device that a start goes to.
 /// Events are named by `Sending.born`, which grows within a name.
 ///
-/// Every token has one, so the fields are ordered to leave no padding (`InstanceSizeTests`).
-final class Follower {
-    /// The latest offer that the follower's lane has not finished.
-    private struct Flight {
+/// Every token is one, so the fields are ordered to leave no padding (`InstanceSizeTests`).
+class Follower {
+    /// The latest offer that the follower's lane has not finished. Followers that have come equally far share it.
+    final class Flight {
         let sending: Sending
         let number: UInt64
         /// What `sent` returns to if the offer certainly did not arrive.
         let sentBefore: UInt64
+
+        init(sending: Sending, number: UInt64, sentBefore: UInt64) {
+            (self.sending, self.number, self.sentBefore) = (sending, number, sentBefore)
+        }
     }
 
-    let destination: Destination
+    /// A token replaces it by an equal one when its row is written again.
+    var destination: Destination
+    /// Whether it is a token that named its instance before a start of that could leave. This is not stored.
+    var forestallsStart = false
     /// The name's `offerCount` when it joined.
     let since: UInt64
     /// The follower needs no event up to this one: APNs has given a final answer, or a newer event has overtaken it.
@@ -72,9 +79,11 @@ final class Follower {
     /// Whether a report is about the latest offer.
     func awaits(_ offer: Offer) -> Bool { flight?.number == offer.number }
 
-    func noteOffer(of sending: Sending, number: UInt64) {
+    /// `shared` is the flight of the previous follower of the same offer.
+    func noteOffer(of sending: Sending, number: UInt64, sharing shared: inout Flight?) {
         giveWay()
-        flight = Flight(sending: sending, number: number, sentBefore: sent)
+        if shared?.sentBefore != sent { shared = Flight(sending: sending, number: number, sentBefore: sent) }
+        flight = shared
         holds = true
         sending.heldFollowers += 1
         sent = sending.born

@@ -2,29 +2,28 @@ import Delivery
 
 /// When a name was last used, which decides when it is forgotten.
 struct Lifetime: Sendable {
-    /// The last event or registration according to the stored rows, in milliseconds since 1970.
-    private var storedUseAt = Int64.min
-    /// The last event or registration, in milliseconds since boot; nil if that was before the name was served here.
-    private var usedHereAt: Int64?
+    /// The last event or registration in milliseconds: since boot if `wasUsedHere`, else since 1970, from stored rows.
+    private var usedAt = Int64.min
+    private(set) var wasUsedHere = false
     /// Whether an age check is scheduled in `OwnerCore.aging`.
     var isWatched = false
 
-    var wasUsedHere: Bool { usedHereAt != nil }
-
     /// How long ago the name had its last event or registration, here or elsewhere.
     func idleMilliseconds(now: Moment) -> Int64 {
-        if let usedHereAt { return max(0, now.bootMilliseconds - usedHereAt) }
-        return now.age(ofStored: storedUseAt)
+        wasUsedHere ? max(0, now.bootMilliseconds - usedAt) : now.age(ofStored: usedAt)
     }
 
     /// Records an event or a registration. A scheduled event counts from when it is due.
     mutating func noteUse(now: Moment, notBefore: Int64?) {
         let wait = max(0, Moment.bounded(milliseconds: notBefore ?? 0) - now.wallMilliseconds)
-        usedHereAt = max(usedHereAt ?? .min, now.bootMilliseconds + wait)
+        usedAt = max(wasUsedHere ? usedAt : .min, now.bootMilliseconds + wait)
+        wasUsedHere = true
     }
 
     /// Records a time of use that was loaded from a row.
-    mutating func noteUse(stored milliseconds: Int64) { storedUseAt = max(storedUseAt, milliseconds) }
+    mutating func noteUse(stored milliseconds: Int64) {
+        if !wasUsedHere { usedAt = max(usedAt, milliseconds) }
+    }
 }
 
 /// The requests to the coordinator to delete a name's channel.

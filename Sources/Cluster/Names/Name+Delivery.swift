@@ -41,13 +41,6 @@ extension Name {
 
     // MARK: Joining and leaving
 
-    /// Makes a follower that lacks everything. Events released before it joined are sent without their alert.
-    func makeFollower(_ destination: Destination, instance: UInt32?) -> Follower {
-        let follower = Follower(destination, instance: instance, since: offerCount)
-        catchUp(follower, hasSettled: false)
-        return follower
-    }
-
     /// Marks the events that may have rung as sent to a follower, and with `hasSettled` the released ones as answered.
     func catchUp(_ follower: Follower, hasSettled: Bool) {
         for case let sending? in [beside, newest] where follower.follows(sending) {
@@ -99,7 +92,8 @@ extension Name {
         let rings = wasRefused && current?.mayHaveArrived == false && current?.acceptedHereAt != nil
         followers.channels = destinations.map { destination in
             if let known = kept.first(where: { $0.destination == destination }) { return known }
-            let channel = makeFollower(destination, instance: nil)
+            let channel = Follower(destination, instance: nil, since: offerCount)
+            catchUp(channel, hasSettled: false)
             if rings { channel.sent = 0 }
             owe(channel, now: now)
             return channel
@@ -110,14 +104,14 @@ extension Name {
 
     /// What a name asks Admit for.
     struct Turn: Hashable {
-        /// How many requests to APNs it causes.
-        var cost: Int
         /// In milliseconds since 1970.
         var notBefore: Int64?
         /// Whether a record is released to all followers, besides what single ones are owed.
         var releases: Bool
         /// Whether it may use the reserve of the budgets.
         var isUrgent: Bool
+        /// How many requests to APNs it causes.
+        var cost: Int32
     }
 
     /// The record that is to be released next; nil if both are released. The newest is not released while every
@@ -151,17 +145,17 @@ extension Name {
         let takers = takerCount(of: waiting)
         let isNewest = waiting === newest
         return Turn(
-            cost: isNewest && !isChannel ? takers + owedCount : takers,
             notBefore: isNewest && waiting.dueAtMilliseconds > .min ? waiting.dueAtMilliseconds : nil,
             releases: true,
-            isUrgent: !isNewest && waiting.keepsPlace || newestIsUrgent)
+            isUrgent: !isNewest && waiting.keepsPlace || newestIsUrgent,
+            cost: Int32(clamping: isNewest && !isChannel ? takers + owedCount : takers))
     }
 
     /// The turn that serves the followers in `owed`; nil if there are none.
     var turnForOwed: Turn? {
         guard !owed.isEmpty else { return nil }
         let isUrgent = [beside, newest].contains { $0.map { $0.keepsPlace && $0.waitingCount > 0 } ?? false }
-        return Turn(cost: owedCount, notBefore: nil, releases: false, isUrgent: isUrgent)
+        return Turn(notBefore: nil, releases: false, isUrgent: isUrgent, cost: Int32(clamping: owedCount))
     }
 
     /// Releases a record to its audience, and returns the followers that can take it now. The others are held by the

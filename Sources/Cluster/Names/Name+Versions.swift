@@ -6,14 +6,15 @@ extension Name {
     func accept(_ event: PublishInput, instance: UInt32, epoch: UInt64, stamp: Int64, now: Moment) -> Sending {
         let lastRevision = instance == self.instance ? newest?.record.revision : nil
         let version = nextVersion(stamp: stamp, epoch: epoch)
-        let record = Record(
+        let fields = RecordFields(
             version: version, born: version.sequence, instance: instance, stampSeconds: stamp, event: event.event,
             important: event.important, priority: event.priority,
             revision: event.revision ?? lastRevision, notBeforeMilliseconds: event.notBeforeMilliseconds,
             expiresAtMilliseconds: event.expiresAtMilliseconds, acceptedAtMilliseconds: now.wallMilliseconds,
-            eventID: event.eventID, producer: event.producer, audience: event.audience, layout: event.layout,
+            eventID: event.eventID, producer: event.producer, audience: event.audience?.packed ?? [],
+            layout: event.layout,
             payload: event.payload)
-        let sending = Sending(record, of: event, ticket: tickets.current, now: now)
+        let sending = Sending(Record(fields), of: event, ticket: tickets.current, now: now)
         let wasOwed = newest?.isReleased == true
         self.instance = instance
         newest = sending
@@ -28,8 +29,9 @@ extension Name {
     func restamp(_ sending: Sending, _ stamp: Int64, epoch: UInt64) {
         let version = nextVersion(stamp: stamp, epoch: epoch)
         recent.renumber(sending.sequence, to: version.sequence)
-        sending.record.version = version
-        sending.record.stampSeconds = stamp
+        var fields = sending.record.fields
+        (fields.version, fields.stampSeconds) = (version, stamp)
+        sending.record.fields = fields
         sending.isTooOld = false
     }
 

@@ -17,12 +17,10 @@ final class Name {
         var deletion = ChannelDeletion()
     }
 
-    /// App, kind and name. The shard's table shares its memory.
-    let stem: KeyStem
-    /// The name's index in `ShardPlace.names`.
-    var position = 0
+    /// App, kind and name. They lie in the newest record's row, once there is one.
+    var stem: KeyStem
     /// The producer that created the name; empty if a restart found only tokens.
-    private(set) var creator: [UInt8] = []
+    var creator: [UInt8] = []
     var tickets: Tickets
     private var rare: Rare?
 
@@ -34,6 +32,8 @@ final class Name {
     /// The events without an outcome, oldest first. Replaced ones stay until their lanes have reported.
     var unsettled = UnsettledEvents()
     var recent = RecentEvents()
+    /// The name's index in `ShardPlace.names`.
+    var position: Int32 = 0
     var lastSequence: UInt64 = 0
     var lastStamp: Int64 = 0
     /// Alerts of events up to this one may have been handed to a lane.
@@ -49,43 +49,59 @@ final class Name {
     /// The batch that the last offer waited for.
     private(set) var offeredBatch: UInt64 = 0
 
-    // The fields of odd sizes come last, in groups that fill whole words, so that a name fits into 256 bytes
+    // The fields of odd sizes come last, in groups that fill whole words, so that a name fits into 224 bytes
     // (`InstanceSizeTests`).
 
     var lifetime = Lifetime()
     let shard: UInt16
-    /// A hash of `creator`, by which Admit shares turns among producers.
-    private(set) var payer: UInt32 = 0
+    var account: Account
+    /// True once its shard has moved away. `TokenTable` then hides its tokens.
+    var hasLeft = false
 
     /// The turn that Admit was asked for, so that a fast producer does not ask again with every event.
     var asked: Turn?
-    let isChannel: Bool
-    /// The newest instance.
-    var instance: UInt32 = 1
 
     /// Since when the devices lack the newest state, in milliseconds since boot.
     var unsentSinceMilliseconds: Int64?
     /// False once the name is forgotten or its shard has moved away.
     private(set) var isUsed = true
-    var account: Account
     var recordIsDirty = false
     var settlementIsDirty = false
-    /// True once its shard has moved away. `TokenTable` then hides its tokens.
-    var hasLeft = false
+    /// The newest instance.
+    var instance: UInt32 = 1
 
     init(key: Key, shard: UInt16, account: Account, ticket: UInt64) {
         self.shard = shard
         self.account = account
         stem = KeyStem(key)
-        isChannel = key.kind == .channel
         tickets = Tickets(first: ticket)
     }
 
     /// The key of the first instance. It is made on demand, so scans of many names use `stem`.
     var key: Key { stem.key }
 
-    /// The key of the name's rows.
-    var rowKey: [UInt8] { stem.bytes }
+    /// The name's index in `NameTable.slots`.
+    var slot: Int { Tickets.slot(of: tickets.first) }
+
+    var isChannel: Bool { account.scope != .activity }
+
+    /// A hash of `creator`, by which Admit shares turns among producers.
+    var payer: UInt32 { creator.isEmpty ? 0 : StartTime.number(of: creator) }
+
+    /// A copy of the key of the name's rows.
+    var rowKey: [UInt8] { Array(stem.bytes) }
+
+    /// A row whose key is the name; nil makes a tombstone.
+    func row(_ kind: StoredKind, _ value: [UInt8]?) -> RowContent {
+        RowContent(kind: kind.rawValue, joining: stem.bytes, value?[...])
+    }
+
+    /// Makes the newest record's row, and gives up the name's own copies of what that holds.
+    func moveIntoRow() -> RowContent? {
+        guard let row = newest?.record.moveIntoRow(.record, key: stem.bytes, recent: &recent) else { return nil }
+        stem.share(row)
+        return row
+    }
 
     /// The key of the newest instance, for people and answers.
     var instanceKey: Key { instance == 1 ? key : key.with(instance: instance) }
@@ -95,14 +111,6 @@ final class Name {
 
     /// The tickets by which lanes may know the name.
     var ticketsInLanes: [UInt64] { newest == nil ? [] : tickets.all }
-
-    /// Records the producer that created the name. Returns false if one is recorded already.
-    func setCreator(_ producer: [UInt8]) -> Bool {
-        guard creator.isEmpty else { return false }
-        creator = producer
-        payer = StartTime.number(of: producer)
-        return true
-    }
 
     /// Returns the batch that an offer must wait for, at least `batch`. On a slow disk an earlier record may still wait
     /// for its intent, and the offer must not pass it.
@@ -117,7 +125,8 @@ final class Name {
         // A start and its devices refer to each other while it is under way.
         for sending in unsettled { sending.devices = [] }
         (newest, beside, unsettled, owed, asked) = (nil, nil, UnsettledEvents(), [], nil)
-        recent = RecentEvents()
+        // Queues may hold a vacated name for hours, and it must not hold its last payload.
+        (recent, stem) = (RecentEvents(), KeyStem(key))
         unsentSinceMilliseconds = nil
     }
 

@@ -6,29 +6,27 @@ import Wire
 /// Only a 64-bit hash of each event ID is kept: the list is replicated with every record, and sixteen full IDs would be
 /// half of a record's size. Two of 16 IDs collide about once in 10^17 events; the later event would then be treated as
 /// a repeat of the earlier one.
-struct RecentEvents: Hashable, Sendable {
+///
+/// The list is kept in its stored form, within its record's row until it changes.
+struct RecentEvents: Equatable, Sendable {
     /// How many events are remembered for each name.
     static let countMax = 16
     /// Longest reason kept, in bytes.
     static let reasonBytesMax = 64
 
-    /// The compact form of an event. Every name has up to sixteen, so it holds only numbers and an array needs one
-    /// allocation.
-    struct Item: Hashable {
+    /// An event in numbers alone.
+    struct Item {
         var mark: UInt64
         var sequence: UInt64
         var instance: UInt32
         var code: UInt8
-        /// The payload's hash from `content(of:_:)`. Two bytes fit into the item's padding.
+        /// The payload's hash from `content(of:_:)`.
         var content: UInt16
+        /// Where the reason of a failed event lies in the stored list.
+        var reason = 0..<0
 
         var isFinal: Bool { code != EventOutcome.accepted.code }
-    }
-
-    /// Why an event failed.
-    struct Reason: Hashable {
-        var sequence: UInt64
-        var text: [UInt8]
+        var isFailure: Bool { code == EventOutcome.failed(reason: "").code }
     }
 
     /// One remembered event.
@@ -41,27 +39,45 @@ struct RecentEvents: Hashable, Sendable {
         var content: UInt16
     }
 
-    /// Oldest first.
-    private(set) var items: [Item] = []
-    /// The reasons of failed events; usually empty.
-    private(set) var reasons: [Reason] = []
+    /// The list is a part of these bytes. Its place is counted from their end, which is near whatever the row's size.
+    private var bytes: [UInt8] = [0]
+    private var fromEnd: UInt16 = 1
+    private var length: UInt16 = 1
 
     init() {}
 
-    /// Validates the values decoded from a row; nil if they are inconsistent.
-    init?(items: [Item], reasons: [Reason]) {
-        let failed = EventOutcome.failed(reason: "").code
-        guard items.count <= Self.countMax, items.allSatisfy({ EventOutcome(code: $0.code, reason: []) != nil }),
-            reasons.allSatisfy({ reason in
-                reason.text.count <= Self.reasonBytesMax
-                    && items.contains { $0.sequence == reason.sequence && $0.code == failed }
-            })
-        else { return nil }
-        self.items = items
-        self.reasons = reasons
+    /// Takes a part of a row that `check` has accepted or `stored` has given.
+    init(checked part: Range<Int>, of row: [UInt8]) {
+        (bytes, fromEnd, length) = (row, UInt16(row.count - part.lowerBound), UInt16(part.count))
     }
 
-    var count: Int { items.count }
+    private init(_ list: [UInt8]) { self.init(checked: list.indices, of: list) }
+
+    private var part: Range<Int> { bytes.count - Int(fromEnd)..<bytes.count - Int(fromEnd - length) }
+    var stored: ArraySlice<UInt8> { bytes[part] }
+    var count: Int { Int(bytes[part.lowerBound]) }
+
+    static func == (left: Self, right: Self) -> Bool { left.stored == right.stored }
+
+    /// Oldest first.
+    var items: [Item] {
+        var items: [Item] = []
+        guard count > 0 else { return items }
+        items.reserveCapacity(Self.countMax)
+        withStored { bytes in
+            var coder = Coder(reading: bytes)
+            Self.read(&coder) { items.append($0) }
+        }
+        return items
+    }
+
+    @inline(__always) func withStored<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+        bytes.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[part])) }
+    }
+
+    @inline(__always) private func last(where holds: (Item) -> Bool) -> Item? {
+        withEven { .some($0.last(where: holds)) } ?? items.last(where: holds)
+    }
 
     /// A short hash of a payload without its timestamp, which a producer may renew when it sends an event again. One
     /// payload in 65,536 is taken for another one.
@@ -90,12 +106,12 @@ struct RecentEvents: Hashable, Sendable {
     /// Finds the latest event with the caller's ID; of one instance, if that is named.
     func find(id: [UInt8], instance: UInt32? = nil) -> Entry? {
         let mark = EventID.mark(of: id)
-        return items.last { $0.mark == mark && (instance == nil || $0.instance == instance) }.map(entry)
+        return last { $0.mark == mark && (instance == nil || $0.instance == instance) }.map(entry)
     }
 
     /// Why an event has failed; nil if it has not, or no reason was given.
     @inline(__always) func reason(of item: Item) -> [UInt8]? {
-        reasons.isEmpty ? nil : reasons.first { $0.sequence == item.sequence }?.text
+        item.reason.isEmpty ? nil : Array(stored.dropFirst(item.reason.lowerBound).prefix(item.reason.count))
     }
 
     private func entry(_ item: Item) -> Entry {
@@ -107,20 +123,33 @@ struct RecentEvents: Hashable, Sendable {
     /// Every entry, oldest first.
     var entries: [Entry] { items.map(entry) }
 
-    private func place(of sequence: UInt64) -> Int? { items.lastIndex { $0.sequence == sequence } }
-
     /// What became of the event whose newest version is `sequence`; nil when it is no longer remembered.
-    func outcome(ofSequence sequence: UInt64) -> EventOutcome? { place(of: sequence).map { entry(items[$0]).outcome } }
+    func outcome(ofSequence sequence: UInt64) -> EventOutcome? {
+        last { $0.sequence == sequence }.map { entry($0).outcome }
+    }
 
     /// Whether the event of this version is known and not settled.
     func isPending(_ sequence: UInt64) -> Bool { outcome(ofSequence: sequence)?.isFinal == false }
 
+    /// The settled events that an earlier state of the list does not show alike, or whose sequence is above `sequence`.
+    /// Reasons are not compared, so a failed event counts as missing.
+    func outcomes(missingFrom earlier: Self, orAbove sequence: UInt64) -> [Item] {
+        func missing(_ items: some Sequence<Item>, _ known: some Sequence<Item>) -> [Item] {
+            var known = known.makeIterator()
+            return items.filter { item in
+                let isAlike = known.next().map { $0.sequence == item.sequence && $0.code == item.code } ?? false
+                return item.isFinal && (!isAlike || item.isFailure || item.sequence > sequence)
+            }
+        }
+        return withEven { own in earlier.withEven { missing(own, $0) } } ?? missing(items, earlier.items)
+    }
+
     /// The latest event.
-    var last: Entry? { items.last.map(entry) }
+    var last: Entry? { last { _ in true }.map(entry) }
 
     /// Whether APNs has accepted an event whose sequence satisfies `isIncluded`.
     func hasAccepted(where isIncluded: (UInt64) -> Bool) -> Bool {
-        items.contains { isIncluded($0.sequence) && $0.code == EventOutcome.apnsAccepted.code }
+        last { isIncluded($0.sequence) && $0.code == EventOutcome.apnsAccepted.code } != nil
     }
 
     /// The reason for the latest failure; empty if APNs has accepted an event since.
@@ -134,38 +163,41 @@ struct RecentEvents: Hashable, Sendable {
 
     /// Remembers a new event and forgets the oldest above 16.
     mutating func append(id: [UInt8], content: UInt16 = 0, sequence: UInt64, instance: UInt32) {
-        if items.count == Self.countMax {
-            forgetReason(items[0].sequence)
-            items.removeFirst()
-        }
-        items.append(
-            Item(
-                mark: EventID.mark(of: id), sequence: sequence, instance: instance, code: EventOutcome.accepted.code,
-                content: content))
-    }
-
-    private mutating func forgetReason(_ sequence: UInt64) {
-        guard !reasons.isEmpty else { return }
-        reasons.removeAll { $0.sequence == sequence }
+        let item = Item(
+            mark: EventID.mark(of: id), sequence: sequence, instance: instance, code: EventOutcome.accepted.code,
+            content: content)
+        if let list = withEven({ $0.appending(item) }) { return self = Self(list) }
+        store(items.suffix(Self.countMax - 1) + [item], reasons: stored)
     }
 
     /// Records the outcome of the event whose newest version is `sequence`; false when it is no longer remembered.
     @discardableResult mutating func settle(_ sequence: UInt64, _ outcome: EventOutcome) -> Bool {
-        guard let place = place(of: sequence) else { return false }
-        forgetReason(sequence)
-        items[place].code = outcome.code
-        if case .failed(let reason) = outcome, !reason.isEmpty {
-            reasons.append(Reason(sequence: sequence, text: Array(reason.utf8.prefix(Self.reasonBytesMax))))
+        let patched: Self? = withEven { list in
+            guard !outcome.isFailure, let place = list.lastIndex(where: { $0.sequence == sequence }) else { return nil }
+            // An outcome that a restart loads may be in the record's row already, which the list then goes on sharing.
+            return list[place].code == outcome.code ? self : Self(list.setting(code: outcome.code, at: place))
         }
+        if let patched {
+            self = patched
+            return true
+        }
+        var (items, reasons) = (items, stored)
+        guard let place = items.lastIndex(where: { $0.sequence == sequence }) else { return false }
+        if case .failed(let reason) = outcome { reasons += reason.utf8.prefix(Self.reasonBytesMax) }
+        (items[place].code, items[place].reason) = (outcome.code, Int(length)..<reasons.count)
+        store(items, reasons: reasons)
         return true
     }
 
     /// Gives the event of `sequence` a new version.
     mutating func renumber(_ sequence: UInt64, to newSequence: UInt64) {
-        guard let place = place(of: sequence) else { return }
+        var items = items
+        guard let place = items.lastIndex(where: { $0.sequence == sequence }) else { return }
         items[place].sequence = newSequence
-        for index in reasons.indices where reasons[index].sequence == sequence {
-            reasons[index].sequence = newSequence
-        }
+        store(items, reasons: stored)
+    }
+
+    private mutating func store(_ items: [Item], reasons: ArraySlice<UInt8>) {
+        self = Self(reasons.withUnsafeBytes { Self.encode(items, reasons: $0) })
     }
 }

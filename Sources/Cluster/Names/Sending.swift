@@ -10,13 +10,18 @@ final class Sending {
         var devices: [Follower] = []
         var startsMax: Int?
         var dueAtMilliseconds = Int64.min
-        var foundRunning = false
         var deferral = ""
         var refusal = ""
+        var tally = Tally()
+        var foundRunning = false
+        var isRecalled = false
+        var isPassedOn = false
+        var isSettledExpired = false
     }
 
     var record: Record
-    var tally = Tally()
+    /// How many offers that count for the receipt are in lanes.
+    var inLanes: UInt32 = 0
     /// Identifies the record's instance to the lanes.
     var ticket: UInt64
     /// The batch that makes the record's present version durable.
@@ -33,8 +38,7 @@ final class Sending {
     var mayHaveArrived = false
     /// Whether a former owner may have sent it without a trace in the rows.
     var mayHaveLeftUnnoted = false
-    /// How many offers that count for the receipt are in lanes.
-    var inLanes: UInt32 = 0
+    private var offered: UInt32 = 0
     /// When it was accepted, in milliseconds since boot; nil if that was before the name was served here.
     let acceptedHereAt: Int64?
     /// Whether the present version is too old for the lanes, although rule S2 may not say so on this thread yet.
@@ -43,19 +47,14 @@ final class Sending {
     var stands = false
     /// Whether it has a row of its own beside the newest record's.
     var isStored = false
-    /// Whether its lanes were asked to give it back for a hand-over.
-    var isRecalled = false
-    /// Whether it was recalled so that the next owner alerts the remaining tokens. This owner never offers it again.
-    var isPassedOn = false
-    /// Whether it was offered to followers that `tally` knows nothing of: to latecomers, or by a former owner.
-    var wentToOthers = false
+    private var accepted: UInt32 = 0
 
     /// The request that published it, if that came to this run of the node.
     let origin: UInt64?
     let wantsReceipts: Bool
     var isSettled = false
-    /// Whether its outcome is `expired`, which must stay true if the clocks are set back.
-    var isSettledExpired = false
+    /// Whether it was offered to followers that `tally` knows nothing of: to latecomers, or by a former owner.
+    var wentToOthers = false
     /// How many followers have it under way and may get nothing newer meanwhile.
     var heldFollowers: UInt32 = 0
 
@@ -116,7 +115,7 @@ final class Sending {
 
     /// Expires the record, so that it is sent neither now, nor to new tokens, nor by later owners.
     func expire() {
-        record.expiresAtMilliseconds = min(record.expiresAtMilliseconds ?? .max, record.acceptedAtMilliseconds)
+        if !isRetired { record.fields.expiresAtMilliseconds = record.acceptedAtMilliseconds }
     }
 
     /// Whether `expire` has kept the record from being sent.
@@ -145,6 +144,24 @@ final class Sending {
         set { (newValue ? madeRare() : rare)?.foundRunning = newValue }
     }
 
+    /// Whether its lanes were asked to give it back for a hand-over.
+    var isRecalled: Bool {
+        get { rare?.isRecalled ?? false }
+        set { (newValue ? madeRare() : rare)?.isRecalled = newValue }
+    }
+
+    /// Whether it was recalled so that the next owner alerts the remaining tokens. This owner never offers it again.
+    var isPassedOn: Bool {
+        get { rare?.isPassedOn ?? false }
+        set { (newValue ? madeRare() : rare)?.isPassedOn = newValue }
+    }
+
+    /// Whether its outcome is `expired`, which must stay true if the clocks are set back.
+    var isSettledExpired: Bool {
+        get { rare?.isSettledExpired ?? false }
+        set { (newValue ? madeRare() : rare)?.isSettledExpired = newValue }
+    }
+
     /// The reason for the latest deferral by a lane; empty if there was none.
     var deferral: String {
         get { rare?.deferral ?? "" }
@@ -163,6 +180,20 @@ final class Sending {
     }
 
     // MARK: The outcome
+
+    /// Most events are accepted for all their followers, so the other counts are among the rare fields.
+    var tally: Tally {
+        get {
+            var tally = rare?.tally ?? Tally()
+            (tally.offered, tally.accepted) = (offered, accepted)
+            return tally
+        }
+        set {
+            var others = newValue
+            (offered, accepted, others.offered, others.accepted) = (newValue.offered, newValue.accepted, 0, 0)
+            (others == Tally() ? rare : madeRare())?.tally = others
+        }
+    }
 
     /// How many followers count for the receipt and have neither answered nor an offer in a lane.
     var waitingCount: UInt32 { isSettled ? 0 : tally.outstanding - min(inLanes, tally.outstanding) }

@@ -5,6 +5,9 @@ struct Holdings: Sendable {
     /// Anonymous producers (with an empty name) are not counted.
     subscript(producer: [UInt8]) -> Int { producer.isEmpty ? 0 : counts[producer] ?? 0 }
 
+    /// The producer's name in memory that all its holdings can share.
+    func shared(_ producer: [UInt8]) -> [UInt8] { counts.index(forKey: producer).map { counts.keys[$0] } ?? producer }
+
     mutating func add(_ producer: [UInt8]) {
         if !producer.isEmpty { counts[producer, default: 0] += 1 }
     }

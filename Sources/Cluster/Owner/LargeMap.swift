@@ -20,6 +20,12 @@ struct LargeMap<Key: Hashable, Value> {
     /// It has no setter, through which a change to an array would copy the array. `change` works in place.
     subscript(key: Key) -> Value? { position(of: key).map { entry(at: $0).value } }
 
+    /// Finds a key by a value that hashes as the key does, for keys that cannot be made just to ask.
+    func key(like probe: some Hashable, where matches: (Key) -> Bool) -> Key? {
+        guard !isEmpty else { return nil }
+        return index.position(hash: Self.hash(probe)) { matches(entry(at: $0).key) }.map { entry(at: $0).key }
+    }
+
     func contains(_ key: Key) -> Bool { position(of: key) != nil }
 
     func entry(at position: Int) -> Entry { pages[position / Self.pageSize][position % Self.pageSize] }
@@ -94,7 +100,7 @@ struct LargeMap<Key: Hashable, Value> {
     }
 
     /// The hash has a seed of this process's own, so that producers cannot make keys collide.
-    private static func hash(_ key: Key) -> UInt32 { UInt32(truncatingIfNeeded: key.hashValue) }
+    private static func hash(_ key: some Hashable) -> UInt32 { UInt32(truncatingIfNeeded: key.hashValue) }
 }
 
 extension LargeMap: Sendable where Key: Sendable, Value: Sendable {}

@@ -133,6 +133,12 @@ public final class OwnerCore {
             uniquingKeysWith: { first, _ in first })
     }
 
+    /// A node may begin anew within its process, and names, their tokens and their starts hold each other.
+    deinit {
+        tokens.dissolve()
+        for name in names.slots { name?.vacate() }
+    }
+
     /// Sets the seed that hashes keys to shards, for a node that started without the cluster's charter. Ignored once a
     /// shard is owned.
     public func setShardSeed(_ seed: (UInt64, UInt64)) {

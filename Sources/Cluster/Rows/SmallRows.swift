@@ -25,12 +25,14 @@ enum SmallRows {
         coder.field(&born)
     }
 
-    /// The final outcomes among the recent events, by sequence. This runs for every delivered event, so it makes no
-    /// list of them first.
-    static func encodeSettlement(_ recent: RecentEvents) -> [UInt8] {
-        Coder.encode { coder in
-            _ = codeHead(count: recent.items.count(where: \.isFinal), &coder)
-            for item in recent.items where item.isFinal {
+    /// The final outcomes among the recent events, by sequence. Those that the row of `record` has are left out, unless
+    /// they are all that is stored of a higher sequence than the record's.
+    static func encodeSettlement(_ recent: RecentEvents, beyond record: Record? = nil) -> [UInt8] {
+        let items = recent.outcomes(
+            missingFrom: record?.recent ?? RecentEvents(), orAbove: record?.version.sequence ?? 0)
+        return Coder.encode { coder in
+            _ = codeHead(count: items.count, &coder)
+            for item in items {
                 var stored = StoredOutcome(sequence: item.sequence, kind: item.code, reason: recent.reason(of: item))
                 stored.code(&coder)
             }

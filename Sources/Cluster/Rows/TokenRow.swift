@@ -53,10 +53,13 @@ struct TokenRow: Hashable {
         return Coder.encode { copy.code(&$0) }
     }
 
+    /// The whole row.
+    func stored(key: [UInt8]) -> RowContent { RowContent(kind: StoredKind.token.rawValue, key: key, value: bytes) }
+
     /// Decodes the row's value; nil if it is invalid.
-    init?(bytes: [UInt8]) {
+    init?(_ row: RowContent) {
         self.init(activity: [], instance: 0, registeredAtMilliseconds: 0)
-        guard Coder.decode(bytes, { code(&$0) }) else { return nil }
+        guard Coder.decode(part: row.bytes[row.keyCount...], { code(&$0) }) else { return nil }
     }
 
     private mutating func code(_ coder: inout Coder) {
@@ -77,5 +80,12 @@ struct TokenRow: Hashable {
         self.registeredAtMilliseconds = registeredAtMilliseconds
         self.user = user
         self.device = device
+    }
+}
+
+extension Destination {
+    /// The same token with its address in its row, whose key ends with it.
+    func moved(into row: RowContent) -> Destination {
+        Destination(kind: kind, app: app, address: row.keyCount - place.count..<row.keyCount, in: row.bytes)
     }
 }

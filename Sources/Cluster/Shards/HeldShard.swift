@@ -16,16 +16,17 @@ final class HeldShard {
 
         mutating func hold(_ write: ShardWrite) {
             writes.append(write)
-            byteCount += write.key.count + (write.value?.count ?? 0) + 16
+            byteCount += write.content.bytes.count + 16
         }
     }
 
     let number: UInt16
     var entry = ShardEntry() {
-        didSet { copiesNeeded = entry.copiesNeeded }
+        didSet { (copiesNeeded, owner) = (entry.copiesNeeded, entry.owner) }
     }
-    /// A copy of `entry.copiesNeeded`, which saves each write a cache miss.
+    /// Copies of what `entry` says, which save each write a cache miss.
     private(set) var copiesNeeded = ShardEntry().copiesNeeded
+    private var owner: NodeID?
     var table = ShardTable()
     /// The highest epoch that was promised; lower ones are refused.
     var promised: UInt64 = 0
@@ -84,7 +85,7 @@ final class HeldShard {
 
     /// Whether a peer may send the shard's contents in an epoch. It may not if the log gave that epoch to another node:
     /// a forged watermark would make this replica refuse the real owner's changes.
-    func mayBeLed(by peer: ShardPeer, in epoch: UInt64) -> Bool { entry.epoch != epoch || entry.owner == peer.node }
+    func mayBeLed(by peer: ShardPeer, in epoch: UInt64) -> Bool { entry.epoch != epoch || owner == peer.node }
 
     /// Whether this copy is incomplete because it was sent rows of an unknown kind.
     var lacksUnknownRows: Bool { unknownRows?.epoch == max(promised, epoch) }
@@ -92,7 +93,7 @@ final class HeldShard {
     /// Whether the table can keep all of these rows; notes their sender if not. A table that left some out would count
     /// as a copy of them, and would erase them everywhere once this node owned the shard.
     func checkKinds(of rows: [ShardRow], from peer: ShardPeer) -> Bool {
-        if rows.allSatisfy({ StoredKind(inShardTable: $0.kind) != nil }) { return true }
+        if rows.allSatisfy({ StoredKind(inShardTable: $0.content.kind) != nil }) { return true }
         unknownRows = (peer, promised)
         return false
     }

@@ -12,18 +12,20 @@ public struct LoadedShards {
     /// Loads a stored shard row or shard state, each once and in any order. Returns false if the row is neither, or is
     /// corrupt.
     public mutating func restore(kind: StoredKind, key: [UInt8], value: [UInt8]) -> Bool {
-        guard kind == .shardState || kind.isInShardTable, let (number, rowKey) = StoredShard.split(key: key) else {
+        guard kind == .shardState || kind.isInShardTable, let number = StoredShard.shard(ofKey: key) else {
             return false
         }
         let shard = shards[Int(number)]
         if kind == .shardState {
-            if rowKey.isEmpty, let promised = StoredShard.readState(value, key: key, into: &shard.table) {
+            if key == StoredShard.key(shard: number),
+                let promised = StoredShard.readState(value, key: key, into: &shard.table)
+            {
                 shard.promised = promised
                 return true
             }
-        } else if let (version, value) = StoredShard.split(value: value, key: key) {
-            shard.table.append(ShardTable.Name(kind: kind.rawValue, key: rowKey), version: version, value: value)
-            shard.table.watermark = max(shard.table.watermark, version)
+        } else if let row = StoredShard.row(kind: kind, key: key, value: value) {
+            shard.table.load(row)
+            shard.table.watermark = max(shard.table.watermark, row.version)
             return true
         }
         spoilt.append((shard, kind, key))

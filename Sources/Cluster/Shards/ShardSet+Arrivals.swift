@@ -88,7 +88,7 @@ extension ShardSet {
         _ piece: RowsPiece, rows: [ShardRow], _ arrival: inout RowsArrival, _ shard: HeldShard, _ peer: ShardPeer
     ) {
         if shard.table.isValid {
-            let byteCount = rows.reduce(0) { $0 + $1.key.count + ($1.value?.count ?? 0) + 32 }
+            let byteCount = rows.reduce(0) { $0 + $1.content.bytes.count + 32 }
             guard stagedBytes + byteCount <= settings.stagedBytesMax else {
                 stagedBytes -= arrival.byteCount
                 counters.piecesDropped += 1
@@ -117,7 +117,7 @@ extension ShardSet {
         guard piece.isWhole || shard.table.watermark == piece.from else { return refuse(piece, shard, peer) }
         var writes: [StoreWrite] = []
         let surplus = comparison?.surplus(in: shard.table) ?? []
-        for row in surplus { shard.table.remove(row.name) }
+        for row in surplus { shard.table.remove(named: row.content) }
         delete(surplus, of: shard, writes: &writes)
         tell(deletions(of: surplus), shard)
         for row in rows { put(shard, row, version: row.version, rows: &writes) }
@@ -146,20 +146,12 @@ extension ShardSet {
 
     /// Deletes rows on disk that have left the table.
     private func delete(_ removed: [ShardTable.Row], of shard: HeldShard, writes: inout [StoreWrite]) {
-        for row in removed {
-            writes.append(
-                StoreWrite(
-                    kind: StoredKind(rawValue: row.name.kind) ?? .record,
-                    key: StoredShard.key(shard: shard.number, row.name.key),
-                    value: nil))
-        }
+        writes += removed.map { StoredShard.removal(of: $0.content, shard: shard.number) }
     }
 
     /// The removed rows that had a value, as deletions.
     private func deletions(of removed: [ShardTable.Row]) -> [ShardRow] {
-        removed.compactMap {
-            $0.value == nil ? nil : ShardRow(kind: $0.name.kind, key: $0.name.key, version: $0.version, value: nil)
-        }
+        removed.filter(\.content.hasValue).map { ShardRow($0.content.tombstone, version: $0.version) }
     }
 
     private func tell(_ rows: [ShardRow], _ shard: HeldShard) {

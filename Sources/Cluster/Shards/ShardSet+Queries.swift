@@ -68,13 +68,13 @@ extension ShardSet {
     /// The rows of a shard without tombstones, in no particular order, for `OwnerCore` to adopt.
     public func rows(of shard: UInt16) -> [ShardRow] {
         guard shard <= Shard.registry else { return [] }
-        return shards[Int(shard)].table.rows.compactMap { $0.value == nil ? nil : $0.travelling }
+        return shards[Int(shard)].table.rows.compactMap { $0.content.hasValue ? $0.travelling : nil }
     }
 
     /// One row, tombstones among them; nil when there is none.
-    public func row(_ shard: UInt16, kind: UInt8, key: [UInt8]) -> ShardRow? {
+    public func row(_ shard: UInt16, named name: RowContent) -> ShardRow? {
         guard shard <= Shard.registry else { return nil }
-        return shards[Int(shard)].table.row(ShardTable.Name(kind: kind, key: key))?.travelling
+        return shards[Int(shard)].table.row(named: name)?.travelling
     }
 
     /// Rows of all shards, tombstones among them.

@@ -28,8 +28,7 @@ extension ShardSet {
         guard shard.number == Shard.registry, !renewal.writes.isEmpty else { return }
         // The registry's tokens stay in memory, where the writes that are dropped here have changed them.
         let rows = renewal.writes.map {
-            row($0.shard, kind: $0.kind, key: $0.key)
-                ?? ShardRow(kind: $0.kind, key: $0.key, version: .zero, value: nil)
+            row($0.shard, named: $0.content) ?? ShardRow($0.content.tombstone, version: .zero)
         }
         effects.append(.registryChanged(rows))
     }

@@ -20,9 +20,7 @@ extension ShardSet {
                 continue
             }
             if shard.sectionTurn != serial { begin(shard, batch: batch, sections: &sections, now: now) }
-            let version = shard.table.watermark
-            sections[shard.section].rows.append(
-                ShardRow(kind: write.kind, key: write.key, version: version, value: write.value))
+            sections[shard.section].rows.append(ShardRow(write.content, version: shard.table.watermark))
         }
         guard !sections.isEmpty else { return }
         var rows: [StoreWrite] = []
@@ -80,26 +78,22 @@ extension ShardSet {
     }
 
     func put(_ shard: HeldShard, _ row: ShardRow, version: ShardVersion, rows: inout [StoreWrite]) {
-        guard let kind = StoredKind(inShardTable: row.kind) else { return }
-        let name = ShardTable.Name(kind: row.kind, key: row.key)
-        let key = StoredShard.key(shard: shard.number, row.key)
-        if row.value == nil, settings.mutant == .tombstonesDroppedEarly {
-            shard.table.remove(name)
-            rows.append(StoreWrite(kind: kind, key: key, value: nil))
+        guard let kind = StoredKind(inShardTable: row.content.kind) else { return }
+        if !row.content.hasValue, settings.mutant == .tombstonesDroppedEarly {
+            shard.table.remove(named: row.content)
+            rows.append(StoredShard.removal(of: row.content, shard: shard.number))
         } else {
-            shard.table.put(name, version: version, value: row.value)
-            rows.append(
-                StoreWrite(kind: kind, key: key, value: StoredShard.value(row.value, version: version, key: key)))
+            shard.table.put(row.content, version: version)
+            rows.append(StoredShard.write(row.content, as: kind, version: version, shard: shard.number))
         }
     }
 
     /// Forgets tombstones.
     func drop(_ shard: HeldShard, upTo purge: ShardVersion, rows: inout [StoreWrite]) {
         shard.table.purge = purge
-        for name in shard.table.drop(upTo: purge) {
+        for tombstone in shard.table.drop(upTo: purge) {
             counters.tombstonesDropped += 1
-            let key = StoredShard.key(shard: shard.number, name.key)
-            rows.append(StoreWrite(kind: StoredKind(rawValue: name.kind) ?? .record, key: key, value: nil))
+            rows.append(StoredShard.removal(of: tombstone, shard: shard.number))
         }
     }
 
@@ -111,7 +105,7 @@ extension ShardSet {
         let sections = peer.takeSections()
         var (first, byteCount) = (0, 0)
         for index in sections.indices {
-            let size = sections[index].rows.reduce(40) { $0 + $1.key.count + ($1.value?.count ?? 0) + 16 }
+            let size = sections[index].rows.reduce(40) { $0 + $1.content.bytes.count + 16 }
             if byteCount + size > settings.messageBytes, index > first {
                 sendCopies(Array(sections[first..<index]), byteCount, peer, now: now)
                 (first, byteCount) = (index, 0)

@@ -153,7 +153,7 @@ public final class ShardSet {
     /// The row that says what was promised and up to where the table is complete.
     func stateRow(_ shard: HeldShard) -> StoreWrite {
         let promised = settings.mutant == .promiseNotPersisted ? 0 : shard.promised
-        let key = StoredShard.key(shard: shard.number, [])
+        let key = StoredShard.key(shard: shard.number)
         return StoreWrite(
             kind: .shardState, key: key,
             value: StoredShard.state(promised: promised, table: shard.table, key: key))

@@ -17,40 +17,15 @@ struct ShardTable: Sendable {
         case spoilt = 4
     }
 
-    /// The identity of a row within its shard.
-    struct Name: Hashable, Sendable {
-        let kind: UInt8
-        /// A hash with a seed of this process's own, so that producers cannot make names collide. The field occupies
-        /// bytes that would otherwise be padding.
-        let indexHash: UInt32
-        let key: [UInt8]
-
-        init(kind: UInt8, key: [UInt8]) {
-            var hasher = Hasher()
-            hasher.combine(kind)
-            key.withUnsafeBytes { hasher.combine(bytes: $0) }
-            (self.kind, self.key, indexHash) = (kind, key, UInt32(truncatingIfNeeded: hasher.finalize()))
-        }
-
-        func hash(into hasher: inout Hasher) { hasher.combine(indexHash) }
-    }
-
+    /// A row's name is its kind and key.
     struct Row: Sendable {
-        var name: Name
-        /// A hash of `name` that is the same on every node.
-        var nameHash: UInt64
         var version: ShardVersion
-        /// nil is a tombstone.
-        var value: [UInt8]?
+        var content: RowContent
+        /// It occupies bytes that would otherwise be padding.
+        fileprivate let indexHash: UInt32
 
-        var hash: UInt64 { ShardTable.mix(nameHash ^ ShardTable.mix(ShardTable.mix(version.epoch) &+ version.count)) }
-        var byteCount: Int { name.key.count + (value?.count ?? 0) + 32 }
-        var travelling: ShardRow { ShardRow(kind: name.kind, key: name.key, version: version, value: value) }
-    }
-
-    private struct Tombstone: Sendable {
-        var version: ShardVersion
-        var name: Name
+        var byteCount: Int { content.bytes.count + 32 }
+        var travelling: ShardRow { ShardRow(content, version: version) }
     }
 
     /// About the most tombstones that one change drops, some milliseconds' work on each replica.
@@ -60,7 +35,7 @@ struct ShardTable: Sendable {
     /// The order is arbitrary but deterministic.
     private(set) var rows: [Row] = []
     /// Ordered by version. An entry is stale if its row has been written again since.
-    private var tombstones = FIFO<Tombstone>()
+    private var tombstones = FIFO<ShardRow>()
     /// Rows without a value.
     private(set) var tombstoneCount = 0
     /// XOR of the hashes of all rows.
@@ -77,9 +52,13 @@ struct ShardTable: Sendable {
 
     var isValid: Bool { validity == .valid }
 
-    func row(_ name: Name) -> Row? { position(of: name).map { rows[$0] } }
+    func row(named name: RowContent) -> Row? { position(named: name).map { rows[$0] } }
 
-    func position(of name: Name) -> Int? { index.position(hash: name.indexHash) { rows[$0].name == name } }
+    func position(named name: RowContent) -> Int? { position(named: name, hash: name.indexHash) }
+
+    private func position(named name: RowContent, hash: UInt32) -> Int? {
+        index.position(hash: hash) { rows[$0].content.hasName(of: name) }
+    }
 
     /// Whether a table that is complete up to `version` can catch up from this table's newer rows alone.
     func extends(_ version: ShardVersion) -> Bool {
@@ -93,54 +72,57 @@ struct ShardTable: Sendable {
         return version.epoch == base.epoch && version.count <= base.count
     }
 
-    mutating func put(_ name: Name, version: ShardVersion, value: [UInt8]?) {
-        if let position = position(of: name) {
-            forget(position)
-            rows[position].version = version
-            rows[position].value = value
-            count(position)
+    mutating func put(_ content: RowContent, version: ShardVersion) {
+        let row = Row(version: version, content: content, indexHash: content.indexHash)
+        if let position = position(named: content, hash: row.indexHash) {
+            let nameHash = content.nameHash
+            count(rows[position], nameHash: nameHash, -1)
+            count(row, nameHash: nameHash, 1)
+            rows[position] = row
         } else {
-            index.insert(hash: name.indexHash, position: rows.count)
-            append(name, version: version, value: value)
+            index.insert(hash: row.indexHash, position: rows.count)
+            append(row)
         }
-        guard value == nil else { return }
-        tombstones.append(Tombstone(version: version, name: name))
+        guard !content.hasValue else { return }
+        tombstones.append(row.travelling)
         if tombstones.count > 2 * tombstoneCount + 64 { rebuildTombstones() }
     }
 
     /// Adds a row of a name that the table lacks. It cannot be found until `finishLoading` is called.
-    mutating func append(_ name: Name, version: ShardVersion, value: [UInt8]?) {
-        rows.append(Row(name: name, nameHash: Self.hash(name), version: version, value: value))
-        count(rows.count - 1)
+    mutating func load(_ row: ShardRow) {
+        append(Row(version: row.version, content: row.content, indexHash: row.content.indexHash))
+    }
+
+    private mutating func append(_ row: Row) {
+        // Thousands of small tables that each doubled would waste a third of their room. What a large one leaves
+        // unused is never touched, and so costs no memory.
+        if rows.count == rows.capacity, rows.count < 4_096 { rows.reserveCapacity(rows.count + rows.count / 8 + 4) }
+        rows.append(row)
+        count(row, nameHash: row.content.nameHash, 1)
     }
 
     /// Indexes the rows that were appended to an empty table. Stored rows come in no order of shards, and indexing each
     /// as it comes would miss the processor's cache every time.
     mutating func finishLoading() {
-        for position in rows.indices { index.insert(hash: rows[position].name.indexHash, position: position) }
+        for position in rows.indices { index.insert(hash: rows[position].indexHash, position: position) }
         rebuildTombstones()
     }
 
-    private mutating func forget(_ position: Int) {
-        hash ^= rows[position].hash
-        byteCount -= rows[position].byteCount
-        if rows[position].value == nil { tombstoneCount -= 1 }
+    /// Adds a row to the table's figures, or with a `sign` of -1 takes it out.
+    private mutating func count(_ row: Row, nameHash: UInt64, _ sign: Int) {
+        hash ^= mix(nameHash ^ mix(mix(row.version.epoch) &+ row.version.count))
+        byteCount += sign * row.byteCount
+        if !row.content.hasValue { tombstoneCount += sign }
     }
 
-    private mutating func count(_ position: Int) {
-        hash ^= rows[position].hash
-        byteCount += rows[position].byteCount
-        if rows[position].value == nil { tombstoneCount += 1 }
-    }
-
-    mutating func remove(_ name: Name) {
-        guard let position = position(of: name) else { return }
-        index.remove(hash: name.indexHash, position: position)
-        forget(position)
+    mutating func remove(named name: RowContent) {
+        guard let position = position(named: name) else { return }
+        index.remove(hash: rows[position].indexHash, position: position)
+        count(rows[position], nameHash: name.nameHash, -1)
         let last = rows.removeLast()
         guard position < rows.count else { return }
         rows[position] = last
-        index.move(hash: last.name.indexHash, from: rows.count, to: position)
+        index.move(hash: last.indexHash, from: rows.count, to: position)
     }
 
     /// Removes and returns all rows. This is one mutation because reading the rows first, in the caller, would copy all
@@ -155,9 +137,12 @@ struct ShardTable: Sendable {
 
     /// Puts the tombstones in the order of their versions, after rows came in no order.
     mutating func rebuildTombstones() {
-        let found = rows.filter { $0.value == nil }.map { Tombstone(version: $0.version, name: $0.name) }
         tombstones = FIFO()
-        let sorted = found.sorted { ($0.version, $0.name) < ($1.version, $1.name) }
+        let sorted = rows.filter { !$0.content.hasValue }.map(\.travelling).sorted { left, right in
+            let orders = (left: (left.version, left.content.kind), right: (right.version, right.content.kind))
+            guard orders.left == orders.right else { return orders.left < orders.right }
+            return left.content.bytes.lexicographicallyPrecedes(right.content.bytes)
+        }
         for tombstone in sorted { tombstones.append(tombstone) }
     }
 
@@ -169,33 +154,38 @@ struct ShardTable: Sendable {
         return last.version > purge ? last.version : nil
     }
 
-    /// Forgets the tombstones up to `version` and gives their names.
-    mutating func drop(upTo version: ShardVersion) -> [Name] {
-        var dropped: [Name] = []
+    /// Forgets the tombstones up to `version` and returns them.
+    mutating func drop(upTo version: ShardVersion) -> [RowContent] {
+        var dropped: [RowContent] = []
         while let next = tombstones.first, next.version <= version {
             tombstones.removeFirst()
-            guard let row = row(next.name), row.value == nil, row.version == next.version else { continue }
-            remove(next.name)
-            dropped.append(next.name)
+            guard let row = row(named: next.content), !row.content.hasValue, row.version == next.version else {
+                continue
+            }
+            remove(named: next.content)
+            dropped.append(next.content)
         }
         return dropped
     }
+}
 
-    private static func hash(_ name: Name) -> UInt64 {
-        var state = 0x9e37_79b9_7f4a_7c15 ^ UInt64(name.kind)
-        for byte in name.key { state = (state ^ UInt64(byte)) &* 0x0000_0100_0000_01b3 }
-        return mix(state)
+extension RowContent {
+    /// A hash of the name with a seed of this process's own, so that producers cannot make names collide.
+    fileprivate var indexHash: UInt32 {
+        var hasher = Hasher()
+        withKey { hasher.combine(bytes: $0) }
+        // The rows of one key get neighbouring slots, and so mostly one line of the processor's cache.
+        return UInt32(truncatingIfNeeded: hasher.finalize()) &+ UInt32(kind)
     }
 
-    private static func mix(_ value: UInt64) -> UInt64 {
-        var value = (value ^ value >> 30) &* 0xbf58_476d_1ce4_e5b9
-        value = (value ^ value >> 27) &* 0x94d0_49bb_1331_11eb
-        return value ^ value >> 31
+    /// A hash of the name that is the same on every node.
+    fileprivate var nameHash: UInt64 {
+        withKey { mix($0.reduce(0x9e37_79b9_7f4a_7c15 ^ UInt64(kind)) { ($0 ^ UInt64($1)) &* 0x0000_0100_0000_01b3 }) }
     }
 }
 
-extension ShardTable.Name: Comparable {
-    static func < (left: Self, right: Self) -> Bool {
-        left.kind == right.kind ? left.key.lexicographicallyPrecedes(right.key) : left.kind < right.kind
-    }
+private func mix(_ value: UInt64) -> UInt64 {
+    var value = (value ^ value >> 30) &* 0xbf58_476d_1ce4_e5b9
+    value = (value ^ value >> 27) &* 0x94d0_49bb_1331_11eb
+    return value ^ value >> 31
 }

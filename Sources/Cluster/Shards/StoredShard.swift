@@ -6,18 +6,33 @@ enum StoredShard {
     private static let layoutVersion: UInt8 = 2
     /// Bytes in front of a row's value: epoch, count, whether there is a value.
     private static let headerBytes = 17
+    /// Bytes in front of a row's key: the shard's number.
+    private static let shardBytes = 2
 
-    /// The shard's number, big-endian, then the row's key.
-    static func key(shard: UInt16, _ key: [UInt8]) -> [UInt8] {
-        var (shard, key) = (shard, key)
-        return Coder.encode { codeKey(&shard, &key, &$0) }
+    /// The key of a `.shardState` row, with which the keys of the shard's other rows begin.
+    static func key(shard: UInt16) -> [UInt8] { Coder.encode { $0.write(shard) } }
+
+    private static func key(shard: UInt16, _ row: RowContent) -> [UInt8] {
+        Coder.encode { coder in
+            coder.write(shard)
+            coder.write(0..<row.keyCount, of: row.bytes)
+        }
     }
 
-    /// The version, whether there is a value, and the value. `key` is the stored one.
-    static func value(_ value: [UInt8]?, version: ShardVersion, key: [UInt8]) -> [UInt8] {
-        var (version, value) = (version, value)
-        let capacity = headerBytes + (value?.count ?? 0)
-        return Coder.encode(sealedWith: key, capacity: capacity) { codeValue(&version, &value, &$0) }
+    /// The write that stores a row or a tombstone.
+    static func write(_ row: RowContent, as kind: StoredKind, version: ShardVersion, shard: UInt16) -> StoreWrite {
+        var (version, hasValue) = (version, row.hasValue)
+        let key = key(shard: shard, row)
+        let value = Coder.encode(sealedWith: key, capacity: headerBytes + row.bytes.count - row.keyCount) { coder in
+            codeHeader(&version, &hasValue, &coder)
+            coder.write(row.keyCount..<row.bytes.count, of: row.bytes)
+        }
+        return StoreWrite(kind: kind, key: key, value: value)
+    }
+
+    /// The write that leaves nothing of a row on disk, not even a tombstone.
+    static func removal(of row: RowContent, shard: UInt16) -> StoreWrite {
+        StoreWrite(kind: StoredKind(rawValue: row.kind) ?? .record, key: key(shard: shard, row), value: nil)
     }
 
     /// Whether a row's checksum is correct.
@@ -25,17 +40,28 @@ enum StoredShard {
         Coder.decode(bytes, sealedWith: key) { $0.skipRest() }
     }
 
-    /// Decodes a stored key into the shard and the row's key; nil if it is malformed.
-    static func split(key: [UInt8]) -> (shard: UInt16, key: [UInt8])? {
-        var (shard, rest) = (UInt16(0), [UInt8]())
-        return Coder.decode(key) { codeKey(&shard, &rest, &$0) } ? (shard, rest) : nil
+    /// The shard that a stored key names; nil if the key is malformed.
+    static func shard(ofKey key: [UInt8]) -> UInt16? {
+        var shard: UInt16 = 0
+        let isValid = Coder.decode(key) { coder in
+            coder.shard(&shard)
+            coder.skipRest()
+        }
+        return isValid && key.count - shardBytes <= ShardRow.keyBytesMax ? shard : nil
     }
 
-    /// Decodes a stored value; nil if it is malformed or corrupt. An inner `value` of nil is a tombstone.
-    static func split(value: [UInt8], key: [UInt8]) -> (version: ShardVersion, value: [UInt8]?)? {
-        var version = ShardVersion.zero
-        var inner: [UInt8]?
-        return Coder.decode(value, sealedWith: key) { codeValue(&version, &inner, &$0) } ? (version, inner) : nil
+    /// Decodes a stored row whose key names a shard; nil if it is malformed or corrupt.
+    static func row(kind: StoredKind, key: [UInt8], value: [UInt8]) -> ShardRow? {
+        var (version, hasValue, end) = (ShardVersion.zero, false, 0)
+        let isValid = Coder.decode(value, sealedWith: key) { coder in
+            codeHeader(&version, &hasValue, &coder)
+            if hasValue { coder.skipRest() }
+            end = coder.offset
+        }
+        guard isValid else { return nil }
+        let content = RowContent(
+            kind: kind.rawValue, joining: key[shardBytes...], hasValue ? value[headerBytes..<end] : nil)
+        return ShardRow(content, version: version)
     }
 
     /// The value of a `.shardState` row.
@@ -59,14 +85,9 @@ enum StoredShard {
 
     // MARK: Fields
 
-    private static func codeKey(_ shard: inout UInt16, _ key: inout [UInt8], _ coder: inout Coder) {
-        coder.shard(&shard)
-        coder.rest(&key)
-    }
-
-    private static func codeValue(_ version: inout ShardVersion, _ value: inout [UInt8]?, _ coder: inout Coder) {
+    private static func codeHeader(_ version: inout ShardVersion, _ hasValue: inout Bool, _ coder: inout Coder) {
         version.code(&coder)
-        coder.optional(&value, blank: []) { $1.rest(&$0) }
+        coder.field(&hasValue)
     }
 
     private struct State {

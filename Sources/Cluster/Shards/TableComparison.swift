@@ -18,12 +18,12 @@ struct TableComparison {
     /// Returns the rows of a piece that have to be put into the table. A table that is not valid vouches for none.
     mutating func differing(_ rows: [ShardRow], from table: ShardTable) -> [ShardRow] {
         rows.filter { row in
-            guard let position = table.position(of: ShardTable.Name(kind: row.kind, key: row.key)) else { return true }
+            guard let position = table.position(named: row.content) else { return true }
             // The later of two rows of one name counts, so it has to replace the earlier one in any case.
             let isRepeated = isNamed[position]
             isNamed[position] = true
             let own = table.rows[position]
-            return isRepeated || !table.isValid || own.version != row.version || own.value != row.value
+            return isRepeated || !table.isValid || own.version != row.version || own.content != row.content
         }
     }
 

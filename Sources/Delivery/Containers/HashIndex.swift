@@ -10,7 +10,7 @@ public struct HashIndex: Sendable {
         @inlinable var isEmpty: Bool { position < 0 }
     }
 
-    /// A power of two of them, of which at least a quarter are empty.
+    /// At least a quarter of them are empty.
     @usableFromInline var slots: [Slot] = []
     /// How many positions it has.
     public private(set) var count = 0
@@ -41,38 +41,42 @@ public struct HashIndex: Sendable {
         guard var hole = slot(hash: hash, where: { $0 == position }) else { return }
         count -= 1
         // A search ends at an empty slot, so each later slot whose search passes the hole moves into it.
-        var next = (hole + 1) & mask
+        var next = slot(after: hole)
         while !slots[next].isEmpty {
-            if (next - Int(slots[next].hash)) & mask >= (next - hole) & mask {
+            if steps(from: home(of: slots[next].hash), to: next) >= steps(from: hole, to: next) {
                 slots[hole] = slots[next]
                 hole = next
             }
-            next = (next + 1) & mask
+            next = slot(after: next)
         }
         slots[hole] = Slot()
     }
 
-    @inlinable var mask: Int { slots.count - 1 }
+    /// The high bits of a hash decide. Slots therefore keep their order when the table grows, which makes that cheap
+    /// enough to do in small steps.
+    @inlinable func home(of hash: UInt32) -> Int { Int((UInt64(hash) &* UInt64(slots.count)) >> 32) }
+    @inlinable func slot(after slot: Int) -> Int { slot + 1 == slots.count ? 0 : slot + 1 }
+    private func steps(from: Int, to: Int) -> Int { to >= from ? to - from : to + slots.count - from }
 
     @inlinable func slot(hash: UInt32, where isMatch: (Int) -> Bool) -> Int? {
         guard count > 0 else { return nil }
-        var slot = Int(hash) & mask
+        var slot = home(of: hash)
         while !slots[slot].isEmpty {
             if slots[slot].hash == hash, isMatch(Int(slots[slot].position)) { return slot }
-            slot = (slot + 1) & mask
+            slot = self.slot(after: slot)
         }
         return nil
     }
 
     private mutating func place(_ new: Slot) {
-        var slot = Int(new.hash) & mask
-        while !slots[slot].isEmpty { slot = (slot + 1) & mask }
+        var slot = home(of: new.hash)
+        while !slots[slot].isEmpty { slot = self.slot(after: slot) }
         slots[slot] = new
     }
 
     private mutating func grow() {
         let old = slots
-        slots = [Slot](repeating: Slot(), count: max(4, 2 * old.count))
+        slots = [Slot](repeating: Slot(), count: old.count + old.count / 4 + 4)
         for slot in old where !slot.isEmpty { place(slot) }
     }
 }

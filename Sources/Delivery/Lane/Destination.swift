@@ -12,23 +12,51 @@ public struct Destination: Hashable, Sendable {
         case ordinaryToken = 4
     }
 
-    /// The kind of request.
-    public let kind: Kind
+    /// The array that the address is a part of. For a registered token that is its stored row.
+    public let storage: [UInt8]
+    /// How many bytes of `storage` come before and after the address.
+    private let before: UInt16
+    private let after: UInt16
     /// Index of the app in the node's configuration; chooses credentials, hosts and pool.
     public let app: UInt16
-    /// Channel ID (base64 as APNs returned it) or token (lower-case hex), as ASCII bytes. Never logged whole.
-    public let address: [UInt8]
+    /// The kind of request.
+    public let kind: Kind
 
     /// Makes a destination; `address` is ASCII.
     public init(kind: Kind, app: UInt16, address: [UInt8]) {
+        self.init(kind: kind, app: app, address: address.indices, in: address)
+    }
+
+    /// Makes a destination whose address stays where it is, within 64 KiB of both ends of `storage`.
+    public init(kind: Kind, app: UInt16, address: Range<Int>, in storage: [UInt8]) {
         self.kind = kind
         self.app = app
-        self.address = address
+        self.storage = storage
+        (before, after) = (UInt16(address.lowerBound), UInt16(storage.count - address.upperBound))
+    }
+
+    /// Where the address lies in `storage`.
+    public var place: Range<Int> { Int(before)..<storage.count - Int(after) }
+
+    /// Channel ID (base64 as APNs returned it) or token (lower-case hex), as ASCII bytes. Never logged whole.
+    public var address: [UInt8] { place == storage.indices ? storage : Array(storage[place]) }
+
+    /// Lends the address, which `address` may have to copy.
+    @inlinable public func withAddress<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+        storage.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[place])) }
+    }
+
+    /// Compares kind, app and address.
+    public static func == (left: Self, right: Self) -> Bool {
+        left.kind == right.kind && left.app == right.app && left.place.count == right.place.count
+            && left.withAddress { own in
+                right.withAddress { own.baseAddress == $0.baseAddress || own.elementsEqual($0) }
+            }
     }
 
     /// Hashes the address as one run of bytes: byte by byte it would cost more than all the rest of a lane's work.
     public func hash(into hasher: inout Hasher) {
+        withAddress { hasher.combine(bytes: $0) }
         hasher.combine(UInt32(app) << 8 | UInt32(kind.rawValue))
-        address.withUnsafeBytes { hasher.combine(bytes: $0) }
     }
 }

@@ -10,17 +10,29 @@ struct TokenTrust: Sendable {
         var doubtedUntil = Int64.min
     }
 
+    /// Hashes of accepted tokens, in two generations. A collision merely lets an unproven token use the proven outlet.
+    private struct Proven {
+        let generationMax: Int
+        var latest: Set<Int> = []
+        var former: Set<Int> = []
+
+        func contains(_ mark: Int) -> Bool { latest.contains(mark) || former.contains(mark) }
+
+        /// Tokens that are still in use will enter the new generation again.
+        mutating func insert(_ mark: Int) {
+            if latest.insert(mark).inserted, latest.count >= generationMax { (former, latest) = (latest, []) }
+        }
+    }
+
     /// The burst and rate of bad tokens tolerated per producer. Some always go bad between an app's builds.
     static let patience = Budget(capacity: 20, refillMillitokensPerSecond: 100)
     /// How long a producer stays doubtful after it last exceeded `patience`, in milliseconds.
     static let doubtMilliseconds: Int64 = 600_000
-    /// The most tokens remembered in each of the two generations.
-    static let provenMax = 1 << 19
     static let registrantsMax = 4096
 
-    /// Hashes of accepted tokens. A collision merely lets an unproven token use the proven outlet.
-    private var proven: Set<Int> = []
-    private var formerlyProven: Set<Int> = []
+    private var provenDeviceTokens = Proven(generationMax: 1 << 19)
+    /// The core remembers which update tokens were accepted. These cover the offers that it made before it knew.
+    private var provenUpdateTokens = Proven(generationMax: 12_000)
     private var registrants: [UInt32: Registrant] = [:]
     /// The latest time passed in, in milliseconds since boot.
     private var now = Int64.min
@@ -41,13 +53,14 @@ struct TokenTrust: Sendable {
         guard isUsed, lane.registrant != 0, lane.destination.kind != .channel else {
             return Outlet(lane.destination).index
         }
-        let trust = level(of: lane.key.mark, by: lane.registrant)
+        let trust = level(of: lane)
         return Outlet(app: lane.destination.app, broadcast: false, trust: trust).index
     }
 
-    private func level(of mark: Int, by registrant: UInt32) -> Outlet.Trust {
-        if proven.contains(mark) || formerlyProven.contains(mark) { return .proven }
-        return registrants[registrant].map { now < $0.doubtedUntil } ?? false ? .doubtful : .new
+    private func level(of lane: Lane) -> Outlet.Trust {
+        let proven = lane.destination.kind == .token ? provenUpdateTokens : provenDeviceTokens
+        if proven.contains(lane.key.mark) { return .proven }
+        return registrants[lane.registrant].map { now < $0.doubtedUntil } ?? false ? .doubtful : .new
     }
 
     /// Takes note of what APNs said to a request of a lane.
@@ -56,17 +69,17 @@ struct TokenTrust: Sendable {
         advance(now)
         if verdict.isAccepted {
             // The core remembers the tokens for which it names no registrant.
-            if lane.registrant != 0 { accepted(lane.key.mark) }
+            if lane.registrant != 0 { accepted(lane) }
         } else if case .dropToken = verdict.reaction, verdict.burden != .none {
             refused(by: lane.registrant)
         }
     }
 
-    private mutating func accepted(_ mark: Int) {
-        guard proven.insert(mark).inserted, proven.count >= Self.provenMax else { return }
-        // Tokens that are still in use will enter the new generation again.
-        formerlyProven = proven
-        proven = []
+    private mutating func accepted(_ lane: Lane) {
+        guard lane.destination.kind == .token else { return provenDeviceTokens.insert(lane.key.mark) }
+        provenUpdateTokens.insert(lane.key.mark)
+        // In a large audience the lane's next item may wait for longer than the mark is kept.
+        lane.registrant = 0
     }
 
     private mutating func refused(by registrant: UInt32) {

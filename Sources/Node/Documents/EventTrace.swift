@@ -148,9 +148,12 @@ extension EventTrace {
     }
 
     /// Notes what the core says of an event.
-    mutating func note(_ eventID: [UInt8], _ stage: TraceStage, at milliseconds: Int64) {
+    mutating func note(mark: UInt64, _ stage: TraceStage, at milliseconds: Int64) {
+        func note(_ stage: Stage, _ text: Text) {
+            add(Note(mark: mark, stage: stage, atMilliseconds: milliseconds, text: text))
+        }
         switch stage {
-        case .admitted: note(eventID, .admit, at: milliseconds, "its turn")
+        case .admitted: note(.admit, "its turn")
         case .admittedAfter(let cause):
             let text: Text =
                 switch cause {
@@ -159,10 +162,10 @@ extension EventTrace {
                 case .app: "its turn, after waiting for the app's budget"
                 case .notBefore: "its turn, after being held until its time"
                 }
-            note(eventID, .admit, at: milliseconds, text)
-        case .restamped: note(eventID, .admit, at: milliseconds, "with a fresh stamp, because its own grew too old")
-        case .retried(let reason): note(eventID, .dispatch, at: milliseconds, .retried(reason: reason))
-        case .settled(let outcome): note(eventID, .settle, at: milliseconds, .settled(outcome))
+            note(.admit, text)
+        case .restamped: note(.admit, "with a fresh stamp, because its own grew too old")
+        case .retried(let reason): note(.dispatch, .retried(reason: reason))
+        case .settled(let outcome): note(.settle, .settled(outcome))
         }
     }
 }

@@ -58,15 +58,14 @@ struct ShardChecks: Sendable {
     private mutating func copied(_ section: CopySection, _ sender: NodeID) -> Checks.Problem? {
         if let problem = owns(section.shard, section.version.epoch, sender) { return problem }
         var hash = TraceHash()
-        for row in section.rows {
+        for row in section.rows.lazy.map(\.content) {
             hash.mix(UInt64(row.kind))
-            hash.mix(row.key)
-            hash.mix(row.value.map { UInt64($0.count) } ?? UInt64.max)
-            if let value = row.value { hash.mix(value) }
+            hash.mix(row.hasValue ? UInt64(row.keyCount) : UInt64.max)
+            hash.mix(row.bytes)
         }
         // If a turn writes a row twice, only the last write counts.
         for (at, row) in section.rows.enumerated()
-        where !section.rows[(at + 1)...].contains(where: { $0.kind == row.kind && $0.key == row.key }) {
+        where !section.rows[(at + 1)...].contains(where: { $0.content.hasName(of: row.content) }) {
             if let problem = holds(row, section.shard) { return problem }
         }
         let change = Change(shard: section.shard, version: section.version)
@@ -86,10 +85,10 @@ struct ShardChecks: Sendable {
 
     private mutating func holds(_ row: ShardRow, _ shard: UInt16) -> Checks.Problem? {
         let place = RowPlace(
-            change: Change(shard: shard, version: row.version), kind: row.kind, key: row.key)
+            change: Change(shard: shard, version: row.version), kind: row.content.kind, key: row.content.key)
         var hash = TraceHash()
-        hash.mix(row.value == nil ? 0 : 1)
-        if let value = row.value { hash.mix(value) }
+        hash.mix(row.content.hasValue ? 1 : 0)
+        hash.mix(row.content.bytes)
         guard let before = rows.updateValue(hash.value, forKey: place), before != hash.value else { return nil }
         return (
             .versionsAreUnique,

@@ -15,6 +15,27 @@ extension [UInt8] {
             [UInt8](UnsafeRawBufferPointer(rebasing: memory[..<fill(memory)]))
         }
     }
+
+    /// Copies two runs of bytes.
+    init(joining first: UnsafeRawBufferPointer, _ second: UnsafeRawBufferPointer) {
+        self.init(repeating: 0, count: first.count + second.count)
+        withUnsafeMutableBytes { memory in
+            memory.copyMemory(from: first)
+            UnsafeMutableRawBufferPointer(rebasing: memory[first.count...]).copyMemory(from: second)
+        }
+    }
+}
+
+extension UnsafeRawBufferPointer {
+    /// Compares eight bytes at a time, which `elementsEqual` does not.
+    func hasSameBytes(as other: Self) -> Bool {
+        guard count == other.count else { return false }
+        let whole = count & ~7
+        return stride(from: 0, to: whole, by: 8).allSatisfy {
+            loadUnaligned(fromByteOffset: $0, as: UInt64.self)
+                == other.loadUnaligned(fromByteOffset: $0, as: UInt64.self)
+        } && (whole..<count).allSatisfy { self[$0] == other[$0] }
+    }
 }
 
 extension Collection<UInt8> {

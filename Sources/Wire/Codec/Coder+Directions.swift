@@ -36,6 +36,12 @@ extension Coder {
 
     mutating func readCopy(_ count: Int) -> [UInt8] { [UInt8](readRaw(count)) }
 
+    /// Joins the bytes at two places that have been read.
+    func copy(_ first: Range<Int>, _ second: Range<Int>) -> [UInt8] {
+        [UInt8](
+            joining: UnsafeRawBufferPointer(rebasing: memory[first]), UnsafeRawBufferPointer(rebasing: memory[second]))
+    }
+
     private mutating func readRaw(_ count: Int) -> UnsafeRawBufferPointer {
         guard let offset = advance(count) else { return UnsafeRawBufferPointer(start: nil, count: 0) }
         return UnsafeRawBufferPointer(rebasing: memory[offset..<offset + count])
@@ -48,6 +54,14 @@ extension Coder {
     public mutating func write<Number: FixedWidthInteger & BitwiseCopyable>(_ value: Number) {
         var value = value
         field(&value)
+    }
+
+    /// Writes bytes without a count.
+    public mutating func write(_ bytes: UnsafeRawBufferPointer) { writeRaw(bytes, count: bytes.count) }
+
+    /// The same for a part of an array.
+    public mutating func write(_ part: Range<Int>, of bytes: [UInt8]) {
+        bytes.withUnsafeBytes { write(UnsafeRawBufferPointer(rebasing: $0[part])) }
     }
 
     /// Writes bytes behind their count.

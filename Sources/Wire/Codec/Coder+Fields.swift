@@ -74,9 +74,9 @@ extension Coder {
 
     /// The same for bytes that are to stay where they are: writes `value`, or steps over the field when reading.
     /// Returns where the bytes lie, so that the caller can share the memory of the whole.
-    public mutating func place(of value: ArraySlice<UInt8>, limit: Int) -> Range<Int> {
-        let count = coded(count: value.count, limit: limit, smallest: 1)
-        if isReading { _ = advance(count) } else { value.withUnsafeBytes { writeRaw($0, count: count) } }
+    public mutating func place(of value: UnsafeRawBufferPointer, limit: Int, prefix: Prefix = .twoBytes) -> Range<Int> {
+        let count = coded(count: value.count, limit: limit, smallest: 1, prefix: prefix)
+        if isReading { _ = advance(count) } else { writeRaw(value, count: count) }
         return position - count..<position
     }
 

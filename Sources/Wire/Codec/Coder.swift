@@ -105,6 +105,9 @@ public struct Coder {
 
     // MARK: Position
 
+    /// How many bytes have been read or written.
+    @inlinable public var offset: Int { position }
+
     @inlinable var remaining: Int { end - position }
 
     /// Steps over `count` bytes and returns their offset; nil if they lie beyond the end.

@@ -24,7 +24,10 @@ public struct EventID: Hashable, Sendable, CustomStringConvertible {
     init(checked bytes: [UInt8]) { self.bytes = bytes }
 
     /// A hash that stands for an identifier in rows and traces. It is stored, so it must never change.
-    public static func mark(of bytes: [UInt8]) -> UInt64 { SipHash.hash(bytes[...], seed: (0, 0)) }
+    public static func mark(of bytes: [UInt8]) -> UInt64 { mark(ofPart: bytes[...]) }
+
+    /// The same for an identifier that lies in a larger array.
+    public static func mark(ofPart bytes: ArraySlice<UInt8>) -> UInt64 { SipHash.hash(bytes, seed: (0, 0)) }
 
     /// Hashes all bytes at once.
     public func hash(into hasher: inout Hasher) {

@@ -1,24 +1,39 @@
-/// What the keys of all instances of a name share: `Key.nameBytes`, in memory of its own.
-public struct KeyStem: Hashable, Sendable {
+/// What the keys of all instances of a name share: `Key.nameBytes`.
+public struct KeyStem: Sendable {
     /// Instance 1 and partition 0.
     static let firstInstance: [UInt8] = [0, 0, 0, 1, 0, 0]
 
-    /// Version, kind, app and name, as `Key` lays them out.
-    public let bytes: [UInt8]
+    /// It begins with version, kind, app and name, as `Key` lays them out. A row's value may follow them.
+    private var storage: [UInt8]
 
     /// Copies the stem of a key.
-    public init(_ key: Key) { bytes = Array(key.nameBytes) }
+    public init(_ key: Key) { storage = Array(key.nameBytes) }
+
+    private var nameStart: Int { 4 + Int(storage[2]) }
+    private var count: Int { nameStart + Int(storage[nameStart - 1]) }
+
+    /// `Key.nameBytes`.
+    public var bytes: ArraySlice<UInt8> { storage[..<count] }
 
     /// The key of the first instance. Each call allocates it.
     public var key: Key { Key(checked: Self.keyBytes(bytes)) }
 
     /// The name without its app, in UTF-8.
-    public var ownNameBytes: ArraySlice<UInt8> { bytes[(4 + Int(bytes[2]))...] }
+    public var ownNameBytes: ArraySlice<UInt8> { storage[nameStart..<count] }
 
     /// Whether the key is that of an instance of this name.
-    public func begins(_ key: Key) -> Bool { bytes[...] == key.nameBytes }
+    public func begins(_ key: Key) -> Bool { key.nameBytes.withUnsafeBytes(equals) }
 
-    fileprivate static func keyBytes(_ stem: [UInt8]) -> [UInt8] {
+    /// Gives up its own memory for that of a row, if it is that row's key.
+    public mutating func share(_ row: RowContent) {
+        if row.withKey(equals) { storage = row.bytes }
+    }
+
+    private func equals(_ other: UnsafeRawBufferPointer) -> Bool {
+        storage.withUnsafeBytes { UnsafeRawBufferPointer(rebasing: $0[..<count]).hasSameBytes(as: other) }
+    }
+
+    fileprivate static func keyBytes(_ stem: ArraySlice<UInt8>) -> [UInt8] {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(stem.count + firstInstance.count)
         bytes += stem
@@ -29,7 +44,7 @@ public struct KeyStem: Hashable, Sendable {
 
 extension Key {
     /// Reads `nameBytes` as the key of the first instance; nil unless they are well-formed.
-    public init?(nameBytes: [UInt8]) { self.init(bytes: KeyStem.keyBytes(nameBytes)) }
+    public init?(nameBytes: [UInt8]) { self.init(bytes: KeyStem.keyBytes(nameBytes[...])) }
 
     /// The key of the name's first instance, which stands for the name.
     public var base: Key { instance == 1 && partition == 0 ? self : KeyStem(self).key }

@@ -22,21 +22,20 @@ public struct ShardVersion: Hashable, Comparable, Sendable {
 
 /// One row of a shard as it travels.
 public struct ShardRow: Hashable, Sendable {
-    /// What it holds: `StoredKind`'s number.
-    public var kind: UInt8
-    /// The row's key within its kind and shard.
-    public var key: [UInt8]
     /// The change that wrote it. In `copies` the section's version.
     public var version: ShardVersion
-    /// The value; nil is a tombstone.
-    public var value: [UInt8]?
+    /// Its kind, key and value.
+    public var content: RowContent
 
     /// Makes a row.
-    public init(kind: UInt8, key: [UInt8], version: ShardVersion, value: [UInt8]?) {
-        self.kind = kind
-        self.key = key
+    public init(_ content: RowContent, version: ShardVersion) {
         self.version = version
-        self.value = value
+        self.content = content
+    }
+
+    /// Makes a row of copies of a key and a value; nil makes a tombstone.
+    public init(kind: UInt8, key: [UInt8], version: ShardVersion, value: [UInt8]?) {
+        self.init(RowContent(kind: kind, key: key, value: value), version: version)
     }
 }
 

@@ -48,9 +48,7 @@ import Wire
         entry.channelID = Array("CH1".utf8)
         driver.adopt([shard])
         driver.send(.channelChanged(key: key, entry))
-        let rows = driver.publish(CoreDriver.event("goal", key)).writes.compactMap { write in
-            write.value.map { (kind: write.kind, key: write.key, value: $0) }
-        }
+        let rows = driver.publish(CoreDriver.event("goal", key)).writes.map(\.content).filter(\.hasValue)
         driver.core.beginAdopting(Adoption(shard: shard, epoch: 2, rows: []), now: driver.now)
         entry.state = .deleting
         driver.send(.channelChanged(key: key, entry))

@@ -45,8 +45,9 @@ import Wire
             let (refusal, leftOut, writes) = start(rows)
             #expect(refusal == nil && leftOut.isEmpty && writes, "\(layout)")
             for row in rows where row.kind.rawValue < StoredKind.node.rawValue {
-                let (shard, key) = try #require(StoredShard.split(key: row.key))
-                let value = try #require(StoredShard.split(value: row.value ?? [], key: row.key)).value
+                let shard = try #require(StoredShard.shard(ofKey: row.key))
+                let stored = try #require(StoredShard.row(kind: row.kind, key: row.key, value: row.value ?? []))
+                let (key, value) = (stored.key, stored.value)
                 #expect(value.map { isRead(row.kind, shard, key, $0) } ?? true, "\(layout), \(row.kind)")
             }
         }
@@ -55,7 +56,7 @@ import Wire
     private func isRead(_ kind: StoredKind, _ shard: UInt16, _ key: [UInt8], _ value: [UInt8]) -> Bool {
         let apps = StoredRows.apps
         return switch kind {
-        case .record, .beside: RecordCodec.decode(value) != nil
+        case .record, .beside: Record.decode(value: value) != nil
         case .intent: SmallRows.decodeIntent(value) != nil
         case .settlement: SmallRows.decodeSettlement(value) != nil
         case .token: TokenRow(bytes: value) != nil && TokenRow.destination(key: key, apps: apps) != nil

@@ -101,7 +101,7 @@ enum StoredRows {
         row.fault = .wrongTopic
         let start = DeviceStart(name: device, instance: 2, state: .pending, sinceMilliseconds: 6, reason: "why")
         let doubt = TokenDoubt(fault: .wrongTopic, appChecksum: 7, sinceMilliseconds: 8)
-        let unrung = UnrungRow(RecordCodec.decode(record(.update))!.record, wasServed: true, besideIn: 3)
+        let unrung = UnrungRow(Record.decode(value: record(.update))!.record, wasServed: true, besideIn: 3)
         let rows: [(String, StoredKind, [UInt8], [UInt8]?)] = [
             ("record", .record, name, record(.update)), ("record-start", .record, name, record(.start)),
             ("beside", .beside, name, record(.end)), ("intent", .intent, name, SmallRows.encodeIntent(born: 4)),
@@ -135,12 +135,11 @@ enum StoredRows {
         table.base = ShardVersion(epoch: 2, count: 5)
         table.purge = ShardVersion(epoch: 2, count: 4)
         table.validity = .valid
-        let state = StoredShard.key(shard: 1, [])
+        let state = StoredShard.key(shard: 1)
         var all: [(name: String, row: StoreWrite)] = []
         for (label, kind, rowKey, value) in rows {
-            let key = StoredShard.key(shard: 1, rowKey)
-            let stored = StoredShard.value(value, version: ShardVersion(epoch: 3, count: 8), key: key)
-            all.append((label, StoreWrite(kind: kind, key: key, value: stored)))
+            let row = RowContent(kind: kind.rawValue, key: rowKey, value: value)
+            all.append((label, StoredShard.write(row, as: kind, version: ShardVersion(epoch: 3, count: 8), shard: 1)))
         }
         let stored = StoredShard.state(promised: 3, table: table, key: state)
         return all + [("shard-state", StoreWrite(kind: .shardState, key: state, value: stored))]
@@ -156,14 +155,14 @@ enum StoredRows {
 
     private static func record(_ event: EventKind) -> [UInt8] {
         let audience = StartAudience(user: [7], device: [8], attributesType: [65], followsChannel: true, fallback: true)
-        let record = Record(
+        let fields = RecordFields(
             version: Version(epoch: 2, sequence: 4), born: 4, instance: 2, stampSeconds: 1_800_000_000, event: event,
             important: true, priority: 5, revision: 6, notBeforeMilliseconds: 7,
             expiresAtMilliseconds: 8, acceptedAtMilliseconds: 9, eventID: [2, 3], producer: [4],
-            audience: event == .start ? audience : nil,
+            audience: event == .start ? audience.packed : [],
             layout: PayloadLayout(
                 stampOffset: 1, stampLength: 1, stampInsertion: .replace, alertOffset: 2, alertLength: 1),
             payload: [123, 48, 49, 125])
-        return RecordCodec.encode(record, recent: recent)
+        return Record(fields).value(recent: recent)
     }
 }

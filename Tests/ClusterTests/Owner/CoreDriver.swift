@@ -39,7 +39,7 @@ struct CoreDriver {
         for (key, entry) in channels { core.handle(.channelChanged(key: key, entry), now: now) }
         var adoptions = (0...Shard.registry).map { Adoption(shard: $0, epoch: 1, rows: []) }
         for row in disk.keys.sorted(by: { ($0.kind, $0.key.count) < ($1.kind, $1.key.count) }) {
-            adoptions[Int(row.shard)].rows.append((row.kind, row.key, disk[row]!))
+            adoptions[Int(row.shard)].rows.append(RowContent(kind: row.kind, key: row.key, value: disk[row]))
         }
         summary = core.adopt(adoptions, now: now)
         endTurn()

@@ -13,9 +13,9 @@ import Testing
     }
 
     @Test func theObjectsOfNamesAndTokensStayInTheirSizeClasses() {
-        #expect((225...256).contains(size(of: Name.self)))
-        #expect((225...256).contains(size(of: Sending.self)))
-        #expect((81...96).contains(size(of: Follower.self)))
-        #expect((65...80).contains(size(of: TokenEntry.self)))
+        #expect((193...224).contains(size(of: Name.self)))
+        #expect((97...112).contains(size(of: Sending.self)))
+        #expect((81...96).contains(size(of: TokenEntry.self)))
+        #expect(MemoryLayout<ShardTable.Row>.stride == 32)
     }
 }

@@ -6,8 +6,6 @@ import Wire
 
 /// An owner of some shards whose batches are committed shard by shard, when the test says so.
 struct OwnerDriver {
-    typealias Row = (kind: UInt8, key: [UInt8], value: [UInt8])
-
     var core: OwnerCore
     var now = Moment(wallMilliseconds: CoreDriver.start, bootMilliseconds: 1_000)
     /// Rows that are committed.
@@ -48,10 +46,10 @@ struct OwnerDriver {
         return endTurn()
     }
 
-    func rows(of shard: UInt16) -> [Row] {
+    func rows(of shard: UInt16) -> [RowContent] {
         let table = tables[shard] ?? [:]
         return table.keys.sorted { ($0.kind, $0.key.count) < ($1.kind, $1.key.count) }
-            .map { ($0.kind, $0.key, table[$0]!) }
+            .map { RowContent(kind: $0.kind, key: $0.key, value: table[$0]) }
     }
 
     @discardableResult mutating func relinquish(_ shards: [UInt16]) -> [OwnerEffect] {

@@ -176,7 +176,7 @@ import Wire
         ]
         for kind in StoredKind.allCases { rows.append((kind.rawValue, [7], [])) }
         let summary = core.adopt(
-            [Adoption(shard: shard, epoch: 1, rows: rows)],
+            [Adoption(shard: shard, epoch: 1, rows: rows.map(RowContent.init(kind:key:value:)))],
             now: Moment(wallMilliseconds: 1, bootMilliseconds: 1))
         var out: [OwnerEffect] = []
         core.takeEffects(into: &out)
@@ -196,7 +196,8 @@ import Wire
             rows.append((kind.rawValue, [8], [layout + 1]))
         }
         let summary = core.adopt(
-            [Adoption(shard: 5, epoch: 1, rows: rows)], now: Moment(wallMilliseconds: 1, bootMilliseconds: 1))
+            [Adoption(shard: 5, epoch: 1, rows: rows.map(RowContent.init(kind:key:value:)))],
+            now: Moment(wallMilliseconds: 1, bootMilliseconds: 1))
         #expect(summary.rowsUnreadable == 8 && core.rowsTooNew == 4)
         core.relinquish([5])
         #expect(core.rowsTooNew == 0)

@@ -13,8 +13,8 @@ import Wire
             attributesType: CoreDriver.type)
     }
 
-    private func changes(_ effects: [OwnerEffect]) -> [(kind: UInt8, key: [UInt8], value: [UInt8]?)] {
-        effects.writes.filter { $0.shard == Shard.registry }.map { ($0.kind, $0.key, $0.value) }
+    private func changes(_ effects: [OwnerEffect]) -> [RowContent] {
+        effects.writes.filter { $0.shard == Shard.registry }.map(\.content)
     }
 
     @Test func onlyItsOwnerTakesTokensAndOthersReadThem() {
@@ -42,7 +42,7 @@ import Wire
         reader.core.observe(registry: changes(owner.send(.unregisterDevice(input("pad", "s2")))))
         #expect(reader.core.deviceTokenCount == 0 && reader.endTurn().isEmpty)
         // Unreadable rows are left out and reported.
-        reader.core.observe(registry: [(9, [1], [1]), (1, [1], [1])])
+        reader.core.observe(registry: [9, 1].map { RowContent(kind: $0, key: [1], value: [1]) })
         #expect(reader.endTurn().count == 2)
     }
 
@@ -76,7 +76,7 @@ import Wire
         owner.adopt([Shard.registry])
         owner.send(.registerDevice(input("phone", "s1")))
         owner.commitAll()
-        let rows = owner.rows(of: Shard.registry).map { (kind: $0.kind, key: $0.key, value: Optional($0.value)) }
+        let rows = owner.rows(of: Shard.registry)
         owner.send(.registerDevice(input("pad", "s2")))
         var reader = OwnerDriver()
         reader.core.observe(registry: changes([.write(owner.uncommitted.flatMap(\.writes), batch: 1)]))

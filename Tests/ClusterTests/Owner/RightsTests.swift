@@ -66,7 +66,9 @@ import Wire
         let shard = driver.core.shard(of: event.key)
         driver.core.relinquish([shard])
         register(by: "p2")
-        let rows = driver.disk.filter { $0.key.shard == shard }.map { ($0.key.kind, $0.key.key, $0.value) }
+        let rows = driver.disk.filter { $0.key.shard == shard }.map {
+            RowContent(kind: $0.key.kind, key: $0.key.key, value: $0.value)
+        }
         _ = driver.core.adopt([Adoption(shard: shard, epoch: 2, rows: rows)], now: driver.now)
         #expect(driver.core.tokens[CoreDriver.token("t")]?.name.key == event.key)
     }

@@ -200,10 +200,10 @@ import Wire
         let first = driver.register("t1").offers + driver.wait(milliseconds: 1_000).offers
         let next = driver.publishDurably(CoreDriver.event("b")).offers
         driver.report(first[0].item, first[0].destinations[0], .unknown, mayHaveArrived: true)
-        #expect(driver.core.tokens[CoreDriver.token("t1")]!.follower.isBehind)
+        #expect(driver.core.tokens[CoreDriver.token("t1")]!.isBehind)
         let second = (next + driver.wait(milliseconds: 1_000).offers)[0]
         driver.report(second.item, second.destinations[0], .accepted)
-        #expect(!driver.core.tokens[CoreDriver.token("t1")]!.follower.isBehind)
+        #expect(!driver.core.tokens[CoreDriver.token("t1")]!.isBehind)
     }
 
     @Test func namesThatAreLateAreCountedByApp() {

@@ -61,7 +61,7 @@ import Wire
         for shard in shards where run.driver.core.owns(shard) { run.note(run.driver.relinquish([shard])) }
         #expect(run.driver.core.heldBackCount == 0)
         #expect(run.driver.core.keyCount == 0 && run.driver.core.tokenCount == 0)
-        #expect(run.driver.core.tokens.owners.isEmpty)
+        #expect(run.driver.core.tokens.ownerCount == 0)
         #expect(run.driver.core.waitingCount == 0)
         #expect(run.origins.keys.allSatisfy { run.answered.contains($0) })
         // Everything that was acknowledged is in the rows.

@@ -22,7 +22,7 @@ import Wire
             attributesType: Array(type.utf8))
         let out = owner.send(isRemoval ? .unregisterDevice(input) : .registerDevice(input)) + owner.commitAll()
         #expect(out.refusals.isEmpty)
-        reader.core.observe(registry: out.writes.map { (kind: $0.kind, key: $0.key, value: $0.value) })
+        reader.core.observe(registry: out.writes.map(\.content))
         #expect(reader.core.deviceTokenCount == owner.core.deviceTokenCount)
         #expect(owner.rows(of: Shard.registry).count == owner.core.deviceTokenCount)
         return reader.endTurn() + reader.commitAll()

@@ -29,8 +29,38 @@ import Wire
         #expect(core.tokens.hasMoreToFree)
         register(0)
         driver.endTurn()
-        #expect(!core.tokens.hasMoreToFree && core.tokens.owners.count == 1)
+        #expect(!core.tokens.hasMoreToFree && core.tokens.ownerCount == 1)
         #expect(core.tokenCount == 1 && core.tokenCounts(app: 0).all == 1 && core.tokenCount(of: producer) == 1)
         #expect(core.tokens[CoreDriver.token("t0")]?.name.isUsed == true)
+    }
+
+    @Test func namesAndTokensPointIntoTheirNewestRowsAndAreFreedWithTheCore() throws {
+        let (key, destination) = (CoreDriver.activity(), CoreDriver.token("t"))
+        func address(_ bytes: ArraySlice<UInt8>) -> Int { bytes.withUnsafeBytes { Int(bitPattern: $0.baseAddress) } }
+        var driver = OwnerDriver()
+        func check(_ rows: [RowContent]) throws {
+            let name = try #require(driver.core.names[key])
+            let record = try #require(rows.last { $0.kind == StoredKind.record.rawValue }).bytes
+            let place = address(record[...])..<address(record[...]) + record.count
+            for part in [name.stem.bytes, name.recent.stored, name.newest!.record.payload] {
+                #expect(place.contains(address(part)))
+            }
+            let token = try #require(rows.last { $0.kind == StoredKind.token.rawValue }).bytes
+            #expect(address(name.tokens[0].destination.storage[...]) == address(token[...]))
+        }
+        driver.adopt([driver.shard(key)])
+        var rows: [RowContent] = []
+        for id in ["first", "second"] {
+            let input = RegisterInput(origin: driver.origin(), key: key, destination: destination)
+            let written = (driver.send(.register(input)) + driver.publish(CoreDriver.event(id, key))).writes.map(
+                \.content)
+            try check(written)
+            if rows.isEmpty { rows = written }
+        }
+        weak let name = driver.core.names[key]
+        driver = OwnerDriver()
+        #expect(name == nil)
+        _ = driver.core.adopt([Adoption(shard: driver.shard(key), epoch: 2, rows: rows)], now: driver.now)
+        try check(rows)
     }
 }

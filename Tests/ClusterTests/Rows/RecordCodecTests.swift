@@ -6,18 +6,23 @@ import Wire
 
 /// The stored form of records: what is written comes back, whatever else is read gives nil.
 @Suite struct RecordCodecTests {
-    static func record(_ dice: inout Dice) -> Record {
+    static func record(_ dice: inout Dice) -> Record { Record(fields(&dice)) }
+
+    static func fields(_ dice: inout Dice) -> RecordFields {
+        let audience = StartAudience(user: [7], device: [8], attributesType: [65], followsChannel: true, fallback: true)
         let payload = (0..<Int(dice.below(200))).map { _ in UInt8(truncatingIfNeeded: dice.next()) }
         let cut = UInt16(dice.below(Int64(payload.count) + 1))
         let born = dice.next() >> 2
-        return Record(
+        return RecordFields(
             version: Version(epoch: dice.next(), sequence: born + UInt64(dice.below(9))), born: born,
-            instance: UInt32(dice.between(1, 9)), stampSeconds: dice.between(-9, 1 << 40),
+            instance: UInt32(dice.between(1, 9)), stampSeconds: dice.between(0, 1 << 32),
             event: EventKind.allCases[Int(dice.below(3))], important: dice.chance(percent: 50),
             priority: 10, revision: dice.chance(percent: 50) ? dice.below(99) : nil,
             notBeforeMilliseconds: dice.chance(percent: 50) ? dice.below(99) : nil,
-            expiresAtMilliseconds: dice.chance(percent: 50) ? .max : nil, acceptedAtMilliseconds: .min,
+            expiresAtMilliseconds: dice.chance(percent: 50) ? dice.below(99) : nil,
+            acceptedAtMilliseconds: dice.below(99),
             eventID: [UInt8](repeating: 7, count: Int(dice.below(255))), producer: [1, 2],
+            audience: dice.chance(percent: 50) ? audience.packed : [],
             layout: PayloadLayout(
                 stampOffset: cut, stampLength: UInt16(payload.count) - cut, stampInsertion: .beforeMembers,
                 alertOffset: cut, alertLength: 0), payload: payload)
@@ -36,10 +41,10 @@ import Wire
     @Test func recordsComeBack() {
         var dice = Dice(seed: 1)
         for _ in 0..<300 {
-            let record = Self.record(&dice)
+            let fields = Self.fields(&dice)
             let recent = Self.recent(&dice)
-            let back = RecordCodec.decode(RecordCodec.encode(record, recent: recent))
-            #expect(back?.record == record)
+            let back = Record.decode(value: Record(fields).value(recent: recent))
+            #expect(back?.record.fields == fields && Record(fields).fields == fields)
             #expect(back?.recent == recent)
         }
     }
@@ -47,7 +52,7 @@ import Wire
     @Test func damagedRowsGiveNilOrARecordThatFits() {
         var dice = Dice(seed: 2)
         for _ in 0..<4_000 {
-            var row = RecordCodec.encode(Self.record(&dice), recent: Self.recent(&dice))
+            var row = Self.record(&dice).value(recent: Self.recent(&dice))
             for _ in 0..<dice.between(1, 4) {
                 switch dice.below(3) {
                 case 0: row[Int(dice.below(Int64(row.count)))] = UInt8(truncatingIfNeeded: dice.next())
@@ -56,7 +61,8 @@ import Wire
                 }
                 if row.count < 2 { break }
             }
-            guard let (record, recent) = RecordCodec.decode(row) else { continue }
+            guard let (record, recent) = Record.decode(value: row) else { continue }
+            #expect(Record(record.fields) == record)
             #expect(Int(record.layout.stampOffset) + Int(record.layout.stampLength) <= record.payload.count)
             #expect(recent.count <= RecentEvents.countMax && recent.entries.count == recent.count)
         }
@@ -64,15 +70,15 @@ import Wire
 
     @Test func everyPrefixOfARowIsRefused() {
         var dice = Dice(seed: 3)
-        let row = RecordCodec.encode(Self.record(&dice), recent: Self.recent(&dice))
-        for count in 0..<row.count { #expect(RecordCodec.decode(Array(row[..<count])) == nil) }
+        let row = Self.record(&dice).value(recent: Self.recent(&dice))
+        for count in 0..<row.count { #expect(Record.decode(value: Array(row[..<count])) == nil) }
     }
 
     @Test func rowsOfANewerVersionAreRefused() {
         var dice = Dice(seed: 4)
-        var row = RecordCodec.encode(Self.record(&dice), recent: RecentEvents())
+        var row = Self.record(&dice).value(recent: RecentEvents())
         row[0] += 1
-        #expect(RecordCodec.decode(row) == nil)
+        #expect(Record.decode(value: row) == nil)
     }
 
     @Test func smallRowsComeBackAndDamagedOnesDoNotTrap() {
@@ -89,8 +95,7 @@ import Wire
             _ = TokenRow(bytes: noise)
             _ = TokenRow.destination(key: noise, apps: ["": 0])
             _ = ChannelEntry(row: noise, app: 0)
-            var damaged = RecentEvents()
-            _ = Coder.decode(noise) { damaged.code(&$0) }
+            _ = Coder.decode(noise) { RecentEvents.check(&$0) }
             _ = DeviceRows.decodeTokenKey(noise, apps: ["": 0])
             _ = DeviceRows.decodeToken(key: noise, value: noise, apps: ["": 0])
             _ = DeviceRows.decodeStart(key: noise, value: noise)

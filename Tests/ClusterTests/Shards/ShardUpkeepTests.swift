@@ -157,7 +157,7 @@ extension ShardSetTests {
         _ = ticked(sets, 10_000, batch: 13)
         #expect(sets.map(\.tombstoneCount) == [0, 0, 0])
         #expect(sets.map(\.counters.tombstonesDropped) == [1, 1, 1])
-        #expect(sets[1].row(shard, kind: 1, key: [1]) == nil)
+        #expect(sets[1].row(shard, named: RowContent(kind: 1, key: [1], value: nil)) == nil)
         #expect(Set(sets.map { $0.digest(shard) }).count == 1)
     }
 
@@ -287,9 +287,11 @@ extension ShardSetTests {
         let effects = hand(0, Array(rows[..<2])) + hand(1, Array(rows[2...]))
         let writes = effects.flatMap { if case .store(let writes) = $0 { writes } else { [StoreWrite]() } }
         let keys: [[UInt8]] = [[3], [1], [2], [4], []]
-        #expect(writes.map(\.key) == keys.map { StoredShard.key(shard: shard, $0) })
+        #expect(writes.map(\.key) == keys.map { StoredShard.key(shard: shard) + $0 })
         let table = sets[1].shards[Int(shard)].table
-        #expect(table.rows.sorted { $0.name < $1.name }.map(\.travelling) == rows && table.watermark == new)
+        #expect(
+            table.rows.sorted { $0.content.key[0] < $1.content.key[0] }.map(\.travelling) == rows
+                && table.watermark == new)
     }
 
     @Test func aWholeTransferIsRefusedIfTheTableChangesMeanwhile() {

@@ -116,7 +116,8 @@ extension NodeTwin {
                 Key(nameBytes: $0.key)
             }
             let shard = names.first.map { core.owner.shard(of: $0) } ?? 0
-            let adoptions = [shard, Shard.registry].map { Adoption(shard: $0, epoch: 2, rows: rows) }
+            let contents = rows.map { RowContent(kind: $0.kind, key: $0.key, value: $0.value) }
+            let adoptions = [shard, Shard.registry].map { Adoption(shard: $0, epoch: 2, rows: contents) }
             _ = core.owner.adopt(adoptions, now: now)
         }
     }

@@ -26,8 +26,10 @@ extension Decoder {
     }
 
     private static func complaint(aboutRecord value: [UInt8]) -> String? {
-        guard let (record, recent) = RecordCodec.decode(value) else { return nil }
-        let again = RecordCodec.decode(RecordCodec.encode(record, recent: recent))?.record
+        guard var (record, recent) = Record.decode(RowContent(kind: 1, key: [7], value: value)) else { return nil }
+        record = Record(record.fields)
+        recent.append(id: [1], sequence: 1, instance: 1)
+        let again = Record.decode(record.moveIntoRow(.record, key: [], recent: &recent))?.record
         return again == record ? nil : "another record when read again"
     }
 
@@ -83,8 +85,8 @@ extension Decoder {
         _ = stored.restore(kind: .logEntry, key: index, value: sealed(index))
         var table = ShardTable()
         _ = StoredShard.readState(value, key: key, into: &table)
-        _ = StoredShard.split(value: value, key: key)
-        _ = StoredShard.split(key: body)
+        _ = StoredShard.row(kind: .record, key: index, value: sealed(index))
+        _ = StoredShard.shard(ofKey: body)
     }
 
     /// A snapshot of the cluster with some places written over: three bytes say where, the others what.

@@ -87,7 +87,7 @@ import Wire
 
     @Test func dispatchHasAMomentOfItsOwn() throws {
         var trace = EventTrace()
-        trace.note([1], TraceStage.admitted, at: 10)
+        trace.note(mark: EventID.mark(of: [1]), TraceStage.admitted, at: 10)
         let mark = try #require(trace.notes(of: [1]).first?.mark)
         trace.noteDispatch(mark: mark, at: 40)
         #expect(trace.notes(of: [1]).map(\.atMilliseconds) == [10, 40])

@@ -4,9 +4,9 @@ import Wire
 /// The rows of a shard with a large audience, between its take-over and its adoption.
 struct AudienceRows {
     /// Rows of update tokens that `OwnerCore` has not seen yet.
-    var unread: [Adoption.Row]
+    var unread: [RowContent]
     /// The rows that are left for the adoption.
-    var rest: [Adoption.Row]
+    var rest: [RowContent]
 }
 
 /// Gives `OwnerCore` the update tokens of a shard over many turns. All tokens of an activity lie in one shard, and
@@ -22,7 +22,7 @@ extension NodeCore {
     var nextAudience: UInt16? { audienceRows.isEmpty ? nil : audienceRows.filter { !$1.unread.isEmpty }.keys.min() }
 
     /// The rows to adopt a shard with; nil if it has too many tokens for one turn, whose reading then begins.
-    func takeRows(of shard: UInt16, now: Moment) -> [Adoption.Row]? {
+    func takeRows(of shard: UInt16, now: Moment) -> [RowContent]? {
         guard shard != Shard.registry else { return takeRegistryRows() }
         if let read = audienceRows.removeValue(forKey: shard) { return read.rest }
         let (rows, token) = (rows(of: shard), StoredKind.token.rawValue)

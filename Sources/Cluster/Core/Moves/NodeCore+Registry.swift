@@ -3,9 +3,9 @@ import Wire
 
 /// The rows of the registry between its take-over and its adoption. Nothing writes to it in that time.
 struct RegistryRows {
-    var unread: [Adoption.Row]
+    var unread: [RowContent]
     /// Rows that `OwnerCore` could not use. The adoption reports them.
-    var refused: [Adoption.Row] = []
+    var refused: [RowContent] = []
 }
 
 /// Gives `OwnerCore` the registry. It is one shard with the tokens of all devices, and reading a million in one turn
@@ -15,7 +15,7 @@ extension NodeCore {
     /// Gives `OwnerCore` the whole local copy of the registry to look up tokens in, at the start.
     func observeRegistry() {
         owner.observe(
-            registry: rows(of: Shard.registry).map { (kind: $0.kind, key: $0.key, value: $0.value) }, isWhole: true)
+            registry: rows(of: Shard.registry), isWhole: true)
     }
 
     /// The time before which the registry's changes have arrived here, in milliseconds since 1970. Its owner sends each
@@ -56,5 +56,5 @@ extension NodeCore {
     }
 
     /// The rows that are left for the adoption.
-    func takeRegistryRows() -> [Adoption.Row] { registryRows.take().map { $0.unread + $0.refused } ?? [] }
+    func takeRegistryRows() -> [RowContent] { registryRows.take().map { $0.unread + $0.refused } ?? [] }
 }

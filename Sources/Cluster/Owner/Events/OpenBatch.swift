@@ -1,3 +1,5 @@
+import Wire
+
 /// The rows that the owner's present turn writes. Records and outcomes are encoded only when the batch is closed, so a
 /// name that changes many times in a turn costs one row.
 struct OpenBatch {
@@ -10,10 +12,7 @@ struct OpenBatch {
 
     mutating func raiseNumber(to least: UInt64) { number = max(number, least) }
 
-    /// Writes, or with nil deletes, a row.
-    mutating func write(_ shard: UInt16, _ kind: StoredKind, _ key: [UInt8], _ value: [UInt8]?) {
-        writes.append(ShardWrite(shard: shard, kind: kind.rawValue, key: key, value: value))
-    }
+    mutating func write(_ shard: UInt16, _ row: RowContent) { writes.append(ShardWrite(shard: shard, row)) }
 
     mutating func addRecord(of name: Name) {
         guard !name.recordIsDirty else { return }
@@ -55,12 +54,12 @@ struct OpenBatch {
         for name in settlements {
             name.settlementIsDirty = false
             guard name.isUsed, !name.recordIsDirty else { continue }
-            write(name.shard, .settlement, name.rowKey, SmallRows.encodeSettlement(name.recent))
+            write(
+                name.shard, name.row(.settlement, SmallRows.encodeSettlement(name.recent, beyond: name.newest?.record)))
         }
         for name in records {
             name.recordIsDirty = false
-            guard let newest = name.newest else { continue }
-            write(name.shard, .record, name.rowKey, RecordCodec.encode(sharing: &newest.record, recent: name.recent))
+            if let row = name.moveIntoRow() { write(name.shard, row) }
         }
         records.removeAll(keepingCapacity: true)
         settlements.removeAll(keepingCapacity: true)

@@ -73,8 +73,8 @@ extension OwnerCore {
 
     /// Why an event is refused, or which instance takes it.
     private func check(_ event: PublishInput, _ key: Key, _ name: Name?) -> Result<UInt32, Fault> {
-        guard (1...RecordCodec.nameBytesMax).contains(event.eventID.count),
-            event.producer.count <= RecordCodec.nameBytesMax, event.payload.count <= RecordCodec.payloadBytesMax
+        guard (1...RecordFields.nameBytesMax).contains(event.eventID.count),
+            event.producer.count <= RecordFields.nameBytesMax, event.payload.count <= RecordFields.payloadBytesMax
         else { return .failure(Fault(.badField, "event ID, producer or payload is too long")) }
         guard !storeIsFailing else { return .failure(Fault(.notStored, "the disk does not take writes")) }
         let shard = name.map { $0.shard } ?? shard(of: key)

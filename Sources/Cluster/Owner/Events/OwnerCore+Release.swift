@@ -25,7 +25,7 @@ extension OwnerCore {
         guard turn != name.asked else { return }
         name.asked = turn
         admission.request(
-            ticket: name.tickets.first, account: name.account, payer: name.payer, cost: turn.cost,
+            ticket: name.tickets.first, account: name.account, payer: name.payer, cost: Int(turn.cost),
             urgent: turn.isUrgent, notBeforeMilliseconds: turn.notBefore, now: now)
     }
 
@@ -127,6 +127,7 @@ extension OwnerCore {
         counters.offered += UInt64(followers.count)
         name.offerCount += 1
         var groups: [(treatment: Treatment, destinations: [Destination])] = []
+        var flight: Follower.Flight?
         for follower in followers {
             let treatment = Treatment(
                 isQuiet: follower.sent >= sending.born, counts: sending.counts(follower),
@@ -137,7 +138,7 @@ extension OwnerCore {
                 groups.append((treatment, [follower.destination]))
             }
             if treatment.counts { sending.inLanes += 1 } else { sending.wentToOthers = true }
-            follower.noteOffer(of: sending, number: name.offerCount)
+            follower.noteOffer(of: sending, number: name.offerCount, sharing: &flight)
             if mutant == .importantNotHeld { follower.giveWay() }
         }
         let isOpen = !sending.isSettled || groups.contains { !$0.treatment.isQuiet }
@@ -163,10 +164,10 @@ extension OwnerCore {
     /// the gate.
     private func traceRelease(_ sending: Sending, of name: Name) -> UInt64 {
         let cause = admission.lastDeferral(of: name.tickets.first)
-        let eventID = sending.record.eventID
-        effects.append(.stage(eventID: eventID, cause.map { TraceStage.admittedAfter($0) } ?? TraceStage.admitted))
-        if sending.sequence != sending.born { effects.append(.stage(eventID: eventID, .restamped)) }
-        return EventID.mark(of: eventID)
+        let mark = sending.record.eventMark
+        effects.append(.stage(eventMark: mark, cause.map { TraceStage.admittedAfter($0) } ?? TraceStage.admitted))
+        if sending.sequence != sending.born { effects.append(.stage(eventMark: mark, .restamped)) }
+        return mark
     }
 
     func item(_ sending: Sending, of name: Name, payload: [UInt8], layout: PayloadLayout) -> PushItem {

@@ -11,7 +11,7 @@ extension OwnerCore {
         var report = report
         // The destination still lacks the record. Reporting it as stale resends it as a new version.
         if disputeDeath(report, name) { report.outcome = .stale }
-        let token = report.destination.kind == .token ? tokens[report.destination] : nil
+        let token = report.destination.kind == .token ? tokens[report.destination, likelyOf: name] : nil
         if report.outcome == .accepted { noteServed(report.destination, token) }
         guard report.destination.kind != .ordinaryToken else {
             noteDeath(report, name)
@@ -41,7 +41,7 @@ extension OwnerCore {
         let follower: Follower? =
             switch report.destination.kind {
             case .channel: name.followers.channel(report.destination)
-            case .token: token.flatMap { $0.name === name ? $0.follower : nil }
+            case .token: token.flatMap { $0.name === name ? $0 : nil }
             case .startToken, .ordinaryToken:
                 name.sending(born: report.offer.event)?.devices.first { $0.destination == report.destination }
             }
@@ -68,7 +68,7 @@ extension OwnerCore {
         sending.deferral = reason
         // Only the first is noted: thousands of tokens would push all other events out of the trace.
         guard !isKnown else { return }
-        if settings.traces { effects.append(.stage(eventID: sending.record.eventID, .retried(reason: reason))) }
+        if settings.traces { effects.append(.stage(eventMark: sending.record.eventMark, .retried(reason: reason))) }
         if sending.wantsReceipts { effects.append(.receipt(name.receipt(for: sending, .deferred))) }
     }
 
@@ -168,7 +168,7 @@ extension OwnerCore {
                 effects.append(receipt)
             }
         }
-        if settings.traces { effects.append(.stage(eventID: sending.record.eventID, .settled(outcome))) }
+        if settings.traces { effects.append(.stage(eventMark: sending.record.eventMark, .settled(outcome))) }
         // The devices go on waiting for the event that replaces this one, whatever its producer is told.
         switch name.clearUnsent(after: sending, found == .superseded ? found : outcome) {
         case .unchanged: break

@@ -10,12 +10,16 @@ extension OwnerCore {
 
     /// Writes, or with nil deletes, a row whose key is the name.
     func writeNamed(_ name: Name, _ kind: StoredKind, _ value: [UInt8]?) {
-        write(name.shard, kind, name.rowKey, value)
+        write(name.shard, name.row(kind, value))
     }
 
     func write(_ shard: UInt16, _ kind: StoredKind, _ key: [UInt8], _ value: [UInt8]?) {
+        write(shard, RowContent(kind: kind.rawValue, key: key, value: value))
+    }
+
+    func write(_ shard: UInt16, _ row: RowContent) {
         shards[Int(shard)].written = openBatch.number
-        openBatch.write(shard, kind, key, value)
+        openBatch.write(shard, row)
     }
 
     /// Whether nothing of the shard waits for copies.
@@ -75,7 +79,8 @@ extension OwnerCore {
         guard let beside = name.beside else { return }
         beside.batch = openBatch.number
         guard beside.isStored else { return }
-        writeNamed(name, .beside, RecordCodec.encode(sharing: &beside.record, recent: RecentEvents()))
+        var none = RecentEvents()
+        write(name.shard, beside.record.moveIntoRow(.beside, key: name.stem.bytes, recent: &none))
         // Without an intent a restart would take it for unsent, and might send it after the newest.
         if beside.isReleased, !name.hasIntent(for: beside) { writeIntent(for: beside, of: name) }
     }

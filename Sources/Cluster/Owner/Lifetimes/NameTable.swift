@@ -36,22 +36,23 @@ struct NameTable {
     }
 
     mutating func remove(_ name: Name) {
-        let slot = Tickets.slot(of: name.tickets.first)
+        let slot = name.slot
         slots[slot] = nil
         freeSlots.append(slot)
-        index.remove(hash: Self.hash(name.rowKey[...]), position: slot)
+        index.remove(hash: Self.hash(name.stem.bytes), position: slot)
         countsByCreator.remove(name.creator)
     }
 
     /// Records the producer that created the name. Returns false if one is recorded already.
     mutating func setCreator(_ producer: [UInt8], of name: Name) -> Bool {
-        guard name.setCreator(producer) else { return false }
+        guard name.creator.isEmpty else { return false }
+        name.creator = countsByCreator.shared(producer)
         countsByCreator.add(producer)
         return true
     }
 
     /// Makes a ticket for the name's next instance.
-    mutating func makeTicket(for name: Name) -> UInt64 { makeTicket(slot: Tickets.slot(of: name.tickets.first)) }
+    mutating func makeTicket(for name: Name) -> UInt64 { makeTicket(slot: name.slot) }
 
     /// A ticket has a serial number in its high 32 bits and the name's slot in the low 32.
     private mutating func makeTicket(slot: Int) -> UInt64 {

@@ -16,7 +16,7 @@ extension OwnerCore {
         let name = names.make(key, shard: shard, account: channels.account(of: key, app: app))
         if name.isChannel { name.setChannels(channels.destinations(of: key, app: app), isRevised: false, now: now) }
         name.lastStamp = shards[Int(shard)].forgottenStamp
-        name.position = shards[Int(shard)].names.count
+        name.position = Int32(truncatingIfNeeded: shards[Int(shard)].names.count)
         shards[Int(shard)].names.append(name)
         return name
     }

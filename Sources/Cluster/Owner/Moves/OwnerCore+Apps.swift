@@ -46,7 +46,7 @@ extension OwnerCore {
         var faults: [Fault] = []
         var refused: Set<Int> = []
         for (place, row) in adoption.rows.enumerated() {
-            guard let fault = restore(adoption.shard, row.kind, row.key, row.value, &staged) else { continue }
+            guard let fault = restore(adoption.shard, row, &staged) else { continue }
             faults.append(fault)
             if row.kind != StoredKind.deviceToken.rawValue { refused.insert(place) }
         }
@@ -54,7 +54,7 @@ extension OwnerCore {
         var rest = adoption
         rest.rows = []
         for (place, row) in adoption.rows.enumerated()
-        where refused.contains(place) || isStagedForUnknownApp(row.kind, row.key, row.value) {
+        where refused.contains(place) || isStagedForUnknownApp(row.kind, row.key, row.value ?? []) {
             rest.rows.append(row)
         }
         unread.keep(rest, now: now)

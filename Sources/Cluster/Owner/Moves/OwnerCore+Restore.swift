@@ -19,14 +19,14 @@ struct StagedRows: Sendable {
 /// Rebuilds the owner's state from a shard's rows after a restart or take-over.
 extension OwnerCore {
     /// Loads one row of a shard's table. Returns a fault if the row is unusable; only that row is skipped.
-    func restore(
-        _ shard: UInt16, _ kind: UInt8, _ key: [UInt8], _ value: [UInt8], _ staged: inout StagedRows
-    ) -> Fault? {
-        guard let kind = StoredKind(rawValue: kind) else { return Fault(.rowUnknown, "kind \(kind)") }
+    func restore(_ shard: UInt16, _ stored: RowContent, _ staged: inout StagedRows) -> Fault? {
+        guard let kind = StoredKind(rawValue: stored.kind) else { return Fault(.rowUnknown, "kind \(stored.kind)") }
+        var key: [UInt8] { stored.key }
+        var value: [UInt8] { stored.value ?? [] }
         switch kind {
-        case .record: return restoreRecord(shard, key, value)
+        case .record: return restoreRecord(shard, stored) ? nil : unreadable(kind, value)
         case .beside:
-            guard let record = RecordCodec.decode(value)?.record else { return unreadable(kind, value) }
+            guard let record = Record.decode(stored)?.record else { return unreadable(kind, value) }
             staged.besides.append((shard, key, record))
         case .intent:
             guard let born = SmallRows.decodeIntent(value) else { return unreadable(kind, value) }
@@ -35,9 +35,9 @@ extension OwnerCore {
             guard let outcomes = SmallRows.decodeSettlement(value) else { return unreadable(kind, value) }
             staged.settlements.append((shard, key, outcomes))
         case .token:
-            guard let row = TokenRow(bytes: value), let place = TokenRow.destination(key: key, apps: appIndex)
+            guard let row = TokenRow(stored), let place = TokenRow.destination(key: key, apps: appIndex)
             else { return unreadable(kind, value) }
-            staged.tokens.append((shard, place, row))
+            staged.tokens.append((shard, place.moved(into: stored), row))
         case .behind:
             guard let place = TokenRow.destination(key: key, apps: appIndex) else { return unreadable(kind, value) }
             if let doubt = TokenDoubt(bytes: value) {
@@ -72,7 +72,7 @@ extension OwnerCore {
 
     private static func newestLayout(of kind: StoredKind) -> UInt8 {
         switch kind {
-        case .record, .beside: RecordCodec.startLayoutVersion
+        case .record, .beside: RecordFields.startLayoutVersion
         case .intent, .settlement: SmallRows.layoutVersion
         case .token: TokenRow.layoutVersion
         case .behind: UnrungRow.layoutVersion
@@ -100,12 +100,13 @@ extension OwnerCore {
         return self.shard(of: key) == shard ? makeName(key, app: app, shard) : nil
     }
 
-    private func restoreRecord(_ shard: UInt16, _ rowKey: [UInt8], _ value: [UInt8]) -> Fault? {
-        guard let (record, recent) = RecordCodec.decode(value), let name = name(for: rowKey, in: shard)
-        else { return unreadable(.record, value) }
+    /// Returns false if the row is unusable.
+    private func restoreRecord(_ shard: UInt16, _ row: RowContent) -> Bool {
+        guard let (record, recent) = Record.decode(row), let name = name(for: row.key, in: shard) else { return false }
         name.restore(record, recent: recent)
+        name.stem.share(row)
         noteCreator(name, record.producer)
-        return nil
+        return true
     }
 
     /// Joins what the staged rows say with the records, and decides what is sent again and how. Names of apps
@@ -116,7 +117,7 @@ extension OwnerCore {
         restoreTokens(rows, &summary)
         for (shard, destination) in rows.behind {
             guard let token = tokens[destination], token.name.shard == shard else { continue }
-            token.name.followers.setBehind(token.follower, true)
+            token.name.followers.setBehind(token, true)
             token.setServed(false)
         }
         if adoptions.contains(where: { $0.shard == Shard.registry }) {
@@ -142,7 +143,7 @@ extension OwnerCore {
     /// would delete them. The row of a token in quarantine goes when the token leaves it.
     private func removeObsoleteBehindRows(_ rows: StagedRows) {
         for (shard, destination) in rows.behind where owns(shard) && quarantine[destination]?.name.shard != shard {
-            if let token = tokens[destination], token.name.shard == shard, token.follower.isBehind { continue }
+            if let token = tokens[destination], token.name.shard == shard, token.isBehind { continue }
             write(shard, .behind, tokenKey(destination), nil)
         }
     }
@@ -163,13 +164,13 @@ extension OwnerCore {
     }
 
     /// Loads update tokens before the shard's other rows. Returns the rows that are left for the main pass.
-    func readAhead(tokens rows: ArraySlice<Adoption.Row>, of shard: UInt16) -> [Adoption.Row] {
+    func readAhead(tokens rows: ArraySlice<RowContent>, of shard: UInt16) -> [RowContent] {
         rows.filter { row in
-            guard let token = TokenRow(bytes: row.value), token.fault == nil,
+            guard let token = TokenRow(row), token.fault == nil,
                 let place = TokenRow.destination(key: row.key, apps: appIndex), tokens[place] == nil,
                 quarantine[place] == nil, let name = name(of: token, in: shard)
             else { return true }
-            addToken(place, name, token).setServed(true)
+            tokens.add(place.moved(into: row), token, to: name).setServed(true)
             return false
         }
     }
@@ -190,7 +191,7 @@ extension OwnerCore {
                 continue
             }
             // Assume that the token was served. A `behind` row resets this later.
-            addToken(destination, name, row).setServed(true)
+            tokens.add(destination, row, to: name).setServed(true)
         }
     }
 

@@ -29,7 +29,7 @@ struct ShardPlace {
 
     mutating func remove(_ name: Name) {
         guard let last = names.popLast(), last !== name else { return }
-        names[name.position] = last
+        names[Int(name.position)] = last
         last.position = name.position
     }
 }

@@ -80,7 +80,7 @@ struct UnreadRows {
                 shares[app, default: Share()].tokens += 1
             } else if row.kind == StoredKind.record.rawValue, let app = Key(nameBytes: row.key)?.app {
                 shares[app, default: Share()].names += 1
-                if let time = Self.timeUnsent(row.value, settlements[row.key], now: now) {
+                if let time = Self.timeUnsent(row, settlements[row.key], now: now) {
                     shares[app]?.unsent.append(time)
                 }
             }
@@ -99,8 +99,8 @@ struct UnreadRows {
     }
 
     /// When a stored record counts as unsent; nil if it has an outcome or that time has passed.
-    private static func timeUnsent(_ row: [UInt8], _ settlement: [UInt8]?, now: Moment) -> Range<Int64>? {
-        guard let (record, stored) = RecordCodec.decode(row) else { return nil }
+    private static func timeUnsent(_ row: RowContent, _ settlement: [UInt8]?, now: Moment) -> Range<Int64>? {
+        guard let (record, stored) = Record.decode(row) else { return nil }
         var recent = stored
         for (sequence, outcome) in settlement.flatMap(SmallRows.decodeSettlement) ?? [] {
             recent.settle(sequence, outcome)

@@ -1,20 +1,20 @@
 import Codes
 import Delivery
-import Wire
+public import Wire
 
 /// Keeps `deviceTable` equal to the registry: follows its changes, and reads it ahead of its adoption.
 extension OwnerCore {
     /// Applies registry changes on a node that does not own the registry. With `isWhole` the rows replace the whole
     /// table. Unusable rows are reported as notices.
-    public func observe(registry rows: [(kind: UInt8, key: [UInt8], value: [UInt8]?)], isWhole: Bool = false) {
+    public func observe(registry rows: [RowContent], isWhole: Bool = false) {
         guard !owns(Shard.registry), mutant != .registryNotHeard else { return }
         if isWhole {
             deviceTable = DeviceTable()
             unread.dropDevices()
         }
         let hasUnderWay = starts.isSending || !fallbacks.isEmpty
-        let deleted = !hasUnderWay ? [] : rows.filter { $0.value == nil }.compactMap { registration(ofRow: $0.key) }
-        let written = deleted.isEmpty ? [] : rows.filter { $0.value != nil }
+        let deleted = !hasUnderWay ? [] : rows.filter { !$0.hasValue }.compactMap { registration(ofRow: $0.key) }
+        let written = deleted.isEmpty ? [] : rows.filter(\.hasValue)
         defer {
             for former in deleted where hasLost(former, written: written.lazy.map(\.key)) {
                 recallStarts(from: former.token)
@@ -92,7 +92,7 @@ extension OwnerCore {
     }
 
     /// Reads rows into the table that the next adoption of the registry begins with. Returns those that are unusable.
-    func readAhead(registry rows: ArraySlice<Adoption.Row>) -> [Adoption.Row] {
+    func readAhead(registry rows: ArraySlice<RowContent>) -> [RowContent] {
         guard mutant != .registryForgotten else { return [] }
         var other = nextRegistry.take() ?? DeviceTable()
         swap(&deviceTable, &other)

@@ -70,7 +70,7 @@ extension OwnerCore {
         // An app may register its token without naming the user.
         [device.user, []].contains { user in
             let owner = TokenOwner(name: name, instance: start.instance, user: user, device: device.device)
-            guard let token = tokens.owners[owner].flatMap({ tokens[$0] }),
+            guard let token = tokens[owner],
                 start.acceptedAtMilliseconds - token.registeredAtMilliseconds < Self.runningMilliseconds
             else { return false }
             // A token can only precede the first event of a later instance by naming it, which a restart can see too.
@@ -217,8 +217,8 @@ extension OwnerCore {
 
     /// The update token has come: the start is no longer awaited. If the token is certainly of this instance, a start
     /// that has not arrived yet would begin a second activity, so it is recalled.
-    func joinStart(_ token: TokenEntry, _ input: RegisterInput) {
-        let (name, instance, device) = (token.name, token.instance, input.deviceName)
+    func joinStart(_ token: TokenEntry, of instance: UInt32, _ input: RegisterInput) {
+        let (name, device) = (token.name, input.deviceName)
         guard device.isNamed else { return }
         if input.instance != nil, instance > 1, name.mayYetStart(instance) { token.forestallsStart = true }
         let place = starts[name]?.placeOfStart { start in

@@ -18,7 +18,7 @@ struct Misses {
     private static let lookMax = 20_000
 
     /// Activities whose last state found no token.
-    private(set) var tokenless = LargeMap<Name, Void>()
+    private(set) var tokenless = NameSet()
     private var byName = LargeMap<Name, Miss>()
     /// The name that was added last.
     private var latest: Name?
@@ -58,10 +58,10 @@ struct Misses {
 
     mutating func markTokenless(_ name: Name) {
         clear(name, upTo: .max)
-        tokenless.updateValue((), forKey: name)
+        tokenless.insert(name)
     }
 
-    mutating func unmarkTokenless(_ name: Name) { tokenless.removeValue(forKey: name) }
+    mutating func unmarkTokenless(_ name: Name) { tokenless.remove(name) }
 
     mutating func remove(_ name: Name) {
         byName.removeValue(forKey: name)

@@ -25,9 +25,8 @@ extension OwnerCore {
 
     /// Quarantined tokens come first, since they are the likely reason for the query.
     private func views(_ name: Name) -> [ActivityToken] {
-        let app = name.account.app
         var views = (quarantine.destinations(of: name)).prefix(ActivityAnswer.entriesMax).compactMap { destination in
-            quarantine[destination].map { view(destination, $0.row, app) }
+            quarantine[destination].map { ActivityToken(destination, $0.row) }
         }
         for start in (starts[name]?.all ?? []).suffix(ActivityAnswer.entriesMax) {
             views += deviceTable.tokens(of: start.name).map { token in
@@ -36,26 +35,21 @@ extension OwnerCore {
         }
         return views
             + name.tokens.prefix(ActivityAnswer.entriesMax).compactMap { token in
-                tokens[token.destination].map { view(token.destination, $0, app) }
+                tokens[token.destination].map { ActivityToken($0) }
             }
-    }
-
-    func view(_ destination: Destination, _ entry: TokenEntry, _ app: UInt16) -> ActivityToken {
-        ActivityToken(
-            destination: destination, attributesType: [],
-            name: DeviceName(app: app, user: entry.user, device: entry.device),
-            registeredAtMilliseconds: entry.registeredAtMilliseconds, isBehind: entry.follower.isBehind, fault: nil)
-    }
-
-    func view(_ destination: Destination, _ row: TokenRow, _ app: UInt16) -> ActivityToken {
-        ActivityToken(
-            destination: destination, attributesType: [],
-            name: DeviceName(app: app, user: row.user, device: row.device),
-            registeredAtMilliseconds: row.registeredAtMilliseconds, isBehind: false, fault: row.fault)
     }
 }
 
 extension ActivityToken {
+    init(_ token: TokenEntry) { self.init(token.destination, token.row, isBehind: token.isBehind) }
+
+    init(_ destination: Destination, _ row: TokenRow, isBehind: Bool = false) {
+        self.init(
+            destination: destination, attributesType: [],
+            name: DeviceName(app: destination.app, user: row.user, device: row.device),
+            registeredAtMilliseconds: row.registeredAtMilliseconds, isBehind: isBehind, fault: row.fault)
+    }
+
     /// A token that belongs to a device.
     init(_ token: DeviceToken, of device: DeviceName) {
         self.init(

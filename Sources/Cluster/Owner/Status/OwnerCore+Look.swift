@@ -104,8 +104,8 @@ extension OwnerCore {
     private func reportedToken(of start: DeviceStart, _ name: Name) -> Destination? {
         var owner = TokenOwner(name: name, instance: start.instance, user: start.name.user, device: start.name.device)
         // An app may register its token without naming the user.
-        if tokens.owners[owner] == nil { owner.user = [] }
-        return tokens.owners[owner]
+        if tokens[owner] == nil { owner.user = [] }
+        return tokens[owner]?.destination
     }
 
     /// One page of the followers whose user or device holds a text, and where the next page begins (nil at the end).
@@ -114,7 +114,6 @@ extension OwnerCore {
         of key: Key, holding text: [UInt8], from first: Int, atMost count: Int
     ) -> (rows: [ActivityToken], next: Int?) {
         guard let name = names[key] else { return ([], nil) }
-        let app = name.account.app
         let held: [Destination] = quarantine.destinations(of: name)
         let used: [Follower] = name.tokens
         let started: [DeviceStart] = starts[name]?.all ?? []
@@ -125,10 +124,10 @@ extension OwnerCore {
         while place < end {
             var found: ActivityToken?
             if place < held.count {
-                if let entry = quarantine[held[place]] { found = view(held[place], entry.row, app) }
+                if let entry = quarantine[held[place]] { found = ActivityToken(held[place], entry.row) }
             } else if place < held.count + used.count {
                 let destination = used[place - held.count].destination
-                if let entry = tokens[destination] { found = view(destination, entry, app) }
+                if let entry = tokens[destination] { found = ActivityToken(entry) }
             } else {
                 let start = started[place - held.count - used.count]
                 if reportedToken(of: start, name) == nil, let token = deviceTable.tokens(of: start.name).first {

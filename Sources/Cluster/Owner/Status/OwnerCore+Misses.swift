@@ -6,7 +6,7 @@ extension OwnerCore {
     /// Names whose last state was refused or has expired for a device, and of which APNs has taken none since.
     public var missedCount: Int { misses.count }
     /// Activities whose last state found no token to go to.
-    public var tokenlessCount: Int { misses.tokenless.count }
+    public var tokenlessCount: Int { misses.tokenless.names.count }
 
     /// How many of the names that `missedCount` counts had their miss in the last 15 minutes, and some of them.
     public func recentMisses(atMost count: Int, now: Moment) -> (count: Int, rows: [NameRow]) {
@@ -17,7 +17,7 @@ extension OwnerCore {
 
     /// Some of the names that `tokenlessCount` counts.
     public func tokenlessNames(atMost count: Int, now: Moment) -> [NameRow] {
-        misses.tokenless.last(count).map { nameRow($0.key, now) }
+        misses.tokenless.names.suffix(count).reversed().map { nameRow($0, now) }
     }
 
     /// `isRefusal` says that APNs objected to the request, and not to its destination.

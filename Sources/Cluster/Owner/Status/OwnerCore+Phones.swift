@@ -37,8 +37,10 @@ extension OwnerCore {
             }
         }
         let inUse = tokens.some(lookingAt: Self.phoneLookMax)
-        for entry in inUse.entries where entry.user == wanted || entry.device == wanted {
-            rows.append(row(entry.follower.destination, entry, now))
+        for entry in inUse.entries {
+            let owner = entry.owner
+            guard owner.user == wanted || owner.device == wanted else { continue }
+            rows.append(row(entry, now))
             if rows.count >= Self.phonesMax { break }
         }
         var startsSeen = 0
@@ -58,7 +60,7 @@ extension OwnerCore {
 
     private func phone(_ token: PushToken, _ app: UInt16, _ now: Moment) -> [PhoneRow] {
         let update = Destination(kind: .token, app: app, address: token.digits)
-        var rows = tokens[update].map { [row(update, $0, now)] } ?? []
+        var rows = tokens[update].map { [row($0, now)] } ?? []
         if let held = quarantine[update] { rows.append(row(update, held, now)) }
         guard owns(Shard.registry) else { return rows }
         for kind in [Destination.Kind.startToken, .ordinaryToken] {
@@ -75,18 +77,12 @@ extension OwnerCore {
     }
 
     private func row(_ destination: Destination, _ held: QuarantinedToken, _ now: Moment) -> PhoneRow {
-        let view = ActivityToken(
-            destination: destination, attributesType: [],
-            name: DeviceName(app: destination.app, user: held.row.user, device: held.row.device),
-            registeredAtMilliseconds: held.row.registeredAtMilliseconds, isBehind: false, fault: held.row.fault)
-        return PhoneRow(app: destination.app, name: nameRow(held.name, now), token: view, start: nil)
+        PhoneRow(
+            app: destination.app, name: nameRow(held.name, now), token: ActivityToken(destination, held.row), start: nil
+        )
     }
 
-    private func row(_ destination: Destination, _ entry: TokenEntry, _ now: Moment) -> PhoneRow {
-        let view = ActivityToken(
-            destination: destination, attributesType: [],
-            name: DeviceName(app: destination.app, user: entry.user, device: entry.device),
-            registeredAtMilliseconds: entry.registeredAtMilliseconds, isBehind: entry.follower.isBehind, fault: nil)
-        return PhoneRow(app: destination.app, name: nameRow(entry.name, now), token: view, start: nil)
+    private func row(_ entry: TokenEntry, _ now: Moment) -> PhoneRow {
+        PhoneRow(app: entry.destination.app, name: nameRow(entry.name, now), token: ActivityToken(entry), start: nil)
     }
 }

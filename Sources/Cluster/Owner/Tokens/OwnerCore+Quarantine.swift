@@ -37,7 +37,7 @@ extension OwnerCore {
             doubt.tries = min(former.tries, .max - 1) + 1
             if fault == .dead, former.fault == .dead { doubt.sinceMilliseconds = former.sinceMilliseconds }
         }
-        var row = row(of: entry)
+        var row = entry.row
         row.fault = fault
         removeToken(destination)
         quarantine.add(destination, of: entry.name, row: row, doubt: doubt)
@@ -156,7 +156,7 @@ extension OwnerCore {
         let token = addToken(destination, held.name, row)
         token.setServed(held.doubt.wasServed)
         token.doubt = held.doubt
-        write(held.name, .token, tokenKey(destination), row.bytes)
+        write(held.name.shard, token.stored)
         welcome(token)
     }
 

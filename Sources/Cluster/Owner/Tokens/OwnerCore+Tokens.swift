@@ -16,7 +16,9 @@ extension OwnerCore {
         guard serves(shard(of: key)) else { return refuseMoved(input.origin) }
         guard let instance = instance(for: input, names[key]) else { return refuseInstance(input, names[key]) }
         if let known = tokens[destination], known.name == names[key], known.instance == instance {
-            renew(destination, known)
+            known.renew(now: now)
+            noteUse(known.name)
+            write(known.name.shard, known.stored)
             let reply = registered(false, known.name, instance)
             return answerAfterWrites(known.name.shard, input.origin, reply)
         }
@@ -44,7 +46,7 @@ extension OwnerCore {
         }
         leaveQuarantine(destination)
         noteCreator(name, input.producer)
-        if let moved = tokens[destination] { recall(from: moved.follower, of: moved.name) }
+        if let moved = tokens[destination] { recall(from: moved, of: moved.name) }
         removeToken(destination)
         let owner = TokenOwner(name: name, instance: instance, user: input.user, device: input.device)
         if !mayBeLate { replaceToken(of: owner) }
@@ -55,8 +57,8 @@ extension OwnerCore {
         row.producer = input.producer
         let token = addToken(destination, name, row)
         noteUse(name)
-        joinStart(token, input)
-        write(name, .token, tokenKey(destination), row.bytes)
+        joinStart(token, of: instance, input)
+        write(name.shard, token.stored)
         welcome(token)
         settleWhatIsOver(name)
         answerAfterWrites(name.shard, input.origin, registered(true, name, instance))
@@ -66,27 +68,11 @@ extension OwnerCore {
     private func replaces(_ input: RegisterInput, _ name: Name?, _ instance: UInt32) -> Bool {
         if tokens[input.destination] != nil || quarantine[input.destination] != nil { return true }
         guard let name, !input.device.isEmpty else { return false }
-        return tokens.owners[TokenOwner(name: name, instance: instance, user: input.user, device: input.device)] != nil
+        return tokens[TokenOwner(name: name, instance: instance, user: input.user, device: input.device)] != nil
     }
 
     private func registered(_ isNew: Bool, _ name: Name, _ instance: UInt32) -> Reply {
         .registered(isNew: isNew, instance: instance, tokens: name.followers.tokenCount(of: instance))
-    }
-
-    /// Renews a token's registration, which overrides APNs reports that the token was dead at an earlier time.
-    private func renew(_ destination: Destination, _ entry: TokenEntry) {
-        entry.registeredAtMilliseconds = max(entry.registeredAtMilliseconds, now.wallMilliseconds)
-        entry.disputedSequence = 0
-        noteUse(entry.name)
-        write(entry.name, .token, tokenKey(destination), row(of: entry).bytes)
-    }
-
-    func row(of entry: TokenEntry) -> TokenRow {
-        var row = TokenRow(
-            activity: entry.name.rowKey, instance: entry.instance,
-            registeredAtMilliseconds: entry.registeredAtMilliseconds, user: entry.user, device: entry.device)
-        row.producer = entry.producer
-        return row
     }
 
     /// The instance that a token belongs to; nil if it takes no tokens. A known token keeps its instance: each activity
@@ -114,7 +100,7 @@ extension OwnerCore {
             knownInstance(input.destination, name) == nil
         else { return false }
         func hasToken(_ instance: UInt32) -> Bool {
-            tokens.owners[TokenOwner(name: name, instance: instance, user: input.user, device: input.device)] != nil
+            tokens[TokenOwner(name: name, instance: instance, user: input.user, device: input.device)] != nil
         }
         return hasToken(instance) && !hasToken(instance - 1)
     }
@@ -143,13 +129,9 @@ extension OwnerCore {
         return name.followers.hasRoom(in: instance, tokensMax: settings.tokensPerActivityMax)
     }
 
-    @discardableResult func addToken(_ destination: Destination, _ name: Name, _ row: TokenRow) -> TokenEntry {
-        let follower = name.makeFollower(destination, instance: row.instance)
-        name.followers.add(follower, to: row.instance)
-        let entry = TokenEntry(row, of: name, follower: follower)
-        entry.setServed(false)
-        tokens.add(entry)
-        return entry
+    /// Adds a token with a new row, which the caller writes.
+    func addToken(_ destination: Destination, _ name: Name, _ row: TokenRow) -> TokenEntry {
+        tokens.add(destination.moved(into: row.stored(key: tokenKey(destination))), row, to: name)
     }
 
     /// How many update tokens a producer has registered since this node adopted their names, in use or in quarantine.
@@ -160,25 +142,25 @@ extension OwnerCore {
     /// A new token of a device makes the one before invalid (Docs/APNs.md 4.5), also one in quarantine.
     private func replaceToken(of owner: TokenOwner) {
         guard !owner.device.isEmpty else { return }
-        if let old = tokens.owners[owner] {
+        if let old = tokens[owner] {
             counters.tokensReplaced += 1
             // The name is reviewed once the new token has joined, which may yet take what the old one was owed.
-            removeToken(old, reviews: false)
+            removeToken(old.destination, reviews: false)
         }
         for old in quarantine.destinations(of: owner) { removeQuarantined(old) }
     }
 
     /// Notes, also on disk, that a token which has just joined lacks the state. It gets that at the name's next turn.
     func welcome(_ token: TokenEntry) {
-        let (name, follower) = (token.name, token.follower)
-        if let state = follower.instance == name.instance ? name.newest : name.beside, follower.follows(state),
+        let name = token.name
+        if let state = token.instance == name.instance ? name.newest : name.beside, token.follows(state),
             !state.isExpired(now: now)
         {
-            name.followers.setBehind(follower, true)
-            write(name, .behind, tokenKey(follower.destination), [1])
+            name.followers.setBehind(token, true)
+            write(name, .behind, token.stored.key, [1])
             if state === name.newest, token.doubt == nil { noteUnsent(name, since: now.bootMilliseconds) }
         }
-        name.owe(follower, now: now)
+        name.owe(token, now: now)
         requestTurn(name)
     }
 
@@ -193,14 +175,14 @@ extension OwnerCore {
         let isQuarantined = quarantine[input.destination].map { $0.name == name } ?? false
         let owner = known?.owner ?? (isQuarantined ? quarantine[input.destination]?.owner : nil)
         if let known {
-            recall(from: known.follower, of: known.name)
+            recall(from: known, of: known.name)
             removeToken(input.destination)
         }
         if isQuarantined { removeQuarantined(input.destination) }
         if let end { noteEnd(end, input, owner) }
         let reply = Reply.unregistered(
             wasKnown: known != nil || isQuarantined, instance: known?.instance ?? 0,
-            tokens: known.map { $0.name.followers.tokenCount(of: $0.instance) } ?? 0)
+            tokens: known.map { $0.name.followers.tokenCount(of: $0.row.instance) } ?? 0)
         answerAfterWrites(shard, input.origin, reply)
     }
 
@@ -213,9 +195,9 @@ extension OwnerCore {
     func removeToken(_ destination: Destination, reviews: Bool = true) {
         guard let entry = tokens.remove(destination) else { return }
         if mutant != .tokenStaysStored { write(entry.name, .token, tokenKey(destination), nil) }
-        if entry.follower.isBehind { write(entry.name, .behind, tokenKey(destination), nil) }
-        entry.name.dismiss(entry.follower, now: now)
-        entry.name.followers.remove(entry.follower)
+        if entry.isBehind { write(entry.name, .behind, tokenKey(destination), nil) }
+        entry.name.dismiss(entry, now: now)
+        entry.name.followers.remove(entry)
         entry.name.clearUnsentIfNobodyWaits()
         if reviews { review(entry.name) }
     }

@@ -1,74 +1,90 @@
 import Delivery
+import Wire
 
-/// A registered update token.
-final class TokenEntry {
-    /// Fields that mostly refused tokens use, allocated on demand.
-    private final class Rare {
-        var disputedSequence: UInt64 = 0
-        var doubt: TokenDoubt?
-        var forestallsStart = false
+/// A registered update token. Its destination points into its stored row, from which it also reads its user, its device
+/// and its time.
+final class TokenEntry: Follower {
+    /// What the row does not say. The tokens of a producer share one, and a token copies it to make a change.
+    final class Notes {
+        struct Fields {
+            let producer: [UInt8]
+            /// Set once the token has been registered again.
+            var followsSinceMilliseconds: Int64?
+            var disputedSequence: UInt64 = 0
+            var doubt: TokenDoubt?
+        }
+
+        let fields: Fields
+
+        init(_ fields: Fields) { self.fields = fields }
     }
 
+    /// A name and its tokens hold each other until `TokenTable` parts them.
     let name: Name
-    let follower: Follower
-    /// When the token was last registered.
-    var registeredAtMilliseconds: Int64
-    /// When the token was first registered.
-    let followsSinceMilliseconds: Int64
-    /// The user and device as the caller named them; empty if not given.
-    let user: [UInt8]
-    let device: [UInt8]
-    /// The producer that registered the token; empty after a take-over.
-    let producer: [UInt8]
-    private var rare: Rare?
+    private var notes: Notes
 
-    init(_ row: TokenRow, of name: Name, follower: Follower) {
+    /// `destination` must lie in the token's row (`Destination.moved(into:)`).
+    init(_ destination: Destination, instance: UInt32, of name: Name, notes: Notes) {
         self.name = name
-        self.follower = follower
-        (registeredAtMilliseconds, followsSinceMilliseconds) = (
-            row.registeredAtMilliseconds, row.registeredAtMilliseconds
-        )
-        (user, device, producer) = (row.user, row.device, row.producer)
+        self.notes = notes
+        super.init(destination, instance: instance, since: name.offerCount)
     }
 
-    /// The instance that the token follows. Only the followers of channels and starts have none.
-    var instance: UInt32 { follower.instance! }
+    /// The row as the shard's table has it.
+    var stored: RowContent {
+        RowContent(kind: StoredKind.token.rawValue, bytes: destination.storage, keyCount: destination.place.upperBound)
+    }
 
-    var owner: TokenOwner { TokenOwner(name: name, instance: instance, user: user, device: device) }
+    /// The row's fields. Each call decodes them.
+    var row: TokenRow {
+        guard var row = TokenRow(stored) else { preconditionFailure("a token is made of a row that can be read") }
+        row.producer = producer
+        return row
+    }
+
+    /// When the token was last registered, and when first.
+    var registeredAtMilliseconds: Int64 { row.registeredAtMilliseconds }
+    var followsSinceMilliseconds: Int64 { notes.fields.followsSinceMilliseconds ?? registeredAtMilliseconds }
+
+    /// The producer that registered the token; empty after a take-over.
+    var producer: [UInt8] { notes.fields.producer }
+
+    var owner: TokenOwner {
+        let row = row
+        return TokenOwner(name: name, instance: row.instance, user: row.user, device: row.device)
+    }
 
     /// Whether APNs has accepted a push for the token.
-    var wasServed: Bool { follower.registrant == 0 }
+    var wasServed: Bool { registrant == 0 }
 
-    func setServed(_ wasServed: Bool) { follower.registrant = wasServed ? 0 : StartTime.number(of: producer) }
+    func setServed(_ wasServed: Bool) { registrant = wasServed ? 0 : StartTime.number(of: producer) }
+
+    /// Renews the registration, which overrides APNs reports that the token was dead at an earlier time.
+    func renew(now: Moment) {
+        var row = row
+        note { ($0.followsSinceMilliseconds, $0.disputedSequence) = (followsSinceMilliseconds, 0) }
+        row.registeredAtMilliseconds = max(row.registeredAtMilliseconds, now.wallMilliseconds)
+        destination = destination.moved(into: row.stored(key: stored.key))
+    }
 
     // MARK: What few tokens have
 
     /// The newest version when APNs first called the token dead as of a time before its registration; 0: it has not.
     var disputedSequence: UInt64 {
-        get { rare?.disputedSequence ?? 0 }
-        set { (newValue == 0 ? rare : madeRare())?.disputedSequence = newValue }
+        get { notes.fields.disputedSequence }
+        set { note { $0.disputedSequence = newValue } }
     }
 
     /// The earlier refusal, while the token is on trial.
     var doubt: TokenDoubt? {
-        get { rare?.doubt }
-        set {
-            (newValue == nil ? rare : madeRare())?.doubt = newValue
-            // All tokens of an app may be on trial at once, so those that pass give the memory back.
-            if newValue == nil, disputedSequence == 0, !forestallsStart { rare = nil }
-        }
+        get { notes.fields.doubt }
+        set { note { $0.doubt = newValue } }
     }
 
-    /// Whether the token named its instance before a start of that could leave. This is not stored.
-    var forestallsStart: Bool {
-        get { rare?.forestallsStart ?? false }
-        set { (newValue ? madeRare() : rare)?.forestallsStart = newValue }
-    }
-
-    private func madeRare() -> Rare {
-        let made = rare ?? Rare()
-        rare = made
-        return made
+    private func note(_ change: (inout Notes.Fields) -> Void) {
+        var fields = notes.fields
+        change(&fields)
+        notes = Notes(fields)
     }
 }
 

@@ -11,50 +11,100 @@ struct TokenTable {
         var byProducer = Holdings()
 
         fileprivate mutating func add(_ entry: TokenEntry, _ change: Int) {
-            byApp[entry.follower.destination.app, default: 0] += change
+            byApp[entry.destination.app, default: 0] += change
             byProducer.add(entry.producer, change)
         }
     }
 
+    /// A token as its own key, so that a map holds only a pointer for it.
+    private struct ByDestination: Hashable {
+        let token: TokenEntry
+
+        static func == (left: Self, right: Self) -> Bool { left.token === right.token }
+        func hash(into hasher: inout Hasher) { token.destination.hash(into: &hasher) }
+    }
+
+    private struct ByOwner: Hashable {
+        let token: TokenEntry
+
+        static func == (left: Self, right: Self) -> Bool { left.token === right.token }
+        func hash(into hasher: inout Hasher) { token.owner.hash(into: &hasher) }
+    }
+
+    /// Most producers whose notes are kept for their next tokens.
+    private static let sharedNotesMax = 1_024
     /// A few milliseconds' work. It is no less than a turn adopts, so that hidden tokens do not pile up.
     static let freedPerTurn = 4_000
 
-    /// The token of each device that was named. A key holds its name, so no other name finds a hidden token here.
-    private(set) var owners = LargeMap<TokenOwner, Destination>()
+    /// The token of each device that was named. An owner has a name, so no other name finds a hidden token here.
+    private var owners = LargeMap<ByOwner, Void>()
     private(set) var counts = Counts()
     /// Each shard's part of `counts`, so that a hand-over need not look at each token.
     private var countsByShard: [UInt16: Counts] = [:]
-    private var entries = LargeMap<Destination, TokenEntry>()
+    private var entries = LargeMap<ByDestination, Void>()
+    private var sharedNotes: [[UInt8]: TokenEntry.Notes] = [:]
     private var hiddenCount = 0
     /// The followers of names that have left, until they are freed.
     private var leaving: [[Follower]] = []
 
     var count: Int { entries.count - hiddenCount }
+    /// How many devices have a token, hidden ones included.
+    var ownerCount: Int { owners.count }
     var hasMoreToFree: Bool { !leaving.isEmpty }
 
     subscript(destination: Destination) -> TokenEntry? {
         @inline(__always) get {
-            guard let entry = entries[destination], hiddenCount == 0 || !entry.name.hasLeft else { return nil }
+            guard let entry = find(destination), hiddenCount == 0 || !entry.name.hasLeft else { return nil }
             return entry
         }
     }
 
-    /// The tokens among so many entries in no order, and whether there are no others.
-    func some(lookingAt most: Int) -> (entries: [TokenEntry], isWhole: Bool) {
-        (entries.prefix(most).map(\.value).filter { !$0.name.hasLeft }, entries.count <= most)
+    /// The same for a served name that may have the token. Most activities have one, which needs no hash.
+    subscript(destination: Destination, likelyOf name: Name) -> TokenEntry? {
+        guard let last = name.followers.lastToken, last.destination == destination else { return self[destination] }
+        return last as? TokenEntry
     }
 
-    mutating func add(_ entry: TokenEntry) {
-        let destination = entry.follower.destination
-        if let former = entries.updateValue(entry, forKey: destination) { noteRemoval(of: former) }
-        if !entry.device.isEmpty { owners.updateValue(destination, forKey: entry.owner) }
+    /// The latest token of a device.
+    subscript(owner: TokenOwner) -> TokenEntry? { owners.key(like: owner) { $0.token.owner == owner }?.token }
+
+    private func find(_ destination: Destination) -> TokenEntry? {
+        entries.key(like: destination) { $0.token.destination == destination }?.token
+    }
+
+    /// The tokens among so many entries in no order, and whether there are no others.
+    func some(lookingAt most: Int) -> (entries: [TokenEntry], isWhole: Bool) {
+        (entries.prefix(most).map(\.key.token).filter { !$0.name.hasLeft }, entries.count <= most)
+    }
+
+    /// Makes a token that lacks everything, and adds it here and to its name. `destination` must lie in its row.
+    mutating func add(_ destination: Destination, _ row: TokenRow, to name: Name) -> TokenEntry {
+        let entry = TokenEntry(destination, instance: row.instance, of: name, notes: notes(of: row.producer))
+        entry.setServed(false)
+        name.catchUp(entry, hasSettled: false)
+        name.followers.add(entry, to: row.instance)
+        if let hidden = find(destination) { drop(hidden) }
+        entries.updateValue((), forKey: ByDestination(token: entry))
+        if !row.device.isEmpty {
+            let owner = TokenOwner(name: name, instance: row.instance, user: row.user, device: row.device)
+            if let former = self[owner] { owners.removeValue(forKey: ByOwner(token: former)) }
+            owners.updateValue((), forKey: ByOwner(token: entry))
+        }
         count(entry, 1)
+        return entry
+    }
+
+    private mutating func notes(of producer: [UInt8]) -> TokenEntry.Notes {
+        if let known = sharedNotes[producer] { return known }
+        if sharedNotes.count == Self.sharedNotesMax { sharedNotes = [:] }
+        let made = TokenEntry.Notes(TokenEntry.Notes.Fields(producer: producer))
+        sharedNotes[producer] = made
+        return made
     }
 
     mutating func remove(_ destination: Destination) -> TokenEntry? {
         guard let entry = self[destination] else { return nil }
-        entries.removeValue(forKey: destination)
-        noteRemoval(of: entry)
+        drop(entry)
         count(entry, -1)
         return entry
     }
@@ -79,20 +129,25 @@ struct TokenTable {
         name.followers = Followers()
     }
 
+    /// Parts all tokens from their names, so that both can be freed with the table.
+    func dissolve() {
+        for entry in entries.all { entry.key.token.name.followers = Followers() }
+    }
+
     /// Frees one turn's share of the hidden tokens.
     mutating func freeSome() {
         guard hasMoreToFree else { return }
         for _ in 0..<Self.freedPerTurn {
             guard let last = leaving.indices.last, let follower = leaving[last].popLast() else { return }
             if leaving[last].isEmpty { leaving.removeLast() }
-            // The token may have been added again, and then has another follower.
-            let entry = entries.removeValue(forKey: follower.destination) { $0.follower === follower }
-            if let entry { noteRemoval(of: entry) }
+            if let entry = follower as? TokenEntry { drop(entry) }
         }
     }
 
-    private mutating func noteRemoval(of entry: TokenEntry) {
+    /// Does nothing with a hidden token that was dropped already, when its destination was added again.
+    private mutating func drop(_ entry: TokenEntry) {
+        guard entries.removeValue(forKey: ByDestination(token: entry)) != nil else { return }
         if entry.name.hasLeft { hiddenCount -= 1 }
-        if !entry.device.isEmpty { owners.removeValue(forKey: entry.owner) { $0 == entry.follower.destination } }
+        owners.removeValue(forKey: ByOwner(token: entry))
     }
 }

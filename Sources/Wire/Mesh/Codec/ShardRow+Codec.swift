@@ -25,17 +25,17 @@ extension Coder {
 
     /// Rows that all have `version`. If that is nil, each row carries its own.
     mutating func rows(_ rows: inout [ShardRow], limit: Int, version: ShardVersion?) {
-        let blank = ShardRow(kind: 0, key: [], version: version ?? .zero, value: nil)
+        let blank = ShardRow(RowContent(kind: 0, bytes: [], keyCount: 0), version: version ?? .zero)
         list(&rows, limit: limit, smallest: version == nil ? 20 : 4, prefix: .fourBytes, blank: blank) { row, coder in
-            var hasValue = row.value != nil
-            coder.field(&row.kind)
-            coder.field(&hasValue)
-            coder.bytes(&row.key, limit: ShardRow.keyBytesMax)
+            let kind = coder.coded(row.content.kind)
+            let hasValue = coder.coded(row.content.hasValue)
+            let key = row.content.withKey { coder.place(of: $0, limit: ShardRow.keyBytesMax) }
             if version == nil { row.version.code(&coder) }
-            guard hasValue else { return }
-            var value = row.value.take() ?? []
-            coder.bytes(&value, limit: ShardRow.valueBytesMax, prefix: .fourBytes)
-            row.value = value
+            let value = row.content.withValue {
+                hasValue ? coder.place(of: $0, limit: ShardRow.valueBytesMax, prefix: .fourBytes) : 0..<0
+            }
+            guard coder.isReading else { return }
+            row.content = RowContent(kind: kind, bytes: coder.copy(key, value), keyCount: key.count, hasValue: hasValue)
         }
     }
 }

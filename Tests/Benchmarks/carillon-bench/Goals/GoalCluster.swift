@@ -63,8 +63,15 @@ final class GoalCluster {
         cluster.nodes.compactMap(\.processID).reduce(0) { $0 + ProcessFigures.cpuMicroseconds($1) }
     }
 
-    /// Resident memory of the first node, in units of 1,000 bytes.
-    var residentKilobytes: Double { ProcessFigures.mebibytes(cluster.nodeProcess ?? 0, "VmRSS") * 1048.576 }
+    /// Resident memory of the first node at rest, in units of 1,000 bytes. jemalloc keeps what was freed for 10 s.
+    func restingKilobytes() throws(Fault) -> Double {
+        try rest()
+        poll(nil, 0, 10_000)
+        return ProcessFigures.mebibytes(cluster.nodeProcess ?? 0, "VmRSS") * 1048.576
+    }
+
+    /// The most that it has ever been.
+    var peakKilobytes: Double { ProcessFigures.mebibytes(cluster.nodeProcess ?? 0, "VmHWM") * 1048.576 }
 
     /// Waits until each node has used less than a tenth of a CPU for two seconds on average, so that work that was put
     /// off is not charged to the next measurement. `meanwhile` is called every 50 ms.

@@ -79,6 +79,7 @@ struct GoalsBenchmark {
         case .memory:
             try memoryPerName(&report)
             try memoryPerToken(&report)
+            try memoryInUse(&report)
         case .start: try start(&report)
         case .audience: try audience(&report)
         }

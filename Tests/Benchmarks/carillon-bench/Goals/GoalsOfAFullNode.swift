@@ -50,14 +50,14 @@ extension GoalsBenchmark {
         defer { bench.end() }
         // The first names also pay for buffers and caches, so they are not counted.
         let first = 10_000
-        report.notes.append("growth of one node's resident memory by \(nameCount) names of 300 bytes, after \(first)")
+        report.notes.append(
+            "a node's resident memory 12 s after the load: growth by \(nameCount) names of 300 bytes, after \(first)"
+        )
         let load = try AckLoad([bench.settings], keys: first + nameCount, noteBytes: 50)
         try fill(load, first)
-        try bench.rest()
-        let before = bench.residentKilobytes
+        let before = try bench.restingKilobytes()
         try fill(load, nameCount)
-        try bench.rest()
-        report.add("KB/name", [max(0, bench.residentKilobytes - before) / Double(nameCount)], goal: .atMost(1))
+        report.add("KB/name", [max(0, try bench.restingKilobytes() - before) / Double(nameCount)], goal: .atMost(1))
     }
 
     func memoryPerToken(_ report: inout GoalReport) throws(Fault) {
@@ -65,19 +65,36 @@ extension GoalsBenchmark {
         defer { bench.end() }
         let (first, tokens) = (10_000, scaled(500_000))
         report.notes.append("the same by \(tokens) tokens of 64 digits for one activity; a KB is 1000 bytes")
-        let targets = TokenLoad.activities(1)
-        let load = try AckLoad([bench.settings], keys: 1)
-        try TokenLoad.register(0..<first, for: targets, bench.settings)
-        try bench.rest()
-        let before = bench.residentKilobytes
-        func growth() -> [Double] { [max(0, bench.residentKilobytes - before) / Double(tokens)] }
-        try TokenLoad.register(first..<first + tokens, for: targets, bench.settings)
-        try bench.rest()
-        report.add("KB/token, registered", growth(), goal: .atMost(0.35))
+        let targets = TokenLoad.activities(2)
+        let load = try AckLoad([bench.settings], keys: 2)
+        // The first tokens follow the activity that the load publishes for first. They pay for buffers and connections.
+        try TokenLoad.register(0..<first, for: [targets[1]], bench.settings)
+        try fill(load, 1)
+        try bench.awaitAnswers(first)
+        let before = try bench.restingKilobytes()
+        func growth() throws(Fault) -> [Double] { [max(0, try bench.restingKilobytes() - before) / Double(tokens)] }
+        try TokenLoad.register(first..<first + tokens, for: [targets[0]], bench.settings)
+        report.add("KB/token, registered", try growth(), goal: .atMost(0.35))
         try fill(load, 1)
         try bench.awaitAnswers(first + tokens)
-        try bench.rest()
-        report.add("KB/token, after a push", growth(), goal: .atMost(0.35))
+        report.add("KB/token, after a push", try growth(), goal: .atMost(0.35))
+        report.add("KB/token, at the peak", [(bench.peakKilobytes - before) / Double(tokens)], goal: nil)
+    }
+
+    /// The goals are about the smallest name and token. This is what an operator has to plan for.
+    func memoryInUse(_ report: inout GoalReport) throws(Fault) {
+        let bench = try GoalCluster(keyIntervalMilliseconds: 100)
+        defer { bench.end() }
+        let (targets, events) = (TokenLoad.activities(scaled(100_000)), 16)
+        report.notes.append(
+            "in use: \(targets.count) names with \(events) events and a token of 160 digits, a user and a device each; "
+                + "includes buffers")
+        let load = try AckLoad([bench.settings], keys: targets.count, noteBytes: 50)
+        let before = try bench.restingKilobytes()
+        try TokenLoad.register(targets.indices, for: targets, bench.settings, isLifelike: true)
+        try fill(load, events * targets.count)
+        let growth = try bench.restingKilobytes() - before
+        report.add("KB/name with a token, in use", [growth / Double(targets.count)], goal: nil)
     }
 
     func start(_ report: inout GoalReport) throws(Fault) {

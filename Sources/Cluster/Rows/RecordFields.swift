@@ -1,0 +1,79 @@
+import Delivery
+import LiveActivity
+import Wire
+
+/// The fields of a `Record` one by one, and their stored form. `Record` says what each means.
+///
+/// Byte 0 is the layout's version; a reader refuses versions it does not know. All integers are big-endian.
+struct RecordFields: Hashable {
+    /// Version of the layout.
+    static let layoutVersion: UInt8 = 5
+    /// The same with the audience of a start at the end.
+    static let startLayoutVersion: UInt8 = 6
+    /// Longest payload that is read back, in bytes.
+    static let payloadBytesMax = 32_768
+    /// Longest event ID and producer name that are read back, in bytes.
+    static let nameBytesMax = 255
+
+    var version = Version(epoch: 0, sequence: 0)
+    var born: UInt64 = 0
+    var instance: UInt32 = 0
+    var stampSeconds: Int64 = 0
+    var event = EventKind.update
+    var important = false
+    var priority: UInt8 = 0
+    var revision: Int64?
+    var notBeforeMilliseconds: Int64?
+    var expiresAtMilliseconds: Int64?
+    var acceptedAtMilliseconds: Int64 = 0
+    var eventID: [UInt8] = []
+    var producer: [UInt8] = []
+    var audience: [UInt8] = []
+    var layout = PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace)
+    var payload: [UInt8] = []
+
+    /// Writes the fields without recent events, or checks a row's value. A reader copies no bytes but the audience's.
+    /// Returns where the recent events lie.
+    mutating func code(_ coder: inout Coder) -> Range<Int> {
+        var form = audience.isEmpty ? Self.layoutVersion : Self.startLayoutVersion
+        coder.field(&form)
+        coder.require(form == Self.layoutVersion || form == Self.startLayoutVersion)
+        coder.field(&version.epoch)
+        coder.field(&version.sequence)
+        coder.field(&born)
+        coder.require(born <= version.sequence && version.sequence <= Version.sequenceMax)
+        coder.field(&instance)
+        coder.require(instance > 0)
+        coder.field(&stampSeconds)
+        coder.choice(&event)
+        coder.field(&important)
+        // A later release may put flags here that this one can do without.
+        var flags: UInt8 = 0
+        coder.field(&flags)
+        coder.field(&priority)
+        coder.optional(&revision)
+        coder.optional(&notBeforeMilliseconds)
+        coder.optional(&expiresAtMilliseconds)
+        coder.field(&acceptedAtMilliseconds)
+        _ = eventID.withUnsafeBytes { coder.place(of: $0, limit: Self.nameBytesMax) }
+        _ = producer.withUnsafeBytes { coder.place(of: $0, limit: Self.nameBytesMax) }
+        layout.code(&coder)
+        let place = payload.withUnsafeBytes { coder.place(of: $0, limit: Self.payloadBytesMax) }
+        coder.require(layout.fits(payloadBytes: place.count))
+        if coder.isReading { RecentEvents.check(&coder) } else { coder.write(0 as UInt8) }
+        let recent = place.upperBound..<coder.offset
+        guard form == Self.startLayoutVersion else { return recent }
+        coder.bytes(&audience, limit: StartAudience.bytesMax)
+        coder.require(StartAudience(packed: audience) != nil)
+        return recent
+    }
+
+    /// Where `code` puts the fields that come before the first one of a varying length.
+    enum Offset: Int {
+        case epoch = 1, sequence = 9, born = 17, instance = 25, stamp = 29, event = 37, important = 38, priority = 40
+        case revision = 41
+    }
+
+    /// The bytes that `code` writes for the `PayloadLayout`.
+    static let layoutBytes = 9
+}

@@ -1,0 +1,57 @@
+/// The kind, key and value of a shard's row.
+///
+/// Key and value lie in one array. The shard's table holds it, and the owner's names, records and tokens point into it
+/// instead of keeping copies (Docs/Decisions/0017).
+public struct RowContent: Hashable, Sendable {
+    /// The key, followed by the value.
+    public let bytes: [UInt8]
+    private let shortKeyCount: UInt16
+    /// What the row holds: `StoredKind`'s number.
+    public let kind: UInt8
+    /// False for a tombstone.
+    public let hasValue: Bool
+
+    /// Takes bytes that are joined already. A key has at most `ShardRow.keyBytesMax`.
+    public init(kind: UInt8, bytes: [UInt8], keyCount: Int, hasValue: Bool = true) {
+        self.kind = kind
+        self.bytes = bytes
+        self.hasValue = hasValue
+        shortKeyCount = UInt16(keyCount)
+    }
+
+    /// Copies a key and a value; nil makes a tombstone.
+    public init(kind: UInt8, key: [UInt8], value: [UInt8]?) { self.init(kind: kind, joining: key[...], value?[...]) }
+
+    /// The same for parts of arrays.
+    public init(kind: UInt8, joining key: ArraySlice<UInt8>, _ value: ArraySlice<UInt8>?) {
+        let bytes = key.withUnsafeBytes { key in (value ?? []).withUnsafeBytes { [UInt8](joining: key, $0) } }
+        self.init(kind: kind, bytes: bytes, keyCount: key.count, hasValue: value != nil)
+    }
+
+    /// The length of the key, and so where the value begins.
+    public var keyCount: Int { Int(shortKeyCount) }
+
+    /// A copy of the key.
+    public var key: [UInt8] { withKey { [UInt8]($0) } }
+
+    /// A copy of the value; nil for a tombstone.
+    public var value: [UInt8]? { hasValue ? withValue { [UInt8]($0) } : nil }
+
+    /// The row that deletes this one.
+    public var tombstone: Self { Self(kind: kind, bytes: key, keyCount: keyCount, hasValue: false) }
+
+    /// Lends the key.
+    @inlinable public func withKey<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+        bytes.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[..<keyCount])) }
+    }
+
+    /// Lends the value, which is empty in a tombstone.
+    @inlinable public func withValue<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+        bytes.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[keyCount...])) }
+    }
+
+    /// Whether both have the same kind and key, so that one replaces the other.
+    public func hasName(of other: Self) -> Bool {
+        kind == other.kind && withKey { own in other.withKey { own.hasSameBytes(as: $0) } }
+    }
+}
