@@ -13,13 +13,16 @@ final class GoalCluster {
     /// The producer's settings. It talks to the first node, and waits long for a busy one.
     let settings: ProducerSettings
 
-    init(nodes: Int = 1, delayMilliseconds: Int = 0, keyIntervalMilliseconds: Int = 1000) throws(Fault) {
+    init(
+        nodes: Int = 1, delayMilliseconds: Int = 0, keyIntervalMilliseconds: Int = 1000, gatherMilliseconds: Int? = nil
+    ) throws(Fault) {
         let server = try NeutralServer(cpu: -1, delayMilliseconds: delayMilliseconds)
-        let variables = [
+        var variables = [
             "CARILLON_ENVIRONMENT_SIMULATOR_SEND_PORT": "\(server.port)",
             "CARILLON_ENVIRONMENT_SIMULATOR_CA_FILE": server.authorityFile,
             "CARILLON_DELIVERY_KEY_INTERVAL_MS": "\(keyIntervalMilliseconds)",
         ]
+        variables["CARILLON_DELIVERY_GATHER_MS"] = gatherMilliseconds.map { "\($0)" }
         self.server = server
         if nodes > 1 {
             let bench = try ClusterBench(nodes: nodes, insecure: false, keysMax: 0, variables: variables)

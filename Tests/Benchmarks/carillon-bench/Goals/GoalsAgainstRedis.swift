@@ -42,7 +42,8 @@ extension GoalsBenchmark {
                 + "no encryption, order or look-up; to the worker's answer",
         ]
         report.note(missing: redis.missing)
-        let bench = try GoalCluster(nodes: nodes, delayMilliseconds: Int(delay))
+        let bench = try GoalCluster(nodes: nodes, delayMilliseconds: Int(delay), gatherMilliseconds: gather)
+        if let gather { report.notes.append("gather_ms = \(gather)") }
         defer { bench.end() }
         let targets = TokenLoad.activities(10_000)
         try TokenLoad.register(targets.indices, for: targets, bench.settings)

@@ -3,7 +3,7 @@ import Codes
 
 /// The goals for speed and memory, measured in turn with Redis, a Go worker and h2load (Docs/Benchmarks.md).
 ///
-/// `carillon-bench goals [ROW…] [-o json] [--rounds N] [--seconds N] [--scale PERCENT]`.
+/// `carillon-bench goals [ROW…] [-o json] [--rounds N] [--seconds N] [--scale PERCENT] [--gather MS]`.
 struct GoalsBenchmark {
     /// The rows, which can also be chosen by their numbers from 1.
     private enum Row: String, CaseIterable {
@@ -17,6 +17,8 @@ struct GoalsBenchmark {
     let seconds: Int
     /// The percentage of names and tokens in the rows that have many.
     let scale: Int
+    /// `delivery.gather_ms` in the rows `push…`; nil leaves the default.
+    let gather: Int?
 
     /// A number of names or tokens at the chosen scale.
     func scaled(_ count: Int) -> Int { count * scale / 100 }
@@ -26,14 +28,16 @@ struct GoalsBenchmark {
         let arguments = NodeBench.Arguments(words)
         let goals = GoalsBenchmark(
             rounds: arguments["rounds", default: 3], seconds: arguments["seconds", default: 4],
-            scale: arguments["scale", default: 100])
+            scale: arguments["scale", default: 100], gather: arguments["gather"])
         let rows = arguments.operands.compactMap { word in
             Row(rawValue: word) ?? zip(1..., Row.allCases).first { $0.0 == Int(word) }?.1
         }
         guard rows.count == arguments.operands.count, goals.rounds > 0, goals.seconds > 0,
-            (1...100).contains(goals.scale), !words.contains("--help")
+            (1...100).contains(goals.scale), (0...50).contains(goals.gather ?? 0),
+            arguments.hasOnly(["rounds", "seconds", "scale", "gather"])
         else {
             print("usage: carillon-bench goals [ROW…] [-o json] [--rounds N] [--seconds N] [--scale 1…100]")
+            print("       --gather 0…50 sets delivery.gather_ms in the rows push…")
             print("rows, by name or number: " + Row.allCases.map(\.rawValue).joined(separator: " "))
             return 64
         }

@@ -14,6 +14,7 @@ enum NodeBench {
         /// The words that are neither an option nor its value.
         private(set) var operands: [String] = []
         private var numbers: [String: Int] = [:]
+        private var isWellFormed = true
 
         init(_ words: [String]) {
             var words = words[...]
@@ -22,12 +23,19 @@ enum NodeBench {
                     operands.append(word)
                     continue
                 }
-                guard let value = words.popFirst() else { break }
+                let value = words.popFirst() ?? ""
+                if word == "-o" ? value != "json" : Int(value) == nil { isWellFormed = false }
                 if word == "-o" { json = value == "json" } else { numbers[word] = Int(value) }
             }
         }
 
-        subscript(name: String, default value: Int) -> Int { numbers["--" + name] ?? value }
+        subscript(name: String, default value: Int) -> Int { self[name] ?? value }
+        subscript(name: String) -> Int? { numbers["--" + name] }
+
+        /// Whether every option is one of these or `-o json`, and has a number.
+        func hasOnly(_ names: [String]) -> Bool {
+            isWellFormed && Set(numbers.keys).isSubset(of: names.map { "--" + $0 })
+        }
     }
 
     /// Runs a benchmark; a fault is printed and becomes the exit status.
