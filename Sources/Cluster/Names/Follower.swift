@@ -17,7 +17,7 @@ class Follower {
         }
     }
 
-    /// A token replaces it by an equal one when its row is written again.
+    /// That of a `TokenEntry` must lie in the token's row, and moves when the row is written again.
     var destination: Destination
     /// Whether it is a token that named its instance before a start of that could leave. This is not stored.
     var forestallsStart = false

@@ -126,7 +126,8 @@ final class Name {
         for sending in unsettled { sending.devices = [] }
         (newest, beside, unsettled, owed, asked) = (nil, nil, UnsettledEvents(), [], nil)
         // Queues may hold a vacated name for hours, and it must not hold its last payload.
-        (recent, stem) = (RecentEvents(), KeyStem(key))
+        stem.unshare()
+        recent = RecentEvents()
         unsentSinceMilliseconds = nil
     }
 

@@ -16,7 +16,7 @@ public enum InstanceState: UInt8, Sendable, CaseIterable {
 /// The most recent message of a name: what is stored, copied and brought to the devices.
 ///
 /// A record keeps only its stored form (`RecordFields`) and reads its fields from that. Once it is written, those bytes
-/// are its row in the shard's table, and so lie in memory once. Times are clamped to a safe range, because producers
+/// are its row in the shard's table, and so lie in memory once. Times are clamped when read, because producers
 /// may send any number, and disks and replicas hold what they sent.
 public struct Record: Hashable, Sendable {
     /// The stored form begins at `start`, behind the row's key, and is known to be well-formed.

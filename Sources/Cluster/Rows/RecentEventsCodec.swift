@@ -83,7 +83,8 @@ extension RecentEvents {
     private static var flagsOffset: Int { 10 }
     private static var distanceOffset: Int { 11 }
 
-    /// Lends the list if it is even and not empty; otherwise returns nil.
+    /// Lends the list if it is even and not empty; otherwise returns nil. No event of a well-formed list is shorter
+    /// than an even one, so the length tells.
     @inline(__always) func withEven<Result>(_ body: (Even) -> Result?) -> Result? {
         withStored { $0.count == Self.headBytes + Int($0[0]) * Self.evenItemBytes ? body(Even(bytes: $0)) : nil }
     }

@@ -52,8 +52,8 @@ public struct HashIndex: Sendable {
         slots[hole] = Slot()
     }
 
-    /// The high bits of a hash decide. Slots therefore keep their order when the table grows, which makes that cheap
-    /// enough to do in small steps.
+    /// The high bits of a hash decide. Slots therefore keep their order when the table grows, which makes it cheap
+    /// enough to grow by only a quarter each time.
     @inlinable func home(of hash: UInt32) -> Int { Int((UInt64(hash) &* UInt64(slots.count)) >> 32) }
     @inlinable func slot(after slot: Int) -> Int { slot + 1 == slots.count ? 0 : slot + 1 }
     private func steps(from: Int, to: Int) -> Int { to >= from ? to - from : to + slots.count - from }

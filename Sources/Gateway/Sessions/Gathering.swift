@@ -10,7 +10,7 @@ public struct Gathering: Sendable {
         case measuring
         /// They gather, and their rate is compared with this one, in messages a second.
         case trying(rate: Int64)
-        /// They gather until the rate is measured again: at `until`, or when it has fallen to half of this one.
+        /// They gather until the rate is measured again: at `until`, or when it is half or twice this one.
         case keeping(rate: Int64, until: Int64)
     }
 
@@ -34,6 +34,8 @@ public struct Gathering: Sendable {
     private var since: Int64 = 0
     private var messages: Int64 = 0
     private var turns: Int64 = 0
+    /// The messages in the first half of the time that a rate is measured.
+    private var earlyMessages: Int64 = 0
     private var singles = 0
     private var pause = Self.pauses.lowerBound
     private var nextTrial = Int64.min
@@ -47,6 +49,7 @@ public struct Gathering: Sendable {
         turns += 1
         singles = count == 1 ? singles + 1 : 0
         let elapsed = now - since
+        if elapsed <= Self.measureMilliseconds / 2 { earlyMessages = messages }
         let rate = messages * 1000 / max(1, elapsed)
         let isMeasured = elapsed >= Self.measureMilliseconds
         switch phase {
@@ -54,7 +57,9 @@ public struct Gathering: Sendable {
             guard isMeasured else { return }
             // Gathering must at least halve the turns to be worth its delay.
             let isWorthIt = turns * milliseconds >= 2 * elapsed && rate * milliseconds < Self.manyMessages * 1000
-            begin(now >= nextTrial && isWorthIt ? .trying(rate: rate) : .measuring, now)
+            // A producer that has only just begun would be measured too low, and its trial would pass however slow.
+            let isSteady = earlyMessages * 5 >= messages * 2
+            begin(now >= nextTrial && isWorthIt && isSteady ? .trying(rate: rate) : .measuring, now)
         case _ where singles >= Self.singlesMax: giveUp(now)
         case .trying(let before):
             if turns >= 2 && rate * 2 < before || isMeasured && rate * 10 < before * 8 {
@@ -64,7 +69,7 @@ public struct Gathering: Sendable {
             }
         case .keeping(let before, let end):
             pause = Self.pauses.lowerBound
-            if isMeasured { begin(now >= end || rate * 2 < before ? .measuring : phase, now) }
+            if isMeasured { begin(now >= end || rate * 2 < before || rate > before * 2 ? .measuring : phase, now) }
         }
         if case .measuring = phase { return }
         if isAll, Int64(count) < Self.manyMessages { until = now + milliseconds }
@@ -77,6 +82,6 @@ public struct Gathering: Sendable {
     }
 
     private mutating func begin(_ next: Phase, _ now: Int64) {
-        (phase, since, messages, turns, singles) = (next, now, 0, 0, 0)
+        (phase, since, messages, earlyMessages, turns, singles) = (next, now, 0, 0, 0, 0)
     }
 }

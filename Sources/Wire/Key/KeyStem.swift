@@ -29,6 +29,9 @@ public struct KeyStem: Sendable {
         if row.withKey(equals) { storage = row.bytes }
     }
 
+    /// Copies the stem out of the row that it shares.
+    public mutating func unshare() { storage = Array(bytes) }
+
     private func equals(_ other: UnsafeRawBufferPointer) -> Bool {
         storage.withUnsafeBytes { UnsafeRawBufferPointer(rebasing: $0[..<count]).hasSameBytes(as: other) }
     }

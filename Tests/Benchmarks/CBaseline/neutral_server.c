@@ -8,6 +8,7 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <nghttp2/nghttp2.h>
+#include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <signal.h>
 #include <stdio.h>
@@ -180,6 +181,8 @@ static void end(int epoll, connection *c) {
     epoll_ctl(epoll, EPOLL_CTL_DEL, c->fd, NULL);
     if (c->session) nghttp2_session_del(c->session);
     SSL_free(c->ssl);
+    // OpenSSL would blame the next connection for what a killed client has left in its queue of errors.
+    ERR_clear_error();
     close(c->fd);
     free(c);
 }

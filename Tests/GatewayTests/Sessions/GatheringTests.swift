@@ -6,7 +6,9 @@ import Testing
 @Suite struct GatheringTests {
     /// Runs for 20 s. A stream sends `perMillisecond` whatever happens; each of the `waiting` callers sends again
     /// 1 ms after its message was taken. Returns the messages and the turns that took any.
-    private func run(milliseconds: Int64 = 5, perMillisecond: Double = 0, streamEnds: Int64 = .max, waiting: Int = 0)
+    private func run(
+        milliseconds: Int64 = 5, perMillisecond: Double = 0, streamEnds: Int64 = .max, waiting: Int = 0, from: Int64 = 0
+    )
         -> (
             messages: Int, turns: Int
         )
@@ -15,7 +17,7 @@ import Testing
         var (messages, turns, streamed) = (0, 0, 0)
         for now in 1...Int64(20_000) where now >= gathering.until {
             let due = Int(Double(min(now, streamEnds)) * perMillisecond)
-            let count = due - streamed + waiting
+            let count = due - streamed + (now >= from ? waiting : 0)
             streamed = due
             gathering.took(count, isAll: true, now: now)
             messages += count
@@ -36,6 +38,13 @@ import Testing
 
     @Test(arguments: [1, 2, 8, 30]) func callersThatWaitForTheirAnswersAreHardlySlowed(_ count: Int) {
         #expect(run(waiting: count).messages > count * 20_000 * 96 / 100)
+    }
+
+    @Test(arguments: [0.02, 0.3]) func callersThatJoinAThinnerStreamAreHardlySlowed(_ perMillisecond: Double) {
+        for from in stride(from: Int64(1_000), to: 1_100, by: 5) {
+            let result = run(milliseconds: 10, perMillisecond: perMillisecond, waiting: 8, from: from)
+            #expect(result.messages > 8 * 18_000, "\(from)")
+        }
     }
 
     @Test func callersThatWaitAreFreedSoonAfterTheStreamHasEnded() {

@@ -12,11 +12,15 @@ final class TokenEntry: Follower {
             var followsSinceMilliseconds: Int64?
             var disputedSequence: UInt64 = 0
             var doubt: TokenDoubt?
+
+            var arePlain: Bool { followsSinceMilliseconds == nil && disputedSequence == 0 && doubt == nil }
         }
 
         let fields: Fields
+        /// The shared notes that these are a changed copy of.
+        let original: Notes?
 
-        init(_ fields: Fields) { self.fields = fields }
+        init(_ fields: Fields, original: Notes? = nil) { (self.fields, self.original) = (fields, original) }
     }
 
     /// A name and its tokens hold each other until `TokenTable` parts them.
@@ -84,7 +88,9 @@ final class TokenEntry: Follower {
     private func note(_ change: (inout Notes.Fields) -> Void) {
         var fields = notes.fields
         change(&fields)
-        notes = Notes(fields)
+        let shared = notes.original ?? notes
+        // All tokens of an app may be on trial at once, so those that pass give the memory back.
+        notes = fields.arePlain ? shared : Notes(fields, original: shared)
     }
 }
 

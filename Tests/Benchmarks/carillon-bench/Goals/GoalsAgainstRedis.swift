@@ -48,7 +48,8 @@ extension GoalsBenchmark {
         let targets = TokenLoad.activities(10_000)
         try TokenLoad.register(targets.indices, for: targets, bench.settings)
         let load = try DeliveryLoad(bench.settings, targets: targets)
-        _ = try load.run(perSecond: targets.count / 2, seconds: 2)
+        // A token's second push takes another connection than its first, so the warm-up goes beyond one for each.
+        _ = try load.run(perSecond: targets.count / 2, seconds: 3)
         try bench.rest()
         let arguments = [
             "-servers", "\(nodes)", "-rate", "\(rate)", "-apns", "127.0.0.1:\(bench.server.port)",
