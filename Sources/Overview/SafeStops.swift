@@ -26,6 +26,10 @@ public struct SafeStops: Sendable {
     public private(set) var safe: [String] = []
     /// The nodes that must keep running, and why.
     public private(set) var notSafe: [(node: String, why: Why)] = []
+    /// The zones whose nodes can all be stopped together.
+    public private(set) var safeZones: [String] = []
+    /// Why the other zones cannot. A zone is in neither list while some node's program does not report on zones.
+    public private(set) var notSafeZones: [String: Why] = [:]
 
     /// Judges the nodes' status documents.
     public init(_ answers: [NodeAnswer]) {
@@ -43,18 +47,27 @@ public struct SafeStops: Sendable {
         // These nodes answer but cannot vote.
         let mute = documents.flatMap(ClusterHealth.troubles(toldBy:)).filter { Self.withoutVote.contains($0.code) }
         let able = Set(names).subtracting(mute.map(\.about))
+        func obstacle(toStop nodes: [String], neededBy shards: Int64) -> Why? {
+            if shards > 0 { return .copies(shards) }
+            let left = voters.count { !nodes.contains($0) && able.contains($0) }
+            if left < voters.count / 2 + 1 { return .votes(voters.count) }
+            return owned < total ? .unknown : nil
+        }
         for name in names {
-            let shards = Self.needed(name, documents)
-            let left = voters.count { $0 != name && able.contains($0) }
-            if shards > 0 {
-                notSafe.append((name, .copies(shards)))
-            } else if left < voters.count / 2 + 1 {
-                notSafe.append((name, .votes(voters.count)))
-            } else if owned < total {
-                notSafe.append((name, .unknown))
+            if let why = obstacle(toStop: [name], neededBy: Self.needed(name, documents)) {
+                notSafe.append((name, why))
             } else {
                 safe.append(name)
             }
+        }
+        let needs = documents.compactMap { $0["copies"]?["needed_zones"]?.array }
+        guard needs.count == documents.count else { return }
+        let zones = Dictionary(grouping: answers) { $0.document?["cluster"]?["node"]?["zone"]?.string ?? "" }
+        for (zone, nodes) in zones.sorted(by: { $0.key < $1.key }) where !zone.isEmpty {
+            let shards = needs.joined().filter { $0["zone"]?.string == zone }.compactMap { $0["shards"]?.integer }
+            let count = shards.reduce(0) { $0 + Int64(UInt16(clamping: $1)) }
+            notSafeZones[zone] = obstacle(toStop: nodes.map(\.name), neededBy: count)
+            if notSafeZones[zone] == nil { safeZones.append(zone) }
         }
     }
 

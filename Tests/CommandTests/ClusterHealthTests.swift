@@ -330,4 +330,18 @@ import Testing
         #expect(text.json["nodes"]?[2]?["answered"]?.bool == false)
         #expect(text.json["nodes"]?[0]?["status"]?["node"]?.string == "n1")
     }
+
+    @Test func aZoneMayStopOnlyIfTheOthersHaveEnoughCopiesAndVotes() {
+        func stops(_ zones: [String: String], needs: JSONValue = []) -> SafeStops {
+            health { name, document in
+                document.with("cluster", "node", "zone", value: .string(zones[name] ?? ""))
+                    .with("copies", "needed_zones", value: name == "n1" ? needs : [])
+            }.stops
+        }
+        let apart = ["n1": "a", "n2": "b", "n3": "c"]
+        #expect(stops(apart).safeZones == ["a", "b", "c"])
+        #expect(stops(apart, needs: [["zone": "b", "shards": 7]]).notSafeZones == ["b": .copies(7)])
+        #expect(stops(["n1": "a", "n2": "a", "n3": "c"]).notSafeZones == ["a": .votes(3)])
+        #expect(stops(apart, needs: .null).safeZones.isEmpty, "an older program says nothing of zones")
+    }
 }

@@ -36,7 +36,7 @@ enum SampleAnswers {
                 "total": 4097, "owned": .integer(owned), "active": .integer(owned), "opening": 0, "closed": 0,
                 "behind": 0, "epoch_max": 5, "rows": 120,
             ],
-            "copies": ["wanted": 3, "short": 0, "lacking": [], "needed": []],
+            "copies": ["wanted": 3, "short": 0, "lacking": [], "needed": [], "needed_zones": []],
         ]
     }
 

@@ -98,7 +98,7 @@ extension NodeSettings: NamedSection {
             required: true),
         .text(
             "zone", \.zone, .any,
-            "Failure domain, for example a rack or an availability zone. Copies of a key are kept in different ones."),
+            "Failure domain, such as a rack or a machine. Copies of a key lie in different ones while enough are up."),
         .integer(
             "weight", \.weight, 0...1000,
             "Share of the keys that it takes relative to other nodes, in per cent; 0 takes none."),

@@ -35,6 +35,7 @@ struct ClusterView {
         self.now = now
         rows = core.rowCount
         copies = CopyCount(wanted: min(settings.cluster.replicas, core.state.present.count { $0.takesShards }))
+        for row in core.members where !row.member.zone.isEmpty { copies.zones[row.member.id] = row.member.zone }
         for shard in 0...Shard.registry { count(core, shard) }
     }
 
@@ -119,6 +120,15 @@ struct ClusterView {
         Figures.copies.write(copies, &json) { json in
             write(core, copies.lacking, "lacking", &json)
             write(core, copies.needed, "needed", &json)
+            json.name("needed_zones")
+            json.beginArray()
+            for (zone, count) in copies.neededZones.sorted(by: { $0.key < $1.key }) {
+                json.beginObject()
+                json.member("zone", zone)
+                json.count("shards", count)
+                json.endObject()
+            }
+            json.endArray()
         }
     }
 

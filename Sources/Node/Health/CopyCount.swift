@@ -11,6 +11,10 @@ struct CopyCount {
     private(set) var lacking: [NodeID: Int] = [:]
     /// For each node, the number of shards that could not go on without it.
     private(set) var needed: [NodeID: Int] = [:]
+    /// The same for each zone, if all its nodes stopped together.
+    private(set) var neededZones: [String: Int] = [:]
+    /// The zones of the nodes that have one.
+    var zones: [NodeID: String] = [:]
 
     init(wanted: Int) { self.wanted = wanted }
 
@@ -20,7 +24,12 @@ struct CopyCount {
         for node in entry.replicas where !inStep.contains(node) { lacking[node, default: 0] += 1 }
         // A new owner needs this many copies to form both a read quorum and a write quorum.
         let enough = max(entry.copiesNeeded, ShardEntry.readsNeeded(of: entry.replicas.count))
-        guard !entry.former.isEmpty || inStep.count - 1 < enough else { return }
+        func needs(_ copies: Int) -> Bool { !entry.former.isEmpty || inStep.count - copies < enough }
+        let places = inStep.compactMap { zones[$0] }
+        for (index, zone) in places.enumerated() where places.firstIndex(of: zone) == index {
+            if needs(places.count { $0 == zone }) { neededZones[zone, default: 0] += 1 }
+        }
+        guard needs(1) else { return }
         for node in inStep { needed[node, default: 0] += 1 }
     }
 }

@@ -29,7 +29,9 @@ struct ClusterText {
         let shards = documents.compactMap { $0["shards"] }
         if let total = shards.compactMap({ $0["total"]?.integer }).max() {
             let active = shards.reduce(0) { $0 + ($1["active"]?.integer ?? 0) }
-            parts.append("\(active) of \(total) shards served")
+            // An owner that lacks copies still counts its shard as active, although it acknowledges nothing.
+            let isStuck = health.troubles.contains { $0.code == .shardsStuck }
+            parts.append("\(active) of \(total) shards \(isStuck ? "owned" : "served")")
         }
         return "\(name): " + parts.joined(separator: ", ")
     }
@@ -42,6 +44,17 @@ struct ClusterText {
 
     /// Whether the cluster consists of one node.
     var isSingle: Bool { documents.contains { $0["cluster"]?["is_single"]?.bool == true } }
+
+    /// Why `--may-stop-zone` refuses, and what to do.
+    func refusal(toStopZone zone: String) -> String {
+        guard !isSingle, health.isHealthy else { return refusal(toStop: "zone \(zone)") }
+        guard let why = health.stops.notSafeZones[zone] else {
+            return "Nothing is known of zone \(zone). See `carillon members` for the zones that the nodes run with, "
+                + "and upgrade nodes whose program is older than this one."
+        }
+        return "Zone \(zone) is not safe to stop: \(why.text). Copies and voters need three zones; if one has just "
+            + "come back, wait longer with --within."
+    }
 
     /// Why `--may-stop` refuses a node, and what to do.
     func refusal(toStop name: String) -> String {

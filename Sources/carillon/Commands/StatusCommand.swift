@@ -24,6 +24,7 @@ enum StatusCommand {
             .flag("watch", "Show every change until Ctrl-C; with -o json one object a line."),
             .flag("exit-when-healthy", "Wait until the cluster is healthy."),
             .text("may-stop", "NAME", "Wait until the cluster is healthy and that node is safe to stop."),
+            .text("may-stop-zone", "ZONE", "The same for all nodes of that zone together."),
             .duration("within", "How long to wait for that.").fallback("60s"),
         ] + Program.askingOptions,
         examples: [
@@ -38,10 +39,17 @@ enum StatusCommand {
         if let toStop, try program.settingsToAsk().node(toStop) == nil {
             throw Fault(.unknownNode, "no section [node.\(Printable.text(toStop))]", at: "--may-stop")
         }
+        let zone = invocation.text("may-stop-zone")
+        if let zone, try !program.settingsToAsk().nodes.contains(where: { $0.zone == zone && !zone.isEmpty }) {
+            throw Fault(.badOptionValue, "no node has the zone '\(Printable.text(zone))'", at: "--may-stop-zone")
+        }
+        if zone != nil, toStop != nil {
+            throw Fault(.badOptionValue, "ask for a node or for a zone, and stop one at a time", at: "--may-stop-zone")
+        }
         // `--watch` uses a short timeout, so that a dead node shows within a second.
         let patience = invocation.flag("watch") ? StatusWatch.patienceMilliseconds : .max
         // One node's answer cannot tell whether the cluster is healthy.
-        let judgesCluster = invocation.flag("watch") || invocation.flag("exit-when-healthy") || toStop != nil
+        let judgesCluster = invocation.flag("watch") || invocation.flag("exit-when-healthy") || toStop ?? zone != nil
         let circle = try NodeCircle(program, invocation, patience: patience, asksAll: judgesCluster)
         defer { circle.close() }
         if judgesCluster { return try StatusWatch(program, invocation, circle).run() }
@@ -108,6 +116,7 @@ private final class StatusWatch {
     private let watches: Bool
     private let endsWhenHealthy: Bool
     private let toStop: String?
+    private let zone: String?
     private let withinMilliseconds: Int64
     private let screen: Screen
     private var shown = ""
@@ -120,7 +129,8 @@ private final class StatusWatch {
         self.circle = circle
         watches = invocation.flag("watch")
         toStop = invocation.text("may-stop")
-        endsWhenHealthy = invocation.flag("exit-when-healthy") || toStop != nil
+        zone = invocation.text("may-stop-zone")
+        endsWhenHealthy = invocation.flag("exit-when-healthy") || toStop ?? zone != nil
         withinMilliseconds = invocation.milliseconds("within") ?? 60_000
         screen = Screen(plain: console.format == .json, environment: program.environment)
     }
@@ -132,15 +142,18 @@ private final class StatusWatch {
             // The first sign of trouble is shown without waiting for a second opinion.
             let answers = looks > 0 ? circle.ask(.status) : circle.askStatus()
             let text = ClusterText(answers)
-            let isWell = text.health.isHealthy && toStop.map(text.health.stops.safe.contains) ?? true
+            let isWell =
+                text.health.isHealthy && toStop.map(text.health.stops.safe.contains) ?? true
+                && zone.map(text.health.stops.safeZones.contains) ?? true
             looks = isWell ? looks + 1 : 0
             // No waiting makes the only node safe to stop.
-            let givesUp = toStop != nil && text.isSingle || Clock.bootMilliseconds() >= deadline
+            let givesUp = toStop ?? zone != nil && text.isSingle || Clock.bootMilliseconds() >= deadline
             let isOver = endsWhenHealthy && (looks >= Self.looksMin || givesUp)
             if watches || isOver { show(text) }
             if isOver {
                 _ = try answers.documents()
                 if let toStop, !isWell { console.say(Printable.text(text.refusal(toStop: toStop))) }
+                if let zone, !isWell { console.say(Printable.text(text.refusal(toStopZone: zone))) }
                 return isWell ? .success : .unhealthy
             }
             Waiting.pause(milliseconds: Self.pauseMilliseconds)

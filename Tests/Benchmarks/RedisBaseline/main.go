@@ -22,6 +22,7 @@ var (
 	payload   = flag.String("payload", "{}", "the body of every event")
 	window    = flag.Int("window", 1, "acks: events in a batch")
 	rate      = flag.Int("rate", 1000, "push: events per second")
+	gather    = flag.Int("gather", 0, "push: least milliseconds between two batches")
 	apns      = flag.String("apns", "", "push: HOST:PORT of the stand-in for APNs")
 	authority = flag.String("authority", "", "push: file with its certificate authority")
 	primary   = flag.String("primary", "", "worker: HOST:PORT of Redis")
@@ -109,10 +110,12 @@ func push(c redis.Conn) {
 				time.Sleep(time.Millisecond)
 				continue
 			}
-			for now := time.Now(); sent < count && !now.Before(due(sent)); sent++ {
+			now := time.Now()
+			for ; sent < count && !now.Before(due(sent)); sent++ {
 				add(c, sent, due(sent))
 			}
 			commit(c)
+			time.Sleep(time.Until(now.Add(time.Duration(*gather) * time.Millisecond)))
 		}
 		latencies := must(reports.ReadString('\n'))
 		figures = fmt.Sprint(float64(count)/time.Since(start).Seconds(), (childrenCPU()-cpu)/float64(count), " ", latencies)

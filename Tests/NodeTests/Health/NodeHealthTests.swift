@@ -239,6 +239,10 @@ import Wire
         three.add(ShardEntry(epoch: 1, replicas: nodes), inStep: [nodes[0], nodes[1]])
         #expect(three.short == 1 && three.lacking == [nodes[2]: 1])
         #expect(three.needed == [nodes[0]: 1, nodes[1]: 1])
+        var zoned = CopyCount(wanted: 3)
+        zoned.zones = [nodes[0]: "a", nodes[1]: "b", nodes[2]: "a"]
+        zoned.add(ShardEntry(epoch: 1, replicas: nodes), inStep: Array(nodes[..<3]))
+        #expect(zoned.needed.isEmpty && zoned.neededZones == ["a": 1])
         var two = CopyCount(wanted: 2)
         two.add(ShardEntry(epoch: 1, replicas: [nodes[0], nodes[1]]), inStep: [nodes[0], nodes[1]])
         #expect(two.short == 0 && two.needed.count == 2, "of two, either loss stops acknowledgements")

@@ -6,7 +6,7 @@ extension GoalsBenchmark {
         let keys = 10_000
         let redis = try RedisBaseline()
         report.notes = [
-            "Carillon: 300 bytes checked and on 2 of 3 disks; \(keys) names, to the owner, no CURVE, sliding window",
+            "Carillon: 275 bytes checked and on 2 of 3 disks; \(keys) names, to the owner, no CURVE, sliding window",
             "Redis: batches of XADD and WAIT 1; two replicas, appendfsync always, no rewriting of the log",
         ]
         report.note(missing: redis.missing)
@@ -74,6 +74,10 @@ extension GoalsBenchmark {
             report.add(figure, ours.map(value), against: "Redis ×\(nodes), Go", theirs.map(value), goal: goal)
         }
         add("CPU µs/push", .ratioAtMost(cpuRatio), \.nodeCPU)
+        // Carillon saves CPU by gathering, which the producers of a Redis could do too.
+        if let run = try redis.round(["-gather", "\(gather ?? 10)"] + arguments, seconds: seconds) {
+            report.add("CPU µs/push", ours.map(\.nodeCPU), against: "the same, gathering", [run.nodeCPU], goal: nil)
+        }
         add("p50 ms above APNs' \(Int(delay))", nil) { $0.p50 - delay }
         add("p99 ms above APNs' \(Int(delay))", lateness) { $0.p99 - delay }
         if undelivered > 0 { report.add("events not seen delivered", [Double(undelivered)], goal: .atMost(0)) }

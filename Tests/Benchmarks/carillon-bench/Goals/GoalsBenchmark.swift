@@ -65,6 +65,7 @@ struct GoalsBenchmark {
         table.notes += [
             "medians of \(rounds) interleaved rounds, of \(seconds) s where a rate is measured; debt and memory once",
             "all processes share the CPUs; CPU is user and system time, without producers and the stand-in for APNs",
+            "budgets and limits are raised so far that none applies",
             ProcessFigures.machine,
         ]
         if scale < 100 { table.notes.append("SCALE \(scale) %: only --scale 100 settles the goals of rows 5 to 9") }
