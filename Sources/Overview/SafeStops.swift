@@ -26,8 +26,8 @@ public struct SafeStops: Sendable {
     public private(set) var safe: [String] = []
     /// The nodes that must keep running, and why.
     public private(set) var notSafe: [(node: String, why: Why)] = []
-    /// The zones whose nodes can all be stopped together.
-    public private(set) var safeZones: [String] = []
+    /// The zones whose nodes can all be stopped together, with the nodes that run in each.
+    public private(set) var safeZones: [String: Set<String>] = [:]
     /// Why the other zones cannot. A zone is in neither list while some node's program does not report on zones.
     public private(set) var notSafeZones: [String: Why] = [:]
 
@@ -63,11 +63,11 @@ public struct SafeStops: Sendable {
         let needs = documents.compactMap { $0["copies"]?["needed_zones"]?.array }
         guard needs.count == documents.count else { return }
         let zones = Dictionary(grouping: answers) { $0.document?["cluster"]?["node"]?["zone"]?.string ?? "" }
-        for (zone, nodes) in zones.sorted(by: { $0.key < $1.key }) where !zone.isEmpty {
+        for (zone, nodes) in zones where !zone.isEmpty {
             let shards = needs.joined().filter { $0["zone"]?.string == zone }.compactMap { $0["shards"]?.integer }
             let count = shards.reduce(0) { $0 + Int64(UInt16(clamping: $1)) }
             notSafeZones[zone] = obstacle(toStop: nodes.map(\.name), neededBy: count)
-            if notSafeZones[zone] == nil { safeZones.append(zone) }
+            if notSafeZones[zone] == nil { safeZones[zone] = Set(nodes.map(\.name)) }
         }
     }
 

@@ -339,7 +339,7 @@ import Testing
             }.stops
         }
         let apart = ["n1": "a", "n2": "b", "n3": "c"]
-        #expect(stops(apart).safeZones == ["a", "b", "c"])
+        #expect(stops(apart).safeZones == ["a": ["n1"], "b": ["n2"], "c": ["n3"]])
         #expect(stops(apart, needs: [["zone": "b", "shards": 7]]).notSafeZones == ["b": .copies(7)])
         #expect(stops(["n1": "a", "n2": "a", "n3": "c"]).notSafeZones == ["a": .votes(3)])
         #expect(stops(apart, needs: .null).safeZones.isEmpty, "an older program says nothing of zones")

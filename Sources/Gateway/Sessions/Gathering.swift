@@ -36,6 +36,8 @@ public struct Gathering: Sendable {
     private var turns: Int64 = 0
     /// The messages in the first half of the time that a rate is measured.
     private var earlyMessages: Int64 = 0
+    /// Whether the last measurement was put aside because most of its messages came late.
+    private var wasRising = false
     private var singles = 0
     private var pause = Self.pauses.lowerBound
     private var nextTrial = Int64.min
@@ -58,8 +60,9 @@ public struct Gathering: Sendable {
             // Gathering must at least halve the turns to be worth its delay.
             let isWorthIt = turns * milliseconds >= 2 * elapsed && rate * milliseconds < Self.manyMessages * 1000
             // A producer that has only just begun would be measured too low, and its trial would pass however slow.
-            let isSteady = earlyMessages * 5 >= messages * 2
-            begin(now >= nextTrial && isWorthIt && isSteady ? .trying(rate: rate) : .measuring, now)
+            // The next measurement counts in any case, since a stream may have a rhythm.
+            wasRising = !wasRising && isWorthIt && earlyMessages * 5 < messages * 2
+            begin(now >= nextTrial && isWorthIt && !wasRising ? .trying(rate: rate) : .measuring, now)
         case _ where singles >= Self.singlesMax: giveUp(now)
         case .trying(let before):
             if turns >= 2 && rate * 2 < before || isMeasured && rate * 10 < before * 8 {

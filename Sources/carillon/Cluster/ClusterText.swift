@@ -49,11 +49,16 @@ struct ClusterText {
     func refusal(toStopZone zone: String) -> String {
         guard !isSingle, health.isHealthy else { return refusal(toStop: "zone \(zone)") }
         guard let why = health.stops.notSafeZones[zone] else {
-            return "Nothing is known of zone \(zone). See `carillon members` for the zones that the nodes run with, "
-                + "and upgrade nodes whose program is older than this one."
+            return "Zone \(zone) cannot be judged. Restart, one at a time, the nodes that `carillon members` shows "
+                + "with another zone than the configuration, or with an older program."
         }
-        return "Zone \(zone) is not safe to stop: \(why.text). Copies and voters need three zones; if one has just "
-            + "come back, wait longer with --within."
+        let advice =
+            if case .votes = why {
+                "Name nodes of three zones in `voters`."
+            } else {
+                "It takes three copies in three zones; if one has just come back, wait longer with --within."
+            }
+        return "Zone \(zone) is not safe to stop: \(why.text). \(advice)"
     }
 
     /// Why `--may-stop` refuses a node, and what to do.

@@ -40,7 +40,8 @@ enum StatusCommand {
             throw Fault(.unknownNode, "no section [node.\(Printable.text(toStop))]", at: "--may-stop")
         }
         let zone = invocation.text("may-stop-zone")
-        if let zone, try !program.settingsToAsk().nodes.contains(where: { $0.zone == zone && !zone.isEmpty }) {
+        let inZone = zone == nil ? [] : try program.settingsToAsk().nodes.filter { $0.zone == zone }.map(\.name)
+        if let zone, zone.isEmpty || inZone.isEmpty {
             throw Fault(.badOptionValue, "no node has the zone '\(Printable.text(zone))'", at: "--may-stop-zone")
         }
         if zone != nil, toStop != nil {
@@ -52,7 +53,7 @@ enum StatusCommand {
         let judgesCluster = invocation.flag("watch") || invocation.flag("exit-when-healthy") || toStop ?? zone != nil
         let circle = try NodeCircle(program, invocation, patience: patience, asksAll: judgesCluster)
         defer { circle.close() }
-        if judgesCluster { return try StatusWatch(program, invocation, circle).run() }
+        if judgesCluster { return try StatusWatch(program, invocation, circle, inZone: inZone).run() }
         let answers = circle.askStatus()
         let documents = try answers.documents()
         if invocation.text("node") != nil || invocation.text("endpoint") != nil {
@@ -117,6 +118,8 @@ private final class StatusWatch {
     private let endsWhenHealthy: Bool
     private let toStop: String?
     private let zone: String?
+    /// The nodes that the configuration has in `zone`. The operator will stop these, whatever zone they run with.
+    private let inZone: [String]
     private let withinMilliseconds: Int64
     private let screen: Screen
     private var shown = ""
@@ -124,7 +127,8 @@ private final class StatusWatch {
     private static let looksMin = 5
     private var looks = 0
 
-    init(_ program: Program, _ invocation: Invocation, _ circle: NodeCircle) {
+    init(_ program: Program, _ invocation: Invocation, _ circle: NodeCircle, inZone: [String]) {
+        self.inZone = inZone
         console = program.console
         self.circle = circle
         watches = invocation.flag("watch")
@@ -144,7 +148,7 @@ private final class StatusWatch {
             let text = ClusterText(answers)
             let isWell =
                 text.health.isHealthy && toStop.map(text.health.stops.safe.contains) ?? true
-                && zone.map(text.health.stops.safeZones.contains) ?? true
+                && zone.map { text.health.stops.safeZones[$0] == Set(inZone) } ?? true
             looks = isWell ? looks + 1 : 0
             // No waiting makes the only node safe to stop.
             let givesUp = toStop ?? zone != nil && text.isSingle || Clock.bootMilliseconds() >= deadline
@@ -154,6 +158,7 @@ private final class StatusWatch {
                 _ = try answers.documents()
                 if let toStop, !isWell { console.say(Printable.text(text.refusal(toStop: toStop))) }
                 if let zone, !isWell { console.say(Printable.text(text.refusal(toStopZone: zone))) }
+                if zone != nil, isWell { console.say("Safe to stop together: \(inZone.joined(separator: ", ")).") }
                 return isWell ? .success : .unhealthy
             }
             Waiting.pause(milliseconds: Self.pauseMilliseconds)

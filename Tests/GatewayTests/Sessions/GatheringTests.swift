@@ -31,6 +31,18 @@ import Testing
         #expect(result.messages >= 19_995 && result.turns < 4_500)
     }
 
+    @Test func aStreamWithARhythmGathersToo() {
+        var gathering = Gathering(milliseconds: 10)
+        var (waiting, turns) = (0, 0)
+        for now in 1...Int64(20_000) {
+            waiting += now % 100 == 70 ? 51 : 1
+            guard now >= gathering.until else { continue }
+            gathering.took(waiting, isAll: true, now: now)
+            (waiting, turns) = (0, turns + 1)
+        }
+        #expect(turns < 4_000)
+    }
+
     @Test func aThinStreamNeverWaits() {
         let result = run(perMillisecond: 0.1)
         #expect(result.turns == result.messages)
