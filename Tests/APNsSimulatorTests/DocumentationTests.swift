@@ -4,9 +4,9 @@ import Testing
 @testable import APNsSimulator
 
 /// Docs/Simulator.md says what the simulator does. `CARILLON_UPDATE_DOCS=1 swift test --filter DocumentationTests`
-/// writes its tables anew.
+/// regenerates the tables of its error reference.
 @Suite(.serialized) struct DocumentationTests {
-    private static let page = "Docs/Simulator.md"
+    private static let page = "Docs/Reference/SimulatorErrors.md"
 
     @Test func theOrderOfChecks() throws {
         try Page.compare(Self.page, part: "order of checks", with: ProvocationPage.order())
@@ -26,7 +26,8 @@ import Testing
     }
 
     @Test func everyNameIsThere() throws {
-        let text = String(decoding: try TestFile.contents(Page.root + "/" + Self.page), as: UTF8.self)
+        let bytes = try ["Docs/Simulator.md", Self.page].flatMap { try TestFile.contents(Page.root + "/" + $0) }
+        let text = String(decoding: bytes, as: UTF8.self)
         let names =
             Reason.allCases.map(\.rawValue) + Faults.Sabotage.allCases.map(\.rawValue)
             + CountRule.allCases.map(\.rawValue) + SwitchRule.allCases.map(\.rawValue)
