@@ -81,7 +81,8 @@ extension Gateway {
             revision: publish.revision, notBeforeMilliseconds: publish.notBeforeMilliseconds,
             expiresAtMilliseconds: publish.expiresAtMilliseconds,
             audience: inspection.event == .start ? StartAudience(publish, inspection) : nil, payload: publish.payload,
-            layout: inspection.layout, wantsReceipts: publish.receipts)
+            layout: inspection.layout, wantsReceipts: publish.receipts, conflates: publish.conflate,
+            isUnstored: publish.noStore)
         let limits = limits(of: call.user)
         (input.namesMax, input.startsMax) = (limits.names, limits.updateTokens)
         return input

@@ -11,6 +11,7 @@ extension Route {
     static let eventMembers: [Member] = [
         instance, .word("event", ["start", "update", "end"], "Must be what `aps.event` says; required for a start."),
         .flag("important", "Keeps its place until it is sent or expires."),
+        .flag("conflate", "Treat an update with an alert as a plain one: priority 5, and a later one may replace it."),
         .integer("priority", 5...10, "`apns-priority`, 5 or 10."),
         .integer(
             "revision", Int64.min...Int64.max,

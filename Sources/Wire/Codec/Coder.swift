@@ -17,6 +17,8 @@ public struct Coder {
     public private(set) var problem: CodingProblem?
     /// Whether the bytes come from a later version, which may append fields that this program does not know.
     private let skipsRest: Bool
+    /// The minor version of the mesh protocol whose fields are read or written.
+    var meshMinor: UInt8 = MeshHeader.minor
 
     @usableFromInline let memory: UnsafeMutableRawBufferPointer
     /// The offset of the next field. A writer that runs out of memory goes on counting, so this may exceed `end`.

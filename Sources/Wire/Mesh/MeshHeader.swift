@@ -3,9 +3,9 @@ public struct MeshHeader: Hashable, Sendable {
     /// Major version of the mesh protocol; frames of another one are refused.
     public static let major: UInt8 = 2
     /// The highest minor version that this program speaks; fields of higher ones are skipped.
-    public static let minor: UInt8 = 1
+    public static let minor: UInt8 = 2
     /// The one before, which it can be told to speak instead.
-    public static let previousMinor: UInt8 = 0
+    public static let previousMinor: UInt8 = 1
 
     /// Minor version of the sender.
     public var minor: UInt8

@@ -34,6 +34,10 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
     public var receipts: Bool
     /// When the newest instance has ended, this event begins the next one.
     public var begin: Bool
+    /// Treats an update with an alert as a plain one: its default priority is 5, and a later update may replace it.
+    public var conflate: Bool
+    /// Sends `apns-expiration: 0`: APNs tries once and does not store the push for a phone that is offline.
+    public var noStore: Bool
     /// The APNs payload.
     public var payload: [UInt8]
 
@@ -42,7 +46,7 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         sequence: Int64 = 0, target: Target, id: EventID, payload: [UInt8], event: EventKind? = nil,
         important: Bool = false, priority: UInt8? = nil, revision: Int64? = nil, notBeforeMilliseconds: Int64? = nil,
         expiresAtMilliseconds: Int64? = nil, receipts: Bool = false, activity: Target? = nil, user: String = "",
-        device: String = "", fallback: Bool = false, begin: Bool = false
+        device: String = "", fallback: Bool = false, begin: Bool = false, conflate: Bool = false, noStore: Bool = false
     ) {
         self.sequence = sequence
         self.target = target
@@ -59,6 +63,8 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         self.device = device
         self.fallback = fallback
         self.begin = begin
+        self.conflate = conflate
+        self.noStore = noStore
         self.payload = payload
     }
 
@@ -77,6 +83,8 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         expiresAtMilliseconds = try header.integer("expires_at_ms", in: 0...Int64.max)
         receipts = try header.flag("receipts")
         begin = try header.flag("begin")
+        conflate = try header.flag("conflate")
+        noStore = try header.flag("no_store")
         user = ""
         device = ""
         fallback = false
@@ -108,6 +116,8 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         header.integer("expires_at_ms", expiresAtMilliseconds)
         header.flag("receipts", receipts)
         header.flag("begin", begin)
+        header.flag("conflate", conflate)
+        header.flag("no_store", noStore)
         header.text("user", user)
         header.text("device", device)
         header.flag("fallback", fallback)

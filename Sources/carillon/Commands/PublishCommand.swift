@@ -26,6 +26,7 @@ enum PublishCommand {
             .text("device", "ID", "For a start: which device of the user; all of them by default.").fallback(""),
             .flag("fallback", "For a start: where no activity can be had, send its alert to the ordinary token."),
             .flag("important", "Keep its place until it is sent. The priority is 10 unless given."),
+            .flag("conflate", "Treat an update with an alert as a plain one: priority 5, and replaceable."),
             .word("priority", ["5", "10"], "The apns-priority."),
             .text("revision", "NUMBER", "Refused when the key already has a higher revision."),
             .duration("expires-in", "Of no use after this time."),
@@ -66,7 +67,8 @@ enum PublishCommand {
             important: invocation.flag("important"), priority: invocation.text("priority").flatMap(UInt8.init),
             revision: revision, expiresAtMilliseconds: expiry, activity: activity,
             user: invocation.text("user") ?? "", device: invocation.text("device") ?? "",
-            fallback: invocation.flag("fallback"), begin: invocation.flag("begin"))
+            fallback: invocation.flag("fallback"), begin: invocation.flag("begin"),
+            conflate: invocation.flag("conflate"))
         do throws(Fault) {
             let ack = try program.ask(invocation) { client throws(Refusal) in try await client.publish(event) }
             show(ack, identifier, program)

@@ -7,7 +7,7 @@ import Testing
 import Wire
 
 /// A rolling upgrade. The nodes begin with the previous minor version of the mesh protocol, in which they have to skip
-/// a part of every frame from those that were upgraded.
+/// a part of every forwarded event from those that were upgraded.
 extension FaultScenario {
     static let meshProtocol = "CARILLON_CLUSTER_MESH_PROTOCOL"
 
@@ -25,13 +25,12 @@ extension FaultScenario {
         }
     }
 
-    /// A node knows what each member speaks, knows its release only if both are upgraded, and has refused no frame.
+    /// A node knows the protocol version and release of each member, and has refused no frame.
     private func checkView(of name: String, upgraded: [String], _ run: FaultRun) async throws {
         let admin = try CarillonProducer(run.cluster.clientSettings(admin: true, nodes: [name]))
-        let expected = run.cluster.nodes.map { member in
-            let isNew = upgraded.contains(member.name)
-            let isKnown = member.name == name || isNew && upgraded.contains(name)
-            return ["2.\(isNew ? 1 : 0)", isKnown ? ProgramVersion.current.description : nil]
+        let expected: [[String?]] = run.cluster.nodes.map { member in
+            let minor = upgraded.contains(member.name) ? MeshHeader.minor : MeshHeader.previousMinor
+            return ["2.\(minor)", ProgramVersion.current.description]
         }
         var status = JSONValue.null
         var seen: [[String?]] = []

@@ -53,6 +53,20 @@ import Wire
         }
     }
 
+    @Test(arguments: [1, 2] as [UInt8], [1, 2] as [UInt8])
+    func newPublishFlagsTravelOnlyBetweenNodesThatKnowThem(sender: UInt8, receiver: UInt8) throws {
+        func forward(flags: Bool) -> DataMessage {
+            var publish = MeshSamples.publish
+            (publish.conflate, publish.noStore) = (flags, flags)
+            let content = Forward.Content.event(publish, MeshSamples.inspection)
+            return .forward(Forward(request: 1, hops: 0, user: [], session: 1, content: content))
+        }
+        var writer = DataFrameWriter(MeshSamples.header(minor: sender))
+        #expect(writer.append(forward(flags: true)) == .taken)
+        let messages = try MeshFrame.decodeData(writer.bytes, as: receiver).get().1
+        #expect(messages == [forward(flags: min(sender, receiver) == 2)])
+    }
+
     @Test func framesOf01AreRefusedByACodeOfTheirOwn() throws {
         for (name, frame) in try frames(of: "0.1") {
             let control = #expect(throws: WireFault.self) { try MeshFrame.decodeControl(frame).get() }

@@ -38,6 +38,10 @@ public struct PublishInput: Hashable, Sendable {
     public var layout: PayloadLayout
     /// Whether `receipt` effects are wanted for it.
     public var wantsReceipts: Bool
+    /// Treats an update with an alert as a plain one: its default priority is 5, and a later update may replace it.
+    public var conflates: Bool = false
+    /// The push leaves with `apns-expiration: 0`, so APNs does not store it for a phone that is offline.
+    public var isUnstored: Bool = false
     /// Most names that the producer may have begun here.
     public var namesMax = Int.max
     /// Most starts on devices that may be remembered here for the names that the producer has begun.
@@ -49,7 +53,8 @@ public struct PublishInput: Hashable, Sendable {
         eventID: [UInt8],
         event: EventKind, important: Bool = false, priority: UInt8? = nil, revision: Int64? = nil,
         notBeforeMilliseconds: Int64? = nil, expiresAtMilliseconds: Int64? = nil,
-        audience: StartAudience? = nil, payload: [UInt8], layout: PayloadLayout, wantsReceipts: Bool = true
+        audience: StartAudience? = nil, payload: [UInt8], layout: PayloadLayout, wantsReceipts: Bool = true,
+        conflates: Bool = false, isUnstored: Bool = false
     ) {
         self.origin = origin
         self.producer = producer
@@ -68,5 +73,7 @@ public struct PublishInput: Hashable, Sendable {
         self.payload = payload
         self.layout = layout
         self.wantsReceipts = wantsReceipts
+        self.conflates = conflates
+        self.isUnstored = isUnstored
     }
 }

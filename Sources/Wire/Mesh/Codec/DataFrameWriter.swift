@@ -21,6 +21,7 @@ public struct DataFrameWriter: Sendable {
     /// Messages in it.
     public private(set) var messageCount = 0
     private var headerBytes = 0
+    private var minor: UInt8 = MeshHeader.minor
 
     /// Begins a frame.
     public init(_ header: MeshHeader) { reset(header) }
@@ -32,6 +33,7 @@ public struct DataFrameWriter: Sendable {
     public mutating func reset(_ header: MeshHeader) {
         bytes.removeAll(keepingCapacity: true)
         messageCount = 0
+        minor = header.minor
         headerBytes = header.encodedByteCount
         write(within: headerBytes) { header.write(to: &$0) }
     }
@@ -41,13 +43,13 @@ public struct DataFrameWriter: Sendable {
         // A message that fits into the memory that the frame has already is written at once. Others are only measured.
         let room =
             messageCount < MeshFrame.messagesMax ? max(0, min(bytes.capacity, Self.bytesWanted) - bytes.count) : 0
-        let size = write(within: room) { MeshFrame.write(message, to: &$0) }
+        let size = write(within: room) { [minor] in MeshFrame.write(message, minor: minor, to: &$0) }
         if size > room {
             guard headerBytes + size <= MeshFrame.bytesMax else { return .tooLarge }
             guard isEmpty || bytes.count + size <= Self.bytesWanted, messageCount < MeshFrame.messagesMax else {
                 return .full
             }
-            write(within: size) { MeshFrame.write(message, to: &$0) }
+            write(within: size) { [minor] in MeshFrame.write(message, minor: minor, to: &$0) }
         }
         messageCount += 1
         return .taken

@@ -17,7 +17,7 @@ public enum MeshFrame {
     public static func encode(_ message: ControlMessage, _ header: MeshHeader) -> [UInt8] {
         Coder.encode { coder in
             header.write(to: &coder)
-            write(message, to: &coder)
+            write(message, minor: header.minor, to: &coder)
         }
     }
 
@@ -91,7 +91,8 @@ public enum MeshFrame {
         return message
     }
 
-    static func write(_ message: some MeshMessage, to coder: inout Coder) {
+    static func write(_ message: some MeshMessage, minor: UInt8, to coder: inout Coder) {
+        coder.meshMinor = minor
         var message = message
         coder.write(message.kind.rawValue)
         coder.nested(prefix: .fourBytes) { message.code(&$0) }

@@ -21,6 +21,7 @@ extension MeshHeader {
         var header = MeshHeader(minor: bytes[4], cluster: .none, sender: .none, generation: 0)
         var coder = Coder(reading: UnsafeRawBufferPointer(rebasing: bytes[5...]), skipsRest: header.minor > spoken)
         let known = min(header.minor, spoken)
+        coder.meshMinor = known
         header.release = nil
         coder.nested { header.code(&$0, minor: known) }
         if let problem = coder.problem { throw problem.fault(in: "header") }

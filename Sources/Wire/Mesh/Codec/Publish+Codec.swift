@@ -33,6 +33,9 @@ extension Publish {
         coder.bytes(&payload, limit: ProducerProtocol.payloadBytesMax, prefix: .fourBytes)
         // The code that inserts the stamp trusts these offsets.
         coder.require(inspection.layout.fits(payloadBytes: payload.count))
+        guard coder.meshMinor >= 2 else { return }
+        coder.field(&conflate)
+        coder.field(&noStore)
     }
 }
 
