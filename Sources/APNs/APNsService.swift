@@ -181,6 +181,7 @@ public final class APNsService: Sendable {
             app.connects += part.pool.connects
             app.failedConnects += part.pool.failedConnects
             app.goAways += part.pool.goAways
+            if part.connections.isEmpty { app.connectFault = app.connectFault ?? part.connectFault }
             if let last = part.lastReplaced, last.atMilliseconds > app.lastReplaced?.atMilliseconds ?? .min {
                 app.lastReplaced = last
             }

@@ -1,3 +1,4 @@
+public import Codes
 public import Delivery
 
 /// What the APNs side of a node did so far and has under way; at most a tenth of a second old.
@@ -66,6 +67,8 @@ public struct APNsStatistics: Sendable {
         public var managementReplaced: (count: Int, last: Replacement?) = (count: 0, last: nil)
         /// Whether sending fails, why and for how long; nil while requests are served.
         public var trouble: Trouble?
+        /// Why a loop has no connection to APNs: its last failed attempt, or else the reconnect rate limit.
+        public var connectFault: Fault?
         /// Set while APNs refuses everything; nil after a success or when nothing is sent.
         public var refusals: Refusals?
         /// Set while channel operations fail; nil after a success or when none was tried recently.

@@ -1,3 +1,4 @@
+internal import Codes
 internal import Delivery
 internal import Telemetry
 
@@ -55,6 +56,7 @@ struct LoopFigures: Sendable {
         var lastReplaced: APNsStatistics.Replacement?
         var broadcasts = RefusalRecord()
         var pushes = RefusalRecord()
+        var connectFault: Fault?
     }
 
     var apps: [App] = []

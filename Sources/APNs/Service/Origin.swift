@@ -1,3 +1,4 @@
+internal import Codes
 internal import Delivery
 internal import HTTP2
 internal import Loops
@@ -27,6 +28,8 @@ final class Origin {
     var figures = AppFigures()
     /// The last connection that was replaced because it was sick.
     var lastReplaced: APNsStatistics.Replacement?
+    /// Why no connection could be opened since the last one that succeeded.
+    var connectFault: Fault?
 
     var pool: ConnectionPool { route.pool }
 

@@ -69,8 +69,11 @@ extension SendWorker {
         case .credentialsAccepted:
             reporter.clear(.token, saying: Fault(.apnsReachable, "the provider token is accepted again"), app: app)
         case .churnLimited:
-            reporter.raise(
-                .connection, .warning, Fault(.apnsConnectionsLimited, at: origin.endpoint.authority), app: app)
+            let fault = Fault(.apnsConnectionsLimited, at: origin.endpoint.authority)
+            // Failed attempts also use up the limit. Their fault remains the cause.
+            origin.connectFault = origin.connectFault ?? fault
+            isUnpublished = true
+            reporter.raise(.connection, .warning, fault, app: app)
         case .distrusted, .trusted, .replaced: break
         }
     }
@@ -150,6 +153,7 @@ extension SendWorker {
         case .streamFailed(let tag, let failure): failed(tag, failure, link)
         case .connected:
             link.isOpen = true
+            origins[at].connectFault = nil
             isUnpublished = true
             markForFlush(link)
             // Without SETTINGS there is no limit, but until the first answer there is one stream anyway.

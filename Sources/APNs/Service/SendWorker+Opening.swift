@@ -56,6 +56,8 @@ extension SendWorker {
     }
 
     private func say(_ fault: Fault, _ origin: Origin) {
+        origin.connectFault = fault
+        isUnpublished = true
         guard !origin.route.isDoubtful else { return }
         origin.context.reporter.raise(.connection, .warning, fault, app: origin.context.index)
     }

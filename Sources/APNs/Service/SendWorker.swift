@@ -292,7 +292,8 @@ final class SendWorker {
                         streamsInUse: $0.connection.openStreams,
                         streamsAllowed: origin.pool.allowed($0.id.connection) ?? 0)
                 }, trouble: sender.trouble(of: origin.route), lastReplaced: origin.lastReplaced,
-                broadcasts: record(of: origin, broadcast: true), pushes: record(of: origin, broadcast: false))
+                broadcasts: record(of: origin, broadcast: true), pushes: record(of: origin, broadcast: false),
+                connectFault: origin.route.trust == .proven ? origin.connectFault : nil)
         }
         loop.figures.withLock { $0 = figures }
     }
