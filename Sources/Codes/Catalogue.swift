@@ -4,7 +4,7 @@ extension Code {
         ("P", "Producer protocol", producerCodes), ("L", "Payload linter", lintCodes),
         ("C", "Configuration", configurationCodes), ("K", "Keys and certificates", keyCodes),
         ("A", "APNs", apnsCodes), ("H", "HTTP/2 and TLS", transportCodes), ("S", "Storage", storageCodes),
-        ("N", "Node", clusterCodes + nodeCodes), ("T", "What carillon status finds", troubles),
+        ("N", "Node", clusterCodes + nodeCodes), ("T", "Health conditions", troubles),
         ("U", "Command line", usageCodes),
         ("W", "HTTP interface", webCodes), ("M", "APNs simulator", simulatorCodes),
     ]

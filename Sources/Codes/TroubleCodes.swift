@@ -14,412 +14,426 @@ extension Code {
 
     /// Neither the status command nor the other nodes hear the node.
     public static let nodeSilent = trouble(
-        100, "node-silent", "A node does not answer.",
-        "Start it, with its own disk. Only when that is lost and all other nodes are there: start one with an empty "
-            + "disk under its name, or: carillon node remove NAME. Of two nodes, with one disk lost: "
-            + "carillon cluster recover --name NAME. If its key was withdrawn, give it a new one first.")
+        100, "node-silent", "A node is not responding.",
+        "Start it with its existing data directory. If that is lost and all other nodes are up, start it with an empty "
+            + "one, or run carillon node remove NAME. If a two-node cluster lost a disk, run carillon cluster "
+            + "recover --name NAME. If the node's key was revoked, create a new key first.")
     /// The node is draining.
     public static let nodeStopping = trouble(
-        101, "node-stopping", "A node is about to stop.", "Wait until it runs again.")
+        101, "node-stopping", "A node is shutting down.", "Wait for it to restart.")
     /// The node left for good and was started again.
     public static let nodeRemoved = trouble(
-        102, "node-removed", "A node that left the cluster for good was started again; nobody lets it in.",
-        "Empty its data directory so that it joins as a new node, or take it out of its supervisor.")
+        102, "node-removed", "A node was started after its removal from the cluster and cannot rejoin.",
+        "Empty its data directory so that it joins as a new node, or disable its service.")
     /// The member is dead and missing from the configuration.
     public static let nodeForgotten = trouble(
-        103, "node-forgotten", "A member does not answer, and the configuration does not name it.",
-        "Say that it does not come back: carillon node remove NAME.", isWarning: true)
+        103, "node-forgotten", "A member is not responding and is not listed in cluster.toml.",
+        "If it is permanently gone, run carillon node remove NAME.", isWarning: true)
     /// The node's lease lapses again and again.
     public static let nodeFlapping = trouble(
-        104, "node-flapping", "A node comes and goes, so it is given no shards to own for a while.",
-        "Look for long stalls of its machine, disk or network.", isWarning: true)
+        104, "node-flapping", "A node is flapping and is temporarily not assigned any shards.",
+        "Check its host, disk and network for long stalls.", isWarning: true)
     /// The node is alive, but the status command has an outdated configuration file.
     public static let nodeUnlisted = trouble(
-        105, "node-unlisted", "A node of the cluster is missing in the configuration that was asked by.",
-        "Bring this machine's cluster.toml up to date.", isWarning: true)
+        105, "node-unlisted", "A cluster member is not listed in your cluster.toml.",
+        "Update cluster.toml on this host.", isWarning: true)
 
     /// Other nodes still reach both of the two.
     public static let linkMissing = trouble(
-        106, "link-missing", "Two nodes that live do not reach each other; what one has for the other takes a detour.",
-        "Look at the network between them, both ways, and at their keys. The loss of a third node may stop both.")
+        106, "link-missing", "Two running nodes cannot reach each other. Another node relays their requests.",
+        "Check their keys and the network in both directions. If a third node fails, both may become unavailable.")
 
     /// The node answers the status command, but the other nodes do not hear it.
     public static let nodeUnheard = trouble(
-        107, "node-unheard", "A node runs, and the other nodes do not hear it.",
-        "Look at the network between the nodes: everybody must reach everybody's control and data ports. The node's "
-            + "disk is good: leave it.")
+        107, "node-unheard", "A node is running, but its peers cannot reach it.",
+        "Check that every node can reach the control and data ports of all others. Keep the node's data directory: it "
+            + "is intact.")
 
     private static let linkAdvice =
-        "Everybody must reach everybody's data port, [node.NAME] data, both ways: look at firewall, routes and keys. "
-        + "Where only small messages pass, the MTU is wrong: tunnels and VPNs take smaller packets than the machines "
-        + "send."
+        "Check firewalls, routes and keys: every node must reach the data port ([node.NAME] data) of all others. If "
+        + "only small messages get through, check the MTU, especially on tunnels and VPNs."
 
     /// The control ports of both nodes still answer.
     public static let linkSick = trouble(
         108, "link-sick",
-        "Two nodes live, and a data port of theirs does not answer the other, or only small messages.",
+        "The data connection between two running nodes is down or drops large messages.",
         linkAdvice)
     /// The node reports this about itself.
     public static let nodeStranded = trouble(
         109, "node-stranded",
-        "A node gets no second copy of its changes, because data ports do not answer; others serve its names if they "
-            + "can.",
+        "A node cannot replicate because its data connections are down. Its shards move to other nodes if possible.",
         linkAdvice)
     /// Other nodes hear the node, or it refused to answer the status command.
     public static let nodeUnasked = trouble(
-        118, "node-unasked", "A node runs, and whoever asked for the status got no answer from it.",
-        "See the reason: this machine's keys and its way to the node's `producers` port. If the node has died just "
-            + "now, the others say so within seconds.")
+        118, "node-unasked", "A node appears to be running, but did not respond to the status request.",
+        "Check this host's keys and its route to the node's producers port with carillon doctor. If the node has just "
+            + "failed, its peers report that within seconds.")
     /// The node was never started, or has left for good.
     public static let nodeAbsent = trouble(
-        119, "node-absent", "The configuration names a node that is no member of the cluster.",
-        "Start it, if it is new. If it left or was removed, take its section out of every cluster.toml, and its name "
-            + "out of [cluster] voters.")
+        119, "node-absent", "A node in cluster.toml is not a member of the cluster.",
+        "If it is new, start it. If it was removed, delete its section and its entry in [cluster] voters from every "
+            + "cluster.toml.")
 
     /// A disk was cloned, or a supervisor has started a second container.
     public static let nodeDoubled = trouble(
-        117, "node-doubled", "Two processes run under the name of one node.",
-        "Stop the one that waits. If it is to take the place, stop the other one and start this one again, with an "
+        117, "node-doubled", "Two processes are running with the same node name.",
+        "Stop the waiting process. To use it instead, stop the active process, then restart the waiting one with an "
             + "empty data directory.")
 
     /// The nodes stand far apart, or the way between them is congested.
     public static let linkSlow = trouble(
-        126, "link-slow", "Messages between two nodes take so long that leases may not come in time.",
-        "Look for congestion between them. If they stand so far apart, multiply every time in [coordinator] and "
-            + "[membership] by the factor that is named, and restart the nodes: take-overs get as much slower. "
-            + "Above 600 ms restart none, because they would not connect again.")
+        126, "link-slow", "Latency between two nodes is so high that leases may expire before they are renewed.",
+        "Check for network congestion. If the latency is expected, multiply all durations in [coordinator] and "
+            + "[membership] by the reported factor and restart the nodes; failover slows by that factor. Above 600 "
+            + "ms, do not restart: the nodes could not reconnect.")
 
     // MARK: The cluster
 
     /// The stored vote or log is corrupt, for example through bit rot.
     public static let voteDamaged = trouble(
-        127, "vote-damaged", "The disk of a voter has spoilt its vote or its log, so it does not vote.",
-        "Stop no other voter. If this stays for a minute, start the node with an empty data directory; where it "
-            + "alone votes: carillon cluster recover --name NAME.")
+        127, "vote-damaged", "A voter cannot vote because its stored vote or Raft log is corrupt.",
+        "Keep all other voters running. If this persists for a minute, restart the node with an empty data directory. "
+            + "If it is the only voter, run carillon cluster recover --name NAME.")
     /// The coordinator runs a newer release, or did so before a rollback.
     public static let nodeLeftBehind = trouble(
-        129, "node-left-behind", "A node cannot read the coordinator's log, so it neither votes nor serves.",
-        "Upgrade this node. If no node ever ran a newer version, a voter has lied: Docs/Security.md has the way back.")
+        129, "node-left-behind", "A node cannot read the coordinator's log, so it cannot vote or serve shards.",
+        "Upgrade this node. If no node has ever run a newer version, a voter may be compromised: see Docs/Security.md.")
     /// The nodes with old data were started before the node with newer data.
     public static let historiesDiffer = trouble(
         128, "histories-differ",
-        "Nodes went on with old copies of their data directories; one that has newer data is kept waiting.",
-        "Restart nothing before you have chosen which data to keep: Docs/Backup.md, 'Old copies came first'. Phones "
-            + "may show old states: publish the newest ones again.")
+        "Some nodes resumed from outdated data directories. A node with newer data cannot join them.",
+        "Decide which data to keep before you restart any node: see 'Diverged histories' in Docs/Backup.md. Phones may "
+            + "show outdated content, so republish the latest states.")
 
     /// The usual cause is an unreachable name server.
     public static let namesUnknown = trouble(
-        149, "names-unknown", "A node finds no address of others, so it does not reach them; they may run.",
-        "Look at the name server of its machine, and at the names in cluster.toml. No disk is lost: it goes on by "
-            + "itself. Names of containers have addresses only while these run.")
+        149, "names-unknown", "A node cannot resolve the host names of its peers, which may still be running.",
+        "Check DNS on its host and the addresses in cluster.toml. Container names resolve only while the containers "
+            + "run. No data is lost, and the node retries automatically.")
     /// The volumes of an earlier cluster may not be mounted.
     public static let clusterRefounded = trouble(
-        125, "cluster-refounded", "A cluster was made on empty data directories by nodes that are older.",
-        "Nothing, if there was none before. Else stop all nodes, mount their volumes again, and start them: what "
-            + "the former cluster had is there.", isWarning: true)
+        125, "cluster-refounded", "Existing nodes bootstrapped a new cluster from empty data directories.",
+        "Ignore this for a new deployment. Otherwise stop all nodes, mount their original volumes and start them again "
+            + "to get the previous cluster back.", isWarning: true)
     /// Not all voters have met.
     public static let clusterUnmade = trouble(
-        110, "cluster-unmade", "A node belongs to no cluster yet.",
-        "Start all nodes that are named; they must reach each other's control ports.")
+        110, "cluster-unmade", "A node has not joined a cluster yet.",
+        "Start all listed nodes and check that they can reach each other's control ports.")
     /// Nodes of two clusters use the same cluster name.
     public static let clustersDiffer = trouble(
         111, "clusters-differ", "The nodes belong to different clusters.",
-        "Keep the directories of the cluster that has the rows. Only nodes of the other one may begin with empty ones.")
+        "Keep the data directories of the cluster that holds your data. Restart only the other cluster's nodes with "
+            + "empty directories.")
     /// No coordinator has been elected.
     public static let coordinatorMissing = trouble(
-        112, "coordinator-missing", "There is no coordinator: shards cannot move, and leases run out.",
-        "Start the voters. If the disks of half of them or more are lost: carillon cluster recover --name NAME.")
+        112, "coordinator-missing", "The cluster has no coordinator. Shards cannot move and leases expire.",
+        "Start the voters. If half or more have lost their disks, run carillon cluster recover --name NAME.")
     /// The nodes disagree about the result of the last election.
     public static let coordinatorsDiffer = trouble(
-        113, "coordinators-differ", "The nodes name different coordinators.",
-        "Wait some seconds; if it stays, look at the network between the nodes.")
+        113, "coordinators-differ", "The nodes report different coordinators.",
+        "If this persists for more than a few seconds, check the network between the nodes.")
     /// Too few voters are alive, or a new voter is still catching up.
     public static let votersMissing = trouble(
-        114, "voters-missing", "Not every voter is there, so the next loss may leave the cluster without coordinator.",
-        "Wait until the new voter has the log; it takes three, named in [cluster] voters when the coordinator starts.")
+        114, "voters-missing", "Too few voters are available. Another failure may leave the cluster without a quorum.",
+        "Wait for new voters to catch up. Three voters must be listed in [cluster] voters when the coordinator starts.")
     /// This is only a warning, because a single voter may be intended.
     public static let voterAlone = trouble(
-        115, "voter-alone", "One node alone votes: without it there is no coordinator.",
-        "Name three nodes in [cluster] voters.", isWarning: true)
+        115, "voter-alone", "The cluster has only one voter and loses its coordinator if that node fails.",
+        "List three nodes in [cluster] voters.", isWarning: true)
     /// A node may send only while it holds a lease.
     public static let leaseMissing = trouble(
-        116, "lease-missing", "A node has no lease, so it sends nothing.",
-        "Look at its clock, and at its way to the coordinator.")
+        116, "lease-missing", "A node has no lease and cannot send to APNs.",
+        "Check its clock and its connection to the coordinator.")
 
     // MARK: Shards
 
     /// A take-over is under way.
     public static let shardsUnserved = trouble(
-        120, "shards-unserved", "Shards are not served yet.",
-        "Wait until they are taken over; if it stays: carillon shards --stuck.")
+        120, "shards-unserved", "Some shards are not being served yet.",
+        "Wait for the failover to finish. If this persists, run carillon shards --stuck.")
     /// Too few nodes with copies of the shards are alive.
     public static let shardsStuck = trouble(
-        121, "shards-stuck", "Shards cannot be served, because too few of their copies live.",
-        "Bring the missing nodes back. If their data is gone for ever: carillon shard recover --all --accept-loss.")
+        121, "shards-stuck", "Some shards are unavailable because too few of their replicas are online.",
+        "Start the missing nodes. If their data is permanently lost, run carillon shard recover --all --accept-loss.")
     /// This follows `cluster recover`, or the replacement of two disks at once.
     public static let shardsLost = trouble(
-        197, "shards-lost", "Shards cannot be served, because the disks that had their copies were given up.",
-        "No node is awaited. Serve them with what is left: carillon shard recover --all --accept-loss.")
+        197, "shards-lost", "Some shards are unavailable because their replicas were on removed or replaced nodes.",
+        "These replicas will not return. To resume with the remaining data, run carillon shard recover --all "
+            + "--accept-loss.")
     /// All nodes with copies are alive, but the copies cannot be fetched.
     public static let shardsUnread = trouble(
-        123, "shards-unread", "Shards cannot be served, because nodes that live do not get each other's copies.",
-        "Nothing is lost. Look at the way between the nodes: their data ports, [node.NAME] data, both ways, and the "
-            + "MTU. carillon shards --stuck names the nodes.")
+        123, "shards-unread", "Some shards are unavailable because running nodes cannot fetch each other's replicas.",
+        "No data is lost. Run carillon shards --stuck to find the nodes, then check their data ports ([node.NAME] "
+            + "data) in both directions and the MTU.")
     /// This is only a warning, because one or two replicas may be intended.
     public static let copiesFew = trouble(
-        124, "copies-few", "Shards have so few copies that the loss of a node stops some of them.",
-        "Set [cluster] replicas = 3 and restart the nodes one after the other.", isWarning: true)
+        124, "copies-few", "The replication factor is too low to tolerate a node failure.",
+        "Set [cluster] replicas = 3 and restart the nodes one at a time.", isWarning: true)
     /// The next loss may be one too many.
     public static let copiesMissing = trouble(
-        122, "copies-missing", "Shards have fewer copies than they should, so the next loss may be one too many.",
-        "Wait until the copies are made; replace no other disk before.")
+        122, "copies-missing", "Some shards are under-replicated and may not survive another failure.",
+        "Wait for the replicas to catch up before you replace another disk.")
 
     /// A node runs an older release than the one that wrote the rows, as after a rollback.
     public static let nodeOutdated = trouble(
-        175, "node-outdated", "A node cannot keep or read rows that a newer version of Carillon has written.",
-        "Upgrade this node. If no node ever ran a newer version, one has lied: Docs/Security.md has the way back.")
+        175, "node-outdated", "A node cannot store or read rows written by a newer version of Carillon.",
+        "Upgrade this node. If no node has ever run a newer version, a node may be compromised: see Docs/Security.md.")
 
     // MARK: The way to devices
 
     /// States are late, and no more specific trouble explains it.
     public static let statesLate = trouble(
-        130, "states-late", "Devices have lacked their newest state for more than 15 s.",
-        "carillon why NAME says what it waits for; carillon status --node NODE shows each stage of a node.")
+        130, "states-late", "Updates have been pending for more than 15 s.",
+        "Run carillon why NAME for the cause, carillon status --node NODE for a node's queues, or carillon doctor to "
+            + "test the APNs credentials.")
     /// Only a few activities are late, while the others are served.
     public static let destinationsLate = trouble(
-        131, "destinations-late", "A few devices have lacked their newest state for more than 15 s; others are served.",
-        "Nothing to do: it is tried again until they take it.", isWarning: true)
+        131, "destinations-late", "Updates for a few devices have been pending for more than 15 s.",
+        "They are retried automatically. If this persists, run carillon why NAME.", isWarning: true)
     /// This may affect one node or all of them.
     public static let apnsCutOff = trouble(
-        132, "apns-cut-off", "A node does not reach APNs.",
-        "Look at its way to the hosts on port 443 or 2197: firewall, routes, DNS.")
+        132, "apns-cut-off", "A node cannot connect to APNs.",
+        "Run carillon doctor on that node's host to test each step of the connection.")
     /// The failure affects a whole app, not single destinations.
     public static let apnsServesNothing = trouble(
-        133, "apns-serves-nothing", "APNs has served nothing of what an app sends for more than 15 s.",
-        "Look the reason up in Docs/APNs.md 3.4: key, team, topic or environment may be wrong, or APNs is in trouble.")
+        133, "apns-serves-nothing", "All APNs requests of an app have been failing for more than 15 s.",
+        "Run carillon doctor to check key_file, key_id, team_id, bundle_id and environment in [app.NAME]. If they are "
+            + "correct, check Apple's system status. Docs/APNs.md 3.4 explains each reason.")
     /// More is published than may be sent.
     public static let budgetShort = trouble(
-        134, "budget-short", "States wait for more than 15 s, because the budget of their app is used up.",
-        "Publish less often, or raise the rates in [budget.app] if APNs takes more.")
+        134, "budget-short",
+        "Updates have been pending for more than 15 s because their app has exhausted its send budget.",
+        "Publish less often, or raise the rates in [budget.app] if APNs allows it.")
     /// APNs did not serve the requests on this connection, but served others.
     public static let connectionReplaced = trouble(
-        135, "connection-replaced", "A connection to APNs was sick, and was replaced in the last minutes.",
-        "For InvalidProviderToken compare key_file, key_id and team_id in [app.NAME] with Apple's developer account. "
-            + "Otherwise, if it repeats, look at the way to APNs and Apple's system status.", isWarning: true)
+        135, "connection-replaced", "A degraded APNs connection was replaced in the last 5 minutes.",
+        "For InvalidProviderToken, check key_file, key_id and team_id in [app.NAME] with carillon doctor. If it recurs "
+            + "for another reason, check the network and Apple's system status.", isWarning: true)
 
     /// The usual cause is a wrong environment or bundle ID, which does not heal by itself.
     public static let tokensRefused = trouble(
-        136, "tokens-refused", "APNs refuses most of the tokens that a node knows, so their devices get nothing.",
-        "Compare bundle_id and environment in [app.NAME] with the app that registers them. They are tried again then.")
+        136, "tokens-refused", "APNs rejects most of an app's push tokens on a node. Those devices receive no updates.",
+        "Check that bundle_id and environment in [app.NAME] match the build that registers the tokens. They are "
+            + "retried when you correct the settings.")
 
     /// The refusals are doubted, because thousands of people do not delete an app within a minute.
     public static let tokensDied = trouble(
-        139, "tokens-died", "APNs refused most tokens of an app at once, though it had served them.",
-        "Look at Apple's system status. The tokens are kept for 30 min; some are tried again, and the others follow. "
-            + "Push-to-start tokens are tried with the next start.",
+        139, "tokens-died", "APNs suddenly rejected most of an app's previously valid push tokens.",
+        "Check Apple's system status. The tokens are kept for 30 minutes and are restored if APNs accepts a sample. "
+            + "Push-to-start tokens are retried with the next start.",
         isWarning: true)
 
     /// APNs objects to the requests themselves, so another connection would not help.
     public static let eventsRefused = trouble(
-        137, "events-refused", "APNs refuses everything that an app sends, for what is in it or as too much.",
-        "Look the reason up in Docs/APNs.md 3.4, and try one of the events: carillon lint --kind KIND FILE. For "
-            + "TooManyRequests publish less often, or lower the budgets.")
+        137, "events-refused", "APNs rejects all events of an app because of their content or rate.",
+        "Look up the reason in Docs/APNs.md 3.4 and check an event with carillon lint --kind KIND FILE. For "
+            + "TooManyRequests, publish less often or lower the budgets.")
     /// One refusal does not show whether the app's other events would be refused too.
     public static let eventRefused = trouble(
-        138, "event-refused", "APNs refused an event, and nothing else of the app was sent since.",
-        "Look the reason up in Docs/APNs.md 3.4, and try the event: carillon lint --kind KIND FILE.", isWarning: true)
+        138, "event-refused", "APNs rejected an app's most recent event.",
+        "Look up the reason in Docs/APNs.md 3.4 and check the event with carillon lint --kind KIND FILE.",
+        isWarning: true)
 
     /// This can happen after an iOS upgrade: APNs accepts starts for tokens that no longer work.
     public static let startsSilent = trouble(
-        170, "starts-silent", "APNs takes starts of an app, and phones do not report the update tokens.",
-        "Try a start on a phone of your own. If nothing shows, its push-to-start token is dead: users have to open the "
-            + "app once, and the app has to report the new token.", isWarning: true)
+        170, "starts-silent", "APNs accepts an app's starts, but phones are not registering update tokens.",
+        "Send a start to a test phone. If no activity appears, its push-to-start token is stale: users must open the "
+            + "app so that it can register a new one.", isWarning: true)
 
     /// These names have nothing left to send, so they do not count as late.
     public static let statesMissed = trouble(
-        173, "states-missed", "The last state of a name was refused or expired within the last 15 minutes.",
-        "carillon why NAME has the reason and what to do.", isWarning: true)
+        173, "states-missed",
+        "The latest update of a channel or activity was rejected or expired in the last 15 minutes.",
+        "Run carillon why NAME for the reason.", isWarning: true)
 
     // MARK: Channels
 
     /// Events for these names are still accepted, and wait for a new channel.
     public static let channelsMissing = trouble(
-        160, "channels-missing", "APNs has lost channels, and there are no others for their names yet.",
-        "See carillon channel list --app APP. If it stays, look at the way to APNs' management host, and at the "
-            + "node's log.")
+        160, "channels-missing", "Some channels no longer exist at APNs and have not been recreated yet.",
+        "Run carillon channel list --app APP. If this persists, check the node's log and run carillon doctor to test "
+            + "channel management.")
     /// Only the app can give devices the new channel ID.
     public static let channelsReplaced = trouble(
-        161, "channels-replaced", "APNs had lost channels; others were made for their names within the last hour.",
-        "Let the app follow the new ID: carillon channel show NAME --app APP. Devices that follow the former one get "
-            + "nothing.",
+        161, "channels-replaced",
+        "Channels that no longer existed at APNs were recreated with new IDs in the last hour.",
+        "Get the new ID with carillon channel show NAME --app APP and have the app subscribe to it. Devices subscribed "
+            + "to the old ID receive no updates.",
         isWarning: true)
     /// Existing channels keep working.
     public static let channelsUnmanaged = trouble(
-        162, "channels-unmanaged", "APNs makes and deletes no channels for an app.",
-        "Look the reason up in Docs/APNs.md 3.4, or look at the way to the management host: port 2195 or 2196.",
+        162, "channels-unmanaged", "Requests to create or delete an app's channels are failing.",
+        "Run carillon doctor to check the Broadcast capability and the management host (port 2195 or 2196). "
+            + "Docs/APNs.md 3.4 explains each reason.",
         isWarning: true)
 
     // MARK: Machines
 
     /// The disk is full, read-only or broken.
     public static let diskFailing = trouble(
-        140, "disk-failing", "The disk of a node takes no writes, or its files cannot be tidied and grow.",
-        "Make room, or replace the disk. A node that runs goes on by itself; start one that ended.")
+        140, "disk-failing", "A node cannot write to its disk, or cannot compact its growing database.",
+        "Free disk space or replace the disk. A running node recovers automatically; restart it if it has exited.")
     /// A sweep reads old batches again, so it meets damage before the next start does.
     public static let databaseDamaged = trouble(
-        174, "database-damaged", "A node's database is damaged. It serves from memory; its next start will be refused.",
-        "In a cluster, when nothing else is wrong, start it with an empty directory on a sound disk. A node that is "
-            + "alone has the only good copy in memory: keep it running until you are ready to restore a backup "
-            + "(Docs/Backup.md).")
+        174, "database-damaged", "A node's database is corrupt. The node is serving from memory and cannot restart.",
+        "If the cluster is otherwise healthy, restart the node with an empty data directory on a working disk. Keep a "
+            + "single-node cluster running until you can restore a backup (Docs/Backup.md): its only intact data is "
+            + "in memory.")
     /// A throttled volume is a typical cause.
     public static let diskSlow = trouble(
-        171, "disk-slow", "Every write to the disk of a node takes long, so acknowledgements and elections do, too.",
-        "Look for others that use the disk, and at the limits of its volume (IOPS, burst credits).", isWarning: true)
+        171, "disk-slow", "Slow disk writes on a node are delaying acknowledgements and elections.",
+        "Check for other workloads on the disk, and check the volume's limits (IOPS, burst credits).", isWarning: true)
     /// Checksums reveal such rows when the node starts.
     public static let rowsSpoilt = trouble(
-        172, "rows-spoilt", "The disk of a node has spoilt stored rows, which were left out at its start.",
-        "Replace the disk. Other nodes give it their copies; where it is alone, publish the newest states again and "
-            + "let apps register again.", isWarning: true)
+        172, "rows-spoilt", "A node skipped corrupt rows at startup.",
+        "Replace the disk. The rows are restored from other replicas. In a single-node cluster, republish the latest "
+            + "states and register the tokens again.", isWarning: true)
     /// The directory or file disappeared while the node was running.
     public static let directoryGone = trouble(
-        148, "directory-gone", "A running node's data directory, or a file of it, was unmounted, moved or deleted.",
-        "Mount it again first, and restart the node only then: it would begin with an empty directory. If the data is "
-            + "lost, restart one node after the other, each when the cluster is healthy. If only node.sqlite-wal is "
-            + "gone, stop the node with SIGTERM, which saves what that held, and start it again.")
+        148, "directory-gone", "A running node's data directory, or a file in it, was unmounted, moved or deleted.",
+        "Remount it before you restart the node, or the node starts empty. If the data is lost, restart the nodes one "
+            + "at a time, each once the cluster is healthy. If only node.sqlite-wal is missing, stop the node with "
+            + "SIGTERM to save its contents, then start it again.")
     /// The clock is too far from the cluster's median for a lease.
     public static let clockWrong = trouble(
-        141, "clock-wrong", "The clock of a node is more than 2 s off those of the others, so it gets no lease.",
-        "Set the clock; let NTP keep it.")
+        141, "clock-wrong", "A node cannot get a lease because its clock differs from its peers' by more than 2 s.",
+        "Synchronize the clock with NTP.")
     /// The settings allow more connections than the process may have.
     public static let descriptorsShort = trouble(
-        142, "descriptors-short", "A node may open fewer descriptors than its settings can need.",
-        "Raise the hard limit where the node is started: LimitNOFILE=, --ulimit nofile= or ulimit -Hn.",
+        142, "descriptors-short", "A node's file descriptor limit is too low for its configuration.",
+        "Raise the hard limit with LimitNOFILE=, --ulimit nofile= or ulimit -Hn.",
         isWarning: true)
     /// A node without descriptors keeps its connections, but cannot accept or open another.
     public static let descriptorsRunOut = trouble(
         186, "descriptors-run-out",
-        "A node has nine tenths or more of its descriptors open; at the limit it takes and makes no connections.",
-        "See who holds connections to it (ss -tn) and stop what should not. Or raise the limit: at once with prlimit "
-            + "--pid PID --nofile=N, and for the next start with LimitNOFILE= or --ulimit nofile=.", isWarning: true)
+        "A node is using at least 90% of its file descriptors. At the limit, new connections fail.",
+        "Look for unexpected connections with ss -tn, or raise the limit: immediately with prlimit --pid PID "
+            + "--nofile=N, and permanently with LimitNOFILE= or --ulimit nofile=.", isWarning: true)
 
     /// The directory is gone, or its permissions are wrong.
     public static let keysUnreadable = trouble(
-        143, "keys-unreadable", "A node cannot read its directory of keys: it locks nobody out and lets nobody new in.",
-        "Bring the directory back. To lock somebody out remove his file, not the directory.", isWarning: true)
+        143, "keys-unreadable", "A node cannot read its key directory, so new and revoked keys do not take effect.",
+        "Restore the directory and its permissions. To revoke a key, delete its file, not the directory.",
+        isWarning: true)
 
     /// The files for HTTPS were replaced by ones that do not work.
     public static let tlsUnusable = trouble(
-        185, "tls-unusable", "A node serves HTTPS with its former certificate, because the new files are of no use.",
-        "Put a certificate and its key in place before the node is restarted; it reads them by itself.", isWarning: true
+        185, "tls-unusable",
+        "A node cannot load its new HTTPS certificate or key and is still using the previous pair.",
+        "Install a valid certificate and key before the next restart. The node reloads them automatically.",
+        isWarning: true
     )
 
     private static let certificateAdvice =
-        "Put a new certificate and its key in http_certificate_file and http_key_file; the node reads them by itself."
+        "Renew the files in http_certificate_file and http_key_file. The node reloads them automatically."
 
     /// Whatever renews the certificate should have done so by now.
     public static let certificateEnds = trouble(
-        195, "certificate-ends", "The certificate for HTTPS is in the last sixth of its lifetime, and its last month.",
+        195, "certificate-ends",
+        "The HTTPS certificate has less than 30 days and less than a sixth of its lifetime left.",
         certificateAdvice, isWarning: true)
     /// The node runs and starts all the same, because its other ports and its copies do not need the certificate.
     public static let certificateExpired = trouble(
-        196, "certificate-expired", "The certificate for HTTPS has expired, so callers refuse the node.",
+        196, "certificate-expired", "The HTTPS certificate has expired, so clients reject it.",
         certificateAdvice)
 
     /// The node dropped an outdated data directory, or its log gave way to another recovered log.
     public static let dataGivenUp = trouble(
-        144, "data-given-up", "A node has given up data of its own for what others have.",
-        "Nothing if that was meant. If all nodes came back from backups, or the better disk was given up: "
+        144, "data-given-up", "A node discarded its local data in favor of its peers' data.",
+        "Ignore this if it was intended. If all nodes were restored from backups, or the discarded data was newer, see "
             + "Docs/Backup.md.", isWarning: true)
     /// The option `--restored` is meant for a single start.
     public static let restoredStart = trouble(
-        145, "restored-start", "A node was started with --restored, so it sends nothing of what it had stored.",
-        "Start it without --restored the next time, or what waits then is not sent either.", isWarning: true)
+        145, "restored-start", "A node was started with --restored and does not send previously stored events.",
+        "Remove --restored before the next restart, or the events pending at that time are skipped too.",
+        isWarning: true)
 
     /// Nodes that hold copies of the same data fill up together.
     public static let diskFilling = trouble(
-        146, "disk-filling", "The disk of a node is nearly full; when it is, the node takes no more events.",
-        "Make room on the volume of its data directory. Nodes with copies of the same names fill up at the same time.",
+        146, "disk-filling", "A node's disk is nearly full. Once it is full, the node rejects events.",
+        "Free space on the data volume. Check the other nodes too: replicas grow at the same rate.",
         isWarning: true)
     /// Callers that use the token will be refused once it expires.
     public static let tokenEnds = trouble(
-        147, "token-ends", "A token for HTTP ends within a month.",
-        "Make the next one, carillon keys new --role ROLE --http NAME, and give it to its owner before the former "
-            + "ends.", isWarning: true
+        147, "token-ends", "An HTTP token expires within a month.",
+        "Create a new token with carillon keys new --role ROLE --http NAME and deploy it before the old one expires.",
+        isWarning: true
     )
 
     // MARK: Bounds
 
     /// Existing names and tokens are still served.
     public static let limitReached = trouble(
-        180, "limit-reached", "A node keeps as many names or tokens as it may, and refuses new ones.",
-        "Raise the setting in [limits] and restart the nodes one after the other, or remove what nobody needs.")
+        180, "limit-reached", "A node has reached its limit of channels, activities or tokens and rejects new ones.",
+        "Raise the setting in [limits] and restart the nodes one at a time, or delete unused entries.")
     /// Nothing is refused yet.
     public static let limitNear = trouble(
-        181, "limit-near", "A node keeps more than nine tenths of the names or tokens that it may.",
-        "Raise the setting in [limits] before new ones are refused.", isWarning: true)
+        181, "limit-near", "A node has used more than 90% of its limit of channels, activities or tokens.",
+        "Raise the setting in [limits] before the limit is reached.", isWarning: true)
     /// Nodes whose clocks are all equally wrong cannot notice that by comparing them.
     public static let clockUnlikeAPNs = trouble(
-        182, "clock-unlike-apns", "The clock of a node differed from that of APNs when it last had an answer.",
-        "Set the clock; let NTP keep it. Stamps, expiry and provider tokens go by it.", isWarning: true)
+        182, "clock-unlike-apns", "A node's clock differs from the time in the latest APNs response.",
+        "Synchronize the clock with NTP. Timestamps, expiration and provider tokens depend on it.", isWarning: true)
     /// All clocks were ahead, or a node has lied.
     public static let stampsAhead = trouble(
-        183, "stamps-ahead", "Names were taken over whose stamps lie more than an hour ahead.",
-        "They are served. If no clock was wrong, a node has lied: Docs/Security.md has the way back.", isWarning: true)
+        183, "stamps-ahead", "A node loaded channels or activities with timestamps more than an hour in the future.",
+        "Delivery continues. If no clock was wrong, a node may be compromised: see Docs/Security.md.", isWarning: true)
     /// The cause is an attack, or two clients with the same routing identity.
     public static let memoryFlooded = trouble(
-        184, "memory-flooded", "Connections have sent much that cannot be read; libzmq may keep it for ever.",
-        "Find out who of those named did it, and withdraw his key. A restart of the node gives the memory back.",
+        184, "memory-flooded", "Clients sent large amounts of unreadable data, which libzmq may never free.",
+        "Find the responsible client among those listed and revoke its key. Restart the node to free the memory.",
         isWarning: true)
 
     // MARK: The configuration
 
     /// The node could not restart with this file.
     public static let fileRefused = trouble(
-        150, "file-refused", "A node refused its configuration file and goes on with the one before.",
-        "Correct what carillon reload --check finds, then: carillon reload.", isWarning: true)
+        150, "file-refused", "A node rejected its configuration file and is still using the previous configuration.",
+        "Fix the errors that carillon reload --check reports, then run carillon reload.", isWarning: true)
     /// Only some settings, such as rights, schemas and keys, take effect without a restart.
     public static let restartNeeded = trouble(
-        151, "restart-needed", "Settings were changed that count when a node is started again.",
-        "Restart the nodes one after the other; carillon status says who may be stopped.", isWarning: true)
+        151, "restart-needed", "Some changed settings take effect only after a restart.",
+        "Restart the nodes one at a time. carillon status shows which are safe to stop.", isWarning: true)
 
     /// Some nodes would refuse what others take.
     public static let configurationsDiffer = trouble(
-        152, "configurations-differ", "Nodes differ in apps, rights, or settings that must be equal on all of them.",
-        "Give all nodes the same cluster.toml, then: carillon reload, or a restart of the nodes that ask for one.")
+        152, "configurations-differ", "Apps, permissions or cluster-wide settings differ between nodes.",
+        "Deploy the same cluster.toml to all nodes, run carillon reload, and restart any node that requires it.")
 
     /// This is normal while the nodes are reloaded or restarted one after the other.
     public static let configurationsChange = trouble(
-        153, "configurations-change", "A change of cluster.toml has reached some nodes, and others not yet.",
-        "Go on: the same file for the nodes that are named, then carillon reload or their restart. After ten minutes "
-            + "this makes the cluster unhealthy.", isWarning: true)
+        153, "configurations-change", "A change to cluster.toml has not reached all nodes yet.",
+        "Deploy the same file to the listed nodes, then run carillon reload or restart them. The cluster becomes "
+            + "unhealthy if they still differ after 10 minutes.", isWarning: true)
 
     /// This is only a warning, because the app may have been removed on purpose.
     public static let appMissing = trouble(
-        190, "app-missing", "A node keeps names, tokens or channels of an app that has no section in its file.",
-        "Put [app.NAME] back under that name, then: carillon reload. If the app is gone on purpose, this warning stays "
-            + "while its data does: Docs/Operating.md says how to remove that.", isWarning: true)
+        190, "app-missing", "A node stores activities, tokens or channels of an app that is not in its configuration.",
+        "Restore [app.NAME] under the same name and run carillon reload. If you meant to remove the app, delete its "
+            + "data: see 'Remove an app' in Docs/Operating.md.", isWarning: true)
     /// This becomes `app-missing` an hour after the last of the events was due.
     public static let appUnserved = trouble(
-        191, "app-unserved", "Acknowledged events of the last hour are not sent, because a node lacks their app.",
-        "Put [app.NAME] back under that name, then: carillon reload. If the app is gone on purpose, this becomes a "
-            + "warning an hour after its last event was due.")
+        191, "app-unserved",
+        "A node cannot send recently acknowledged events because their app is not in its configuration.",
+        "Restore [app.NAME] under the same name and run carillon reload. If you meant to remove the app, this becomes "
+            + "a warning an hour after its last event was due.")
     /// An acknowledged event is about to be lost, which is meant only if its producer was removed on purpose.
     public static let eventsWithheld = trouble(
         192, "events-withheld",
-        "A node holds events back, because its file does not allow their producer to send them.",
-        "Give that node the [producer.NAME] that allows them, then: carillon reload. After ten minutes they fail for "
-            + "good, ends too. If the right was taken away on purpose, wait for that.")
+        "A node is holding events because its configuration does not authorize their producer.",
+        "Grant the permission in [producer.NAME] on that node and run carillon reload. Held events, including ends, "
+            + "fail after 10 minutes. If you meant to revoke the permission, let them fail.")
 
     // MARK: Newer nodes
 
-    private static let newerAdvice = "Ask with the version of carillon that the node runs: it knows what to do."
+    private static let newerAdvice = "Run this command with the node's version of carillon for details."
 
     /// This stands for any code that a newer node calls unhealthy.
     public static let troubleUnknown = trouble(
-        198, "trouble-unknown", "A node reports a trouble that this version does not know.", newerAdvice)
+        198, "trouble-unknown", "A node reports a health condition that this version does not recognize.", newerAdvice)
     /// This stands for any code that a newer node calls a warning.
     public static let warningUnknown = trouble(
-        199, "warning-unknown", "A node reports a warning that this version does not know.", newerAdvice,
+        199, "warning-unknown", "A node reports a warning that this version does not recognize.", newerAdvice,
         isWarning: true)
 
     /// All codes of area T, in the order in which they are reported: causes before their consequences.

@@ -283,17 +283,18 @@ actor CoreLoop {
 
     func giveUpDirectory() {
         let fault = Fault(.storageOutdated, at: settings.node(nodeName)?.dataDirectory ?? nodeName)
-        log.error("old data directory", stage: .replicate, ["code": .string(fault.code.id), "error": .text(fault)])
+        log.error(
+            "data directory outdated", stage: .replicate, ["code": .string(fault.code.id), "error": .text(fault)])
         whenOver(false)
     }
 
     /// Restarts the node after another process has run under its identity, so that peers accept it again.
     func beginNextRun() {
         log.error(
-            "overtaken",
+            "superseded by a duplicate node",
             [
                 "code": .string(Code.nodeDoubled.id),
-                "text": .string("another process was \(nodeName) meanwhile; this one begins anew to be heard again"),
+                "text": .string("another process ran as \(nodeName); restarting to rejoin the cluster"),
             ])
         whenOver(true)
     }

@@ -36,7 +36,7 @@ public struct ClusterHealth: Sendable {
     /// Judges the nodes' status documents.
     public init(_ answers: [NodeAnswer]) {
         stops = SafeStops(answers)
-        if answers.isEmpty { add(Trouble(.nodeSilent, about: "", "nobody was asked yet")) }
+        if answers.isEmpty { add(Trouble(.nodeSilent, about: "", "no node has been queried yet")) }
         let silent = answers.compactMap { answer -> String? in
             guard case .failure(let fault) = answer.result else { return nil }
             add(Self.silence(of: answer.name, fault, among: answers))
@@ -59,10 +59,10 @@ public struct ClusterHealth: Sendable {
 
     /// Classifies a node that did not answer: not a member, silent, or running but not answering this caller.
     private static func silence(of name: String, _ fault: Fault, among answers: [NodeAnswer]) -> Trouble {
-        let text = "\(name) does not answer (\(fault.code.slug))"
+        let text = "\(name) is not responding (\(fault.code.slug))"
         let enrolled = answers.compactMap { $0.document?["cluster"]?["enrolled"]?.array }.filter { !$0.isEmpty }
         if !enrolled.isEmpty, !enrolled.joined().contains(where: { $0.string == name }) {
-            return Trouble(.nodeAbsent, about: name, "\(name) is no member of the cluster")
+            return Trouble(.nodeAbsent, about: name, "\(name) is not a member of the cluster")
         }
         let rows = answers.flatMap { $0.document?["members"]?.array ?? [] }.filter { $0["name"]?.string == name }
         let isMissed = answers.contains { answer in
@@ -70,7 +70,7 @@ public struct ClusterHealth: Sendable {
         }
         let isHeard = !isMissed && rows.contains { $0["state"]?.string == "alive" }
         guard isHeard || fault.code != .noAnswer else { return Trouble(.nodeSilent, about: name, text) }
-        return Trouble(.nodeUnasked, about: name, isHeard ? "\(text), and others hear it" : text)
+        return Trouble(.nodeUnasked, about: name, isHeard ? "\(text), but its peers can reach it" : text)
     }
 
     private mutating func add(_ trouble: Trouble) {
@@ -90,17 +90,21 @@ public struct ClusterHealth: Sendable {
         for found in Self.troubles(toldBy: document) {
             let (code, about, text) = (found.code, found.about, found.text)
             if code == .nodeSilent, !answers.contains(where: { $0.name == about }) {
-                add(Trouble(.nodeForgotten, about: about, "\(about) does not answer, and the configuration lacks it"))
+                add(Trouble(.nodeForgotten, about: about, "\(about) is not responding and is not in cluster.toml"))
             } else if code == .nodeSilent, answers.contains(where: { $0.name == about && $0.document != nil }) {
-                add(Trouble(.nodeUnheard, about: about, "\(about) runs, and \(name) does not hear it"))
+                add(Trouble(.nodeUnheard, about: about, "\(about) is running, but \(name) cannot reach it"))
             } else if code == .coordinatorMissing, let other = Self.coordinator(in: answers) {
                 // The cluster has a coordinator; only this node cannot reach it.
-                add(Trouble(.leaseMissing, about: name, "\(name) does not hear the coordinator, \(other)"))
+                add(Trouble(.leaseMissing, about: name, "\(name) cannot reach the coordinator, \(other)"))
             } else if code == .shardsStuck, !about.isEmpty, Self.ends(of: found).allSatisfy({ Self.runs($0, answers) })
             {
                 // These nodes have just answered, so do not advise the operator to accept the loss of their copies.
-                let text = "shards wait for copies on \(about), which \(name) does not hear and which live"
+                let text = "shards are waiting for replicas on \(about) (running, but unreachable from \(name))"
                 add(Trouble(.shardsUnread, about: about, text))
+            } else if code == .apnsCutOff {
+                // Every peer reports this, but only the affected node knows the cause.
+                let own = answers.first { $0.name == about }?.document.map(Self.troubles(toldBy:))
+                add(own?.first { $0.code == code && $0.about == about } ?? found)
             } else {
                 add(Trouble(code, about: about, text))
             }
@@ -154,7 +158,7 @@ public struct ClusterHealth: Sendable {
         let coordinators = Set(answers.compactMap { $0.document?["cluster"]?["coordinator"]?.string }).sorted()
         if coordinators.count > 1 {
             let names = coordinators.joined(separator: ", ")
-            add(Trouble(.coordinatorsDiffer, about: "", "the nodes name different coordinators: \(names)"))
+            add(Trouble(.coordinatorsDiffer, about: "", "the nodes report different coordinators: \(names)"))
         }
         let clusters = MetCluster.all(answers)
         if clusters.count > 1 { add(Trouble(.clustersDiffer, about: "", MetCluster.advice(clusters))) }
@@ -173,7 +177,7 @@ public struct ClusterHealth: Sendable {
             Self.difference(in: key, values.compactMap { node in node.marks[key].map { (node.name, $0) } })
         }
         guard let first = differences.first else { return }
-        let more = differences.count > 1 ? ", and others: \(differences.count - 1)" : ""
+        let more = differences.count > 1 ? " (and \(differences.count - 1) more)" : ""
         // A recent difference is only a warning, because a rolling change waits for a healthy cluster between nodes.
         let isNew = answers.contains { answer in
             guard let since = answer.document?["configuration"]?["since_ms"]?.integer,
@@ -202,8 +206,8 @@ public struct ClusterHealth: Sendable {
         let counts = marks.map { mark in marks.count { $0 == mark } }
         let usual = marks[counts.firstIndex(of: counts.max() ?? 0) ?? 0]
         let others = said.filter { $0.mark != usual }
-        let verb = others.allSatisfy(\.mark.isEmpty) ? "lacks" : "has another"
-        return "\(others.map(\.name).joined(separator: ", ")) \(verb) \(subject)"
+        let verb = others.allSatisfy(\.mark.isEmpty) ? "is missing" : "differs"
+        return "\(subject) \(verb) on \(others.map(\.name).joined(separator: ", "))"
     }
 
     /// How long a change of the configuration may take from the first node to the last, in milliseconds.
@@ -259,16 +263,16 @@ public struct ClusterHealth: Sendable {
         }
         let unlisted = Self.unlisted(answers)
         for name in unlisted {
-            let text = "\(name) belongs to the cluster and was not asked: the configuration here lacks it"
+            let text = "\(name) is a cluster member, but was not queried because it is not in your cluster.toml"
             add(Trouble(.nodeUnlisted, about: name, text))
         }
         if owned < total, silent.isEmpty, unlisted.isEmpty,
             !troubles.contains(where: { Self.beforeShards.contains($0.code) })
         {
-            add(Trouble(.shardsUnserved, about: "", "\(total - owned) of \(total) shards have nobody who serves them"))
+            add(Trouble(.shardsUnserved, about: "", "\(total - owned) of \(total) shards have no active owner"))
         }
         if short > explained {
-            let text = "\(short) of \(total) shards have fewer than \(wanted) copies in step"
+            let text = "\(short) of \(total) shards have fewer than \(wanted) in-sync replicas"
             add(Trouble(.copiesMissing, about: "", text))
         }
     }
@@ -286,17 +290,17 @@ public struct ClusterHealth: Sendable {
         guard isHealthy, answers.count > 2 else { return }
         let wanted = answers.compactMap { $0.document?["copies"]?["wanted"]?.integer }.max() ?? 0
         if wanted < 3 {
-            let text = wanted == 1 ? "one copy, which is lost with its disk" : "two copies, and needs both"
+            let text = wanted == 1 ? "one replica, so a disk failure loses data" : "two replicas and needs both"
             add(Trouble(.copiesFew, about: "", "each shard has \(text)"))
         }
         for stop in stops.notSafe {
             switch stop.why {
             case .copies where wanted < 3: break
             case .copies(let shards):
-                let text = "without \(stop.node) \(shards) shards would have too few copies"
+                let text = "without \(stop.node), \(shards) shards would have too few replicas"
                 add(Trouble(.copiesMissing, about: stop.node, text))
             case .votes(let voters) where voters > 1:
-                add(Trouble(.votersMissing, about: stop.node, "without \(stop.node) there would be no coordinator"))
+                add(Trouble(.votersMissing, about: stop.node, "without \(stop.node), no coordinator could be elected"))
             case .votes, .unknown: break
             }
         }

@@ -30,11 +30,11 @@ struct MetCluster {
     static func advice(_ clusters: [MetCluster]) -> String {
         let oldest = clusters.map(\.entries).max() ?? 0
         let parts = clusters.map { cluster in
-            let age = cluster.entries == oldest ? "the older one, " : ""
+            let age = cluster.entries == oldest ? "oldest, " : ""
             return "\(cluster.nodes.joined(separator: " and ")) to \(cluster.identity) (\(age)\(cluster.rows) rows)"
         }
         let text = "the nodes belong to different clusters: \(parts.joined(separator: ", "))"
         guard let first = clusters.first, first.rows > 0, first.entries == oldest else { return text }
-        return "\(text); do not empty the directories of \(first.nodes.joined(separator: " and "))"
+        return "\(text); keep the data directories of \(first.nodes.joined(separator: " and "))"
     }
 }

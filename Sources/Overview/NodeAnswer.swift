@@ -19,7 +19,7 @@ public struct NodeAnswer: Sendable {
     /// Reads a document; up to a megabyte, as the protocol allows.
     public static func read(_ bytes: [UInt8]) -> Result<JSONValue, Fault> {
         guard let document = try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 1 << 20)) else {
-            return .failure(Fault(.malformed, "the node's document is no JSON"))
+            return .failure(Fault(.malformed, "the node's response is not valid JSON"))
         }
         return .success(document.bounded)
     }

@@ -15,9 +15,9 @@ public struct SafeStops: Sendable {
         /// The reason in words.
         public var text: String {
             switch self {
-            case .copies(let shards): "\(shards) shards would have too few copies"
+            case .copies(let shards): "\(shards) shards would have too few replicas"
             case .votes: "no coordinator could be elected"
-            case .unknown: "the cluster is not whole"
+            case .unknown: "the remaining nodes might not serve all shards"
             }
         }
     }

@@ -239,7 +239,7 @@ def look_at_trouble(browser, cluster, pictures):
     page.goto(ADDRESS + "/")
     # It renews itself: nobody presses a button.
     page.wait_for_selector("h1:text-is('No.')", timeout=60_000)
-    page.wait_for_selector(".troubles li:has-text('n1 does not answer')", timeout=60_000)
+    page.wait_for_selector(".troubles li:has-text('n1 is not responding')", timeout=60_000)
     height = WIDTHS["narrow"][1]
     if page.locator(".troubles li").first.bounding_box()["y"] > height:
         problems.append("what to do is not on the first screen")

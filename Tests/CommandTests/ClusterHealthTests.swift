@@ -38,7 +38,7 @@ import Testing
                 : document.with("cluster", "troubles", value: [silent, lease])
                     .with("copies", "short", value: 1365).with("copies", "lacking", value: lacks)
         }
-        #expect(health.reasons == ["n3 does not answer (no-answer)"])
+        #expect(health.reasons == ["n3 is not responding (no-answer)"])
         #expect(health.stops.text.hasPrefix("safe to stop: none; not n1, n2: "))
     }
 
@@ -51,6 +51,14 @@ import Testing
                 "cluster", "coordinator", value: .null)
         }
         #expect(health.troubles.map(\.code) == [.coordinatorMissing])
+    }
+
+    @Test func theCauseOfAnAPNsOutageComesFromTheAffectedNode() {
+        let health = health { name, document in
+            let trouble = SampleAnswers.trouble(.apnsCutOff, about: "n2", name == "n2" ? "TLS failed" : "no cause")
+            return document.with("cluster", "troubles", value: [trouble])
+        }
+        #expect(health.reasons == ["TLS failed"])
     }
 
     @Test func aNodeThatRunsIsNotToBeReplaced() {
@@ -68,7 +76,7 @@ import Testing
     @Test func whoDoesNotAnswerTheCommandMayRunAllTheSame() {
         let unasked = health { $0 == "n3" ? JSONValue?.none : $1 }
         #expect(unasked.troubles.map(\.code) == [.nodeUnasked])
-        #expect(unasked.reasons == ["n3 does not answer (no-answer), and others hear it"])
+        #expect(unasked.reasons == ["n3 is not responding (no-answer), but its peers can reach it"])
         let refused = ClusterHealth([NodeAnswer(name: "n1", result: .failure(Fault(.refusedConnection)))])
         #expect(refused.troubles.map(\.code) == [.nodeUnasked])
     }
@@ -109,7 +117,7 @@ import Testing
             node("n1", whole), node("n2", whole), node("n3", ["app.shop": "a", "producer.scores": "d"]),
         ])
         let found = health.troubles.first { $0.code == .configurationsDiffer }
-        #expect(found?.text == "n3 lacks [app.tennis], and others: 1")
+        #expect(found?.text == "[app.tennis] is missing on n3 (and 1 more)")
         let changed = SampleAnswers.status(of: "n1").adding("time_ms", 900_000)
             .adding("configuration", ["since_ms": 400_000, "sections": whole])
         let changing = ClusterHealth([NodeAnswer(name: "n1", result: .success(changed)), node("n2", ["app.shop": "a"])])
@@ -131,8 +139,8 @@ import Testing
         let one: JSONValue = ["values": ["cluster.replicas": "1"]]
         let older: JSONValue = ["since_ms": 0]
         let newer: JSONValue = ["values": ["cluster.replicas": "3", "cluster.later": "7"]]
-        #expect(differences([one, three, three]) == ["n1 has another cluster.replicas"])
-        #expect(differences([older, three, one]) == ["n3 has another cluster.replicas"])
+        #expect(differences([one, three, three]) == ["cluster.replicas differs on n1"])
+        #expect(differences([older, three, one]) == ["cluster.replicas differs on n3"])
         #expect(differences([older, three, newer]).isEmpty)
     }
 
@@ -180,7 +188,7 @@ import Testing
         #expect(spoil("n1") { $0.with("phase", value: "draining") }.reasons == ["n1 is draining"])
         #expect(
             spoil("n2") { $0.with("cluster", "coordinator", value: "n1") }.reasons
-                == ["the nodes name different coordinators: n1, n2"])
+                == ["the nodes report different coordinators: n1, n2"])
         #expect(
             spoil("n2") { $0.with("cluster", value: "carillon") }.troubles.map(\.code) == [.clusterUnmade])
     }
@@ -196,8 +204,8 @@ import Testing
         let text = health.troubles.first { $0.code == .clustersDiffer }?.text
         #expect(
             text == """
-                the nodes belong to different clusters: n2 and n3 to 00112233445566778899aabbccddeeff (the older one, \
-                120 rows), n1 to ff (0 rows); do not empty the directories of n2 and n3
+                the nodes belong to different clusters: n2 and n3 to 00112233445566778899aabbccddeeff (oldest, \
+                120 rows), n1 to ff (0 rows); keep the data directories of n2 and n3
                 """)
     }
 
@@ -247,9 +255,9 @@ import Testing
             document.with("copies", "short", value: 1344).with("copies", "lacking", value: lacks)
                 .with("copies", "needed", value: needs)
         }
-        #expect(health.reasons == ["4032 of 4097 shards have fewer than 3 copies in step"])
+        #expect(health.reasons == ["4032 of 4097 shards have fewer than 3 in-sync replicas"])
         #expect(
-            health.stops.text == "safe to stop: n3; not n1, n2: 4032 shards would have too few copies")
+            health.stops.text == "safe to stop: n3; not n1, n2: 4032 shards would have too few replicas")
         #expect(health.stops.json["nodes"]?[0]?.string == "n3" && health.stops.json["not"]?[1]?["node"]?.string == "n2")
     }
 
@@ -301,7 +309,7 @@ import Testing
 
     @Test func everyShardMustBeServed() {
         let health = spoil("n2") { $0.with("shards", "owned", value: 1365).with("shards", "active", value: 1365) }
-        #expect(health.reasons == ["1 of 4097 shards have nobody who serves them"])
+        #expect(health.reasons == ["1 of 4097 shards have no active owner"])
         #expect(health.stops.safe.isEmpty)
     }
 
@@ -323,7 +331,7 @@ import Testing
             text.headline
                 == "carillon: NOT HEALTHY, coordinator n2 (term 3), 2 of 3 nodes answer, 2731 of 4097 shards served")
         let shown = text.text(wide: false, painter: Painter(isOn: false))
-        #expect(shown.contains("  - n3 does not answer (no-answer)\n    Start it, with its own disk."), "\(shown)")
+        #expect(shown.contains("  - n3 is not responding (no-answer)\n    Start it with its"), "\(shown)")
         #expect(shown.contains("n2     running     coordinator   a"), "\(shown)")
         #expect(text.json["healthy"]?.bool == false)
         #expect(text.json["troubles"]?[0]?["slug"]?.string == "node-silent")

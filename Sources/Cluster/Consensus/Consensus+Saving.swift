@@ -12,7 +12,7 @@ extension Consensus {
 
     /// Sends once everything so far is durable.
     func sendSaved(_ message: ConsensusMessage, to target: NodeID) {
-        precondition(writes.isEmpty, "a message would overtake the save that it stands for")
+        precondition(writes.isEmpty, "a message would be sent before its state is persisted")
         effects.append(.send(message, to: target, isAfterSave: true))
     }
 
@@ -68,7 +68,7 @@ extension Consensus {
 
     /// Removes the entries from `index` on, to make way for another leader's.
     func cut(from index: UInt64) {
-        precondition(index > committed, "committed entry \(index) would be cut")
+        precondition(index > committed, "committed entry \(index) would be truncated")
         counters.truncated += log.lastIndex - index + 1
         if settings.mutant != .truncateNotSaved {
             for gone in index...log.lastIndex { writes.append(ConsensusRows.delete(entry: gone)) }

@@ -18,7 +18,7 @@ extension Consensus {
         let former = snapshot?.index ?? 0
         guard index > former, let term = log.term(at: index) else { return }
         precondition(index <= committed, "\(index) is not yet applied, only \(committed)")
-        precondition(state.count <= settings.snapshotBytesMax, "\(state.count) bytes are too much for a snapshot")
+        precondition(state.count <= settings.snapshotBytesMax, "a snapshot of \(state.count) bytes exceeds the limit")
         let made = ConsensusSnapshot(index: index, term: term, voters: configuration(at: index), state: state)
         snapshot = made
         writes.append(ConsensusRows.write(made))

@@ -67,11 +67,13 @@ public struct StoredLog: Hashable, Sendable {
             fault: nil)
         if ballotIsUnreadable || (ballot == nil && (last > 0 || !dropped.isEmpty)) {
             found.ballot = Ballot(term: log.lastTerm, vote: nil, damagedTerm: Ballot.lost)
-            found.fault = Fault(.rowUnreadable, "the vote of this node is unreadable: it votes no more; replace it")
+            found.fault = Fault(
+                .rowUnreadable, "this node cannot vote because its stored vote is corrupt; replace the node")
         } else if isUnreadableOtherwise || dropped.contains(where: { $0 > last }) || found.ballot.term < log.lastTerm {
             repair(&found)
             found.fault = Fault(
-                .rowUnreadable, "the coordinator's log is damaged behind entry \(last): no votes until it is whole")
+                .rowUnreadable, "the Raft log is corrupt after entry \(last); this node cannot vote until it catches up"
+            )
         }
         return found
     }

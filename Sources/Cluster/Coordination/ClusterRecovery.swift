@@ -70,13 +70,13 @@ public struct ClusterRecovery: Sendable {
     /// Plans the recovery. Throws when the disk holds no usable cluster state, or data that this version cannot read.
     public func plan() throws(Fault) -> Plan {
         if let obstacle { throw obstacle }
-        guard var record, let charter else { throw Fault(.nothingToRecover, "it never joined one") }
+        guard var record, let charter else { throw Fault(.nothingToRecover, "the node never joined a cluster") }
         let found = log.found()
         var voters = found.snapshot?.voters ?? VoterSet(voters: charter.voters.map(\.id))
         var state = ClusterState()
         if let snapshot = found.snapshot {
             guard let read = ClusterState(bytes: snapshot.state) else {
-                throw Fault(.nothingToRecover, "its snapshot cannot be read")
+                throw Fault(.nothingToRecover, "the node's Raft snapshot is unreadable")
             }
             state = read
         }
@@ -86,7 +86,7 @@ public struct ClusterRecovery: Sendable {
             if entry.kind == .voters, case .success(let set) = VoterSet.decode(entry.payload) { voters = set }
         }
         guard state.members[record.id]?.isRemoved == false, state.placement.version > 0 else {
-            throw Fault(.nothingToRecover, "its log does not name it as a member")
+            throw Fault(.nothingToRecover, "the node's Raft log does not list it as a member")
         }
         func name(_ id: NodeID) -> String {
             state.members[id]?.member.name ?? charter.voters.first { $0.id == id }?.name ?? "\(id)"

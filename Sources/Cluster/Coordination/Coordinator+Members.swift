@@ -161,11 +161,11 @@ extension Coordinator {
         }
         let situation = situation(state, view, now.bootMilliseconds)
         guard node != me, !situation.isAlive(node), situation.hasLapsed(node) else {
-            return Fault(.memberLives, "\(name) still answers, or did some seconds ago")
+            return Fault(.memberLives, "\(name) is still running, or was a few seconds ago")
         }
         let needed = stuckShards(state: state, view: view, now: now).count { $0.missing.contains(node) }
         guard needed == 0 || acceptsLoss else {
-            return Fault(.memberNeeded, "\(needed) shards wait for copies that \(name) may have")
+            return Fault(.memberNeeded, "\(needed) shards are waiting for replicas that \(name) may hold")
         }
         watch.writeOff([node])
         effects.append(.propose([.remove(node)]))

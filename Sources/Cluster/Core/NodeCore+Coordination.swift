@@ -204,8 +204,8 @@ extension NodeCore {
     public func unserved(_ detail: String, now: Moment) -> Fault {
         let time = now.bootMilliseconds - speakers.ledAt
         guard consensus?.leader == nil, time >= Self.electionMillisecondsMax else { return Fault(.shardMoves, detail) }
-        let cause = "this node has known no coordinator for \(time / 1000) s, and without one nobody takes over"
-        return Fault(.shardMoves, "\(detail); \(cause): most voters may be down or out of its reach")
+        let cause = "this node has seen no coordinator for \(time / 1000) s, so failover is blocked"
+        return Fault(.shardMoves, "\(detail); \(cause): a majority of voters may be down or unreachable")
     }
 
     /// The shard of a key; nil while the node belongs to no cluster.
@@ -217,7 +217,9 @@ extension NodeCore {
     /// Where to send a request about a key.
     public func route(_ key: Key, now: Moment) -> Routing {
         guard !isRemoved else { return Self.afterRemoval }
-        guard let shard = shard(of: key) else { return .nowhere(Fault(.shardMoves, "the node has no cluster yet")) }
+        guard let shard = shard(of: key) else {
+            return .nowhere(Fault(.shardMoves, "the node has not joined a cluster yet"))
+        }
         return route(shard: shard, now: now)
     }
 
@@ -225,7 +227,7 @@ extension NodeCore {
     public func routeLook(_ key: Key, now: Moment) -> Routing {
         let way = route(key, now: now)
         guard way == .here, let shard = shard(of: key), !owner.serves(shard) else { return way }
-        return .nowhere(Fault(.shardMoves, "shard \(shard) is being read"))
+        return .nowhere(Fault(.shardMoves, "shard \(shard) is loading"))
     }
 
     /// Where to send a request about the tokens of devices: to the registry's owner.
@@ -236,7 +238,7 @@ extension NodeCore {
 
     func route(shard: UInt16, now: Moment) -> Routing {
         guard let owner = state.placement.owner(of: shard) else {
-            return .nowhere(unserved("nobody has shard \(shard) yet", now: now))
+            return .nowhere(unserved("shard \(shard) has no owner yet", now: now))
         }
         guard owner == id else {
             let way = route(to: owner)
@@ -246,10 +248,10 @@ extension NodeCore {
         guard let shards, shards.isActive(shard), !shards.isAfterLoss(shard),
             audienceRows.isEmpty || audienceRows[shard] == nil
         else {
-            return .nowhere(unserved("shard \(shard) is being taken over", now: now))
+            return .nowhere(unserved("failover of shard \(shard) is in progress", now: now))
         }
         guard !handing.contains(shard) else {
-            return .nowhere(Fault(.shardMoves, "shard \(shard) is being handed over"))
+            return .nowhere(Fault(.shardMoves, "handoff of shard \(shard) is in progress"))
         }
         guard maySend(now: now) else { return .nowhere(unserved("the node has no lease", now: now)) }
         return .here
@@ -267,7 +269,7 @@ extension NodeCore {
 
     private func route(to node: NodeID) -> Routing {
         guard let row = membership?.row(node), row.state != .dead, row.state != .left else {
-            return .nowhere(Fault(.shardMoves, "its node does not answer"))
+            return .nowhere(Fault(.shardMoves, "the responsible node is not responding"))
         }
         return .node(row.member)
     }

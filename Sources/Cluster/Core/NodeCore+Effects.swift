@@ -21,7 +21,7 @@ extension NodeCore {
                 return
             }
         }
-        preconditionFailure("the parts of the core never come to rest")
+        preconditionFailure("the core's effect loop did not terminate")
     }
 
     private func hearMyself(now: Moment) {

@@ -95,7 +95,7 @@ extension Membership {
         // Refuse only a proven twin. Usually the name's holder has just died and lost its disk, which has not been
         // detected yet; the newcomer will ask again.
         guard twins.contains(where: { $0.isProven && $0.member.isSameRun(as: member) }) else { return }
-        refuse(.nameTaken, "\(member.name) is \(bearer.id) and lives", member)
+        refuse(.nameTaken, "the name \(member.name) is in use by the running node \(bearer.id)", member)
     }
 
     func refuse(_ reason: RefusalReason, _ detail: String, _ member: Member) {

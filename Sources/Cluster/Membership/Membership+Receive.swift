@@ -135,10 +135,10 @@ extension Membership {
         else { return counters.malformed += 1 }
         // Members of this cluster may use another cluster name, so that it can be renamed one node at a time.
         guard name == clusterName || cluster != .none && header.cluster == cluster else {
-            return refuse(.otherName, "the cluster here is called \(clusterName)", member)
+            return refuse(.otherName, "cluster name mismatch: the peer belongs to \(clusterName)", member)
         }
         guard header.cluster == .none || knownCluster == .none || header.cluster == knownCluster else {
-            let detail = "the cluster here is another one that is called \(clusterName) too"
+            let detail = "cluster ID mismatch: the peer belongs to a different cluster also named \(clusterName)"
             return refuse(.otherCluster, detail, member)
         }
         guard !removed.contains(member.id) else {

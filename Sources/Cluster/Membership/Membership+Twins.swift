@@ -141,7 +141,7 @@ extension Membership {
     }
 
     private func tell(_ twin: Twin) {
-        let detail = "\(twin.member.name) runs at \(twin.control) too, and the cluster goes on with that process"
+        let detail = "\(twin.member.name) is already running at \(twin.control), and that process remains active"
         effects.append(.sendAside(.refused(code: .running, detail: detail), to: twin.member))
     }
 

@@ -126,7 +126,7 @@ extension Membership {
     private func hearOfMyself(_ member: Member, now: Moment) {
         if member.incarnation.generation > me.incarnation.generation {
             counters.wrongGenerations += 1
-            noteRefusal(.nameTaken, by: me.id, "a later run of this node is alive", now: now)
+            noteRefusal(.nameTaken, by: me.id, "a newer process is running as this node", now: now)
         } else if member.incarnation > me.incarnation {
             raiseCounter(above: member.incarnation.counter)
         }

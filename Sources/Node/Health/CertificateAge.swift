@@ -17,10 +17,11 @@ struct CertificateAge {
     /// The trouble of the node `name`, if there is one. Tools renew a certificate when a third of its lifetime is
     /// left, so the warning begins with the last sixth, when they have failed, and a month before the end at most.
     func trouble(of name: String) -> Trouble? {
-        let subject = "the certificate of \(name) for HTTPS"
+        let subject = "the HTTPS certificate of \(name)"
         if leftMilliseconds < 0 { return Trouble(.certificateExpired, about: name, "\(subject) has expired") }
         guard leftMilliseconds < min(lifetimeMilliseconds / 6, 30 * Self.day) else { return nil }
         let (unit, word) = leftMilliseconds < 2 * Self.day ? (Self.hour, "h") : (Self.day, "days")
-        return Trouble(.certificateEnds, about: name, "\(subject) ends within \(leftMilliseconds / unit + 1) \(word)")
+        return Trouble(
+            .certificateEnds, about: name, "\(subject) expires within \(leftMilliseconds / unit + 1) \(word)")
     }
 }

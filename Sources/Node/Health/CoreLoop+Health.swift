@@ -95,14 +95,14 @@ extension CoreLoop {
         let (begun, ended) = troubleWatch.look(troubles(view, now: now), now: boot)
         for trouble in begun {
             log.log(
-                trouble.code.isUnhealthy ? .error : .warning, "trouble",
+                trouble.code.isUnhealthy ? .error : .warning, "health condition raised",
                 [
                     "code": .string(trouble.code.id), "about": .string(trouble.about),
                     "text": .string("\(trouble.text). \(trouble.code.action)"),
                 ])
         }
         for trouble in ended {
-            log.notice("trouble over", ["code": .string(trouble.code.id), "about": .string(trouble.about)])
+            log.notice("health condition cleared", ["code": .string(trouble.code.id), "about": .string(trouble.about)])
         }
     }
 
@@ -112,9 +112,9 @@ extension CoreLoop {
         let fault = statistics.housekeepingTrouble?.fault
         guard fault?.code != housekeepingTold else { return }
         housekeepingTold = fault?.code
-        guard let fault else { return log.notice("database tidied again", stage: .replicate) }
+        guard let fault else { return log.notice("database maintenance resumed", stage: .replicate) }
         log.error(
-            "database not tidied", stage: .replicate,
+            "database maintenance failed", stage: .replicate,
             [
                 "code": .string(fault.code.id), "error": .text(fault), "log_bytes": .count(statistics.logBytes),
                 "batch_bytes": .count(statistics.batchBytes),
@@ -125,10 +125,10 @@ extension CoreLoop {
     private func givenUp(now: Moment) -> String? {
         func isRecent(_ milliseconds: Int64) -> Bool { now.bootMilliseconds - milliseconds < Self.givenUpMilliseconds }
         if let gaveWay = core.gaveWayAt, isRecent(gaveWay) {
-            return "and another node were both recovered; what this one knew since then is given up"
+            return "discarded its changes since recovery because another node was also recovered"
         }
         return hasBegunAnew && isRecent(startedAtMilliseconds)
-            ? "has put its data directory aside, which did not fit what the others have" : nil
+            ? "set aside its data directory, which conflicted with its peers' data" : nil
     }
 
     private static let givenUpMilliseconds: Int64 = 3_600_000
@@ -141,6 +141,7 @@ extension CoreLoop {
         return zip(settings.apps, apns.statistics().apps).enumerated().map { index, app in
             var fact = NodeFacts.AppFact(name: app.0.name, keys: keys)
             if let trouble = app.1.trouble { fact.failing = (trouble.milliseconds, trouble.reason) }
+            (fact.connectFault, fact.isConnected) = (app.1.connectFault, !app.1.connections.isEmpty)
             if let last = app.1.lastReplaced, now.wallMilliseconds - last.atMilliseconds < Self.replacedMilliseconds {
                 fact.replaced = (last.connection, last.reason)
             }

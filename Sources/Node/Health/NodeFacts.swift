@@ -30,6 +30,10 @@ struct NodeFacts {
         var name: String
         /// For how long APNs has served none of the app's requests, in milliseconds, and why.
         var failing: (milliseconds: Int64, reason: String)?
+        /// Why the node cannot open a connection to APNs; nil if it has one or no attempt has failed yet.
+        var connectFault: Fault?
+        /// Whether a connection to APNs is open.
+        var isConnected: Bool = false
         /// A connection that was replaced lately: its number, and why.
         var replaced: (connection: UInt64, reason: String)?
         /// The same for the connection that manages channels.

@@ -9,7 +9,7 @@ extension NodeHealth {
                 let isReached = count >= most
                 let isNear = count > most - most / 10
                 guard isReached || isNear, isReached == isFull else { continue }
-                let text = "\(facts.name) keeps \(count) where limits.\(setting) allows \(most)"
+                let text = "\(facts.name) is using \(count) of the \(most) allowed by limits.\(setting)"
                 found.append((about: "\(facts.name) \(setting)", text: text))
             }
             return found
@@ -26,7 +26,7 @@ extension NodeHealth {
     static let fewDescriptors = Rule(.descriptorsRunOut) { facts in
         let (open, limit) = (facts.openDescriptors, facts.descriptors.limit)
         guard open >= limit - limit / 10 else { return [] }
-        return [(facts.name, "\(facts.name) has \(open) descriptors open, and may have \(limit)")]
+        return [(facts.name, "\(facts.name) is using \(open) of \(limit) file descriptors")]
     }
 
     static let skewedClock = Rule(.clockUnlikeAPNs) { facts in
@@ -35,24 +35,24 @@ extension NodeHealth {
         let isTold = NodeHealth.clocksOff(facts.members, hasLease: facts.hasLease).contains { $0.name == facts.name }
         guard skew != 0, !isTold else { return [] }
         let side = skew > 0 ? "behind" : "ahead of"
-        return [(facts.name, "the clock of \(facts.name) is \(skew.magnitude) s \(side) that of APNs")]
+        return [(facts.name, "the clock of \(facts.name) is \(skew.magnitude) s \(side) APNs")]
     }
 
     static let leaptStamps = Rule(.stampsAhead) { facts in
         guard let ahead = facts.stampsAhead else { return [] }
-        let others = ahead.names > 1 ? ", and at least \(ahead.names - 1) more are ahead" : ""
-        return [(facts.name, "the stamp of \(ahead.first) lies \(ahead.seconds / 3_600) h ahead\(others)")]
+        let others = ahead.names > 1 ? ", as are those of at least \(ahead.names - 1) more" : ""
+        return [(facts.name, "the timestamp of \(ahead.first) is \(ahead.seconds / 3_600) h in the future\(others)")]
     }
 
     static let flooded = Rule(.memoryFlooded) { facts in
         let shutOut = facts.shutOut.prefix(8).map {
-            (facts.name, "\(facts.name) shuts out a key of \($0) for choosing routing identities")
+            (facts.name, "\(facts.name) blocked a key of \($0) for setting its own ZeroMQ routing ID")
         }
         guard let floods = facts.floods else { return shutOut }
         let names = floods.names.prefix(8).joined(separator: " or ")
         let more = floods.names.count > 8 ? " or others" : ""
         let whose = names.isEmpty ? "" : "; the last came from \(names)\(more)"
-        let cut = "\(facts.name) has cut \(floods.count) of its connections for filling memory\(whose)"
+        let cut = "\(facts.name) closed \(counted(floods.count, "connection")) for excessive memory use\(whose)"
         return shutOut + [(facts.name, cut)]
     }
 }

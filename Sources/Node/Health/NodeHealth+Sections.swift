@@ -7,18 +7,21 @@ extension NodeHealth {
         Rule(code) { facts in
             facts.unknownApps.filter { ($0.unsent > 0) == haveUnsent }.map { app in
                 let counts = [
-                    (app.unsent, "unsent event"), (app.names, "name"), (app.tokens, "token"), (app.channels, "channel"),
+                    (app.unsent, "unsent event"), (app.names, "key"), (app.tokens, "token"), (app.channels, "channel"),
                 ]
                 let kept = counts.filter { $0.0 > 0 }.map { counted($0.0, $0.1) }.joined(separator: ", ")
-                return ("\(facts.name) \(app.name)", "\(facts.name) has no [app.\(app.name)], but keeps its \(kept)")
+                return (
+                    "\(facts.name) \(app.name)",
+                    "\(facts.name) has no [app.\(app.name)] section, but stores its \(kept)"
+                )
             }
         }
     }
 
     static let withheld = Rule(.eventsWithheld) { facts in
         facts.withheld.map { held in
-            let events = "\(facts.name) holds back events of \(counted(held.names, "name"))"
-            let reason = "it has no [producer.\(held.producer)] that allows them"
+            let events = "\(facts.name) is holding events for \(counted(held.names, "key"))"
+            let reason = "no [producer.\(held.producer)] section authorizes them"
             let text = "\(events): \(reason); the first fails in \(held.millisecondsLeft / 1000) s"
             return ("\(facts.name) \(held.producer)", text)
         }
@@ -26,11 +29,11 @@ extension NodeHealth {
 
     static let outdated = Rule(.nodeOutdated) { facts in
         var parts: [String] = []
-        if facts.shardsTooNew > 0 { parts.append("cannot copy \(counted(facts.shardsTooNew, "shard"))") }
-        if facts.rowsTooNew > 0 { parts.append("has left out \(counted(facts.rowsTooNew, "row"))") }
+        if facts.shardsTooNew > 0 { parts.append("cannot replicate \(counted(facts.shardsTooNew, "shard"))") }
+        if facts.rowsTooNew > 0 { parts.append("skipped \(counted(facts.rowsTooNew, "row"))") }
         guard !parts.isEmpty else { return [] }
-        return [(facts.name, "\(facts.name) \(parts.joined(separator: " and ")) of a newer version")]
+        return [(facts.name, "\(facts.name) \(parts.joined(separator: " and ")) written by a newer version")]
     }
 
-    private static func counted(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
+    static func counted(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
 }

@@ -58,17 +58,19 @@ struct NodeHealth {
     private static let unknownNames = Rule(.namesUnknown) { facts in
         guard !facts.hasCoordinator, !facts.unknownNames.isEmpty else { return [] }
         let names = facts.unknownNames.joined(separator: ", ")
-        return [(facts.name, "\(facts.name) finds no address of \(names)")]
+        return [(facts.name, "\(facts.name) cannot resolve the address of \(names)")]
     }
 
     /// Rules for a node that belongs to no cluster.
     static let outside: [Rule] = [
-        Rule(.nodeRemoved, if: \.isRemoved) { "\($0) has left the cluster for good, and was started again" },
+        Rule(.nodeRemoved, if: \.isRemoved) { "\($0) was started after its removal from the cluster" },
         Rule(.clusterUnmade) { facts in
             guard !facts.isRemoved else { return [] }
-            if let refusal = facts.refusal { return [(facts.name, "\(facts.name) is not let in: \(refusal)")] }
+            if let refusal = facts.refusal {
+                return [(facts.name, "\(facts.name) cannot join the cluster: \(refusal)")]
+            }
             let names = facts.awaitedVoters.joined(separator: ", ")
-            return [(facts.name, "\(facts.name) belongs to no cluster yet: not all of \(names) have met")]
+            return [(facts.name, "\(facts.name) has not joined a cluster yet: waiting for all of \(names) to connect")]
         },
         unknownNames,
         fewDescriptors,
@@ -78,8 +80,8 @@ struct NodeHealth {
     static let rules: [Rule] = [
         Rule(.nodeDoubled) { facts in
             facts.twins.map { twin in
-                let both = "one at \(twin.goesOn), which goes on, and one at \(twin.waits), which waits"
-                return (twin.name, "two processes are \(twin.name): \(both)")
+                let both = "one is active at \(twin.goesOn), the other is waiting at \(twin.waits)"
+                return (twin.name, "two processes are running as \(twin.name): \(both)")
             }
         },
         unknownNames,
@@ -87,19 +89,19 @@ struct NodeHealth {
             // A node that has begun with an empty disk has the name of a dead member until it replaces that one.
             let heard = Set(facts.members.filter(\.isHeard).map(\.name))
             let silent = facts.members.map(\.name).filter { !heard.contains($0) }
-            return silent.map { ($0, "\(facts.name) does not hear \($0)") }
+            return silent.map { ($0, "\(facts.name) cannot reach \($0)") }
         },
         Rule(.nodeFlapping) { facts in
             facts.members.compactMap { member in
                 member.flapMilliseconds.map { left in
-                    (member.name, "\(member.name) comes and goes: it owns nothing for another \(seconds(left))")
+                    (member.name, "\(member.name) is flapping and gets no shards for another \(seconds(left))")
                 }
             }
         },
         Rule(.linkMissing) { facts in
             facts.members.filter { $0.isHeard && !$0.isConnected && $0.link == nil }.map { member in
                 let both = both(facts, member)
-                return (both, "\(both) do not reach each other, though both live")
+                return (both, "\(both) are running but cannot reach each other")
             }
         },
         Rule(.linkSick) { facts in
@@ -109,8 +111,8 @@ struct NodeHealth {
                 let both = both(facts, member)
                 let text =
                     member.link == .smallOnly
-                    ? "only small messages pass between \(both)"
-                    : "\(both) both live, but a data port of theirs does not answer the other"
+                    ? "large messages are dropped between \(both)"
+                    : "the data connection between \(both) is down"
                 return (both, text)
             }
         },
@@ -118,23 +120,26 @@ struct NodeHealth {
             facts.members.compactMap { member in
                 guard member.isHeard, let time = member.roundTrip, time > facts.roundTripMax else { return nil }
                 let (both, factor) = (both(facts, member), time / max(1, facts.roundTripMax) + 2)
-                return (both, "a ping between \(both) takes \(time) ms, which needs time-outs \(factor) times as long")
+                return (
+                    both,
+                    "the round trip between \(both) takes \(time) ms, which requires timeouts \(factor) times as long"
+                )
             }
         },
         Rule(.historiesDiffer) { facts in
-            facts.witnesses.map { ($0, "\(facts.name) went on with an older data directory than \($0) knows of it") }
+            facts.witnesses.map { ($0, "\(facts.name) resumed from an older data directory than \($0) last saw") }
         },
-        Rule(.historiesDiffer, if: \.isContradicted) { "\($0) has data that the coordinator lacks, and stays out" },
-        Rule(.nodeLeftBehind, if: \.isLeftBehind) { "\($0) cannot read the log of a newer version, and stays out" },
-        Rule(.voteDamaged, if: \.isVoteDamaged) { "\($0) does not vote: its disk has spoilt its vote or its log" },
+        Rule(.historiesDiffer, if: \.isContradicted) { "\($0) cannot join: its data is newer than the coordinator's" },
+        Rule(.nodeLeftBehind, if: \.isLeftBehind) { "\($0) cannot join: the Raft log is from a newer version" },
+        Rule(.voteDamaged, if: \.isVoteDamaged) { "\($0) cannot vote: its stored vote or Raft log is corrupt" },
         Rule(.nodeStranded) { facts in
             facts.members.filter { $0.isHeard && $0.isStranded }.map { member in
                 let links = (member.name == facts.name ? facts.members : [member]).compactMap(\.link)
                 let why =
                     !links.isEmpty && links.allSatisfy { $0 == .smallOnly }
-                    ? "only small messages pass between it and others"
-                    : "its data port does not answer the others, or theirs do not answer it"
-                return (member.name, "what \(member.name) changes gets no second copy: \(why)")
+                    ? "large messages to or from its peers are dropped"
+                    : "its data connections are down"
+                return (member.name, "\(member.name) cannot replicate its writes: \(why)")
             }
         },
         Rule(.coordinatorMissing) { facts in
@@ -142,13 +147,13 @@ struct NodeHealth {
                 ? [] : [("", "there is no coordinator")]
         },
         Rule(.votersMissing) { facts in
-            facts.unsettledVoters.map { ($0, "the cluster counts on the vote of \($0) and cannot yet") }
+            facts.unsettledVoters.map { ($0, "voter \($0) is not ready to vote") }
         },
-        Rule(.voterAlone) { facts in facts.loneVoter.map { [($0, "\($0) alone votes")] } ?? [] },
+        Rule(.voterAlone) { facts in facts.loneVoter.map { [($0, "\($0) is the only voter")] } ?? [] },
         Rule(.leaseMissing, if: { !$0.hasLease }) { "\($0) has no lease" },
         Rule(.shardsUnserved) { facts in
             guard facts.active < facts.owned else { return [] }
-            return [(facts.name, "\(facts.name) does not serve \(facts.owned - facts.active) of its shards yet")]
+            return [(facts.name, "\(facts.name) is not serving \(facts.owned - facts.active) of its shards yet")]
         },
         Rule(.shardsStuck) { facts in
             guard awaitsNodes(facts) else { return [] }
@@ -156,7 +161,7 @@ struct NodeHealth {
             let sums = Dictionary(facts.stuck.filter { !$0.missing.isEmpty }.map { ($1, $0) }, uniquingKeysWith: +)
             return sums.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { missing, shards in
                 let count = shards == 1 ? "1 shard is" : "\(shards) shards are"
-                let text = "\(count) stuck: copies are missing on \(missing.joined(separator: ", "))"
+                let text = "\(count) stuck: waiting for replicas on \(missing.joined(separator: ", "))"
                 return (missing.joined(separator: " and "), text)
             }
         },
@@ -165,75 +170,79 @@ struct NodeHealth {
             // `--all` would also give up the copies of nodes that may return, so it is not advised while there are any.
             guard shards > 0, !awaitsNodes(facts) else { return [] }
             let count = shards == 1 ? "1 shard is" : "\(shards) shards are"
-            return [("", "\(count) stuck: copies were on disks that the cluster has given up")]
+            return [("", "\(count) stuck: replicas were on removed or replaced nodes")]
         },
         Rule(.shardsUnread) { facts in
             let shards = facts.stuck.reduce(0) { $0 + ($1.missing.isEmpty ? $1.shards : 0) }
-            return shards == 0 ? [] : [("", "\(shards) of the shards wait for copies of nodes that live")]
+            return shards == 0
+                ? [] : [("", "cannot fetch the replicas of \(counted(shards, "shard")) from running nodes")]
         },
-        Rule(.directoryGone, if: \.directoryIsGone) { "the data directory of \($0), or a file of it, is gone" },
-        Rule(.databaseDamaged, if: { isDamaged($0) }) { "the database of \($0) is damaged: it will not start again" },
+        Rule(.directoryGone, if: \.directoryIsGone) { "the data directory of \($0), or a file in it, is missing" },
+        Rule(.databaseDamaged, if: { isDamaged($0) }) { "the database of \($0) is corrupt: the node cannot restart" },
         Rule(.diskFailing) { facts in
             guard !facts.directoryIsGone else { return [] }
-            if facts.diskIsFailing { return [(facts.name, "the disk of \(facts.name) takes no writes")] }
+            if facts.diskIsFailing { return [(facts.name, "\(facts.name) cannot write to its disk")] }
             guard let (chore, code, time, logBytes) = facts.housekeeping, !isDamaged(facts),
                 time > housekeepingMilliseconds
             else { return [] }
             let what =
-                chore == .sweeping ? "sweep its database" : "write back its log, which has \(logBytes >> 20) MiB,"
-            return [(facts.name, "\(facts.name) could not \(what) for \(seconds(time)): \(code.slug)")]
+                chore == .sweeping ? "compact its database" : "checkpoint its write-ahead log (\(logBytes >> 20) MiB)"
+            return [(facts.name, "\(facts.name) has been unable to \(what) for \(seconds(time)): \(code.slug)")]
         },
         Rule(.diskSlow) { facts in
             guard facts.commitMilliseconds > commitMilliseconds, !facts.diskIsFailing else { return [] }
-            let text = "each write to the disk of \(facts.name) takes \(facts.commitMilliseconds) ms or more"
+            let text = "disk writes on \(facts.name) take at least \(facts.commitMilliseconds) ms"
             return [(facts.name, text)]
         },
         Rule(.rowsSpoilt) { facts in
             guard facts.spoiltRows > 0 else { return [] }
-            return [(facts.name, "the disk of \(facts.name) had spoilt \(facts.spoiltRows) of its rows")]
+            return [
+                (
+                    facts.name,
+                    "\(facts.name) skipped \(counted(Int(clamping: facts.spoiltRows), "corrupt row")) at startup"
+                )
+            ]
         },
         Rule(.clockWrong) { facts in
             clocksOff(facts.members, hasLease: facts.hasLease).map { name, offset in
                 (name, "the clock of \(name) is \(seconds(abs(offset))) \(offset > 0 ? "ahead" : "behind")")
             }
         },
-        Rule(.apnsCutOff) { facts in
-            facts.members.filter(\.isCutOff).map { ($0.name, "\($0.name) does not reach APNs") }
-        },
+        cutOff,
         Rule(.apnsServesNothing) { facts in
             sending(facts).compactMap { app in
-                guard let failing = app.failing, failing.milliseconds > lateMilliseconds else { return nil }
+                guard let failing = outage(of: app) else { return nil }
                 let time = seconds(failing.milliseconds)
-                return (app.name, "APNs has served nothing of \(app.name) for \(time): \(failing.reason)")
+                return (app.name, "APNs requests for \(app.name) have been failing for \(time): \(failing.reason)")
             }
         },
-        refused(.eventsRefused, isWide: true) { "APNs has refused everything of \($0.name)" },
-        refused(.eventRefused, isWide: false) { "APNs has refused the last event of \($0.name)" },
+        refused(.eventsRefused, isWide: true) { "APNs has been rejecting all events of \($0.name)" },
+        refused(.eventRefused, isWide: false) { "APNs rejected the last event of \($0.name) and has accepted none" },
         Rule(.statesMissed) { facts in
             guard !facts.missed.names.isEmpty else { return [] }
             let names: String = facts.missed.names.sorted().joined(separator: ", ")
             let rest: Int = facts.missed.count - facts.missed.names.count
             let others: String = rest > 0 ? " and \(rest) more" : ""
-            return [(facts.name, "the last state of \(names)\(others) was refused or has expired")]
+            return [(facts.name, "the latest update of \(names)\(others) was rejected or has expired")]
         },
         Rule(.channelsMissing) { facts in
             facts.apps.filter { $0.missing.channels > 0 && $0.missing.milliseconds > lateMilliseconds }.map { app in
-                let others = app.missing.channels > 1 ? " and \(app.missing.channels - 1) others" : ""
-                let text = "APNs has lost the channel of \(app.missing.first)\(others)"
-                return (app.name, "\(text); none has replaced it for \(seconds(app.missing.milliseconds))")
+                let others = app.missing.channels > 1 ? " and \(app.missing.channels - 1) more" : ""
+                let text = "APNs no longer has the channel of \(app.missing.first)\(others)"
+                return (app.name, "\(text); waiting \(seconds(app.missing.milliseconds)) so far for a replacement")
             }
         },
         Rule(.channelsReplaced) { facts in
             facts.apps.filter { $0.renewed.channels > 0 }.map { app in
-                let others = app.renewed.channels > 1 ? " and \(app.renewed.channels - 1) others" : ""
+                let others = app.renewed.channels > 1 ? " and \(app.renewed.channels - 1) more" : ""
                 let text = "the channel of \(app.renewed.last)\(others) has a new ID"
-                return (app.name, "\(text): APNs had lost the former one")
+                return (app.name, "\(text): the old one no longer exists at APNs")
             }
         },
         Rule(.channelsUnmanaged) { facts in
             facts.apps.compactMap { app in
                 guard let trouble = app.unmanaged, trouble.milliseconds > lateMilliseconds else { return nil }
-                let text = "APNs has managed no channels of \(app.name) for \(seconds(trouble.milliseconds))"
+                let text = "channel management for \(app.name) has been failing for \(seconds(trouble.milliseconds))"
                 return (app.name, "\(text): \(trouble.reason)")
             }
         },
@@ -242,12 +251,12 @@ struct NodeHealth {
         unknownApps(.appMissing, haveUnsent: false),
         withheld,
         outdated,
-        late(.budgetShort) { "the budget of \($0.name) is used up: \(count($0)) for their turn" },
-        late(.statesLate) { "\(count($0)) for devices to get their newest state: \(reason($0))" },
-        late(.destinationsLate) { "\(count($0)) for devices that do not take their newest state: \(reason($0))" },
+        late(.budgetShort) { "\($0.name) has exhausted its send budget: \(count($0))" },
+        late(.statesLate) { "\(count($0)): \(reason($0))" },
+        late(.destinationsLate) { "\(count($0)) on a few devices: \(reason($0))" },
         Rule(.tokensRefused) { facts in
             facts.tokens.filter { $0.refused >= 10 && $0.refused * 2 > $0.all }.map { app, refused, all in
-                (app, "APNs refuses \(refused) of the \(all) tokens of \(app) that \(facts.name) knows")
+                (app, "APNs rejects \(refused) of the \(all) push tokens of \(app) on \(facts.name)")
             }
         },
         Rule(.diskFilling) { facts in
@@ -255,13 +264,11 @@ struct NodeHealth {
             guard size > 0, free < size / 10, free < roomMin, !facts.diskIsFailing, !facts.directoryIsGone else {
                 return []
             }
-            return [(facts.name, "the disk of \(facts.name) has \(free >> 20) MiB left of \(size >> 20)")]
+            return [(facts.name, "the disk of \(facts.name) has \(free >> 20) MiB free of \(size >> 20) MiB")]
         },
         Rule(.tokenEnds) { facts in
             facts.endingTokens.map { token in
-                let days = token.milliseconds / 86_400_000
-                let when = token.milliseconds < 0 ? "has ended" : "ends in \(days) \(days == 1 ? "day" : "days")"
-                return (token.name, "the token of \(token.name) \(when)")
+                (token.name, "the HTTP token '\(token.name)' \(expiry(in: token.milliseconds))")
             }
         },
         Rule(.tokensDied) { facts in
@@ -271,7 +278,8 @@ struct NodeHealth {
             facts.apps.flatMap { app in
                 app.silentStarts.map { starts in
                     let about = starts.type.isEmpty ? app.name : "\(app.name) \(starts.type)"
-                    let text = "after \(starts.overdue) of \(starts.sent) starts of \(about) no update token came"
+                    let text =
+                        "no update token was registered after \(starts.overdue) of \(starts.sent) starts of \(about)"
                     return (about: about, text: text)
                 }
             }
@@ -283,7 +291,7 @@ struct NodeHealth {
         },
         Rule(.tlsUnusable) { facts in
             guard let fault = facts.identityFault else { return [] }
-            return [(facts.name, "\(facts.name) cannot use its new files for HTTPS: \(fault)")]
+            return [(facts.name, "\(facts.name) cannot load its new HTTPS certificate or key: \(fault)")]
         },
         certificate(.certificateExpired),
         certificate(.certificateEnds),
@@ -291,7 +299,7 @@ struct NodeHealth {
         Rule(.descriptorsShort) { facts in
             let (limit, needed) = facts.descriptors
             guard limit < needed else { return [] }
-            return [(facts.name, "\(facts.name) may open \(limit) descriptors, and its settings can need \(needed)")]
+            return [(facts.name, "\(facts.name) has a limit of \(limit) file descriptors, but may need \(needed)")]
         },
         filling(.limitReached, isFull: true),
         filling(.limitNear, isFull: false),
@@ -300,22 +308,22 @@ struct NodeHealth {
         flooded,
         Rule(.clusterRefounded) { facts in
             guard let age = facts.refoundedMilliseconds, age < refoundedMilliseconds else { return [] }
-            let text = "\(facts.name) made this cluster \(seconds(age)) ago, and every directory was empty"
+            let text = "\(facts.name) bootstrapped a new cluster from empty data directories \(seconds(age)) ago"
             return [(facts.name, text)]
         },
         Rule(.dataGivenUp) { facts in facts.givenUp.map { [(facts.name, "\(facts.name) \($0)")] } ?? [] },
-        Rule(.restoredStart, if: \.isRestored) { "\($0) runs as restored from a backup" },
+        Rule(.restoredStart, if: \.isRestored) { "\($0) was started with --restored" },
         Rule(.fileRefused) { facts in
             guard facts.mistakes > 0 else { return [] }
-            let mistakes = facts.mistakes == 1 ? "1 mistake" : "\(facts.mistakes) mistakes"
-            let text = "\(facts.name) found \(mistakes) in its configuration and goes on with the one before"
+            let mistakes = facts.mistakes == 1 ? "1 error" : "\(facts.mistakes) errors"
+            let text = "\(facts.name) found \(mistakes) in its configuration and is still using the previous one"
             return [(facts.name, text)]
         },
         Rule(.restartNeeded) { facts in
             guard let first = facts.waitingSettings.first else { return [] }
             let others = facts.waitingSettings.count - 1
             let keys = others > 0 ? "\(first) and \(others) more" : first
-            return [(facts.name, "\(facts.name) has to be started again for what changed in \(keys)")]
+            return [(facts.name, "\(facts.name) needs a restart to apply \(keys)")]
         },
     ]
 
@@ -338,7 +346,7 @@ struct NodeHealth {
     private static func replacedConnections(_ facts: NodeFacts) -> [(about: String, text: String)] {
         var found: [(about: String, text: String)] = []
         for app in facts.apps {
-            let what = "of \(facts.name) to APNs for \(app.name) was replaced"
+            let what = "from \(facts.name) to APNs for \(app.name) was replaced"
             if let last = app.replaced {
                 found.append((about: app.name, text: "connection \(last.connection) \(what): \(last.reason)"))
             }
@@ -380,43 +388,43 @@ struct NodeHealth {
     /// Why names of an app are late; nil when none is, or when another trouble explains it. A few failing activities
     /// among many healthy ones are blamed on their devices. A late channel never is, because many devices follow it.
     static func cause(of app: NodeFacts.AppFact) -> Code? {
-        guard app.late > 0, (app.failing?.milliseconds ?? 0) <= lateMilliseconds else { return nil }
+        guard app.late > 0, outage(of: app) == nil else { return nil }
         if let refused = app.refused, refused.isWide, refused.milliseconds > lateMilliseconds { return nil }
         guard app.late > app.missing.channels || app.missing.milliseconds <= lateMilliseconds else { return nil }
         if app.waiting * 2 > app.late { return .budgetShort }
+        if blamesCredentials(reason(app)) { return .statesLate }
         guard max(app.late, app.lateDestinations) <= fewDestinationsMax else { return .statesLate }
         if app.lateDestinations > max(3, app.tokens / 2) { return .statesLate }
         return app.lateChannels == 0 && app.late <= max(3, app.keys / 20) ? .destinationsLate : .statesLate
     }
 
     private static func count(_ app: NodeFacts.AppFact) -> String {
-        let names = app.late == 1 ? "\(app.first.name) waits" : "\(app.late) names wait, \(app.first.name) first,"
-        return "\(names) for \(seconds(app.first.milliseconds)) now"
+        let others = app.late > 1 ? " and \(app.late - 1) more" : ""
+        return "updates for \(app.first.name)\(others) have been pending for \(seconds(app.first.milliseconds))"
     }
 
     /// Why the first late name waits. If APNs has said nothing about that name, the stage that holds it is named.
     private static func reason(_ app: NodeFacts.AppFact) -> String {
         guard app.first.reason.isEmpty else { return app.first.reason }
         switch app.delay {
-        case .budget, .turn: return "it has not had its turn by the budgets"
-        case .rights: return "its producer may not publish it any more"
-        case .devices: return "it is a start, and waits for the tokens of its devices"
-        case .lease: return "its node has no lease"
-        case .disk: return "the disk takes no writes"
-        case .copies: return "too few nodes have a copy yet"
-        case .move: return "its shard is moving to another node"
-        case .lanes: return "the queue to APNs is full"
-        case .channel: return "it has no channel at APNs"
-        case .apns, .answer: return app.failing?.reason ?? app.refused?.reason ?? "APNs has not answered yet"
+        case .budget, .turn: return "waiting for send budget"
+        case .rights: return "the producer is no longer authorized"
+        case .devices: return "the start is waiting for device tokens"
+        case .lease: return "the node has no lease"
+        case .disk: return "disk writes are failing"
+        case .copies: return "waiting for replication"
+        case .move: return "the shard is moving to another node"
+        case .lanes: return "the APNs send queue is full"
+        case .channel: return "the channel does not exist at APNs"
+        case .apns, .answer: return app.failing?.reason ?? app.refused?.reason ?? "APNs has not responded yet"
         }
     }
 
     private static func died(_ app: NodeFacts.AppFact) -> String {
-        func tokens(_ count: Int, _ kind: String) -> String { "\(count) \(kind)\(count == 1 ? "" : "s")" }
         var parts: [String] = []
-        if app.doubted > 0 { parts.append("calls \(tokens(app.doubted, "token")) dead that it had served") }
-        if app.startsDoubted > 0 { parts.append("has refused \(tokens(app.startsDoubted, "push-to-start token"))") }
-        return "for \(app.name) APNs \(parts.joined(separator: " and ")), most of them at once"
+        if app.doubted > 0 { parts.append(counted(app.doubted, "previously valid token")) }
+        if app.startsDoubted > 0 { parts.append(counted(app.startsDoubted, "push-to-start token")) }
+        return "APNs suddenly rejected \(parts.joined(separator: " and ")) of \(app.name)"
     }
 
     // MARK: Clocks
@@ -444,6 +452,12 @@ struct NodeHealth {
             }
             return (member.name, max(offset, -Int64.max))
         }
+    }
+
+    private static func expiry(in milliseconds: Int64) -> String {
+        let hours = Int(milliseconds / 3_600_000)
+        guard hours > 0 else { return milliseconds < 0 ? "has expired" : "expires in less than an hour" }
+        return "expires in " + (hours < 48 ? counted(hours, "hour") : counted(hours / 24, "day"))
     }
 
     private static func seconds(_ milliseconds: Int64) -> String { "\((milliseconds + 500) / 1000) s" }

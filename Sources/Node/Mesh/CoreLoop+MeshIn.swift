@@ -106,19 +106,19 @@ extension CoreLoop {
         counters.impostors += 1
         guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
         log.warning(
-            "message of another node's certificate dropped",
+            "dropped peer message: sender does not match its key",
             ["member": .string(name), "claimed": .string(core.knownName(of: header.sender) ?? "\(header.sender)")])
     }
 
     private func noteLeap(_ name: String, now: Moment) {
         guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
-        log.warning("message with a number that nobody can have counted to dropped", ["member": .string(name)])
+        log.warning("dropped peer message: implausibly large counter", ["member": .string(name)])
     }
 
     private func noteUnheard(_ name: String, now: Moment) {
         guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
         log.warning(
-            "message about the coordinator's log dropped: its sender does not vote", ["member": .string(name)])
+            "dropped Raft message: sender is not a voter", ["member": .string(name)])
     }
 
     private func complain(_ fault: WireFault, about name: String, now: Moment) {
@@ -127,7 +127,7 @@ extension CoreLoop {
         // The advice of the other codes is meant for producers.
         let text = fault.code == .peerTooOld ? "\(fault.code.meaning) \(fault.code.action)" : fault.detail
         log.warning(
-            "message not readable",
+            "dropped peer message: cannot decode",
             ["member": .string(name), "code": .string(fault.code.id), "text": .string(text)])
     }
 }

@@ -98,7 +98,7 @@ extension CoreLoop {
         } catch {
             guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
             log.warning(
-                "node not reachable", ["member": .string(name), "code": .string(error.code.id), "error": .text(error)])
+                "peer unreachable", ["member": .string(name), "code": .string(error.code.id), "error": .text(error)])
         }
     }
 

@@ -36,7 +36,7 @@ extension CoreLoop {
                 gateway.ended(connection.number)
             case .claimed(let connection):
                 let user = Certificate.name(ofUserID: connection.userID)
-                log.warning("a producer took an identity that is not its to take", ["user": .string(user)])
+                log.warning("producer suspended: routing ID not allowed", ["user": .string(user)])
                 book.withLock { $0.suspend(user, now: now.bootMilliseconds) }
             }
         }
@@ -52,7 +52,7 @@ extension CoreLoop {
         var connections: [ProducerBook.Connection] = []
         for load in port.loads() {
             if let userID = load.connection?.userID, !Standing(of: userID, in: allowed).keepsConnection {
-                log.notice("connection of a withdrawn certificate ended", ["user": .string(name(userID))])
+                log.notice("connection closed: key revoked", ["user": .string(name(userID))])
                 port.cut(load.descriptor)
                 continue
             }

@@ -32,7 +32,7 @@ extension CoreLoop {
                 let first = reportedBatch + 1
                 reportedBatch = upTo
                 log.error(
-                    "batches not stored", stage: .replicate,
+                    "disk write failed", stage: .replicate,
                     ["batch": .count(first), "code": .string(failure.code.id), "error": .text(failure)])
                 core.handle(.storeFailed(batch: first, DiskState(failure.code)), now: now)
             case .refused(let batch):
@@ -61,13 +61,13 @@ extension DiskState {
     var advice: String {
         let what =
             switch self {
-            case .well: "nothing to do"
-            case .full: "make room on the disk of the data directory"
-            case .readOnly: "make the file system of the data directory writable"
-            case .failing: "look at the disk and the kernel's log"
-            case .hanging: "look at the disk, or the network that it is reached through"
+            case .well: "no action needed"
+            case .full: "free space on the data volume"
+            case .readOnly: "remount the data volume read-write"
+            case .failing: "check the disk and the kernel log"
+            case .hanging: "check the disk or its storage network"
             }
-        return "other nodes are to own its keys; \(what): it goes on by itself"
+        return "moving shards to other nodes if possible; \(what), and the node recovers automatically"
     }
 }
 

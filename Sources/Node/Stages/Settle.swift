@@ -37,35 +37,36 @@ extension CoreLoop {
         func app(_ index: UInt16) -> LogValue { .string(settings.apps[Int(index)].name) }
         switch notice {
         case .storeFailed(let batch):
-            log.error("events refused, disk failing", stage: .replicate, ["batch": .count(batch)])
+            log.error("events rejected: disk failing", stage: .replicate, ["batch": .count(batch)])
         case .rowLeftOut(let shard, let fault):
             log.error(
-                "row left out", stage: .replicate,
+                "stored row skipped", stage: .replicate,
                 ["shard": .count(shard), "code": .string(fault.code.id), "error": .text(fault)])
         case .channelCreated(let index): log.notice("channel created", stage: .settle, ["app": app(index)])
         case .channelAdopted(let index): log.warning("channel adopted", stage: .settle, ["app": app(index)])
         case .channelMayBeLeft(let index):
             log.warning(
-                "a create got no answer or a faulty one", stage: .settle,
+                "channel creation not confirmed", stage: .settle,
                 [
                     "app": app(index),
-                    "text": "APNs may have a channel now that no name has: see carillon channel reconcile --app APP",
+                    "text": "APNs may now have an orphaned channel; run carillon channel reconcile --app APP",
                 ])
-        case .channelLost(let index): log.error("channel gone at APNs", stage: .settle, ["app": app(index)])
+        case .channelLost(let index): log.error("channel missing at APNs", stage: .settle, ["app": app(index)])
         case .channelReplaced(let key):
             log.error(
                 "channel replaced", stage: .settle,
                 [
                     "app": .string(key.app), "channel": .string(key.name),
-                    "text": "APNs had lost it; apps must follow the new ID: see carillon channel show NAME --app APP",
+                    "text": "missing at APNs; apps must subscribe to the new ID: carillon channel show NAME --app APP",
                 ])
         case .channelFound(let key), .channelRestored(let key):
             let isRestored = notice == .channelRestored(key)
             log.notice(
-                isRestored ? "former channel restored" : "former channel found", stage: .settle,
+                isRestored ? "previous channel restored" : "previous channel found", stage: .settle,
                 [
                     "app": .string(key.app), "channel": .string(key.name),
-                    "text": .string(isRestored ? "apps follow it again" : "it gets every event beside the one of now"),
+                    "text": .string(
+                        isRestored ? "it is the current channel again" : "events are sent to both channels"),
                 ])
         case .channelsUnknown(let index, let count):
             log.warning("APNs has unknown channels", stage: .settle, ["app": app(index), "count": .count(count)])
@@ -78,11 +79,11 @@ extension CoreLoop {
                 "no update token after a start", stage: .settle, ["app": app(index), "waited_ms": .count(waited)])
         case .startLimited(let index):
             log.warning(
-                "start not sent", stage: .admit,
+                "start not sent: device limit reached", stage: .admit,
                 ["app": app(index), "starts_per_device_hour": .count(settings.limits.startsPerDeviceHour)])
         case .refused(let index, let status, let reason):
             log.warning(
-                "event refused by APNs", stage: .settle,
+                "event rejected by APNs", stage: .settle,
                 ["app": app(index), "apns.status": .count(status), "apns.reason": .string(reason)])
         }
     }
@@ -103,19 +104,21 @@ extension CoreLoop {
                     "app": app(index), "reason": .string(fault.name), "apns.reason": .string(reason),
                     "text": .string(
                         fault == .wrongEnvironment
-                            ? "no token of the environment \(environment.rawValue): \(environment.tokenOrigin)"
-                            : "a token of another app than bundle_id \(settings.apps[Int(index)].bundleID)"),
+                            ? "the token is not valid in the \(environment.rawValue) environment: "
+                                + "\(environment.tokenOrigin)"
+                            : "the token does not belong to bundle_id \(settings.apps[Int(index)].bundleID)"),
                 ])
         case .tokensDied(let index):
             log.error(
-                "tokens died at once", stage: .settle,
+                "mass token rejection", stage: .settle,
                 [
                     "app": app(index),
-                    "text": "APNs calls most dead that it had served; they are kept, and some are tried again soon",
+                    "text": "APNs rejected most previously valid tokens; keeping them and retrying a sample",
                 ])
         case .tokensRevived(let index):
             log.notice(
-                "refused tokens served again", stage: .settle, ["app": app(index), "text": "the others follow"])
+                "rejected tokens accepted again", stage: .settle,
+                ["app": app(index), "text": "restoring the remaining tokens"])
         default: break
         }
     }
@@ -126,10 +129,10 @@ extension PushEnvironment {
     fileprivate var tokenOrigin: String {
         switch self {
         case .production:
-            "builds from TestFlight and the App Store bring production tokens; one of a debug build is of sandbox"
+            "TestFlight and App Store builds use production tokens; debug builds use sandbox tokens"
         case .sandbox:
-            "debug builds bring sandbox tokens; one from TestFlight or the App Store is of production"
-        case .simulator: "it was not made by this simulator, or is marked as of another environment"
+            "debug builds use sandbox tokens; TestFlight and App Store builds use production tokens"
+        case .simulator: "this simulator did not issue it, or it is marked for another environment"
         }
     }
 }

@@ -43,7 +43,7 @@ import Wire
         )
 
         let (lives, unknown) = (try remove(name, &net), try remove("n9", &net))
-        #expect(lives?.code == .memberLives && lives?.detail == "\(name) still answers, or did some seconds ago")
+        #expect(lives?.code == .memberLives && lives?.detail == "\(name) is still running, or was a few seconds ago")
         #expect(unknown?.code == .unknownMember && unknown?.detail == "n9 is not a member of the cluster")
 
         net.kill(name)

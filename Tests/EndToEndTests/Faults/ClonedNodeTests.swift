@@ -28,7 +28,7 @@ extension EndToEnd {
                 try eventually(within: 30_000, pause: 200) {
                     let found = try troubles(cluster)
                     return found.count == 1 && found[0]["slug"]?.string == "node-doubled"
-                        && found[0]["text"]?.string?.contains("\(place), which waits") == true
+                        && found[0]["text"]?.string?.contains("waiting at \(place)") == true
                 })
             let client = try CarillonProducer(cluster.clientSettings(nodes: ["n2"]))
             for number in 0..<24 {
@@ -38,10 +38,10 @@ extension EndToEnd {
             let log = NodeLog(path: cluster.cloneLogs[0])
             #expect(
                 eventually(within: 30_000, pause: 200) {
-                    log.lines("not let in").contains { $0["reason"]?.string == "running" }
+                    log.lines("join rejected").contains { $0["reason"]?.string == "running" }
                 })
             cluster.endClones()
-            #expect(log.count("lease held") == 0)
+            #expect(log.count("lease acquired") == 0)
             #expect(try eventually(within: 30_000, pause: 200) { try troubles(cluster).isEmpty })
             #expect(cluster.nodeEnding("n2") == nil)
         }

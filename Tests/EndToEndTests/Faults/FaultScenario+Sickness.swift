@@ -70,7 +70,7 @@ extension FaultScenario {
     private func loseLast(_ faults: [FaultSetting], _ run: FaultRun) async throws {
         try run.publishLast(during: faults)
         // A node whose connections are all closed on it says the latter.
-        try run.waitUntilSaid("APNs has served nothing", "does not reach APNs")
+        try run.waitUntilSaid("APNs requests for", "cannot connect to APNs")
         try run.control.setFaults([.clear, .delayMilliseconds(10)])
         run.ledger.mark()
         // A node that does not reach APNs hands its names over, and their receipts may come late.
@@ -80,7 +80,7 @@ extension FaultScenario {
 
     private func refuseLast(_ run: FaultRun) throws {
         try run.publishLast(during: [.sick(SickConnections(.strange, count: 0))])
-        try run.waitUntilSaid("APNs has refused everything")
+        try run.waitUntilSaid("APNs has been rejecting all events")
         try run.control.setFaults([.clear, .delayMilliseconds(10)])
         run.ledger.mark()
         try run.waitUntilServed()
@@ -101,7 +101,7 @@ extension FaultScenario {
         let machines = try #require(run.machines)
         run.ledger.mark()
         try machines.set(owner, disk: .takesLog)
-        try run.waitUntilSaid("could not write back its log")
+        try run.waitUntilSaid("unable to checkpoint")
         try machines.set(owner)
         try run.waitUntilServed()
     }
@@ -112,7 +112,7 @@ extension FaultScenario {
         for node in run.cluster.nodes { try machines.set(node.name, disk: .crawls) }
         run.ledger.mark()
         run.cluster.killNode(coordinator)
-        try run.waitUntilSaid("each write to the disk")
+        try run.waitUntilSaid("disk writes on")
         try run.waitUntilServed()
         for node in run.cluster.nodes { try machines.set(node.name) }
         try run.cluster.startNode(coordinator)

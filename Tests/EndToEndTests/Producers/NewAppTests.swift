@@ -88,7 +88,7 @@ extension EndToEnd {
             try TextFile.write(renamed.replacing("[\"cricket\"]", with: "[\"chess\"]"), to: path)
             _ = trial.cluster.endNode()
             try trial.cluster.startNode()
-            let isLeftOut = eventually(pause: 50) { !trial.log.lines("row left out").isEmpty }
+            let isLeftOut = eventually(pause: 50) { !trial.log.lines("stored row skipped").isEmpty }
             #expect(isLeftOut)
 
             try TextFile.write(good, to: path)

@@ -42,7 +42,7 @@ extension EndToEnd {
             try unpack(release, archive, trial)
             try trial.cluster.startNode()
             try SessionScript(path: Self.releases + release + "/resumed.txt").play(try RawProducer(trial))
-            #expect(trial.log.count("row left out") == 0)
+            #expect(trial.log.count("stored row skipped") == 0)
         }
 
         @Test(.timeLimit(.minutes(1))) func aDirectoryOf01IsRefusedAndStaysAsItIs() throws {

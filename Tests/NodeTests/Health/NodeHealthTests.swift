@@ -120,12 +120,12 @@ import Wire
 
     @Test func shardsThatLackTheSameNodesAreCountedTogether() {
         let found = NodeHealth.troubles(Self.facts { $0.stuck = [(409, ["n4", "n5"]), (407, ["n4", "n5"])] })
-        #expect(found.map(\.text) == ["816 shards are stuck: copies are missing on n4, n5"])
+        #expect(found.map(\.text) == ["816 shards are stuck: waiting for replicas on n4, n5"])
     }
 
     @Test func aSweepThatFailsIsNotBlamedOnTheLog() {
         let found = NodeHealth.troubles(Self.facts { $0.housekeeping = (.sweeping, .storageFull, 61_000, 9) })
-        #expect(found.map(\.text) == ["n1 could not sweep its database for 61 s: storage-full"])
+        #expect(found.map(\.text) == ["n1 has been unable to compact its database for 61 s: storage-full"])
     }
 
     @Test func everyTroubleIsFoundByWhatANodeKnows() {
@@ -148,12 +148,12 @@ import Wire
     @Test func anAppWithoutASectionIsUnhealthyOnlyWhileEventsWait() {
         let found = [0, 1].flatMap { NodeHealth.troubles(Self.unknownApp(unsent: $0)) }
         #expect(found.map(\.code.isUnhealthy) == [false, true])
-        #expect(found.last?.text == "n1 has no [app.shop], but keeps its 1 unsent event, 2 names, 1 channel")
+        #expect(found.last?.text == "n1 has no [app.shop] section, but stores its 1 unsent event, 2 keys, 1 channel")
     }
 
     @Test func withheldEventsNameNodeProducerAndTimeLeft() {
         let text =
-            "n1 holds back events of 2 names: it has no [producer.scores] that allows them; the first fails in 540 s"
+            "n1 is holding events for 2 keys: no [producer.scores] section authorizes them; the first fails in 540 s"
         #expect(NodeHealth.troubles(Self.withheld).map(\.text) == [text])
     }
 
@@ -165,6 +165,11 @@ import Wire
         #expect(text(days: 1, hoursLeft: 8) == nil && text(days: 3650, hoursLeft: 31 * 24) == nil)
         #expect(text(days: 1, hoursLeft: 3)?.hasSuffix("within 4 h") == true)
         #expect(text(days: 90, hoursLeft: 14 * 24)?.hasSuffix("within 15 days") == true)
+    }
+
+    @Test func aTokenThatExpiresTodayIsCountedInHours() {
+        let found = NodeHealth.troubles(Self.facts { $0.endingTokens = [("wall", 23 * 3_600_000)] })
+        #expect(found.map(\.text) == ["the HTTP token 'wall' expires in 23 hours"])
     }
 
     @Test func aNodeThatMayNotSendHasOneTrouble() {
@@ -207,17 +212,17 @@ import Wire
 
     @Test func aReplacedManagementConnectionIsNamed() {
         let facts = Self.app { $0.managementReplaced = (2, "it refused a request") }
-        let text = "management connection 2 of n1 to APNs for cricket was replaced: it refused a request"
+        let text = "management connection 2 from n1 to APNs for cricket was replaced: it refused a request"
         #expect(NodeHealth.troubles(facts).map(\.text) == [text])
     }
 
     @Test func aLateStateAlwaysHasAReason() {
         var facts = Self.app(late: 1) { $0.first.reason = "" }
-        #expect(NodeHealth.troubles(facts).first?.text.hasSuffix(": APNs has not answered yet") == true)
+        #expect(NodeHealth.troubles(facts).first?.text.hasSuffix(": APNs has not responded yet") == true)
         facts.apps[0].failing = (0, "TopicDisallowed")
         #expect(NodeHealth.troubles(facts).first?.text.hasSuffix(": TopicDisallowed") == true)
         facts.apps[0].delay = .copies
-        #expect(NodeHealth.troubles(facts).first?.text.hasSuffix(": too few nodes have a copy yet") == true)
+        #expect(NodeHealth.troubles(facts).first?.text.hasSuffix(": waiting for replication") == true)
     }
 
     @Test func onlyWhatStaysIsWorthALine() {

@@ -84,7 +84,7 @@ extension NodeCore {
             let origin = owner.subject(of: request)?.origin
         else { return false }
         if !earlyEvents.add(request, now: now.bootMilliseconds) {
-            let fault = Fault(.overloaded, "too many events wait for their channels")
+            let fault = Fault(.overloaded, "too many events are waiting for their channels to be created")
             let pause = settings.core.overloadRetryMilliseconds
             effects.append(.reply(origin: origin, .refused(fault, retryMilliseconds: pause)))
         }

@@ -41,7 +41,7 @@ struct PingFigures {
         suspicions = count("suspicions", in: mesh)
         elections = count("elections", in: mesh)
         dataBytes = count("received_bytes", in: mesh["data"])
-        leasesEnded = Int64(ProcessFigures.read(node.log).split(separator: "\n").count { $0.contains("lease ended") })
+        leasesEnded = Int64(ProcessFigures.read(node.log).split(separator: "\n").count { $0.contains("lease lost") })
     }
 
     /// Adds what another node has counted.
