@@ -27,7 +27,7 @@ import Testing
     @Test func theWholeRepositoryIsRead() {
         let paths = Set(Repository.files.map(\.path))
         for path in [
-            "Package.swift", "README.md", "cluster.toml", "Docs/Architecture.md", "Sources/Codes/Code.swift",
+            "Package.swift", "README.md", "cluster.toml", "Docs/Internals/Architecture.md", "Sources/Codes/Code.swift",
             "Sources/CLinux/shim.h", "Tests/TidyTests/TidyTests.swift", "Deploy/test.sh", ".ci/run",
         ] {
             #expect(paths.contains(path), "\(path) was not read")
@@ -86,7 +86,7 @@ import Testing
         let table = try table()
         let folders = Set(Repository.files.filter(\.isSource).compactMap(\.target))
         for folder in folders.sorted() {
-            #expect(table.layers[folder] != nil, "\(folder) has no row in Docs/Architecture.md")
+            #expect(table.layers[folder] != nil, "\(folder) has no row in Docs/Internals/Architecture.md")
         }
         for target in table.layers.keys.sorted() { #expect(folders.contains(target), "\(target) has no sources") }
     }

@@ -1,7 +1,7 @@
 public import Wire
 
 /// Rejects implausibly high terms and indexes from other nodes. Both only grow and are stored on every disk, so one
-/// frame with a value near the maximum would prevent all future elections. Docs/Cluster.md has the arithmetic.
+/// frame with a value near the maximum would prevent all future elections. See Docs/Internals/Cluster.md.
 extension Consensus {
     /// The shortest plausible time between two elections, in milliseconds.
     private static let electionMillisecondsMin: UInt64 = 100

@@ -3,7 +3,8 @@ import Randomness
 public import Wire
 
 /// Agreement of the voters on one log: Raft with trial votes, a leader who resigns without a majority, single steps of
-/// membership, learners and snapshots (Ongaro, "Consensus: Bridging Theory and Practice", 2014; Docs/Cluster.md).
+/// membership, learners and snapshots (Ongaro, "Consensus: Bridging Theory and Practice", 2014;
+/// Docs/Internals/Cluster.md).
 ///
 /// A pure state machine: messages, time and completed saves go in, effects come out. A message that must wait for a
 /// save is a `send` with `isAfterSave`. A leader counts its own copy, and a candidate its own vote, only once it is

@@ -8,7 +8,7 @@ public import Wire
 ///
 /// One turn is any number of `handle` calls and one `endTurn`, which closes the turn's batch: all its rows become
 /// durable together. `takeEffects` says what is to be done. At startup, call `restore` for every stored row and then
-/// `finishRestore`. Docs/Cluster.md says how the parts work together.
+/// `finishRestore`. Docs/Internals/Cluster.md says how the parts work together.
 public final class NodeCore {
     /// The settings at startup. `owner.settings` also has the apps that were added since.
     public let settings: NodeCoreSettings

@@ -4,7 +4,7 @@ public import Wire
 
 /// Tracks which nodes are alive, using SWIM (Das, Gupta, Motivala 2002) with suspicion, and Lifeguard (arXiv
 /// 1707.00788). A pure value without clock, randomness or sockets. Its verdicts are hints and never decide shard
-/// ownership. Docs/Cluster.md defines the terms.
+/// ownership. Docs/Internals/Cluster.md defines the terms.
 ///
 /// Call `tick` at `nextDeadline` and `handle` for each message; both may send. A call more than `timeoutMilliseconds`
 /// after the deadline means that this node was stalled. All waits are then extended, so that peers are not blamed for

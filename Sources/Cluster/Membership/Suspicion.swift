@@ -4,7 +4,7 @@ import Wire
 /// 1707.00788: `max(Min, Max - (Max - Min) * log(C + 1) / log(K + 1))`).
 ///
 /// Min is a little longer in clusters large enough for confirmations. A member that sometimes stalls for 4 s is then
-/// declared dead a fortieth as often, at the cost of 0.9 s slower detection (Docs/Benchmarks.md).
+/// declared dead a fortieth as often, at the cost of 0.9 s slower detection (`Deploy/bench.sh membership`).
 struct Suspicion: Hashable, Sendable {
     /// With confirmations, the shortest suspicion is this percentage of `factor × log10 members × probe`.
     private static let confirmedPercent: Int64 = 130

@@ -3,8 +3,9 @@ public import Wire
 
 /// The shards of one node: their tables, and what the node is for each.
 ///
-/// A shard is a map of rows in a total order of changes, led by the owner that the placement names (Docs/Cluster.md,
-/// Replication). The node calls `handle`, `place`, `stored` and `write` as things happen and `endTurn` once at the end
+/// A shard is a map of rows in a total order of changes, led by the owner that the placement names
+/// (Docs/Internals/Cluster.md, Replication).
+/// The node calls `handle`, `place`, `stored` and `write` as things happen and `endTurn` once at the end
 /// of each turn; all rows of one turn belong to one batch. `takeEffects` says what is to be done.
 public final class ShardSet {
     /// A promise that is being written.

@@ -5,8 +5,8 @@ import SimulatedAPNs
 import Testing
 
 extension EndToEnd {
-    /// The promises of README.md while nodes die, freeze, lose each other, come and go: 10,000 keys are published to
-    /// all the while.
+    /// The promises of Docs/Guarantees.md while nodes die, freeze, lose each other, come and go: 10,000 keys are
+    /// published to all the while.
     @Suite(.serialized, .enabled(if: FaultChoice.isWanted)) struct FaultTests {
         @Test(.timeLimit(.minutes(10)), arguments: FaultChoice.scenarios)
         func whateverHappensNothingAcknowledgedIsLost(scenario: FaultScenario) async throws {

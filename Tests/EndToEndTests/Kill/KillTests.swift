@@ -9,8 +9,8 @@ import Testing
 import Wire
 
 extension EndToEnd {
-    /// The promises of README.md under `kill -9`: what was acknowledged arrives, nothing goes back, nothing rings
-    /// twice.
+    /// The promises of Docs/Guarantees.md under `kill -9`: what was acknowledged arrives, nothing goes back, nothing
+    /// rings twice.
     @Suite(.serialized) struct KillTests {
         @Test(
             .timeLimit(.minutes(8)),

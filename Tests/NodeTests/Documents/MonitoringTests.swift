@@ -14,10 +14,10 @@ import Testing
     }
 
     @Test func everyAlertHasARunbook() throws {
-        let page = try text("Docs/Operating.md")
+        let page = try text("Docs/Monitoring.md")
         let alerts = try text("Deploy/monitoring/alerts.yaml").matches(of: /- alert: (\w+)/).map(\.output.1)
         #expect(alerts.count >= 10)
-        for alert in alerts { #expect(page.contains("\n| \(alert) |"), "\(alert) has no runbook") }
+        for alert in alerts { #expect(page.contains("\n- **\(alert)**: "), "\(alert) has no runbook") }
     }
 
     @Test func everyMetricThatIsWatchedIsThere() throws {

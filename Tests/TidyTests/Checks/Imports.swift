@@ -1,4 +1,4 @@
-/// Which target may import which, as `Package.swift` declares it and Docs/Architecture.md draws it.
+/// Which target may import which, as `Package.swift` declares it and Docs/Internals/Architecture.md draws it.
 struct ImportTable: Sendable {
     /// Import nothing but each other.
     static let pureTargets: Set<String> = [
@@ -6,12 +6,12 @@ struct ImportTable: Sendable {
         "Pages", "Randomness",
     ]
 
-    /// What Docs/Architecture.md calls targets, from the inside out; a target imports its own layer and those within.
+    /// The kinds of targets, from the inside out; a target imports its own layer and those within.
     static let kinds = [
         "pure": 0, "service": 1, "shell": 2, "double": 2, "library": 2, "composition": 3, "executable": 4,
     ]
 
-    /// Target → layer, from the table of Docs/Architecture.md.
+    /// Target → layer, from the table of Docs/Internals/Architecture.md.
     let layers: [String: Int]
     /// Target → its declared dependencies.
     let dependencies: [String: Set<String>]
@@ -58,7 +58,7 @@ struct ImportTable: Sendable {
             return Self.pureTargets.contains(module) && declares(target, module)
                 ? nil : "\(target) is pure and may not import \(module)"
         }
-        guard let layer = layers[target] else { return "\(target) has no row in Docs/Architecture.md" }
+        guard let layer = layers[target] else { return "\(target) has no row in Docs/Internals/Architecture.md" }
         if let other = layers[module] {
             if other > layer { return "\(target) may not import \(module): arrows point inwards" }
             return declares(target, module) ? nil : "\(target) does not declare \(module) in Package.swift"
@@ -69,7 +69,8 @@ struct ImportTable: Sendable {
 
     /// Of this repository; nil when one of the files is gone.
     static let repository: ImportTable? = Repository.file("Package.swift").flatMap { manifest in
-        Repository.file("Docs/Architecture.md").map { ImportTable(manifest: manifest.text, architecture: $0.text) }
+        Repository.file("Docs/Internals/Architecture.md")
+            .map { ImportTable(manifest: manifest.text, architecture: $0.text) }
     }
 
     private func declares(_ target: String, _ module: String) -> Bool {

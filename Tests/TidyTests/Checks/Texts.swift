@@ -67,7 +67,7 @@ extension Check {
             SourceFile("Sources/Wire/Key.swift", "/// See DES" + "IGN.md 3."),
             SourceFile("README.md", "../sha" + "red/x"),
         ],
-        good: [SourceFile("README.md", "Docs/Architecture.md, Docs/APNs.md 3.1")])
+        good: [SourceFile("README.md", "Docs/Internals/Architecture.md, Docs/APNs.md 3.1")])
 
     static let names = Check(
         "names say what is inside",

@@ -35,7 +35,7 @@ import Wire
     @Test func everyKindStandsInTheDescription() throws {
         let headerBytes = MeshSamples.headerBytes
         let root = Self.directory.appending(path: "../../../..").standardizedFileURL
-        let text = try String(contentsOf: root.appending(path: "Docs/Protocol/Mesh.md"), encoding: .utf8)
+        let text = try String(contentsOf: root.appending(path: "Docs/Internals/Mesh.md"), encoding: .utf8)
         var frames = MeshSamples.control.map { ($0.name, MeshFrame.encode($0.message, MeshSamples.header)) }
         frames += MeshSamples.data.map { ($0.name, MeshSamples.frame($0.message)) }
         for (name, frame) in frames {

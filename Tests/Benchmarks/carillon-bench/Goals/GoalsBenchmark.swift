@@ -1,7 +1,7 @@
 import CLinux
 import Codes
 
-/// The goals for speed and memory, measured in turn with Redis, a Go worker and h2load (Docs/Benchmarks.md).
+/// The goals for speed and memory, measured in turn with Redis, a Go worker and h2load (Docs/Performance.md).
 ///
 /// `carillon-bench goals [ROW…] [-o json] [--rounds N] [--seconds N] [--scale PERCENT] [--gather MS]`.
 struct GoalsBenchmark {
