@@ -9,7 +9,7 @@ extension ChannelJob {
         func unreadable(_ detail: String) -> Result<ChannelAnswer, Fault> {
             .failure(Fault(.apnsAnswerUnreadable, detail, at: place))
         }
-        switch operation {
+        switch request {
         case .create:
             guard let channelID = response.headers.text("apns-channel-id").map({ Array($0.utf8) }),
                 ChannelID.isValid(channelID)
@@ -25,7 +25,11 @@ extension ChannelJob {
         case .delete: return .success(response.status < 300 ? .deleted : .missing)
         case .list:
             guard let channels = AnswerBody.channels(in: response.body) else {
-                return unreadable("the list of channels is not whole")
+                return unreadable("the list of channels is incomplete")
+            }
+            if case .read(let channelID) = operation {
+                guard channels.contains(where: { $0.utf8.elementsEqual(channelID) }) else { return .success(.missing) }
+                return .failure(Fault(.apnsBusy, "HTTP 404 for a channel that APNs lists", at: place))
             }
             return .success(.listed(channels.map { Array($0.utf8) }))
         }
@@ -39,7 +43,10 @@ extension ChannelJob {
 
     /// What a refusal means to the caller.
     func refusal(_ verdict: Verdict, _ context: AppContext) -> Fault {
-        let detail = "\(verdict.answer.text) for \(context.app.bundleID) in \(context.app.environment.rawValue)"
+        var detail = "\(verdict.answer.text) for \(context.app.bundleID) in \(context.app.environment.rawValue)"
+        if verdict.answer.reason?.isBroadcastDisabled == true {
+            detail += ": enable Broadcast Capability for this App ID in your Apple Developer account"
+        }
         let place = context.app.manage.authority
         if mayHaveMadeChannel(despite: verdict.answer) { return Fault(.apnsAnswerLost, detail, at: place) }
         return switch verdict.reaction {

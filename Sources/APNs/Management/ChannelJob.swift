@@ -22,10 +22,15 @@ struct ChannelJob: Sendable {
     var identifier: [UInt8] = []
     /// Token of the last attempt.
     var tokenGeneration: UInt32 = 0
+    /// A read got 404, which may mean a deleted channel or a wrong host. The list of all channels decides.
+    var isConfirmingAbsence: Bool = false
+
+    /// The request to send next.
+    var request: ChannelOperation { isConfirmingAbsence ? .list : operation }
 
     /// How Delivery names the operation.
     var kind: Operation {
-        switch operation {
+        switch request {
         case .create: .createChannel
         case .read: .readChannel
         case .delete: .deleteChannel

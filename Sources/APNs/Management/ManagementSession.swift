@@ -306,7 +306,7 @@ final class ManagementSession {
         job.answerByMilliseconds = now.bootMilliseconds + settings.requestTimeoutMilliseconds
         let requests = ManagementRequests(app: context(of: job).app, token: token)
         tag += 1
-        let isTaken = connection.submit(requests.request(job.operation, identifier: job.identifier), tag: tag)
+        let isTaken = connection.submit(requests.request(job.request, identifier: job.identifier), tag: tag)
         if isTaken { underWay[tag] = job } else { waiting.insert(job, at: 0) }
         return isTaken
     }
@@ -372,6 +372,10 @@ final class ManagementSession {
             job.completion.resume(returning: job.read(response, place: endpoint.authority))
         } else if verdict.reaction == .channelGone, case .read = job.operation {
             job.succeed(.missing)
+        } else if response.status == 404, job.kind == .readChannel {
+            var job = job
+            job.isConfirmingAbsence = true
+            waiting.insert(job, at: 0)
         } else if verdict.pace == .immediately || verdict.reaction == .reconnect, job.attempts < Self.attemptsMax {
             waiting.insert(job, at: 0)
         } else {

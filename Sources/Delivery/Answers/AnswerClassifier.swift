@@ -17,6 +17,8 @@ public enum AnswerClassifier {
 
     private static func byReason(_ operation: Operation, _ reason: String, _ answer: Answer) -> Verdict? {
         switch reason {
+        // Apple documents ChannelNotRegistered for a channel that is already gone, but sends this.
+        case "BadPath" where operation == .deleteChannel: channel(operation, answer)
         case "BadCollapseId", "BadExpirationDate", "BadMessageId", "BadPriority", "BadTopic", "DuplicateHeaders",
             "InvalidPushType", "MissingDeviceToken", "MissingTopic", "PayloadEmpty", "MissingChannelId", "BadChannelId",
             "BadRequestParams", "BadRequestPayload", "MissingPushType", "BadPath", "MethodNotAllowed",
@@ -27,7 +29,7 @@ public enum AnswerClassifier {
         case "ExpiredToken", "Unregistered": token(operation, answer, .none)
         case "ChannelNotRegistered": channel(operation, answer)
         case "CannotCreateChannelConfig": verdict(answer, .channelLimit)
-        case "TopicDisallowed", "FeatureNotEnabled", "TopicMismatch":
+        case "TopicDisallowed", "BroadcastFeatureNotEnabled", "FeatureNotEnabled", "TopicMismatch":
             verdict(answer, .configuration(.topic), pace: .configuration)
         // Apple: never retry.
         case "Forbidden": verdict(answer, .configuration(.topic))

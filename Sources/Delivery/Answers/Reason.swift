@@ -16,6 +16,9 @@ public struct Reason: Hashable, Sendable, CustomStringConvertible {
     /// The reason's text.
     public var description: String { text }
 
+    /// Whether the App ID lacks the Broadcast capability. APNs sends the first name; Apple documents the second.
+    public var isBroadcastDisabled: Bool { text == "BroadcastFeatureNotEnabled" || text == "FeatureNotEnabled" }
+
     private static func cleaned(_ text: String) -> String {
         var scalars = String.UnicodeScalarView()
         for scalar in text.unicodeScalars.prefix(lengthMax) {

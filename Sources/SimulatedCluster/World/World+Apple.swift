@@ -203,6 +203,7 @@ extension World {
         guard answer.status < 300 else {
             let reason = answer.reason ?? "HTTP \(answer.status)"
             if reason == "ChannelNotRegistered" { return .missing }
+            if case .delete = kind, reason == "BadPath" { return .missing }
             if case .create = kind, answer.status >= 500, answer.status != 503 { return .lost(reason: reason) }
             return answer.status == 429 || answer.status >= 500
                 ? .unavailable(reason: reason) : .refused(reason: reason)

@@ -84,6 +84,21 @@ private struct Bench {
         bench.stop()
     }
 
+    @Test func badPathMeansGoneUnlessTheChannelIsListed() async throws {
+        let bench = try Bench { turn in
+            for request in turn.requests {
+                let isList = request.headers.text("apns-channel-id") == nil
+                let body = isList ? #"{"channels":["\#(channel)"]}"# : #"{"reason":"BadPath"}"#
+                turn.respond(request, isList ? 200 : 404, body: body)
+            }
+        }
+        defer { bench.stop() }
+        let gone = Array("AAAA".utf8)
+        #expect(try await bench.loop.perform(.delete(channelID: gone), app: 0) == .missing)
+        #expect(try await bench.loop.perform(.read(channelID: gone), app: 0) == .missing)
+        #expect(await bench.fault(.read(channelID: channelID))?.code == .apnsBusy)
+    }
+
     @Test func listsTenThousandChannels() async throws {
         let channels = (0..<10_000).map { number in "AAAA\(100_000 + number)BBBBBBBBBBBB==" }
         let body = "{\"channels\":[" + channels.map { "\"\($0)\"" }.joined(separator: ",") + "]}"

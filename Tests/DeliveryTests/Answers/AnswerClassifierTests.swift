@@ -21,7 +21,7 @@ import Testing
         (400, "InvalidPushType", "DBC"), (400, "MissingDeviceToken", "D"), (400, "MissingTopic", "D"),
         (400, "PayloadEmpty", "DB"), (400, "MissingChannelId", "BC"), (400, "BadChannelId", "BC"),
         (400, "BadRequestParams", "C"), (400, "BadRequestPayload", "BC"), (400, "MissingPushType", "BC"),
-        (404, "BadPath", "DBC"), (405, "MethodNotAllowed", "DBC"), (413, "PayloadTooLarge", "DB"),
+        (404, "BadPath", "DB"), (405, "MethodNotAllowed", "DBC"), (413, "PayloadTooLarge", "DB"),
     ]
 
     static let rows: [Row] =
@@ -35,6 +35,7 @@ import Testing
                 pace: .immediately),
             Row(status: 400, reason: "TopicDisallowed", places: "DBC", reaction: topic, pace: .configuration),
             Row(status: 400, reason: "FeatureNotEnabled", places: "BC", reaction: topic, pace: .configuration),
+            Row(status: 400, reason: "BroadcastFeatureNotEnabled", places: "BC", reaction: topic, pace: .configuration),
             Row(status: 403, reason: "TopicMismatch", places: "BC", reaction: topic, pace: .configuration),
             Row(status: 403, reason: "Forbidden", places: "D", reaction: topic),
             Row(status: 400, reason: "ChannelNotRegistered", places: "B", reaction: .channelGone),
@@ -84,7 +85,7 @@ import Testing
     }
 
     @Test func everyRow() {
-        #expect(Self.rows.count == 18 + 25)
+        #expect(Self.rows.count == 18 + 26)
         for row in Self.rows {
             for operation in Self.operations(row.places) {
                 let got = verdict(row.status, row.reason, operation)
@@ -120,6 +121,11 @@ import Testing
     }
 
     @Test func aChannelThatIsGone() {
+        #expect(verdict(404, "BadPath", .deleteChannel).isAccepted)
+        #expect(!verdict(404, nil, .deleteChannel).isAccepted)
+        for operation: Delivery.Operation in [.createChannel, .readChannel, .listChannels] {
+            #expect(verdict(404, "BadPath", operation).reaction == .fix)
+        }
         #expect(verdict(400, "ChannelNotRegistered", .deleteChannel).isAccepted)
         #expect(verdict(400, "ChannelNotRegistered", .readChannel).reaction == .channelGone)
         #expect(verdict(400, "ChannelNotRegistered", .device).reaction == .fix)
