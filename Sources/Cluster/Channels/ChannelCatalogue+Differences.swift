@@ -29,7 +29,8 @@ extension ChannelCatalogue {
 
     /// The name's entry as `list` and `show` give it, with the doubt that only this coordinator knows of.
     func summary(of key: Key) -> ChannelSummary? {
-        guard let entry = entries[key] else { return nil }
+        guard var entry = entries[key] else { return nil }
+        if entry.state == .live, withholdsIDs(app: entry.app) { entry.state = .replacing }
         var summary = entry.summary(of: key)
         summary.isDoubted = lines[entry.app]?.doubted[key] != nil
         return summary
@@ -55,7 +56,7 @@ extension ChannelCatalogue {
             // APNs refused what was sent meanwhile. A new revision makes owners resend the newest message.
             entry.revision &+= 1
             effects.append(
-                .notice(.channelTrouble(app: entry.app, reason: "ChannelNotRegistered, but the channel is there")))
+                .notice(.channelTrouble(app: entry.app, reason: "ChannelNotRegistered, but the channel exists")))
         case .missing where now - (entry.missedAt ?? now) < Self.missedMilliseconds:
             let since = entry.missedAt ?? now
             entry.missedAt = since
@@ -96,7 +97,7 @@ extension ChannelCatalogue {
             return effects.append(.answer(origin: origin, .compared(comparison)))
         }
         guard (lines[app]?.comparers.count ?? 0) < settings.channelWaitersMax else {
-            return refuse(origin, .overloaded, "too many compare the channels", retry: true)
+            return refuse(origin, .overloaded, "too many reconcile requests are waiting", retry: true)
         }
         lines[app, default: Line()].comparers.append(origin)
     }
@@ -156,8 +157,8 @@ extension ChannelCatalogue {
             let isFormer = entries[owner]?.channelID != discard.channelID
             refuse(
                 discard.origin, .badField,
-                "the channel \(isFormer ? "was" : "is") that of \(owner.name)"
-                    + (isFormer ? ", and devices may follow it" : ": delete it by its name"),
+                "the channel \(isFormer ? "belonged" : "belongs") to \(owner.name)"
+                    + (isFormer ? ", and devices may still subscribe to it" : ": delete it by its name"),
                 at: "channel_id")
         }
         return nil

@@ -91,7 +91,7 @@ extension ChannelCatalogue {
     }
 
     /// Makes a former channel the name's current one.
-    private func take(_ key: Key, _ id: [UInt8], _ policy: StoragePolicy, _ now: Int64) {
+    func take(_ key: Key, _ id: [UInt8], _ policy: StoragePolicy, _ now: Int64) {
         guard var entry = entries[key] else { return }
         let current = entry.channelID
         // Devices may follow the current channel too, so it keeps getting events unless its loss was confirmed.
@@ -163,7 +163,7 @@ extension ChannelCatalogue {
         let owner = entries.first { $0.value.channelID == wish.channelID }?.key ?? formerOwner(of: wish.channelID)
         if let owner, owner != wish.key {
             return refuse(
-                wish.origin, .badField, "the channel is that of \(owner.name)", at: "channel_id")
+                wish.origin, .badField, "the channel belongs to \(owner.name)", at: "channel_id")
         }
         guard (lines[app]?.restorations.count ?? 0) < settings.channelWaitersMax else {
             return refuse(wish.origin, .overloaded, "too many channels are being restored", retry: true)

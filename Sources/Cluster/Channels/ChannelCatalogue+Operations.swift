@@ -21,6 +21,10 @@ extension ChannelCatalogue {
         askAgain(app, now)
         guard let line = lines[app], line.step == nil else { return }
         let doubted = nextDoubted(line, now: now).flatMap { entries[$0]?.channelID == nil ? nil : $0 }
+        if let due = scopeChecks[app]?.dueAt, due <= now, let scope = settings.channelScopes[app] {
+            if line.underWay.isEmpty { ask(.checkingScope(scope), .list, app) }
+            return
+        }
         guard line.underWay.isEmpty else {
             // Start no more creates or deletes while an operation that must run alone is waiting.
             if line.discards.isEmpty, line.comparers.isEmpty, line.restorations.isEmpty, doubted == nil {
@@ -88,17 +92,18 @@ extension ChannelCatalogue {
         if let app = lines.first(where: { $0.value.underWay[intent] != nil })?.key {
             guard let key = lines[app]?.underWay.removeValue(forKey: intent), let entry = entries[key] else { return }
             return entry.state == .deleting
-                ? deleted(key, entry, answer, now) : created(key, entry, answer, now)
+                ? deleted(key, entry, Self.forStoredID(answer), now) : created(key, entry, answer, now)
         }
         guard let app = lines.first(where: { $0.value.intent == intent && $0.value.step != nil })?.key,
             let step = lines[app]?.step
         else { return }
         lines[app]?.step = nil
         switch step {
+        case .checkingScope(let scope): checkedScope(scope, app: app, answer, now: now)
         case .comparing: compared(app: app, answer)
         case .discarding: discarded(app: app, answer)
-        case .looking(let key): looked(key, answer, now: now)
-        case .searching(let key, let candidates): searched(key, candidates, answer, now)
+        case .looking(let key): looked(key, Self.forStoredID(answer), now: now)
+        case .searching(let key, let candidates): searched(key, candidates, Self.forStoredID(answer), now)
         case .restoring(let wish): restored(wish, answer, now)
         case .listing(let key):
             if let entry = entries[key] { listed(key, entry, answer, now) }
@@ -107,13 +112,19 @@ extension ChannelCatalogue {
         }
     }
 
+    /// A stored ID that APNs calls malformed comes from another environment, so the channel does not exist in this one.
+    private static func forStoredID(_ answer: ChannelAnswer) -> ChannelAnswer {
+        if case .refused(let reason) = answer, blamesID(reason) { .missing } else { answer }
+    }
+
     // MARK: Making
 
     private func created(_ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64) {
         switch answer {
         case .created(let id) where (1...ChannelEntry.channelIDBytesMax).contains(id.count):
             goLive(key, entry, id, .channelCreated(app: entry.app), now)
-        case .created(let id): created(key, entry, .unusable(reason: "APNs gave an ID of \(id.count) bytes"), now)
+        case .created(let id):
+            created(key, entry, .unusable(reason: "APNs returned a channel ID of \(id.count) bytes"), now)
         case .unusable(let reason):
             noteUnansweredCreates(app: entry.app)
             giveUp(key, entry, reason, now)
@@ -230,7 +241,8 @@ extension ChannelCatalogue {
         where entry.formerToDelete != nil || formers[key]?.contains(entry.channelToDelete) == true:
             // APNs may never delete it, as when it is of another environment, and the name must become free.
             finish(app: entry.app)
-            effects.append(.notice(.channelTrouble(app: entry.app, reason: "a former channel is left: \(reason)")))
+            effects.append(
+                .notice(.channelTrouble(app: entry.app, reason: "cannot delete a former channel: \(reason)")))
             deleteRest(of: key)
         case .refused(let reason):
             finish(app: entry.app)
@@ -305,7 +317,7 @@ extension ChannelCatalogue {
         switch answer {
         case .refused(let reason), .unavailable(let reason), .unusable(let reason): reason
         case .lost(let reason): "the outcome at APNs is unknown: \(reason)"
-        case .created, .policy, .missing, .deleted, .listed: "an answer to something else"
+        case .created, .policy, .missing, .deleted, .listed: "unexpected response from APNs"
         }
     }
 }

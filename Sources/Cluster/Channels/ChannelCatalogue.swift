@@ -17,6 +17,8 @@ final class ChannelCatalogue {
         /// The name's row and that of its former channels. They share a log entry, because a channel that moves between
         /// them would be in neither if only one were committed.
         case writeBoth(Key, [UInt8]?, formers: [UInt8]?)
+        /// The row of an app's `ChannelScope`.
+        case writeScope(app: String, [UInt8])
         case manage(intent: UInt64, app: UInt16, ChannelOperation)
         case answer(origin: UInt64, Reply)
         /// The channel's ID was given or taken away.
@@ -31,6 +33,8 @@ final class ChannelCatalogue {
         case reading(Key, candidate: [UInt8])
         /// Checks whether a channel that APNs reported unknown during a send exists.
         case looking(Key)
+        /// Lists the app's channels after its environment or bundle ID may have changed.
+        case checkingScope(ChannelScope)
         case comparing
         case discarding
         /// Checks whether the former channels of a name exist.
@@ -81,6 +85,9 @@ final class ChannelCatalogue {
     /// Another app may have the same bundle ID, and must neither delete nor take these channels.
     var unloaded: [[UInt8]: Key] = [:]
     var lines: [UInt16: Line] = [:]
+    /// The stored row of each app's `ChannelScope`.
+    var storedScopes: [UInt16: [UInt8]] = [:]
+    var scopeChecks: [UInt16: ScopeCheck] = [:]
     /// The number of creates with unknown outcome since this coordinator took over, by app.
     var unansweredCreates: [UInt16: Int] = [:]
     /// The keys of `entries`, by app.
@@ -107,7 +114,14 @@ final class ChannelCatalogue {
     /// Apps were added or changed. Where a wrong bundle ID was put right, APNs may know a name's former channels again.
     func use(_ new: OwnerSettings) {
         let changed = settings.appsWithOtherChecksum(in: new)
+        let moved = names.keys.filter { settings.channelScopes[$0] != new.channelScopes[$0] }
         settings = new
+        for app in moved.sorted() {
+            scopeChecks[app]?.hasChanged = true
+            scopeChecks[app]?.dueAt = .min
+            scopeChecks[app]?.failure = nil
+            reviewScope(app: app)
+        }
         for key in formers.keys {
             guard let app = entries[key]?.app, changed.contains(app) else { continue }
             lines[app, default: Line()].searches[key] = Search(dueAt: .min)
@@ -117,10 +131,13 @@ final class ChannelCatalogue {
     /// When a postponed operation is due, in milliseconds since boot.
     var nextDeadline: Int64? {
         // Apps with an operation in flight need no timer: its answer advances them.
-        lines.values.filter { $0.step == nil && $0.underWay.isEmpty }.compactMap { line -> Int64? in
+        lines.compactMap { app, line -> Int64? in
+            guard line.step == nil, line.underWay.isEmpty else { return nil }
             let queued = line.queue.isEmpty ? nil : line.notBefore
             let search = line.searches.values.lazy.map(\.dueAt).min()
-            return [queued, line.doubted.values.min(), line.refused.values.min(), search].compactMap(\.self).min()
+            let check = scopeChecks[app]?.dueAt
+            return [queued, line.doubted.values.min(), line.refused.values.min(), search, check].compactMap(\.self)
+                .min()
         }.min()
     }
 
@@ -154,6 +171,7 @@ final class ChannelCatalogue {
         for (app, count) in creates.sorted(by: { $0.key < $1.key }) where !isExclusive(app) {
             noteUnansweredCreates(min(count, settings.channelsUnderWayMax), app: app)
         }
+        for app in names.keys.sorted() { reviewScope(app: app) }
         return pending.count
     }
 
@@ -165,16 +183,19 @@ final class ChannelCatalogue {
             waiting += entries[key]?.waiters.map(\.origin) ?? []
         }
         for app in lines.keys.sorted() {
+            waiting += scopeChecks[app]?.deferred.compactMap(\.origin) ?? []
             waiting += lines[app]?.comparers ?? []
             waiting += lines[app]?.discards.map(\.origin) ?? []
             waiting += lines[app]?.restorations.map(\.origin) ?? []
             if case .restoring(let wish)? = lines[app]?.step { waiting.append(wish.origin) }
         }
-        for origin in waiting { refuse(origin, .channelFailed, "the coordinator changes", retry: true) }
+        for origin in waiting { refuse(origin, .channelFailed, "the coordinator is changing", retry: true) }
         entries = [:]
         formers = [:]
         unloaded = [:]
         lines = [:]
+        storedScopes = [:]
+        scopeChecks = [:]
         names = [:]
         made = [:]
         unansweredCreates = [:]
@@ -184,10 +205,11 @@ final class ChannelCatalogue {
 
     /// Takes one input and starts what is due. `now` is in milliseconds since boot.
     func handle(_ input: ChannelInput, now: Int64) {
+        guard !holdsForScope(input) else { return advance(now: now) }
         switch input {
         case .create(let origin, let app, let key, let policy, let producer):
             guard key.kind == .channel, Int(app) < settings.apps.count else {
-                return refuse(origin, .badField, "not the name of a channel")
+                return refuse(origin, .badField, "not a channel name")
             }
             create(origin: origin, app: app, key: key.base, policy: policy, producer)
         case .delete(let origin, _, let key): delete(origin: origin, key: key.base)
@@ -216,7 +238,7 @@ final class ChannelCatalogue {
             return begin(origin: origin, app: app, key: key, policy: policy, producer)
         }
         guard entry.policy == policy else {
-            return refuse(origin, .badField, "exists with another storage policy", at: "policy")
+            return refuse(origin, .badField, "the channel already exists with another storage policy", at: "policy")
         }
         switch entry.state {
         case .live:
@@ -226,7 +248,7 @@ final class ChannelCatalogue {
             refuse(origin, .channelFailed, "the channel is being deleted", retry: true)
         case .intended, .failed, .replacing:
             guard entry.waiters.count < settings.channelWaitersMax else {
-                return refuse(origin, .overloaded, "too many wait for this channel", retry: true)
+                return refuse(origin, .overloaded, "too many requests are waiting for this channel", retry: true)
             }
             entry.waiters.append(ChannelEntry.Waiter(origin: origin))
             entries[key] = entry
@@ -239,13 +261,17 @@ final class ChannelCatalogue {
         let known = entries[key]
         guard known != nil || names[app]?.count ?? 0 < settings.channelsPerAppMax else {
             return refuse(
-                origin, .channelFailed, "the app has \(settings.channelsPerAppMax) channels already")
+                origin, .channelFailed,
+                "the app has reached the APNs limit of \(settings.channelsPerAppMax) channels; delete unused ones")
         }
         let isOwn = known?.producer == producer.name
         guard isOwn || made[producer.name, default: 0] < producer.channelsMax else {
             return refuse(
-                origin, .producerLimit, "it has made \(producer.channelsMax) channels", at: "channels")
+                origin, .producerLimit,
+                "the producer has reached its limit of \(producer.channelsMax) channels; delete unused ones or raise "
+                    + "`channels` in its [producer.NAME] section", at: "channels")
         }
+        reviewScope(app: app)
         var entry = ChannelEntry(app: app, policy: policy, state: .intended)
         entry.producer = producer.name
         entry.revision = known?.revision ?? 0
@@ -290,7 +316,7 @@ final class ChannelCatalogue {
             effects.append(.answer(origin: origin, .channelDeleted(wasKnown: true)))
         case .live, .deleting:
             guard entry.waiters.count < settings.channelWaitersMax else {
-                return refuse(origin, .overloaded, "too many wait for this channel", retry: true)
+                return refuse(origin, .overloaded, "too many requests are waiting for this channel", retry: true)
             }
             entry.waiters.append(ChannelEntry.Waiter(origin: origin))
             let wasLive = entry.state == .live
@@ -330,6 +356,9 @@ final class ChannelCatalogue {
     }
 
     // MARK: Shared helpers
+
+    /// The keys of an app, in name order.
+    func keys(of app: UInt16) -> [Key] { names[app]?.keys(after: [], limit: .max) ?? [] }
 
     func isExclusive(_ app: UInt16) -> Bool {
         settings.exclusiveApps.contains(app) || settings.mutant == .foreignChannelAdopted

@@ -20,6 +20,8 @@ public struct ClusterState: Hashable, Sendable {
     public private(set) var placement = Placement()
     /// The rows of the catalogue, by the bytes of their key.
     public private(set) var channels: [[UInt8]: [UInt8]] = [:]
+    /// The number of named channels. The catalogue also has rows for former channels and for apps.
+    public var channelCount: Int { channels.keys.count { $0.first == Key.layoutVersion } }
     private var channelBytes = 0
     /// The number of the next member.
     public private(set) var nextNumber: UInt16 = 1

@@ -71,6 +71,8 @@ public struct OwnerSettings: Hashable, Sendable {
     /// A checksum (see `appChecksum`) of each app's settings that decide whether APNs accepts a token. Tokens that were
     /// refused under other settings are tried again.
     public var appChecksums: [UInt16: UInt32] = [:]
+    /// Where each app's channel IDs are valid.
+    public var channelScopes: [UInt16: ChannelScope] = [:]
     /// Whether `stage` effects are wanted.
     public var traces = false
     /// A fault that the simulation has switched on; nil everywhere else.

@@ -107,7 +107,7 @@ struct ClusterView {
     }
 
     func write(_ core: NodeCore, _ troubles: [Trouble], _ peers: MeshPeers, _ json: inout JSONWriter) {
-        let channels = core.state.channels.count
+        let channels = core.state.channelCount
         let figures = (term: core.term, stateIndex: core.stateIndex, channels: channels, troubles: troubles)
         Figures.cluster.write(figures, &json) { json in writeCluster(core, troubles, &json) }
         json.name("members")

@@ -113,7 +113,7 @@ extension CoreLoop {
         log.notice(
             "shards acquired", stage: .route, ["shards": .count(shards), "duration_ms": .integer(milliseconds)])
         guard recovery == nil else { return }
-        let report = RecoveryReport(core.adopted, channels: core.state.channels.count, milliseconds: milliseconds)
+        let report = RecoveryReport(core.adopted, channels: core.state.channelCount, milliseconds: milliseconds)
         recovery = report
         log.notice("recovered", stage: .replicate, report.fields)
     }

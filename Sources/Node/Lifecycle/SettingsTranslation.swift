@@ -29,6 +29,9 @@ extension OwnerSettings {
             // The provider key is left out: APNs refuses a wrong key as such, and blames no device token for it.
             let host = settings.environments[app.environment].sendHost
             appChecksums[UInt16(index)] = Self.appChecksum([app.environment.rawValue, host, app.bundleID, app.teamID])
+            channelScopes[UInt16(index)] = ChannelScope(
+                environment: app.environment.rawValue, bundleID: app.bundleID,
+                isSimulator: app.environment == .simulator)
         }
         traces = true
     }

@@ -10,7 +10,7 @@ import Wire
 /// returned.
 struct NodeDriver {
     private(set) var core: NodeCore
-    let settings: OwnerSettings
+    var settings: OwnerSettings
     private(set) var now = Moment(wallMilliseconds: CoreDriver.start, bootMilliseconds: 1_000)
     private var disk: [ConsensusNode.Row: [UInt8]] = [:]
     var uncommitted: [(batch: UInt64, writes: [StoreWrite])] = []

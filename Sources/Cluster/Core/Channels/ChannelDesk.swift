@@ -49,6 +49,7 @@ struct ChannelDesk {
             catalogue.restore(key, entry)
             if let former { catalogue.restore(key, former) }
         }
+        for (name, app) in appIndex { catalogue.storedScopes[app] = rows[ChannelScope.key(app: name)] }
         _ = catalogue.finishRestore()
         self.catalogue = catalogue
     }

@@ -30,6 +30,11 @@ extension NodeCore {
                     return channels.pause(
                         untilApplied: consensus?.lastIndex ?? 0, dropping: wanted[position...], into: &effects)
                 }
+            case .writeScope(let app, let row):
+                guard propose([.channel(key: ChannelScope.key(app: app), value: row)], now: now) else {
+                    return channels.pause(
+                        untilApplied: consensus?.lastIndex ?? 0, dropping: wanted[position...], into: &effects)
+                }
             case .manage(let intent, let app, let operation):
                 channels.after(
                     .manage(intent: intent, app: app, operation), applied: consensus?.applied ?? 0, into: &effects)

@@ -17,6 +17,7 @@ extension OwnerCore {
         settings.apps = new.apps
         settings.startsPerProducerMax = new.startsPerProducerMax
         settings.appChecksums = new.appChecksums
+        settings.channelScopes = new.channelScopes
         settings.exclusiveApps = new.exclusiveApps
         settings.endedChannelMilliseconds = new.endedChannelMilliseconds
         retryQuarantined(of: changed)

@@ -1,0 +1,117 @@
+import Codes
+import LiveActivity
+import Wire
+
+/// Keeps callers from getting a channel ID of an app's previous environment or bundle ID.
+///
+/// When the configured scope differs from the stored one, IDs are withheld until APNs has listed the app's channels.
+/// No name changes before that, so a mistyped setting that APNs rejects costs no channel.
+extension ChannelCatalogue {
+    /// A pending comparison of an app's channels with those that APNs has in the configured scope.
+    struct ScopeCheck {
+        /// False if no scope is stored, as in data from 0.2. Such IDs stay available while APNs is unreachable.
+        var hasChanged: Bool
+        /// In milliseconds since boot.
+        var dueAt: Int64 = .min
+        var failures: Int = 0
+        /// Why the last attempt failed.
+        var failure: String?
+        /// Requests that wait for the first attempt.
+        var deferred: [ChannelInput] = []
+    }
+
+    private static let deferredMax: Int = 10_000
+
+    /// Compares an app's configured scope with the stored one, and schedules a check if its IDs may be invalid.
+    func reviewScope(app: UInt16) {
+        guard let scope = settings.channelScopes[app], storedScopes[app] != scope.row, scopeChecks[app] == nil else {
+            return
+        }
+        let hasChanged = storedScopes[app] != nil
+        // A simulator may forget its channels at a restart, so its list does not tell where old data came from.
+        guard hasChanged || !scope.isSimulator, !keys(of: app).isEmpty else { return storeScope(scope.row, app: app) }
+        if hasChanged { storeScope(ChannelScope.mixedRow, app: app) }
+        scopeChecks[app] = ScopeCheck(hasChanged: hasChanged)
+        lines[app, default: Line()].comparison = nil
+    }
+
+    /// Whether the app's stored IDs must not be shown.
+    func withholdsIDs(app: UInt16) -> Bool { scopeChecks[app]?.hasChanged == true }
+
+    /// Defers or refuses a request whose response could contain an unchecked ID. Returns false if it can proceed.
+    func holdsForScope(_ input: ChannelInput) -> Bool {
+        guard !scopeChecks.isEmpty, let origin = input.origin else { return false }
+        let app: UInt16?
+        var needsID = false
+        switch input {
+        case .create(_, _, let key, _, _), .restore(_, _, let key, _):
+            app = entries[key.base]?.app
+            needsID = true
+        case .show(_, let key): app = entries[key.base]?.app
+        case .list(_, let listed, _, _): app = listed
+        default: app = nil
+        }
+        guard let app, let waiting = scopeChecks[app]?.deferred.count else { return false }
+        if let failure = scopeChecks[app]?.failure {
+            guard needsID, withholdsIDs(app: app) else { return false }
+            let detail = "the app's environment or bundle_id changed, and APNs has not listed its channels: \(failure)"
+            refuse(origin, .channelFailed, detail, retry: true)
+        } else if waiting < Self.deferredMax {
+            scopeChecks[app]?.deferred.append(input)
+        } else {
+            refuse(origin, .overloaded, "\(waiting) requests are waiting for APNs to list the channels", retry: true)
+        }
+        return true
+    }
+
+    /// Handles the list that was requested for `scope`.
+    func checkedScope(_ scope: ChannelScope, app: UInt16, _ answer: ChannelAnswer, now: Int64) {
+        // If the settings changed again meanwhile, the check is still due and runs again.
+        guard scope == settings.channelScopes[app], var check = scopeChecks.removeValue(forKey: app) else { return }
+        let deferred = check.deferred
+        if case .listed(let ids) = answer {
+            moveNames(of: app, to: Set(ids), hasChanged: check.hasChanged, now: now)
+            // Stored last, so that the next coordinator repeats an interrupted move.
+            storeScope(scope.row, app: app)
+        } else {
+            check.deferred = []
+            check.failure = reason(answer)
+            check.dueAt = now + pause(after: check.failures)
+            check.failures += 1
+            scopeChecks[app] = check
+            effects.append(.notice(.channelTrouble(app: app, reason: reason(answer))))
+        }
+        for input in deferred { handle(input, now: now) }
+    }
+
+    /// Gives each name whose channel is not in `ids` the channel that it had in this scope before, or a new one.
+    private func moveNames(of app: UInt16, to ids: Set<[UInt8]>, hasChanged: Bool, now: Int64) {
+        let keys = keys(of: app)
+        let hasMoved = hasChanged || !keys.contains { ids.contains(entries[$0]?.channelID ?? []) }
+        if hasMoved { storeScope(ChannelScope.mixedRow, app: app) }
+        for key in keys {
+            guard let entry = entries[key], entry.takesEvents, let id = entry.channelID else { continue }
+            if entry.state == .live, ids.contains(id) { continue }
+            guard hasMoved else {
+                doubt(key, now: now)
+                continue
+            }
+            entries[key]?.state = .replacing
+            entries[key]?.missedAt = nil
+            lines[app]?.doubted[key] = nil
+            let earlier = formers[key]?.channels.map(\.id) ?? []
+            for former in earlier { _ = formers[key]?.note(former, isServed: ids.contains(former)) }
+            if let known = (earlier + [id]).last(where: ids.contains) {
+                take(key, known, entry.policy, now)
+            } else {
+                if entry.state == .live { lines[app]?.queue.add(key, of: entry.producer) }
+                writeBoth(key)
+            }
+        }
+    }
+
+    private func storeScope(_ row: [UInt8], app: UInt16) {
+        guard storedScopes.updateValue(row, forKey: app) != row else { return }
+        effects.append(.writeScope(app: settings.apps[Int(app)], row))
+    }
+}
