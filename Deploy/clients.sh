@@ -83,7 +83,7 @@ await out '"copies":1'
 
 stage "an old event"
 publish late 1
-await err '409 .*revision 1 is below 3.*CRL-P108'
+await err '409 .*revision 1 is lower than the stored revision 3.*CRL-P108'
 for client in "${clients[@]}"; do
     if wait "$client"; then
         echo "A client ended as if nothing had been refused." >&2

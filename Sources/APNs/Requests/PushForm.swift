@@ -12,12 +12,15 @@ struct PushForm {
     private let identifierSlot: Int
     /// Nil: the destination is in the path.
     private let channelSlot: Int?
+    private var collapseSlot: Int?
     private var expirationSeconds: Int64 = -1
     private var identifier = [UInt8](repeating: 0, count: RequestIdentifiers.length)
 
-    /// `POST /3/device/<token>` (Docs/APNs.md 3.1), for updates, ends and starts alike.
-    init(device app: APNsApp, bearer: String, priority: Int) {
-        self.init(app, bearer, priority, topic: app.bundleID + ".push-type.liveactivity", pushType: "liveactivity")
+    /// `POST /3/device/<token>` (Docs/APNs.md 3.1). Starts carry a collapse ID.
+    init(device app: APNsApp, bearer: String, priority: Int, starts: Bool = false) {
+        self.init(
+            app, bearer, priority, topic: app.bundleID + ".push-type.liveactivity", pushType: "liveactivity",
+            collapses: starts)
     }
 
     /// `POST /3/device/<token>` with an ordinary notification: the topic is the bundle ID (Docs/APNs.md 3.1).
@@ -25,7 +28,9 @@ struct PushForm {
         self.init(app, bearer, priority, topic: app.bundleID, pushType: "alert")
     }
 
-    private init(_ app: APNsApp, _ bearer: String, _ priority: Int, topic: String, pushType: String) {
+    private init(
+        _ app: APNsApp, _ bearer: String, _ priority: Int, topic: String, pushType: String, collapses: Bool = false
+    ) {
         let template = RequestTemplate(
             method: "POST", authority: app.send.authority,
             fields: [
@@ -35,7 +40,8 @@ struct PushForm {
                 .fixed("apns-priority", String(priority)),
                 .variable("apns-expiration"),
                 .variable("apns-id"),
-            ])
+            ] + (collapses ? [.variable("apns-collapse-id")] : []))
+        collapseSlot = collapses ? 2 : nil
         request = ClientRequest(template: template, path: Self.devicePrefix)
         (expirationSlot, identifierSlot, channelSlot) = (0, 1, nil)
     }
@@ -71,6 +77,7 @@ struct PushForm {
             if let base = buffer.baseAddress { RequestIdentifiers.write(halves, to: base) }
         }
         request[identifierSlot] = identifier
+        if let collapseSlot { request[collapseSlot] = Array(String(item.collapseID, radix: 16).utf8) }
         if let channelSlot {
             request[channelSlot] = destination.address
         } else {

@@ -65,10 +65,10 @@ struct DeviceTable: Sendable {
     func obstacle(to name: DeviceName) -> String? {
         if let tokens = devices[name] {
             let isFull = tokens.count >= Self.tokensPerDeviceMax
-            return isFull ? "it has \(Self.tokensPerDeviceMax) tokens already: unregister one" : nil
+            return isFull ? "the device has the maximum of \(Self.tokensPerDeviceMax) tokens; unregister one" : nil
         }
         let count = users[UserName(app: name.app, user: name.user)]?.count ?? 0
-        return count < Self.devicesPerUserMax ? nil : "its user has \(count) devices already: unregister one"
+        return count < Self.devicesPerUserMax ? nil : "the user has the maximum of \(count) devices; unregister one"
     }
 
     mutating func add(_ token: DeviceToken, of name: DeviceName) {

@@ -147,14 +147,14 @@ extension Name {
         return Turn(
             notBefore: isNewest && waiting.dueAtMilliseconds > .min ? waiting.dueAtMilliseconds : nil,
             releases: true,
-            isUrgent: !isNewest && waiting.keepsPlace || newestIsUrgent,
+            isUrgent: !isNewest && waiting.isImportant || newestIsUrgent,
             cost: Int32(clamping: isNewest && !isChannel ? takers + owedCount : takers))
     }
 
     /// The turn that serves the followers in `owed`; nil if there are none.
     var turnForOwed: Turn? {
         guard !owed.isEmpty else { return nil }
-        let isUrgent = [beside, newest].contains { $0.map { $0.keepsPlace && $0.waitingCount > 0 } ?? false }
+        let isUrgent = [beside, newest].contains { $0.map { $0.isImportant && $0.waitingCount > 0 } ?? false }
         return Turn(notBefore: nil, releases: false, isUrgent: isUrgent, cost: Int32(clamping: owedCount))
     }
 

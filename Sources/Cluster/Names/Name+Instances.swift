@@ -31,7 +31,9 @@ extension Name {
     func chooseInstance(for event: PublishInput) -> InstanceChoice {
         guard let newest = newest?.record.instance else { return .first(event.instance ?? instance) }
         if let asked = event.instance, asked != newest {
-            guard asked > newest else { return .refused(Fault(.ended, "instance \(asked) was followed")) }
+            guard asked > newest else {
+                return .refused(Fault(.ended, "instance \(asked) has ended; the current one is \(newest)"))
+            }
             guard hasEnded, asked == newest + 1 else {
                 return .refused(Fault(.badField, "instance \(newest) has not ended", at: "instance"))
             }
@@ -44,7 +46,7 @@ extension Name {
         if hasEnded { return event.mayBeginInstance && newest < .max ? .next(newest + 1) : .refused(Fault(.ended)) }
         if event.event == .start, event.key.kind == .activity { return .startedAlready }
         if let revision = event.revision, let highest = self.newest?.record.revision, revision < highest {
-            return .refused(Fault(.superseded, "revision \(revision) is below \(highest)"))
+            return .refused(Fault(.superseded, "revision \(revision) is lower than the stored revision \(highest)"))
         }
         return .running(newest)
     }

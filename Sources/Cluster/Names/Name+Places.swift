@@ -51,7 +51,8 @@ extension Name {
     }
 
     /// An important record, a start and an end are kept. The older one keeps the place until lanes have it, but yields
-    /// to an end, which keeps it until all its tokens have it.
+    /// to an end, which keeps it until all its tokens have it. An alert is kept too, unless one of those has the slot
+    /// or a newer alert arrives.
     func fateOfNewest(before next: PublishInput, now: Moment) -> Fate {
         guard let old = newest, !old.isExpired(now: now) else { return .replaced }
         // Only a new instance can follow an end, so an end that is scheduled for later is kept and sent early.
@@ -60,7 +61,8 @@ extension Name {
         // A start must reach the devices before the updates that follow it, unless the end comes first.
         let isCancelled = old.isStart && next.endsAtOnce(now) && !old.isReleased
         guard stands || old.keepsPlace && !isCancelled && isAwaited(old) else { return .replaced }
-        if beside != nil {
+        if old.yieldsPlace, !stands, next.replacesAlert(old, now) || beside?.isImportant == true { return .replaced }
+        if let beside, !beside.yieldsPlace {
             let takesPlace = old.isEnd || !holdsUnsent(now: now) && (stands || old.isUnsent || old.isStart)
             guard takesPlace, !holdsEnd(now: now) else { return .replaced }
         }
@@ -87,25 +89,33 @@ extension Name {
     /// Why an event has to be refused for now: accepting it would drop a record that must not be dropped, because the
     /// place is taken. Nil if there is no such reason.
     func lackOfPlace(for event: PublishInput, beginsInstance: Bool, now: Moment) -> String? {
-        guard let beside, let newest else { return nil }
+        guard let beside, !beside.yieldsPlace, let newest else { return nil }
         if beginsInstance {
-            return holdsEnd(now: now) && isAwaited(newest) ? "the ends of two instances are still on their way" : nil
+            return holdsEnd(now: now) && isAwaited(newest) ? "the ends of two instances are still being sent" : nil
         }
         if !event.endsAtOnce(now), newest.isStart, isAwaited(newest), !newest.record.audience.isEmpty,
             holdsEnd(now: now) || holdsUnsent(now: now)
         {
-            return "the start waits for the end of the instance before"
+            return "the start is waiting until the end of the previous instance is sent"
         }
         if event.waits(now), newest.record.event == .update, newest.isDue(now: now), !beside.stands,
             holdsEnd(now: now) || isAwaited(beside) && !beside.isExpired(now: now)
         {
-            return "what came before the state that stands until then has not left"
+            return "an event cannot be scheduled while two earlier ones are waiting to be sent"
         }
         return nil
     }
 }
 
 extension PublishInput {
+    /// Whether it is an update that is protected from conflation by its alert alone.
+    var keepsAlert: Bool { event == .update && layout.hasAlert && !important && !conflates }
+
+    /// Whether its alert takes the place of an older one. Lanes still send what they have of that.
+    func replacesAlert(_ older: Sending, _ now: Moment) -> Bool {
+        keepsAlert && !waits(now) && older.yieldsPlace
+    }
+
     /// Whether it is not to be sent yet.
     func waits(_ now: Moment) -> Bool { (notBeforeMilliseconds ?? .min) > now.wallMilliseconds }
 

@@ -3,12 +3,16 @@ import Delivery
 /// How a name's records get their versions and stamps.
 extension Name {
     /// Makes the event the newest record.
-    func accept(_ event: PublishInput, instance: UInt32, epoch: UInt64, stamp: Int64, now: Moment) -> Sending {
+    func accept(_ event: PublishInput, instance: UInt32, epoch: UInt64, stamp: Int64, priority: UInt8, now: Moment)
+        -> Sending
+    {
         let lastRevision = instance == self.instance ? newest?.record.revision : nil
         let version = nextVersion(stamp: stamp, epoch: epoch)
+        var flags: RecordFields.Flags = event.keepsAlert ? .keepsAlert : []
+        if event.isUnstored { flags.insert(.unstored) }
         let fields = RecordFields(
             version: version, born: version.sequence, instance: instance, stampSeconds: stamp, event: event.event,
-            important: event.important, priority: event.priority,
+            important: event.important, flags: flags, priority: priority,
             revision: event.revision ?? lastRevision, notBeforeMilliseconds: event.notBeforeMilliseconds,
             expiresAtMilliseconds: event.expiresAtMilliseconds, acceptedAtMilliseconds: now.wallMilliseconds,
             eventID: event.eventID, producer: event.producer, audience: event.audience?.packed ?? [],

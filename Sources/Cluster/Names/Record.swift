@@ -38,6 +38,7 @@ public struct Record: Hashable, Sendable {
     public var event: EventKind { EventKind(rawValue: bytes[place(.event)]) ?? .update }
     /// Keeps a waiting place of its own until sent or expired.
     public var important: Bool { bytes[place(.important)] == 1 }
+    var flags: RecordFields.Flags { RecordFields.Flags(rawValue: bytes[place(.flags)]) }
     /// `apns-priority`: 5 or 10.
     public var priority: UInt8 { bytes[place(.priority)] }
     /// Highest revision that a producer gave for this instance; nil when none did.
@@ -77,7 +78,7 @@ public struct Record: Hashable, Sendable {
         get {
             RecordFields(
                 version: version, born: born, instance: instance, stampSeconds: stampSeconds, event: event,
-                important: important, priority: priority, revision: revision,
+                important: important, flags: flags, priority: priority, revision: revision,
                 notBeforeMilliseconds: notBeforeMilliseconds, expiresAtMilliseconds: expiresAtMilliseconds,
                 acceptedAtMilliseconds: acceptedAtMilliseconds, eventID: eventID, producer: producer,
                 audience: audience, layout: layout, payload: Array(payload))

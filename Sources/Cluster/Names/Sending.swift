@@ -85,8 +85,12 @@ final class Sending {
     var sequence: UInt64 { record.version.sequence }
     var isStart: Bool { record.event == .start }
     var isEnd: Bool { record.event == .end }
-    /// Whether a newer record may not simply take its waiting place: important ones, and start and end of an instance.
-    var keepsPlace: Bool { record.important || record.event != .update }
+    /// Whether it is a start, an end, or marked as important. These may use the reserve of the budgets.
+    var isImportant: Bool { record.important || record.event != .update }
+    /// Whether a plain update may not conflate it away.
+    var keepsPlace: Bool { isImportant || record.flags.contains(.keepsAlert) }
+    /// Whether only its alert earns it the second slot, which it then gives up to any record that needs it.
+    var yieldsPlace: Bool { record.flags.contains(.keepsAlert) && !stands }
     /// Whether followers that it has not reached lose something if another owner has to finish it.
     var isFragile: Bool { record.layout.hasAlert || keepsPlace }
     /// Whether it leaves only after an intent is stored, so that a record without one was never sent.

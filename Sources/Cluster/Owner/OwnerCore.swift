@@ -298,12 +298,25 @@ public final class OwnerCore {
         counters.refused += 1
         if code == .overloaded { counters.overloaded += 1 }
         let wait = code == .shardMoves ? settings.moveRetryMilliseconds : settings.overloadRetryMilliseconds
-        let retry = code.retryable ? wait : nil
+        // The limits of a producer that are checked here count what is stored, so waiting does not help.
+        let retry = code.retryable && code != .producerLimit ? wait : nil
         effects.append(.reply(origin: origin, .refused(Fault(code, detail, at: place), retryMilliseconds: retry)))
     }
 
+    /// Refuses without a retry time, because only a higher limit or a deletion makes room.
+    func refuseAtLimit(_ origin: UInt64, _ subject: String, _ limit: String, setting: String) {
+        counters.refused += 1
+        counters.overloaded += 1
+        let fault = Fault(.overloaded, "\(subject) has reached its limit of \(limit); raise limits.\(setting)")
+        effects.append(.reply(origin: origin, .refused(fault, retryMilliseconds: nil)))
+    }
+
+    func refuseAtKeyLimit(_ origin: UInt64) {
+        refuseAtLimit(origin, "this node", "\(settings.keysMax) channels and activities", setting: "keys")
+    }
+
     func refuseNotStored(_ origin: UInt64) {
-        refuse(origin, .notStored, "the disk does not take writes")
+        refuse(origin, .notStored, "disk writes are failing")
     }
 
     /// The caller of a request about a stuck shard. Its answer would stay in the gate long after the caller has left.
@@ -316,7 +329,7 @@ public final class OwnerCore {
     /// have been accepted.
     func refuseStuck(_ origin: UInt64) {
         guard !storeIsFailing else { return refuseNotStored(origin) }
-        refuse(origin, .noAnswer, "too few copies of its shard have been confirmed for seconds; see `carillon status`")
+        refuse(origin, .noAnswer, "too few replicas of the shard are confirming writes; run `carillon status`")
     }
 
     func refuseMoved(_ origin: UInt64) {

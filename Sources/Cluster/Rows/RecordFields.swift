@@ -15,12 +15,23 @@ struct RecordFields: Hashable {
     /// Longest event ID and producer name that are read back, in bytes.
     static let nameBytesMax = 255
 
+    /// Options that older releases ignore.
+    struct Flags: OptionSet, Hashable {
+        var rawValue: UInt8
+
+        /// An update whose alert a plain update must not conflate away. Bit 0 is not used, because 0.1 stored it.
+        static let keepsAlert: Flags = Flags(rawValue: 2)
+        /// Sent with `apns-expiration: 0`.
+        static let unstored: Flags = Flags(rawValue: 4)
+    }
+
     var version = Version(epoch: 0, sequence: 0)
     var born: UInt64 = 0
     var instance: UInt32 = 0
     var stampSeconds: Int64 = 0
     var event = EventKind.update
     var important = false
+    var flags: Flags = []
     var priority: UInt8 = 0
     var revision: Int64?
     var notBeforeMilliseconds: Int64?
@@ -48,8 +59,7 @@ struct RecordFields: Hashable {
         coder.choice(&event)
         coder.field(&important)
         // A later release may put flags here that this one can do without.
-        var flags: UInt8 = 0
-        coder.field(&flags)
+        coder.field(&flags.rawValue)
         coder.field(&priority)
         coder.optional(&revision)
         coder.optional(&notBeforeMilliseconds)
@@ -70,8 +80,8 @@ struct RecordFields: Hashable {
 
     /// Where `code` puts the fields that come before the first one of a varying length.
     enum Offset: Int {
-        case epoch = 1, sequence = 9, born = 17, instance = 25, stamp = 29, event = 37, important = 38, priority = 40
-        case revision = 41
+        case epoch = 1, sequence = 9, born = 17, instance = 25, stamp = 29, event = 37, important = 38, flags = 39
+        case priority = 40, revision = 41
     }
 
     /// The bytes that `code` writes for the `PayloadLayout`.

@@ -34,7 +34,7 @@ public enum StoredLayout {
     }
 
     static func unknown(_ row: String) -> Fault {
-        Fault(.storageNewer, "this program does not know the form of a row of \(row)")
+        Fault(.storageNewer, "a stored row of \(row) has a format that this version cannot read")
     }
 
     /// Whether this program knows the form of a snapshot's state.

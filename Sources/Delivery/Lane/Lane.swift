@@ -24,6 +24,8 @@ final class Lane {
     struct Current: Sendable {
         let shared: SharedItem
         var item: PushItem { shared.item }
+        /// It has replaced an unsent item of priority 10, and is sent with that priority.
+        var inheritsPriority: Bool = false
         var unprocessed = 0
         /// Set when APNs refused the item for an unknown reason: the outcome to report if a newer item replaces it.
         var refusal: LaneReport.Outcome?
@@ -92,6 +94,8 @@ final class Lane {
     /// Whether its last item grew too old while it waited. The core offers that again with a fresh stamp, and then the
     /// lane does not wait its turn anew: in a queue longer than a stamp lasts, it would never be sent.
     var hasWaitedItsTurn = false
+    /// `Current.inheritsPriority` of the waiting item.
+    private var waitingInheritsPriority: Bool = false
 
     var current: Current?
     private var waiting: SharedItem?
@@ -185,15 +189,17 @@ final class Lane {
 
     /// Takes an unexpired item in. The item that it replaces is appended to `reports`.
     func place(_ item: SharedItem, into reports: inout [LaneReport]) {
+        var inherits = false
         if let old = waiting {
             // An important item that only waits for a connection is as good as being sent.
             if current == nil, old.item.important {
-                current = Current(shared: old)
+                current = Current(shared: old, inheritsPriority: waitingInheritsPriority)
             } else {
                 reports.append(LaneReport(old.item, to: destination, .superseded))
+                inherits = waitingInheritsPriority || old.item.priority == 10
             }
         }
-        waiting = item
+        (waiting, waitingInheritsPriority) = (item, inherits)
     }
 
     /// Gives back the waiting item if a recall names it, and marks the current one for `finishRecalled`.
@@ -223,9 +229,14 @@ final class Lane {
     func choose(now: Moment, stampAgeMaxMilliseconds: Int64, into reports: inout [LaneReport]) -> PushItem? {
         if waiting?.item.isExpired(now) == true { finishWaiting(.expired, &reports) }
         while hasWork {
-            if current == nil { current = waiting.take().map { Current(shared: $0) } }
+            if current == nil {
+                current = waiting.take().map { Current(shared: $0, inheritsPriority: waitingInheritsPriority) }
+            }
             guard let outcome = reasonNotToSend(now: now, stampAgeMaxMilliseconds) else { return depart() }
             hasWaitedItsTurn = outcome == .stale
+            if outcome == .superseded, let held = current, held.inheritsPriority || held.item.priority == 10 {
+                waitingInheritsPriority = true
+            }
             finish(outcome, &reports)
         }
         return nil
@@ -246,6 +257,7 @@ final class Lane {
         current?.sends += 1
         var item = current?.item
         if current?.mayHaveArrived == true { item?.quiet = true }
+        if current?.inheritsPriority == true { item?.priority = 10 }
         return item
     }
 

@@ -10,6 +10,8 @@ public struct PushItem: Sendable, Hashable {
     public var registrant: UInt32 = 0
     /// The hash of the event's ID, used to trace its arrival at the lanes; 0 if it is not traced.
     public var traceMark: UInt64 = 0
+    /// For a start: identifies the activity instance, and is sent in hexadecimal as `apns-collapse-id`.
+    public var collapseID: UInt64 = 0
     /// Sequence number of the version within the key: a higher one is newer.
     public var sequence: UInt64
     /// `aps.timestamp` in whole seconds since 1970 (the stamp).

@@ -15,15 +15,15 @@ extension World {
         }
     }
 
-    /// I26: a refusal at a limit says when to try again, and a node that claims to have no room for names is full.
+    /// I26: a refusal at a limit has no retry time, and a node that claims to have no room for names is full.
     mutating func checkRefusal(_ node: SimulatedNode, _ reply: Reply) {
         guard scheme.plan == .limits, case .refused(let fault, let retry) = reply,
             ClientAnswer.isForLimit(fault.code, fault.detail)
         else { return }
         report.limitsMet += 1
         let owner = node.core.owner
-        let hasRoom = fault.detail.contains("as many names") && owner.keyCount < owner.settings.keysMax
-        if retry == nil || hasRoom { fail(.answersAreTrue, node, "refuses wrongly: \(fault.detail)") }
+        let hasRoom = fault.detail.contains("limits.keys") && owner.keyCount < owner.settings.keysMax
+        if retry != nil || hasRoom { fail(.answersAreTrue, node, "refuses wrongly: \(fault.detail)") }
     }
 
     /// A producer gives up an event that met a limit. Apps try again after some seconds, but not in the last two of

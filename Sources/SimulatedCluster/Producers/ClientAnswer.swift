@@ -36,6 +36,6 @@ enum ClientAnswer: Sendable {
 
     /// Tells a full table from a full queue, which has the same code.
     static func isForLimit(_ code: Code?, _ text: String) -> Bool {
-        code == .producerLimit || code == .overloaded && text.contains("as many")
+        code == .producerLimit || code == .overloaded && text.contains("has reached its limit")
     }
 }

@@ -167,7 +167,10 @@ import Wire
         #expect(out.refusals == ["overloaded"])
         #expect(
             out.replies == [
-                .refused(.init(.overloaded, "the node holds as many names as it may"), retryMilliseconds: 1_000)
+                .refused(
+                    .init(
+                        .overloaded, "this node has reached its limit of 2 channels and activities; raise limits.keys"),
+                    retryMilliseconds: nil)
             ])
         #expect(driver.publishDurably(CoreDriver.event("d", CoreDriver.activity("1"))).acknowledgements.count == 1)
         #expect(driver.core.counters.overloaded == 1)

@@ -88,7 +88,10 @@ import Wire
             }
             return nil
         }
-        let (nobody, started) = ("no device was started: end it and start again", "it has started already")
+        let (nobody, started) = (
+            "the earlier start reached no device; end the activity, then start it again",
+            "the activity is already running; send an update, or end it first"
+        )
         var tokenless = CoreDriver()
         tokenless.publishDurably(CoreDriver.start("s"))
         #expect(refusal(&tokenless) == nobody)

@@ -20,7 +20,7 @@ import Wire
             (now * 1_000_000, nil, "not_before_ms", "nanoseconds"), (now + 400 * day, nil, "not_before_ms", "year"),
             (.max, nil, "not_before_ms", "year"), (now + day, now + day, "not_before_ms", "never"),
             (nil, (now + day) / 1_000, "expires_at_ms", "seconds"), (nil, now * 1_000, "expires_at_ms", "microseconds"),
-            (nil, now - 1, "expires_at_ms", "passed"),
+            (nil, now - 1, "expires_at_ms", "past"),
         ]
         for (notBefore, expiresAt) in good {
             var driver = CoreDriver()

@@ -14,12 +14,12 @@ enum EventTimes {
         guard start != nil || end != nil else { return nil }
         for (time, place) in [(start, "not_before_ms"), (end, "expires_at_ms")] {
             guard let unit = time.flatMap({ otherUnit($0, now: now) }) else { continue }
-            return Fault(.badField, "looks like \(unit); it counts milliseconds since 1970", at: place)
+            return Fault(.badField, "looks like \(unit); expected milliseconds since 1970", at: place)
         }
-        if let end, end <= now { return Fault(.badField, "has passed already", at: "expires_at_ms") }
+        if let end, end <= now { return Fault(.badField, "is in the past", at: "expires_at_ms") }
         guard let start else { return nil }
         if start > now, start - now > aheadMilliseconds {
-            let words = "lies more than a year ahead; it counts milliseconds since 1970"
+            let words = "is more than a year ahead; expected milliseconds since 1970"
             return Fault(.badField, words, at: "not_before_ms")
         }
         guard let end, end <= start else { return nil }

@@ -20,7 +20,7 @@ extension OwnerCore {
         case .failure(let fault): refuse(event.origin, fault.code, fault.detail, at: fault.place)
         case .success(let instance):
             guard let name = name ?? makeName(key, app: event.app) else {
-                return refuse(event.origin, .overloaded, Self.full)
+                return refuseAtKeyLimit(event.origin)
             }
             let answer = accept(event, name, instance: instance)
             answerAfterWrites(name.shard, event.origin, .acknowledged(answer))
@@ -51,7 +51,7 @@ extension OwnerCore {
         }
         guard !storeIsFailing else { return refuseNotStored(channel.origin) }
         guard names.count + halves.count(where: { $0.name == nil }) <= settings.keysMax else {
-            return refuse(channel.origin, .overloaded, Self.full)
+            return refuseAtKeyLimit(channel.origin)
         }
         counters.repeated += UInt64(answers.count)
         for half in halves {
@@ -69,31 +69,29 @@ extension OwnerCore {
             first.shard, and: second.shard, .reply(origin: channel.origin, reply))
     }
 
-    static let full = "the node holds as many names as it may"
-
     /// Why an event is refused, or which instance takes it.
     private func check(_ event: PublishInput, _ key: Key, _ name: Name?) -> Result<UInt32, Fault> {
         guard (1...RecordFields.nameBytesMax).contains(event.eventID.count),
             event.producer.count <= RecordFields.nameBytesMax, event.payload.count <= RecordFields.payloadBytesMax
         else { return .failure(Fault(.badField, "event ID, producer or payload is too long")) }
-        guard !storeIsFailing else { return .failure(Fault(.notStored, "the disk does not take writes")) }
+        guard !storeIsFailing else { return .failure(Fault(.notStored, "disk writes are failing")) }
         let shard = name.map { $0.shard } ?? shard(of: key)
         guard serves(shard), name?.isLeavingWithAlert != true else { return .failure(Fault(.shardMoves)) }
         guard backlog < settings.pendingRepliesMax, gate.count(of: shard) < settings.pendingRepliesPerShardMax else {
-            return .failure(Fault(.overloaded, "too many answers wait for the disk"))
+            return .failure(Fault(.overloaded, "too many requests are waiting for disk writes"))
         }
         guard Int(event.app) < settings.apps.count else { return .failure(Fault(.unknownApp)) }
         if name == nil, let fault = refusalToBegin(event.producer, event.namesMax) { return .failure(fault) }
         if key.kind == .channel, channels[key]?.takesEvents != true { return .failure(Fault(.unknownChannel)) }
         if let name, name.deletion.isUnderWay(now: now) {
-            return .failure(Fault(.overloaded, "its channel is being deleted"))
+            return .failure(Fault(.overloaded, "the channel is being deleted"))
         }
         if let fault = EventTimes.fault(event, now: now.wallMilliseconds) { return .failure(fault) }
         if let audience = event.audience, !audience.isShort {
             return .failure(Fault(.badField, "has more than \(DeviceName.bytesMax) bytes", at: "attributes-type"))
         }
         if event.event == .start, hasReached(event.startsMax, startCount(of: event.producer, name)) {
-            let detail = "\(event.startsMax) of its starts on devices are remembered here"
+            let detail = "this node holds the producer's maximum of start records (update_tokens = \(event.startsMax))"
             return .failure(Fault(.producerLimit, detail, at: "update_tokens"))
         }
         return instance(for: event, name)
@@ -117,7 +115,7 @@ extension OwnerCore {
     /// The instance that an event is for, or why it is refused.
     private func instance(for event: PublishInput, _ name: Name?) -> Result<UInt32, Fault> {
         if let asked = event.instance, asked == 0 {
-            return .failure(Fault(.badField, "counts from 1", at: "instance"))
+            return .failure(Fault(.badField, "must be 1 or higher", at: "instance"))
         }
         guard let name else { return .success(event.instance ?? 1) }
         if mutant == .endNotFinal, name.hasEnded { return .success(name.instance) }
@@ -125,8 +123,11 @@ extension OwnerCore {
         case .refused(let fault): return .failure(fault)
         case .startedAlready:
             if wasDismissed(name, event) { return .failure(Fault(.dismissed)) }
-            guard reachedNobody(name) else { return .failure(Fault(.superseded, "it has started already")) }
-            return .failure(Fault(.superseded, "no device was started: end it and start again"))
+            guard reachedNobody(name) else {
+                return .failure(Fault(.superseded, "the activity is already running; send an update, or end it first"))
+            }
+            return .failure(
+                Fault(.superseded, "the earlier start reached no device; end the activity, then start it again"))
         case .first(let instance): return .success(instance)
         case .next(let instance), .running(let instance):
             let lack = name.lackOfPlace(for: event, beginsInstance: instance != name.instance, now: now)
@@ -142,12 +143,15 @@ extension OwnerCore {
         }
         if !withheld.isEmpty { withheld[name] = nil }
         settleWhatIsOver(name)
+        let (beside, newest) = (name.beside.flatMap(ifUrgent), name.newest.flatMap(ifUrgent))
         let stamp = nextStamp(name, unused: makeWay(name, for: event))
+        let replacesUrgent = beside != nil && beside !== name.beside || newest != nil && newest !== name.beside
+        let priority = replacesUrgent && !event.waits(now) ? 10 : event.priority
         counters.accepted += 1
         noteCreator(name, event.producer)
         if isNext { name.closeInstance(nextTicket: names.makeTicket(for: name), now: now) }
         let (epoch, copies) = (shards[Int(name.shard)].epoch, shards[Int(name.shard)].copies)
-        let sending = name.accept(event, instance: instance, epoch: epoch, stamp: stamp, now: now)
+        let sending = name.accept(event, instance: instance, epoch: epoch, stamp: stamp, priority: priority, now: now)
         sending.firstBatch = openBatch.number
         // The name remembers no more events than these, so it cannot follow more either.
         if name.unsettled.count > RecentEvents.countMax,
@@ -165,12 +169,19 @@ extension OwnerCore {
             isRepeated: false, outcome: .accepted)
     }
 
+    private func ifUrgent(_ sending: Sending) -> Sending? { sending.passesOnPriority(now: now) ? sending : nil }
+
     /// Moves or drops the record that is about to be replaced. Returns a stamp that the new record may reuse, if any.
     private func makeWay(_ name: Name, for next: PublishInput) -> Int64? {
         guard let old = name.newest else { return nil }
         // An instance that ends before its start has left is not started.
         if next.endsAtOnce(now), let beside = name.beside, beside.isStart, !beside.isReleased { dropBeside(name) }
-        let freed = next.waits(now) ? nil : endStanding(name)
+        var freed = next.waits(now) ? nil : endStanding(name)
+        if let alert = name.beside, next.replacesAlert(alert, now) {
+            freed = alert.unusedStamp
+            if !alert.isReleased { counters.conflated += 1 }
+            dropBeside(name)
+        }
         let fate = name.fateOfNewest(before: next, now: now)
         guard fate == .replaced else {
             dropBeside(name)
@@ -192,8 +203,8 @@ extension OwnerCore {
     @discardableResult func endStanding(_ name: Name) -> Int64? {
         guard let standing = name.standing else { return nil }
         standing.stands = false
-        // An important record keeps its place until it has reached its followers.
-        if standing.record.important, name.isAwaited(standing) { return nil }
+        // An important record or an alert keeps its place until it has reached its followers.
+        if standing.keepsPlace, name.isAwaited(standing) { return nil }
         let unused = standing.unusedStamp
         dropBeside(name)
         return unused

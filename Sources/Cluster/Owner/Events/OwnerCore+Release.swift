@@ -150,6 +150,9 @@ extension OwnerCore {
         batch = name.queueOffer(after: batch)
         var item = item(sending, of: name, payload: Array(sending.record.payload), layout: sending.record.layout)
         item.isBulk = followers.count > Self.smallAudienceMax
+        if sending.isStart {
+            item.collapseID = SipHash.hash(name.key.with(instance: sending.record.instance).bytes[...], seed: (0, 0))
+        }
         if mutant == .expiryNotPassedOn { item.expiresAtMilliseconds = nil }
         if settings.traces { item.traceMark = traceRelease(sending, of: name) }
         for (treatment, destinations) in groups {
@@ -181,7 +184,7 @@ extension OwnerCore {
     /// `apns-expiration`: 0 on a channel that stores nothing, because APNs refuses anything else there (Docs/APNs.md
     /// 3.2).
     private func expiration(of sending: Sending, _ name: Name) -> Int64 {
-        if name.account.scope == .channelUnstored { return 0 }
+        if name.account.scope == .channelUnstored || sending.record.flags.contains(.unstored) { return 0 }
         let stamp = sending.record.stampSeconds
         guard let expiry = sending.record.expiresAtMilliseconds else { return stamp + settings.storedSeconds }
         return min(max(1, (expiry + 999) / 1000), stamp + Self.storedSecondsMax)

@@ -47,7 +47,9 @@ extension OwnerCore {
     /// The refusal for a producer that has reached its limit of names on this node; nil below the limit.
     func refusalToBegin(_ producer: [UInt8], _ most: Int) -> Fault? {
         guard hasReached(most, names.countsByCreator[producer]) else { return nil }
-        return Fault(.producerLimit, "it has begun \(most) names that are kept here", at: "names")
+        return Fault(
+            .producerLimit, "this node holds the producer's maximum of channels and activities (names = \(most))",
+            at: "names")
     }
 
     /// Records the producer that created the name, unless one is recorded already.

@@ -21,8 +21,7 @@ public struct PublishInput: Hashable, Sendable {
     public var event: EventKind
     /// Keeps a waiting place of its own until sent or expired.
     public var important: Bool
-    /// `apns-priority`, 5 or 10. The default is 10 for starts, ends and important events, which a phone should show at
-    /// once. Otherwise it is 5, which does not count against the phone's hourly budget.
+    /// `apns-priority`, 5 or 10. See `DefaultPriority`.
     public var priority: UInt8
     /// The producer's revision; a lower one than the record's is refused.
     public var revision: Int64?
@@ -65,7 +64,8 @@ public struct PublishInput: Hashable, Sendable {
         self.eventID = eventID
         self.event = event
         self.important = important
-        self.priority = priority ?? (important || event != .update ? 10 : 5)
+        self.priority =
+            priority ?? DefaultPriority.of(event, isImportant: important, alerts: layout.hasAlert && !conflates)
         self.revision = revision
         self.notBeforeMilliseconds = notBeforeMilliseconds
         self.expiresAtMilliseconds = expiresAtMilliseconds

@@ -94,7 +94,7 @@ extension Name {
 
     /// Whether the newest record is an important alert that was passed on. Its tokens' rows would not hold beside a
     /// later event, so that has to wait for the next owner.
-    var isLeavingWithAlert: Bool { newest.map { $0.isPassedOn && $0.keepsPlace } ?? false }
+    var isLeavingWithAlert: Bool { newest.map { $0.isPassedOn && $0.isImportant } ?? false }
 
     /// Whether a record was passed on that is newer than this event.
     func hasPassedOn(after born: UInt64) -> Bool {

@@ -6,7 +6,9 @@ import Wire
 extension OwnerCore {
     func registerDevice(_ input: DeviceTokenInput) {
         guard isWellFormed(input) else {
-            return refuse(input.origin, .badField, "not the token of a device", at: "device")
+            return refuse(
+                input.origin, .badField, "a device token needs a user or device, and a start token an attributes type",
+                at: "device")
         }
         guard !storeIsFailing else { return refuseNotStored(input.origin) }
         guard owns(Shard.registry) else { return refuseMoved(input.origin) }
@@ -23,8 +25,8 @@ extension OwnerCore {
         if !isKnown {
             let isMoving = deviceTable.owner(of: input.destination) != nil || current != nil
             guard isMoving || deviceTable.count < settings.deviceTokensMax else {
-                let detail = "the cluster keeps as many tokens of devices as it may (limits.device_tokens)"
-                return refuse(input.origin, .overloaded, detail)
+                let limit = "\(settings.deviceTokensMax) device tokens"
+                return refuseAtLimit(input.origin, "the cluster", limit, setting: "device_tokens")
             }
             let isAdded = current == nil && held == nil
             if isAdded, let obstacle = deviceTable.obstacle(to: input.name) {
@@ -32,7 +34,8 @@ extension OwnerCore {
             }
             guard !isAdded || deviceTable.holdings[input.producer] < input.tokensMax else {
                 return refuse(
-                    input.origin, .producerLimit, "it has registered \(input.tokensMax) tokens of devices",
+                    input.origin, .producerLimit,
+                    "the producer has its maximum of device tokens (device_tokens = \(input.tokensMax))",
                     at: "device_tokens")
             }
             // The device's old token of this kind is invalid now, and the token may have been another device's.

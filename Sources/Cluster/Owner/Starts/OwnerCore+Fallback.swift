@@ -7,7 +7,7 @@ extension OwnerCore {
     /// Returns whether there was anything to send and anywhere to send it.
     func sendFallback(_ name: Name, _ device: DeviceName, _ sending: Sending, _ audience: StartAudience) -> Bool {
         guard audience.fallback, let token = deviceTable.token(of: device, .ordinaryToken, []),
-            let payload = Self.alertPayload(of: sending.record),
+            let payload = FallbackPayload(start: Array(sending.record.payload)),
             mayUse(token, ifRefused: mayTryDevices(device.app))
         else { return false }
         counters.fallbacks += 1
@@ -29,21 +29,5 @@ extension OwnerCore {
             afterWrites(
                 fallback.name.shard, .offer(fallback.item, [fallback.destination]))
         }
-    }
-
-    /// `{"aps":{"alert":…}}` with the producer's alert. The stamp that comes before it means nothing to an ordinary
-    /// notification.
-    private static func alertPayload(of record: Record) -> (bytes: [UInt8], layout: PayloadLayout)? {
-        let range = Int(record.layout.alertOffset)..<Int(record.layout.alertOffset) + Int(record.layout.alertLength)
-        guard !range.isEmpty, range.upperBound <= record.payload.count else { return nil }
-        var member = record.payload.dropFirst(range.lowerBound).prefix(range.count)
-        let around: Set<UInt8> = [0x20, 0x09, 0x0A, 0x0D, UInt8(ascii: ",")]
-        while let first = member.first, around.contains(first) { member.removeFirst() }
-        while let last = member.last, around.contains(last) { member.removeLast() }
-        guard !member.isEmpty else { return nil }
-        let head = Array(#"{"aps":{"#.utf8)
-        let layout = PayloadLayout(
-            stampOffset: UInt16(head.count), stampLength: 0, stampInsertion: .beforeMembers)
-        return (head + member + Array("}}".utf8), layout)
     }
 }

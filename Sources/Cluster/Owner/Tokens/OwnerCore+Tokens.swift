@@ -11,14 +11,13 @@ extension OwnerCore {
         guard key.kind == .activity, destination.kind == .token, Int(destination.app) < settings.apps.count,
             (1...TokenRow.addressBytesMax).contains(destination.address.count),
             input.deviceName.isShort
-        else { return refuse(input.origin, .badField, "not a token of an activity") }
+        else { return refuse(input.origin, .badField, "not a valid update token of an activity") }
         guard !storeIsFailing else { return refuseNotStored(input.origin) }
         guard serves(shard(of: key)) else { return refuseMoved(input.origin) }
         guard let instance = instance(for: input, names[key]) else { return refuseInstance(input, names[key]) }
+        if let detail = confusion(of: destination) { return refuse(input.origin, .badField, detail, at: "token") }
         if let known = tokens[destination], known.name == names[key], known.instance == instance {
-            known.renew(now: now)
-            noteUse(known.name)
-            write(known.name.shard, known.stored)
+            registerAgain(known)
             let reply = registered(false, known.name, instance)
             return answerAfterWrites(known.name.shard, input.origin, reply)
         }
@@ -30,19 +29,19 @@ extension OwnerCore {
             !hasReached(input.tokensMax, tokenCount(of: input.producer))
                 || !mayBeLate && replaces(input, names[key], instance)
         else {
-            let detail = "it has registered \(input.tokensMax) update tokens that are kept here"
+            let detail = "this node holds the producer's maximum of update tokens (update_tokens = \(input.tokensMax))"
             return refuse(input.origin, .producerLimit, detail, at: "update_tokens")
         }
         guard !belongsToOtherProducer(destination, for: input.producer) else {
-            let detail = "the token follows a name of another producer"
+            let detail = "the token is registered for an activity of another producer"
             return refuse(input.origin, .notAllowed, detail, at: "token")
         }
         if let name = names[key] { evictOldestInstance(name, for: instance) }
         guard hasRoom(for: destination, names[key], instance) else {
-            return refuse(input.origin, .overloaded, "as many tokens as may be")
+            return refuseForLackOfRoom(input, instance)
         }
         guard let name = names[key] ?? makeName(key, app: destination.app) else {
-            return refuse(input.origin, .overloaded, Self.full)
+            return refuseAtKeyLimit(input.origin)
         }
         leaveQuarantine(destination)
         noteCreator(name, input.producer)
@@ -62,6 +61,43 @@ extension OwnerCore {
         welcome(token)
         settleWhatIsOver(name)
         answerAfterWrites(name.shard, input.origin, registered(true, name, instance))
+    }
+
+    /// Explains the mistake if the supposed update token is a known token of another kind. APNs accepts updates for a
+    /// push-to-start token, and the phone drops them.
+    private func confusion(of token: Destination) -> String? {
+        func isKnown(as kind: Destination.Kind) -> Bool {
+            deviceTable.owner(of: Destination(kind: kind, app: token.app, address: token.address)) != nil
+        }
+        guard deviceTable.count > 0 else { return nil }
+        let kind = isKnown(as: .startToken) ? "push-to-start" : isKnown(as: .ordinaryToken) ? "notification" : nil
+        return kind.map { "this is the device's \($0) token; register the token from activity.pushTokenUpdates" }
+    }
+
+    /// An app that registers a token after the end still shows the activity: APNs stores only one push for an offline
+    /// phone, and may have dropped the end. So the token rejoins as a late subscriber and gets the end without alert.
+    private func registerAgain(_ known: TokenEntry) {
+        let name = known.name
+        known.renew(now: now)
+        noteUse(name)
+        guard let end = known.instance == name.instance ? name.newest : name.beside, end.isEnd, known.has >= end.born,
+            !end.isExpired(now: now)
+        else { return write(name.shard, known.stored) }
+        removeToken(known.destination, reviews: false)
+        let token = addToken(known.destination, name, known.row)
+        write(name.shard, token.stored)
+        welcome(token)
+    }
+
+    private func refuseForLackOfRoom(_ input: RegisterInput, _ instance: UInt32) {
+        if names[input.key]?.followers.tokenCount(of: instance) ?? 0 >= settings.tokensPerActivityMax {
+            let limit = "\(settings.tokensPerActivityMax) tokens"
+            refuseAtLimit(input.origin, "activity \(input.key.name)", limit, setting: "tokens_per_activity")
+        } else if tokens.count + quarantine.count >= settings.tokensMax {
+            refuseAtLimit(input.origin, "this node", "\(settings.tokensMax) update tokens", setting: "update_tokens")
+        } else {
+            refuse(input.origin, .overloaded, "the tokens of an earlier instance are still being removed")
+        }
     }
 
     /// Whether the registration replaces an existing token, so that the number of tokens does not grow.
@@ -86,10 +122,10 @@ extension OwnerCore {
     private func refuseInstance(_ input: RegisterInput, _ name: Name?) {
         // A future instance is not called `ended`, because the app would end the activity that it has just started.
         if let newest = name?.instance, input.instance ?? 0 > newest {
-            let detail = "it has not begun, the newest is \(newest): register again after its first event"
+            let detail = "the current instance is \(newest); register again after the first event of the next one"
             return refuse(input.origin, .badField, detail, at: "instance")
         }
-        let detail = "the token is of an instance that is over, so nothing will end its activity: let the app do that"
+        let detail = "the token's instance has ended and gets no more pushes; the app must end that activity itself"
         refuse(input.origin, .ended, detail)
     }
 

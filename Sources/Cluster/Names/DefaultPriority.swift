@@ -1,0 +1,17 @@
+import Delivery
+import LiveActivity
+
+/// Chooses `apns-priority` for an event whose producer gave none.
+enum DefaultPriority {
+    /// 10 for what a phone should show at once. Plain updates get 5, which does not count against the phone's budget.
+    static func of(_ event: EventKind, isImportant: Bool, alerts: Bool) -> UInt8 {
+        isImportant || alerts || event != .update ? 10 : 5
+    }
+}
+
+extension Sending {
+    /// Whether an update that replaces this one inherits priority 10. Lanes apply the same rule to what they hold.
+    func passesOnPriority(now: Moment) -> Bool {
+        record.priority == 10 && record.event == .update && isUnsent && isDue(now: now) && !isExpired(now: now)
+    }
+}
