@@ -20,11 +20,11 @@ new_cluster
 token=$("$carillon" keys new --role admin --http ops -o json | sed -n 's/.*"token": *"\([^"]*\)".*/\1/p')
 start_node
 
-stage "the description"
+stage "validate the OpenAPI document"
 curl --silent --fail --output "$home/openapi.json" "$address/v1/openapi.json"
 "$python" -m openapi_spec_validator "$home/openapi.json"
 
-stage "requests made from it"
+stage "send generated requests"
 # Only events of a known app get any further than its name.
 "$python" - "$home/openapi.json" <<'END'
 import json, sys

@@ -27,7 +27,7 @@ printf '%-18s %9s %9s %9s %9s %9s  %s\n' attack p50 p99 phone memory "no CPU" "w
 grep -a '^attack: ' "$log" | cut -d' ' -f2- || true
 grep -aE '^✘|error:' "$log" | cut -c1-300 | head -n 40 || true
 if [ "$status" -ne 0 ] || ! grep -qaE '^✔ Test run with [1-9][0-9]* test' "$log"; then
-    echo "attacks: ended with $status; the whole output is in $log" >&2
+    echo "attacks: exited with status $status; full output in $log" >&2
     exit 1
 fi
 stage "done"

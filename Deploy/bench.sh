@@ -8,7 +8,7 @@ stage "packages"
 need_swift
 need_packages "${build_packages[@]}" "${bench_packages[@]}"
 if [ "${1:-goals}" = goals ]; then
-    need_packages "${goal_packages[@]}" || echo "not installed: the comparisons with Redis will be skipped"
+    need_packages "${goal_packages[@]}" || echo "Redis is not installed; skipping the Redis comparisons"
 fi
 
 stage "release build"

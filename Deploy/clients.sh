@@ -64,10 +64,10 @@ done
 # The first time Go compiles its library as well, which can take longer than a client may.
 if command -v go >/dev/null; then CGO_ENABLED=0 go build -o "$home/publish" Docs/Clients/publish.go; fi
 if [ ${#names[@]} -eq 0 ]; then
-    echo "None of these languages is there, so nothing was tried: ${left_out[*]}" >&2
+    echo "No client was tested because none of these languages is installed: ${left_out[*]}" >&2
     exit 1
 fi
-echo "run: ${names[*]}; left out, because the language is not there: ${left_out[*]:-none}"
+echo "run: ${names[*]}; skipped (language not installed): ${left_out[*]:-none}"
 publish one 1 http://127.0.0.1:9 # Nobody listens there: a client has to go on to the next address.
 await out '"copies":1'
 
@@ -86,7 +86,7 @@ publish late 1
 await err '409 .*revision 1 is lower than the stored revision 3.*CRL-P108'
 for client in "${clients[@]}"; do
     if wait "$client"; then
-        echo "A client ended as if nothing had been refused." >&2
+        echo "A client exited successfully although its event was rejected." >&2
         exit 1
     fi
 done
@@ -94,7 +94,7 @@ clients=()
 for name in "${names[@]}"; do
     # Three versions: no event was stored twice, however often it was sent.
     ask "channels/match%2F$name/state" | grep -q '"id":"three",.*"version":3,' || {
-        echo "$name: this is not the state after three events: $(ask "channels/match%2F$name/state")" >&2
+        echo "$name: unexpected state after three events: $(ask "channels/match%2F$name/state")" >&2
         exit 1
     }
 done

@@ -38,7 +38,7 @@ skip() { # REASON
 }
 
 [ "$(id -u)" -eq 0 ] || skip "namespaces and mounts need root"
-unshare --mount --net true 2>/dev/null || skip "this machine makes no namespaces"
+unshare --mount --net true 2>/dev/null || skip "cannot create namespaces on this host"
 
 stage "packages"
 need_packages "${container_packages[@]}" binutils
@@ -57,7 +57,7 @@ clean_up() {
         [ -e "$work/compose.log" ] || break
         pod logs "carillon_${name}_1" >"$logs/$name" 2>&1
         if [ "$status" -ne 0 ]; then
-            echo "--- the last of $name; the rest is in $logs"
+            echo "--- last log lines of $name; full logs in $logs"
             tail -n 25 "$logs/$name" | cut -c1-300
         fi
     done
@@ -142,7 +142,7 @@ can_run() { # whether containers get a network here, and names
     trouble=$({
         pod network create probe && pod run --rm --name probe --network probe \
             docker.io/library/debian:bookworm-slim getent hosts probe
-    } 2>&1 >/dev/null) || skip "podman runs none here: $(tail -n 1 <<<"$trouble")"
+    } 2>&1 >/dev/null) || skip "podman cannot run containers on this host: $(tail -n 1 <<<"$trouble")"
     pod network rm probe >/dev/null
 }
 
@@ -193,7 +193,7 @@ build_image() { # NAME DOCKERFILE CONTEXT
         --tag "$1" --file "$2" "$3" >/dev/null
 }
 
-stage "base images: made here, no registry is asked"
+stage "base images: built locally, without a registry"
 build_volumes=()
 debian_image
 can_run
@@ -208,7 +208,7 @@ fi
 carillon="${CARILLON_BINARY:-${carillon:-}}"
 swift_image
 if [ ${#profiles[@]} -gt 0 ]; then prometheus_image; fi
-stage "image from Deploy/Dockerfile ($([ "$compiles" -eq 1 ] && echo compiled inside || echo program from outside))"
+stage "image from Deploy/Dockerfile ($([ "$compiles" -eq 1 ] && echo compiled inside || echo prebuilt binary))"
 build_image localhost/carillon:latest Deploy/Dockerfile .
 podman_here images --filter dangling=false --format '{{.Repository}}:{{.Tag}} {{.Size}}'
 
@@ -245,9 +245,9 @@ same_but_elsewhere() { # NAME...: have they started again as who they were, at o
         identity=${identity_before[$name]} generation=${generation_before[$name]} place=${address_before[$name]}
         echo "$name: ${identities[$name]} at ${addresses[$name]} in generation ${generations[$name]};" \
             "was $identity at $place in $generation"
-        if [ "${identities[$name]}" != "$identity" ]; then fail "$name has become another node"; fi
-        if [ "${generations[$name]}" -le "$generation" ]; then fail "$name has not begun a new generation"; fi
-        if [ "${addresses[$name]}" = "$place" ]; then fail "$name has its old address: nothing is shown by that"; fi
+        if [ "${identities[$name]}" != "$identity" ]; then fail "$name has a different node ID"; fi
+        if [ "${generations[$name]}" -le "$generation" ]; then fail "$name did not increment its generation"; fi
+        if [ "${addresses[$name]}" = "$place" ]; then fail "$name kept its address, so no address change was tested"; fi
     done
 }
 
@@ -275,13 +275,13 @@ inside ip link set "$bridge" address "$(inside ip -brief link show "$bridge" | a
 # What is killed here must stay down until the demo wants it back.
 CARILLON_RESTART=no timeout 180 "$compose" --podman-path "$work/podman" -p carillon -f Deploy/compose.yaml \
     "${profiles[@]}" up -d --no-build >"$work/compose.log" 2>&1 ||
-    { cat "$work/compose.log"; fail "compose does not start it"; }
+    { cat "$work/compose.log"; fail "compose failed to start the cluster"; }
 up=$(date +%s%3N)
 pod ps --filter name=carillon_ --format '{{.Names}} {{.Status}}'
 
 stage "nodes find each other by name"
 asked status --exit-when-healthy --within 60s
-echo "healthy $(since "$up") after the last of them was started"
+echo "healthy $(since "$up") after the last container started"
 asked members -o wide
 learn
 for name in "${nodes[@]}"; do
@@ -292,16 +292,16 @@ asked members -o json | python3 -c 'import json, sys
 for member in json.load(sys.stdin):
     for place in ("control", "data"):
         host = member[place].removeprefix("tcp://").rpartition(":")[0]
-        if host != member["name"]: sys.exit(member["name"] + " says that it is reached at " + member[place])
-' || fail "an address that is no help to others"
-echo "every process runs as user 900; every node says the name under which it is reached"
+        if host != member["name"]: sys.exit(member["name"] + " advertises " + member[place])
+' || fail "a node advertises an address that its peers cannot use"
+echo "every process runs as user 900; every node advertises its host name"
 for owner in "${nodes[@]/#/node/}" admin/ops producer/scores; do
     secrets=$(pod exec "carillon_${owner#*/}_1" find data/keys -name '*_secret')
     [ "$secrets" = "data/keys/$owner.key_secret" ] || fail "$owner can read these secrets: $secrets"
 done
 pod exec carillon_n1_1 grep -q "^PackageName: libzmq5" /usr/share/doc/carillon/contents.spdx ||
-    fail "the image does not say what is in it"
-echo "nodes, admin and producer have their own secrets only; the image has its licence and a list of its contents"
+    fail "the image lacks its license or SBOM"
+echo "nodes, admin and producer have their own secrets only; the image has its license and SBOM"
 
 if [ ${#profiles[@]} -gt 0 ]; then
     stage "Prometheus reads every node and evaluates the rules"
@@ -346,7 +346,7 @@ follow_orders() { # does what the demo asks for: `kill NAME`, `start NAME`
             asked status --exit-when-healthy --within 60s >/dev/null
             since "$(cat "$work/started")" >"$work/whole"
             ;;
-        *) echo "an order that nobody understands: $verb $name" >&2 ;;
+        *) echo "unknown command: $verb $name" >&2 ;;
         esac
     done
 }
@@ -360,15 +360,15 @@ demo=(timeout 300 podman --root "$work/root" --runroot "$run" run --rm --network
     localhost/carillon:latest demo --existing --orders /orders --plain)
 inside "${demo[@]}" "$@"
 
-stage "the killed node is who it was, at another address"
+stage "the killed node keeps its identity at a new address"
 asked status --exit-when-healthy --within 60s
 same_but_elsewhere "$(cat "$work/killed")"
 for ((tries = 0; tries < 300; tries++)); do
     [ ! -s "$work/whole" ] || break
     sleep 0.2
 done
-[ -s "$work/whole" ] || fail "it did not become a whole member"
-echo "a whole member $(cat "$work/whole") after its container was started"
+[ -s "$work/whole" ] || fail "the node did not fully rejoin"
+echo "fully rejoined $(cat "$work/whole") after its container was started"
 
 # MARK: All at once
 
@@ -381,7 +381,7 @@ echo "stopped in $(since "$stopping")"
 pod start carillon_n3_1 carillon_simulator_1 carillon_n2_1 carillon_n1_1 >/dev/null
 up=$(date +%s%3N)
 asked status --exit-when-healthy --within 60s
-echo "healthy $(since "$up") after the last of them was started"
+echo "healthy $(since "$up") after the last container started"
 same_but_elsewhere "${nodes[@]}"
 as_producer channel create match/again </dev/null >/dev/null
 echo '{"aps":{"event":"update","content-state":{"ball":1}}}' | as_producer publish --channel match/again --important -
@@ -391,5 +391,5 @@ for ((tries = 0; ; tries++)); do
     [ "$tries" -lt 50 ] || fail "APNs did not get the event"
     sleep 0.2
 done
-echo "an event goes through"
+echo "event delivered"
 stage "done"

@@ -78,7 +78,7 @@ grep -aE '^faults: events' "$log" | head -n 1 || true
 grep -aE '^faults: ' "$log" | grep -av '^faults: events' || true
 grep -aE '^✘|error:' "$log" | cut -c1-300 | head -n 40 || true
 passed=$(grep -acE '^✔ Test run with [1-9][0-9]* test' "$log" || true)
-printf '\n| fault | promises kept | seconds | what status said |\n|---|---|---|---|\n%s\n' "$table"
+printf '\n| fault | guarantees held | seconds | status output |\n|---|---|---|---|\n%s\n' "$table"
 if [ "$mode" = sickness ]; then
     cat <<'END'
 Shown by tests: disks of most voters lost: ClusterRecoverTests; stuck shards: StuckShardTests; old directories of one
@@ -88,9 +88,9 @@ ExtremeTests; tokens that cross with their 410: TokenLifeTests. All together, on
 END
 fi
 if [ ${#failed[@]} -gt 0 ] || [ "$passed" -ne "$wanted" ]; then
-    echo "faults: ${failed[*]:-a run without a test}; the whole output is in $log" >&2
+    echo "faults: ${failed[*]:-no test ran}; full output in $log" >&2
     exit 1
 fi
 stage "done"
 [ -z "$skipped" ] || echo "$skipped"
-echo "$(grep -acE '^row: ' "$log") scenarios, each with every promise kept"
+echo "$(grep -acE '^row: ' "$log") scenarios passed"

@@ -26,7 +26,7 @@ curl --silent --show-error --fail -H "Authorization: Bearer $token" -H "Idempote
 deadline=$((SECONDS + 60))
 until grep -m 1 'phone shows {"home":1,"away":0}' "$home/node.log"; do
     if ((SECONDS > deadline)) || ! kill -0 "$node" 2>/dev/null; then
-        echo "No phone has shown the event. The node's last words:" >&2
+        echo "No simulated phone received the event. End of the node's log:" >&2
         tail -n 20 "$home/node.log" >&2
         exit 1
     fi

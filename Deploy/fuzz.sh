@@ -85,11 +85,11 @@ for name in "$@"; do
     fuzz "$corpus" "$name" >"$log" 2>&1 || status=$?
     runs=$(sed -n 's/^stat::number_of_executed_units: *//p' "$log")
     edges=$(grep -aoE 'cov: [0-9]+' "$log" | tail -n 1 | cut -d' ' -f2)
-    echo "$name: $used s, ${runs:-?} runs, ${edges:-?} edges, ended with $status"
+    echo "$name: $used s, ${runs:-?} runs, ${edges:-?} edges, exit status $status"
     if [ "$status" -ne 0 ]; then
         failed=1
         crash=$(sed -n 's/^.*Test unit written to //p' "$log" | tail -n 1)
-        echo "    again: CARILLON_DECODER=$name $fuzzer ${crash:-(see $log)}"
+        echo "    reproduce: CARILLON_DECODER=$name $fuzzer ${crash:-(see $log)}"
         if [ -n "$crash" ]; then
             mkdir -p "$tests/Inputs/Found"
             { base64 -w 0 "$crash" && echo; } >>"$tests/Inputs/Found/$name.base64"

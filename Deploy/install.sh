@@ -43,7 +43,7 @@ need_packages() { # NAME...: installs the Debian packages that are missing
         if ! dpkg-query -W -f '${Status}' "$name" 2>/dev/null | grep -q 'ok installed'; then missing+=("$name"); fi
     done
     if [ ${#missing[@]} -eq 0 ]; then
-        echo "Debian packages: all there ($*)"
+        echo "Debian packages: already installed ($*)"
         return
     fi
     echo "Debian packages to install: ${missing[*]}"

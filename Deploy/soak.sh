@@ -38,7 +38,7 @@ run() { # FIRST LAST NODES: prints what is broken among these seeds
         grep '^carillon simulate' <<<"$output" || [ "$status" -eq 0 ] || printf '%s\n' "$output"
     elif [ "$1" -eq "$2" ]; then
         # The program itself has ended, and cannot say on which seed.
-        echo "carillon simulate --seeds $1..$1 --nodes $3  ends with $status: $(tail -n 1 <<<"$output")"
+        echo "carillon simulate --seeds $1..$1 --nodes $3  exited with status $status: $(tail -n 1 <<<"$output")"
     else
         for ((seed = $1; seed <= $2; seed++)); do run "$seed" "$seed" "$3" || true; done
     fi
@@ -58,5 +58,5 @@ while [ -z "$minutes" ] || [ $((SECONDS - begun)) -lt $((minutes * 60)) ]; do
     next=$((next + count))
     nodes=$((8 - nodes))
 done
-stage "soak: $((next - first)) seeds, $([ "$broken" -eq 0 ] && echo "none" || echo "some") broken"
+stage "soak: $((next - first)) seeds, $([ "$broken" -eq 0 ] && echo "none" || echo "some") failed"
 [ "$broken" -eq 0 ]

@@ -34,7 +34,7 @@ public final class LoopThread: SerialExecutor {
     /// more threads at start-up.
     public func start(_ body: @escaping @Sendable () -> Void) {
         let hasStarted = startIfPossible(body)
-        precondition(hasStarted, "the machine allows no thread for \(name)")
+        precondition(hasStarted, "cannot create thread \(name); check the process and memory limits")
     }
 
     /// Starts the thread in a process that is running. Returns false if the machine allows no more threads; then it may

@@ -271,7 +271,7 @@ import Testing
 
     @Test func aNodeThatMayNotStopIsToldWhy() {
         let single = SampleAnswers.status { $1.with("cluster", "is_single", value: true) }
-        #expect(ClusterText([single[0]]).refusal(toStop: "n1").contains("a cluster of one"))
+        #expect(ClusterText([single[0]]).refusal(toStop: "n1").contains("is the only node"))
         let lone = SampleAnswers.status { $1.with("cluster", "voters", value: ["n1"]) }
         #expect(ClusterText(lone).refusal(toStop: "n1").contains("no coordinator could be elected"))
     }
@@ -329,10 +329,11 @@ import Testing
             SampleAnswers.status { $0 == "n3" ? .none : .some($1.with("cluster", "troubles", value: [silent])) })
         #expect(
             text.headline
-                == "carillon: NOT HEALTHY, coordinator n2 (term 3), 2 of 3 nodes answer, 2731 of 4097 shards served")
+                == "carillon: NOT HEALTHY, coordinator n2 (term 3), 2 of 3 nodes responding, 2731 of 4097 shards served"
+        )
         let shown = text.text(wide: false, painter: Painter(isOn: false))
         #expect(shown.contains("  - n3 is not responding (no-answer)\n    Start it with its"), "\(shown)")
-        #expect(shown.contains("n2     running     coordinator   a"), "\(shown)")
+        #expect(shown.contains("n2     running       coordinator   a"), "\(shown)")
         #expect(text.json["healthy"]?.bool == false)
         #expect(text.json["troubles"]?[0]?["slug"]?.string == "node-silent")
         #expect(text.json["nodes"]?[2]?["answered"]?.bool == false)

@@ -44,7 +44,7 @@ public enum Descriptor {
             }
             bytes += buffer.prefix(count)
             if bytes.count > bytesMax {
-                return .failure(Fault(.inputTooLarge, "more than \(bytesMax) bytes", at: name))
+                return .failure(Fault(.inputTooLarge, "the input exceeds the limit of \(bytesMax) bytes", at: name))
             }
         }
     }

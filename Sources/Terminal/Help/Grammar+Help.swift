@@ -9,14 +9,14 @@ extension Grammar {
         page.addUsage("\(program) [options] COMMAND [arguments]")
         page.addEntries("Commands", commands.map { ($0.name, $0.summary) })
         page.addEntries("Options", globals.map(entry) + closingEntries)
-        page.add("\nEach command has help of its own: \(program) COMMAND --help\n")
+        page.add("\nRun '\(program) COMMAND --help' for details on a command.\n")
         return page.text
     }
 
     /// The help of a noun: its verbs.
     func help(under noun: String) -> String {
         let commands = commands(under: noun)
-        var page = HelpPage("Commands of \(program) \(noun).")
+        var page = HelpPage("Subcommands of \(program) \(noun).")
         page.addExamples(commands.compactMap(\.examples.first))
         page.addUsage("\(program) \(noun) COMMAND [options] [arguments]")
         page.addEntries("Commands", commands.map { ($0.name, $0.summary) })
@@ -31,7 +31,7 @@ extension Grammar {
         if !command.details.isEmpty { page.addParagraphs(command.details) }
         page.addEntries("Arguments", command.arguments.map { ($0.name, $0.help) })
         page.addEntries("Options", command.options.map(entry))
-        page.addEntries("Options of every command", globals.map(entry) + closingEntries)
+        page.addEntries("Global options", globals.map(entry) + closingEntries)
         return page.text
     }
 

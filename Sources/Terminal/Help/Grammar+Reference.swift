@@ -4,11 +4,11 @@ extension Grammar {
         var page = """
             # Command line
 
-            Made from the command table; do not edit. An option wins over its variable, the variable over the
-            configuration file, the file over the default. `--key value` and `--key=value` mean the same; `--` ends the
+            Generated from the command table; do not edit. Precedence, highest first: option, environment variable,
+            configuration file, default. `--key value` and `--key=value` are equivalent; `--` ends the
             options. Data goes to standard output, everything else to standard error.
 
-            ## Options of every command
+            ## Global options
 
             \(optionTable(globals))
             """

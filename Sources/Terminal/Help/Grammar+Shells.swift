@@ -148,7 +148,7 @@ extension Grammar {
     }
 
     private func offers(_ options: [CommandOption]) -> [(String, String)] {
-        options.map { ("--" + $0.name, $0.help) } + [("--help", "Explain it.")]
+        options.map { ("--" + $0.name, $0.help) } + [("--help", "Show help.")]
     }
 
     /// Commands of two words come before the one that they begin with.

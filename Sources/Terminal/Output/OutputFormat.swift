@@ -9,6 +9,6 @@ public enum OutputFormat: String, Sendable, CaseIterable {
 
     /// The option `-o, --output` that every command with data has.
     public static let option = CommandOption.word(
-        "output", allCases.map(\.rawValue), "How data is printed."
+        "output", allCases.map(\.rawValue), "Output format."
     ).short("o").variable("CARILLON_OUTPUT").fallback("table")
 }

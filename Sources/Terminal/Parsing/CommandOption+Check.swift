@@ -15,7 +15,7 @@ extension CommandOption {
         case .path: return value.isEmpty ? bad(value, "a path") : .success(value)
         case .integer(let range):
             guard let number = Int(value), range.contains(number) else {
-                return bad(value, "a whole number from \(range.lowerBound) to \(range.upperBound)")
+                return bad(value, "an integer from \(range.lowerBound) to \(range.upperBound)")
             }
             return .success(String(number))
         case .word(let words):
@@ -26,9 +26,9 @@ extension CommandOption {
             return .success(value)
         case .duration:
             guard let milliseconds = DurationText.milliseconds(value) else {
-                return bad(value, "a time with its unit, like 250ms, 5s, 2m or 1h")
+                return bad(value, "a duration such as 250ms, 5s, 2m or 1h")
             }
-            return milliseconds <= Self.millisecondsMax ? .success(value) : bad(value, "a time of at most 87600h")
+            return milliseconds <= Self.millisecondsMax ? .success(value) : bad(value, "a duration of at most 87600h")
         }
     }
 

@@ -87,7 +87,9 @@ private struct CommandLineReader {
         let candidates = words.count == 1 ? grammar.firstWords : verbs
         let word = words[words.count - 1]
         var guess = Suggestion.phrase(for: word, among: candidates)
-        if words.count == 2 && guess.isEmpty { guess = "; '\(words[0])' has \(verbs.joined(separator: ", "))" }
+        if words.count == 2 && guess.isEmpty {
+            guess = "; the subcommands of '\(words[0])' are \(verbs.joined(separator: ", "))"
+        }
         throw Fault(.noSuchCommand, "unknown command '\(Printable.text(words.joined(separator: " ")))'\(guess)")
     }
 
@@ -139,13 +141,13 @@ private struct CommandLineReader {
         var value = attached ?? "true"
         if option.kind != .flag && attached == nil {
             guard let next = rest.first, next != "--", !next.hasPrefix("--") else {
-                throw Fault(.optionValueMissing, "\(spelling) needs \(option.placeholder)")
+                throw Fault(.optionValueMissing, "\(spelling) requires \(option.placeholder)")
             }
             value = next
             rest = rest.dropFirst()
         }
         if given[option.name] != nil && !option.isRepeatable && option.kind != .flag {
-            throw Fault(.badOptionValue, "--\(option.name) is given twice")
+            throw Fault(.badOptionValue, "--\(option.name) was specified more than once")
         }
         given[option.name, default: []].append(try check(value, option, spelling))
     }
@@ -162,11 +164,11 @@ private struct CommandLineReader {
             command.options.contains { spelling == "--" + $0.name || spelling == $0.short.map { "-\($0)" } }
         }
         if command == nil && elsewhere {
-            return Fault(.noSuchOption, "\(Printable.text(spelling)) belongs behind its command")
+            return Fault(.noSuchOption, "\(Printable.text(spelling)) must come after the command")
         }
         let names = (known.map { "--" + $0.name } + ["--help", "--version"])
         let guess = spelling.hasPrefix("--") ? Suggestion.phrase(for: spelling, among: names) : ""
-        let owner = command.map { " of '\($0.name)'" } ?? ""
+        let owner = command.map { " for '\($0.name)'" } ?? ""
         return Fault(.noSuchOption, "unknown option \(Printable.text(spelling))\(owner)\(guess)")
     }
 
@@ -177,11 +179,11 @@ private struct CommandLineReader {
             guard let noun = words.first else {
                 throw Fault(
                     .incompleteCommand,
-                    "a command is missing; the first word is one of "
+                    "missing command; expected one of "
                         + grammar.firstWords.joined(separator: ", "))
             }
             let verbs = grammar.commands(under: noun).map { $0.words[1] }.joined(separator: ", ")
-            throw Fault(.incompleteCommand, "'\(noun)' needs one of \(verbs)")
+            throw Fault(.incompleteCommand, "'\(noun)' requires a subcommand: \(verbs)")
         }
         var options: [String: Invocation.Value] = [:]
         for option in grammar.globals + command.options { options[option.name] = try value(option) }
@@ -197,7 +199,7 @@ private struct CommandLineReader {
         if let fallback = option.fallback { return Invocation.Value(texts: [fallback], origin: .fallback) }
         if option.isRequired {
             let variable = option.variable.map { " or \($0)" } ?? ""
-            throw Fault(.argumentMissing, "--\(option.name) \(option.placeholder)\(variable) is missing")
+            throw Fault(.argumentMissing, "--\(option.name) \(option.placeholder)\(variable) is required")
         }
         return Invocation.Value()
     }
@@ -214,11 +216,11 @@ private struct CommandLineReader {
             }
             if assigned[argument.name]?.isEmpty == true && !argument.isOptional {
                 throw Fault(
-                    .argumentMissing, "'\(command.name)' needs \(argument.name): \(argument.help.lowercasedFirst)")
+                    .argumentMissing, "'\(command.name)' requires \(argument.name): \(argument.help.lowercasedFirst)")
             }
         }
         if let extra = waiting.first {
-            throw Fault(.tooManyArguments, "'\(command.name)' does not take '\(Printable.text(extra))'")
+            throw Fault(.tooManyArguments, "unexpected argument '\(Printable.text(extra))' for '\(command.name)'")
         }
         return assigned
     }

@@ -10,26 +10,26 @@ internal import Wire
 /// `carillon cluster recover`: restores a cluster that has lost most of its voters.
 enum ClusterRecoverCommand {
     static let command = Command(
-        "cluster recover", "Bring a cluster back when the disks of most voters are lost.",
+        "cluster recover", "Recover a cluster that has permanently lost its quorum.",
         details: """
-            Without a majority of the voters there is no coordinator, and nothing can be decided any more. This makes \
-            one node that is left the only voter; it works on that node's data directory, on its machine, while all \
-            nodes are stopped. Make sure that the lost voters never start again with their old disks out of reach of \
-            the others: they would be a second cluster that sends old states. Without --accept-loss it only shows what \
-            the directory knows: of several, take the one whose log ends with the highest term, then entry.
+            Without a majority of voters, no coordinator can be elected. This command makes one surviving node the \
+            only voter by modifying its data directory. Stop all nodes, then run it on that node's host. Never restart \
+            the lost voters with their old disks while they are isolated from the others: they would form a second \
+            cluster and send outdated states. Without --accept-loss, the command only inspects the directory. If \
+            several survive, choose the one with the highest last term, then the highest last entry.
 
-            Then start this node and the others; those with empty disks join anew, and the configured voters vote \
-            again. Every shard waits until you accept that what the lost disks had is lost: carillon shard recover \
-            --all --accept-loss. Nothing old is sent to devices; the next event of each name goes out as ever.
+            Afterwards, start this node, then the others. Nodes with empty disks join as new members, and the \
+            configured voters regain their votes. All shards remain stuck until you run carillon shard recover --all \
+            --accept-loss. Stored states are not resent; new events are delivered normally.
             """,
         options: [
-            .text("name", "NAME", "The node whose data directory is left.").variable("CARILLON_NAME").required(),
-            .flag("accept-loss", "Do it; without, only say what the directory knows."),
-            .text("stopped", "NAMES", "Nodes, with commas between, that are stopped although DNS fails for them."),
+            .text("name", "NAME", "The node to recover from.").variable("CARILLON_NAME").required(),
+            .flag("accept-loss", "Confirm the recovery. Without this flag, only inspect the data directory."),
+            .text("stopped", "NAMES", "Comma-separated nodes to treat as stopped even though DNS fails for them."),
         ],
         examples: [
-            CommandExample("carillon cluster recover --name n1", "Says what the disk of n1 knows."),
-            CommandExample("carillon cluster recover --name n1 --accept-loss", "Lets the cluster go on from it."),
+            CommandExample("carillon cluster recover --name n1", "Inspects the data directory of n1."),
+            CommandExample("carillon cluster recover --name n1 --accept-loss", "Recovers the cluster from n1."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
@@ -40,12 +40,12 @@ enum ClusterRecoverCommand {
         if isMeant { try expectSilence(program, settings, stopped: stopped) }
         let report = try ClusterRescue.recover(settings, name: name, isMeant: isMeant)
         program.console.show(
-            Table([.text("WHAT"), .text("VALUE")]).with([
+            Table([.text("FIELD"), .text("VALUE")]).with([
                 [.init("cluster"), .init(report.cluster)], [.init("last term"), .init("\(report.term)")],
                 [.init("last entry"), .init("\(report.index)")],
                 [.init("voters"), .init(report.voters.joined(separator: " "))],
                 [.init("members"), .init(report.members.joined(separator: " "))],
-                [.init("copies"), .init("\(report.copies) shards")],
+                [.init("replicas"), .init("\(report.copies) shards")],
             ]),
             json: [
                 "cluster": .string(report.cluster), "term": .integer(Int64(clamping: report.term)),
@@ -54,13 +54,13 @@ enum ClusterRecoverCommand {
             ])
         guard isMeant else {
             program.console.say(
-                "Lost may be: channels, members and moves of shards that this log does not know, and what the lost "
-                    + "disks had of events. Add --accept-loss to go on from here.")
+                "May be lost: channel, membership and placement changes missing from this log, and events stored only "
+                    + "on the lost disks. Add --accept-loss to recover from this node.")
             return .usage
         }
         program.console.say(
             Printable.text(
-                "\(name) is the only voter now. Start it, then the others, then say: carillon shard recover "
+                "\(name) is now the only voter. Start it, start the other nodes, then run: carillon shard recover "
                     + "--all --accept-loss"))
         return .success
     }
@@ -70,7 +70,7 @@ enum ClusterRecoverCommand {
         let names = text.split(separator: ",").map(String.init)
         guard let stranger = names.first(where: { !nodes.contains($0) }) else { return names }
         throw Fault(
-            .badOptionValue, "no node is called \(stranger); there are \(nodes.joined(separator: ", "))",
+            .badOptionValue, "unknown node \(stranger); expected one of \(nodes.joined(separator: ", "))",
             at: "--stopped")
     }
 
@@ -83,7 +83,8 @@ enum ClusterRecoverCommand {
         for node in settings.nodes {
             guard known.isEmpty || program.hasKey(node, settings) else {
                 program.console.say(
-                    Printable.text("\(node.name) has no key here and is not asked: make sure that it is stopped."))
+                    Printable.text(
+                        "Cannot check \(node.name): its public key is missing. Make sure that it is stopped."))
                 continue
             }
             entries.append(RecoveryRoll.Entry(name: node.name, endpoint: node.clientEndpoint))
@@ -91,7 +92,7 @@ enum ClusterRecoverCommand {
         let roll = try RecoveryRoll(entries, stopped: stopped)
         for name in roll.unasked {
             program.console.say(
-                Printable.text("\(name) has no address and is not asked: make sure that it is stopped."))
+                Printable.text("Cannot check \(name): its host name does not resolve. Make sure that it is stopped."))
         }
         var members: [NodeCircle.Member] = []
         for entry in roll.asked {
@@ -103,13 +104,15 @@ enum ClusterRecoverCommand {
         defer { circle.close() }
         for answer in circle.ask(.status) {
             switch answer.result {
-            case .success: throw Fault(.clusterLives, "\(answer.name) answers")
+            case .success: throw Fault(.clusterLives, "\(answer.name) is still running")
             // A proxy in front of a stopped node breaks handshakes off too, so that must not make recovery impossible.
             case .failure(let fault) where fault.code == .refusedConnection && !fault.detail.isEmpty:
                 program.console.say(
-                    Printable.text("\(answer.name) fails the handshake: make sure that it is stopped."))
+                    Printable.text("Cannot check \(answer.name): the handshake failed. Make sure that it is stopped."))
             case .failure(let fault) where fault.code != .noAnswer:
-                throw Fault(.clusterLives, "\(answer.name) runs, although it refuses to be asked: \(fault.code.slug)")
+                throw Fault(
+                    .clusterLives, "\(answer.name) is still running and rejected the status request: \(fault.code.slug)"
+                )
             case .failure: break
             }
         }

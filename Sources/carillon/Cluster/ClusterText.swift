@@ -25,7 +25,7 @@ struct ClusterText {
         if let coordinator = cluster?["coordinator"]?.string {
             parts.append("coordinator \(coordinator) (term \(cluster?["term"]?.integer ?? 0))")
         }
-        parts.append("\(documents.count) of \(answers.count) nodes answer")
+        parts.append("\(documents.count) of \(answers.count) nodes responding")
         let shards = documents.compactMap { $0["shards"] }
         if let total = shards.compactMap({ $0["total"]?.integer }).max() {
             let active = shards.reduce(0) { $0 + ($1["active"]?.integer ?? 0) }
@@ -49,14 +49,15 @@ struct ClusterText {
     func refusal(toStopZone zone: String) -> String {
         guard !isSingle, health.isHealthy else { return refusal(toStop: "zone \(zone)") }
         guard let why = health.stops.notSafeZones[zone] else {
-            return "Zone \(zone) cannot be judged. Restart, one at a time, the nodes that `carillon members` shows "
-                + "with another zone than the configuration, or with an older program."
+            return
+                "Cannot determine whether zone \(zone) is safe to stop. Check carillon members for nodes with an older "
+                + "version or a zone that differs from cluster.toml, and restart them one at a time."
         }
         let advice =
             if case .votes = why {
-                "Name nodes of three zones in `voters`."
+                "List nodes from three zones in [cluster] voters."
             } else {
-                "It takes three copies in three zones; if one has just come back, wait longer with --within."
+                "This requires three replicas in three zones. If a zone is still catching up, increase --within."
             }
         return "Zone \(zone) is not safe to stop: \(why.text). \(advice)"
     }
@@ -64,13 +65,14 @@ struct ClusterText {
     /// Why `--may-stop` refuses a node, and what to do.
     func refusal(toStop name: String) -> String {
         guard !isSingle else {
-            return "\(name) is never safe to stop: a cluster of one serves nothing meanwhile. If that pause is "
-                + "acceptable, stop it without asking; what it has acknowledged is on its disk."
+            return
+                "\(name) is the only node, so stopping it interrupts service. If that is acceptable, stop it without "
+                + "this check: acknowledged events are on its disk."
         }
         guard health.isHealthy, let why = health.stops.notSafe.first(where: { $0.node == name })?.why else {
-            return "\(name) is not safe to stop while the cluster is not healthy: mend that first."
+            return "\(name) is not safe to stop while the cluster is unhealthy. Fix the reported problems first."
         }
-        return "\(name) is not safe to stop: \(why.text). It takes three nodes that vote and hold copies to spare one."
+        return "\(name) is not safe to stop: \(why.text). Stopping a node requires three voters and three replicas."
     }
 
     /// What is wrong and what to do, warnings last. Troubles of one kind stand together and share their advice.
@@ -119,7 +121,7 @@ struct ClusterText {
     private var table: Table {
         var table = Table([
             .text("NODE"), .text("STATE"), .text("ROLE"), .text("ZONE"), .number("OWNED"), .number("ACTIVE"),
-            .number("COPIES"), .number("BEHIND"), .number("UNSENT"), .number("LEASE", wide: true), .text("UP"),
+            .number("REPLICAS"), .number("BEHIND"), .number("UNSENT"), .number("LEASE", wide: true), .text("UP"),
             .text("CONFIGURATION", wide: true),
         ])
         for answer in answers { table.append(row(answer)) }
@@ -128,7 +130,7 @@ struct ClusterText {
 
     private func row(_ answer: NodeAnswer) -> [Table.Cell] {
         guard let document = answer.document else {
-            return [.init(answer.name), .init("no answer", .red)]
+            return [.init(answer.name), .init("no response", .red)]
         }
         let cluster = document["cluster"]
         let own = document["members"]?.array?.first { $0["name"]?.string == answer.name }
@@ -153,7 +155,7 @@ struct ClusterText {
     private static func configuration(_ state: JSONValue?) -> String {
         guard let since = state?["since_ms"]?.integer else { return "" }
         let age = Humanised.duration(milliseconds: max(0, Clock.wallMilliseconds() - since))
-        return state?["refused_at_ms"] == nil ? "since \(age)" : "since \(age), newer file refused"
+        return state?["refused_at_ms"] == nil ? "loaded \(age) ago" : "loaded \(age) ago, newer file rejected"
     }
 
     /// Everything for programs: `format` 1, members are only ever added.

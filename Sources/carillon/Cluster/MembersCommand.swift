@@ -9,8 +9,8 @@ enum MembersCommand {
     static let command = Command(
         "members", "List the nodes of the cluster.",
         details: """
-            Shows the cluster as one node sees it: name it with --node to compare views. OWNED are the shards that a \
-            node serves, COPIES those that it keeps, CLOCK how far its clock is off the median.
+            Shows one node's view of the cluster. Use --node to compare views. OWNED is the number of shards that a \
+            node owns, REPLICAS the number that it stores, and CLOCK its offset from the median clock.
             """,
         options: Program.askingOptions,
         examples: [
@@ -50,7 +50,7 @@ enum MemberText {
     static func table(_ document: JSONValue, flapping: [String: Int64] = [:]) -> Table {
         var table = Table([
             .text("NAME"), .text("STATE"), .text("ROLE"), .text("ZONE"), .number("WEIGHT"), .number("OWNED"),
-            .number("COPIES"), .number("CLOCK"), .number("GENERATION", wide: true), .text("ID", wide: true),
+            .number("REPLICAS"), .number("CLOCK"), .number("GENERATION", wide: true), .text("ID", wide: true),
             .text("CONTROL", wide: true), .text("DATA", wide: true), .text("VERSION", wide: true),
             .text("MESH", wide: true),
         ])
@@ -73,9 +73,9 @@ enum MemberText {
 
     /// Advice for a flapping node with `left` milliseconds of penalty.
     static func advice(_ name: String, _ left: Int64) -> String {
-        "\(name) has come back, or had no lease for a while: it is given no shards to own for another "
-            + "\(Humanised.duration(milliseconds: left)). If that comes again, look for long stalls of its machine, "
-            + "disk or network."
+        "\(name) recently rejoined or lost its lease, and gets no shards for another "
+            + "\(Humanised.duration(milliseconds: left)). If this recurs, check its host, disk and network for long "
+            + "stalls."
     }
 
     /// The nodes that report that they cannot reach APNs.
@@ -93,8 +93,8 @@ enum MemberText {
     }
 
     static func advice(cutOff name: String) -> String {
-        "\(name) does not reach APNs; the others own its keys as long as they do. Look at its way to the hosts on "
-            + "port 443 or 2197: firewall, routes, DNS."
+        "\(name) cannot connect to APNs. Its shards move to nodes that can. Run carillon status for the cause, or "
+            + "carillon doctor on its host."
     }
 
     /// The nodes that report that they cannot write to disk, with the disk's state.
@@ -106,8 +106,8 @@ enum MemberText {
     }
 
     static func advice(_ name: String, disk: String) -> String {
-        "\(name) cannot write to its data directory (\(disk)); the others own its keys as long as they can. Look at "
-            + "the disk there: room, mount options, the kernel's log. The node goes on by itself."
+        "\(name) cannot write to its data directory (\(disk)). Its shards move to other nodes if possible. Check free "
+            + "space, mount options and the kernel log; the node then recovers automatically."
     }
 
     /// The node's role in Raft.

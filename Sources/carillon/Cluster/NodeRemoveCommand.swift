@@ -9,18 +9,18 @@ internal import Wire
 /// `carillon node remove`: removes a dead node from the cluster permanently.
 enum NodeRemoveCommand {
     static let command = Command(
-        "node remove", "Remove a node that does not come back.",
+        "node remove", "Remove a permanently failed node from the cluster.",
         details: """
-            For a dead machine: it votes no more, its copies are made on others at once, and nobody waits for it. One \
-            that is replaced under its own name needs no such word. One that lives leaves with SIGUSR1 instead, which \
-            loses nothing. Take its section out of the configuration too, and name another voter if it was one.
+            The node loses its vote, and its replicas are rebuilt on other nodes immediately. Afterwards, delete its \
+            section from cluster.toml and, if it was a voter, list another one. You do not need this command to \
+            replace a node under the same name. To remove a running node without data loss, send it SIGUSR1.
             """,
-        arguments: [CommandArgument("NAME", "Name of the node; see carillon members.")],
+        arguments: [CommandArgument("NAME", "Node name, as listed by carillon members.")],
         options: [
-            .flag("accept-loss", "Remove it also when shards wait for copies that only it may have."),
-            .duration("within", "How long to wait until it is removed.").fallback("30s"),
+            .flag("accept-loss", "Remove the node even if it may hold the only current replicas of some shards."),
+            .duration("within", "How long to wait for the removal.").fallback("30s"),
         ] + Program.askingOptions,
-        examples: [CommandExample("carillon node remove n3", "Goes on without n3.")])
+        examples: [CommandExample("carillon node remove n3", "Removes n3 and rebuilds its replicas.")])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let name = invocation.argument("NAME") ?? ""
@@ -37,14 +37,14 @@ enum NodeRemoveCommand {
                 $0["cluster"]?["coordinator"]?.string != nil && $0["cluster"]?["coordinator"] == $0["node"]
             }
             if let members = leader?["members"]?.array, !members.contains(where: { $0["name"]?.string == name }) {
-                program.console.say(Printable.text("\(name) is removed; its copies are made on the others now."))
+                program.console.say(Printable.text("Removed \(name). Its replicas are being rebuilt on other nodes."))
                 if invocation.flag("accept-loss") {
-                    program.console.say("Shards that waited for it stay stuck until: carillon shard recover --all")
+                    program.console.say("Shards that needed it remain stuck. Run: carillon shard recover --all")
                 }
                 return .success
             }
             Waiting.pause(milliseconds: 200)
         }
-        throw Fault(.noAnswer, "\(Printable.text(name)) is still a member; say it again")
+        throw Fault(.noAnswer, "timed out waiting for the removal of \(Printable.text(name)); run the command again")
     }
 }

@@ -31,8 +31,8 @@ struct RecoveryRoll: Equatable {
         guard doubtful.isEmpty else {
             throw Fault(
                 .resolveFailed,
-                "\(doubtful.joined(separator: ", ")) may still run, but cannot be asked: the look-up failed or timed "
-                    + "out. If you have made sure otherwise, add --stopped "
+                "\(doubtful.joined(separator: ", ")) may still be running: the DNS lookup failed or timed out. After "
+                    + "verifying the shutdown, add --stopped "
                     + (stopped + doubtful).joined(separator: ","))
         }
     }

@@ -8,17 +8,17 @@ internal import Wire
 /// `carillon reload`: lets nodes read their configuration again.
 enum ReloadCommand {
     static let command = Command(
-        "reload", "Let the nodes read their configuration again, without a restart.",
+        "reload", "Reload the configuration on all nodes without a restart.",
         details: """
-            New apps, bundle IDs, rights, limits, schemas and provider keys (.p8) count at once. All nodes are \
-            asked first whether they would take their file: if one of them finds a mistake, everything stays as it is. \
-            What needs a restart is named and waits for it. SIGHUP does the same on one node. Ends with 78 when a node \
-            refuses, and with 69 when one does not answer: it reads its file when it is started.
+            New apps, bundle IDs, permissions, limits, schemas and provider keys (.p8) take effect immediately. \
+            Settings that require a restart are listed. Every node validates its file first; if any finds an error, \
+            nothing changes. SIGHUP reloads a single node. Exits with status 78 if a node rejects its file, or 69 if \
+            a node does not respond. A stopped node reads its file at startup.
             """,
-        options: [.flag("check", "Only say what would come of it.")] + Program.askingOptions,
+        options: [.flag("check", "Validate and show the changes without applying them.")] + Program.askingOptions,
         examples: [
-            CommandExample("carillon reload", "Lets a new [producer.NAME] count on every node."),
-            CommandExample("carillon reload --check", "Says what would change, and what needs a restart."),
+            CommandExample("carillon reload", "Applies changes, such as a new [producer.NAME], on every node."),
+            CommandExample("carillon reload --check", "Shows what would change and what needs a restart."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
@@ -49,12 +49,12 @@ enum ReloadText {
         var table = Table([.text("NODE"), .text("CONFIGURATION"), .text("CHANGED"), .text("NEEDS A RESTART")])
         for answer in answers {
             guard let document = answer.document else {
-                table.append([.init(answer.name), .init("no answer", .red)])
+                table.append([.init(answer.name), .init("no response", .red)])
                 continue
             }
             let isGood = document["taken"]?.bool == true
             let isTrial = document["trial"]?.bool == true
-            let state = !isGood ? "refused" : !isTrial ? "taken" : isRefused ? "good, not taken" : "good"
+            let state = !isGood ? "rejected" : !isTrial ? "applied" : isRefused ? "valid, not applied" : "valid"
             table.append([
                 .init(answer.name), .init(state, isGood ? .green : .red), .init(list(document["changed"])),
                 .init(list(document["needs_restart"])),
@@ -77,10 +77,12 @@ enum ReloadText {
     static func advice(_ answers: [NodeAnswer]) -> [String] {
         var advice: [String] = []
         if answers.contains(where: { !list($0.document?["needs_restart"]).isEmpty }) {
-            advice.append("Some keys count from the next start: restart the nodes, one at a time.")
+            advice.append("Some settings require a restart. Restart the nodes one at a time.")
         }
         for answer in answers where answer.document == nil {
-            advice.append("\(answer.name) did not answer. It reads its file when it starts; if it runs, reload again.")
+            advice.append(
+                "\(answer.name) did not respond. If it is running, reload again; otherwise it reads its file at "
+                    + "startup.")
         }
         return advice
     }

@@ -9,26 +9,26 @@ internal import Wire
 /// `carillon shard recover`: accepts that copies which do not come back are lost.
 enum ShardRecoverCommand {
     static let command = Command(
-        "shard recover", "Serve a stuck shard again with the copies that are left.",
+        "shard recover", "Recover stuck shards from their remaining replicas.",
         details: """
-            A shard of which too few copies live waits, because nobody can know what the others had. When their data \
-            is gone for ever, this accepts the loss: the best copy that is left becomes the shard, or nothing when \
-            none is. Acknowledged events may be lost, and a node that comes back later after all drops its copy. \
-            Waits until the shards are served again, and ends with 5 when some are not in time. Without --accept-loss \
-            it only says what may be lost. Shards that are not stuck are left alone. While shards are neither served \
-            nor known as stuck, as after a start, it first waits for half of --within, and ends with 5 if some \
-            stay so.
+            A shard is stuck when too few of its replicas are online. If the others are permanently lost, this command \
+            resumes from the most recent remaining replica, or with an empty shard if there is none. Acknowledged \
+            events may be lost, and a node that returns later discards its replica. Other shards are not affected. \
+            Without --accept-loss, the command only shows what may be lost.
+
+            If the state of some shards is still unknown, as after a restart, it first waits for up to half of \
+            --within. Exits with status 5 if any shard is still unavailable at the end.
             """,
-        arguments: [CommandArgument("SHARD", "Number of the shard, 0 to 4096; see carillon shards.", optional: true)],
+        arguments: [CommandArgument("SHARD", "Shard number, 0 to 4096; see carillon shards.", optional: true)],
         options: [
-            .flag("all", "Every shard that is stuck."),
-            .flag("accept-loss", "Do it; without, only say what may be lost."),
-            .duration("within", "How long to wait until they are served again.").fallback("60s"),
+            .flag("all", "Recover all stuck shards."),
+            .flag("accept-loss", "Confirm the recovery. Without this flag, only show what may be lost."),
+            .duration("within", "How long to wait for the shards to become available.").fallback("60s"),
         ] + Program.askingOptions,
         examples: [
-            CommandExample("carillon shard recover 17", "Says what may be lost."),
-            CommandExample("carillon shard recover 17 --accept-loss", "Serves the shard with what is left of it."),
-            CommandExample("carillon shard recover --all --accept-loss", "Does so with every shard that is stuck."),
+            CommandExample("carillon shard recover 17", "Shows what may be lost."),
+            CommandExample("carillon shard recover 17 --accept-loss", "Recovers shard 17."),
+            CommandExample("carillon shard recover --all --accept-loss", "Recovers all stuck shards."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
@@ -41,17 +41,17 @@ enum ShardRecoverCommand {
         program.console.show(StuckShards.table(accepted), json: StuckShards.json(accepted))
         guard !accepted.isEmpty else { return nothingToDo(shard, unserved, program) }
         let shards = Set(accepted.flatMap(\.shards))
-        program.console.say("The loss is accepted. Waiting until \(Self.count(shards.count)) served again.")
+        program.console.say("Data loss accepted. Waiting until \(Self.count(shards.count)) available.")
         let left = try wait(for: shards, until: deadline, program, invocation)
         guard left.isEmpty else {
             program.console.say(
-                "\(left.count) of \(shards.count) are not served yet, shard \(left.min() ?? 0) for example; see "
-                    + "carillon status for failing disks and nodes, then carillon shards --stuck")
+                "\(left.count) of \(shards.count) shards are still unavailable, including shard \(left.min() ?? 0). "
+                    + "Check carillon status for failed disks and nodes, then run carillon shards --stuck.")
             return .unhealthy
         }
-        program.console.say("\(Self.count(shards.count)) served again, with what was left.")
+        program.console.say("Recovery complete: \(Self.count(shards.count)) available with the remaining data.")
         program.console.say(
-            "Next: register the tokens of running activities again, publish their newest states, and replace or "
+            "Next: register the tokens of running activities again, republish their latest states, and replace or "
                 + "remove the lost nodes (carillon node remove).")
         return status(undecided: unserved.subtracting(shards), program)
     }
@@ -77,7 +77,7 @@ enum ShardRecoverCommand {
                 guard error.code == .noAnswer, Clock.bootMilliseconds() < answerBy else { throw error }
             }
             if Clock.bootMilliseconds() >= deadline { return unserved }
-            if !hasSaid { program.console.say("Waiting until it is known which shards are stuck.") }
+            if !hasSaid { program.console.say("Waiting for the coordinator to identify stuck shards.") }
             hasSaid = true
             Waiting.pause(milliseconds: 200)
         }
@@ -88,7 +88,7 @@ enum ShardRecoverCommand {
         guard let first = undecided.min() else { return .success }
         let which = undecided.count == 1 ? "Shard \(first) is" : "\(undecided.count) shards are"
         program.console.say(
-            "\(which) neither served nor known as stuck yet. See carillon status, and repeat this command.")
+            "\(which) unavailable but not yet marked as stuck. Check carillon status, then run this command again.")
         return .unhealthy
     }
 
@@ -133,20 +133,20 @@ enum ShardRecoverCommand {
         let answers = circle.ask(.shards(of: nil))
         let documents = try answers.documents()
         guard let all = ShardView(answers, documents)?.stuck else {
-            throw Fault(.noCoordinator, "nobody else can say what is stuck")
+            throw Fault(.noCoordinator, "listing stuck shards requires a coordinator")
         }
         let stuck = shard.map { shard in all.compactMap { $0.only(Int64(shard)) } } ?? all
         program.console.show(StuckShards.table(stuck), json: StuckShards.json(stuck))
         guard !stuck.isEmpty else { return nothingToDo(shard, unserved, program) }
-        for group in stuck { program.console.say(Printable.text("Lost may be: \(group.loss).")) }
-        program.console.say("Add --accept-loss to serve them again without the missing copies.")
+        for group in stuck { program.console.say(Printable.text("May be lost: \(group.loss).")) }
+        program.console.say("Add --accept-loss to recover without the missing replicas.")
         return .usage
     }
 
     private static func nothingToDo(_ shard: UInt16?, _ unserved: Set<Int64>, _ program: Program) -> ExitStatus {
         guard unserved.isEmpty else { return status(undecided: unserved, program) }
         program.console.say(
-            shard.map { "Shard \($0) is not stuck: there is nothing to accept." } ?? "No shard is stuck.")
+            shard.map { "Shard \($0) is not stuck and needs no recovery." } ?? "No shard is stuck.")
         return .success
     }
 
@@ -155,10 +155,10 @@ enum ShardRecoverCommand {
         case (nil, true): return nil
         case (let text?, false):
             guard let shard = UInt16(text), shard <= Shard.registry else {
-                throw Fault(.badOptionValue, "a number from 0 to \(Shard.registry)", at: "SHARD")
+                throw Fault(.badOptionValue, "expected a number from 0 to \(Shard.registry)", at: "SHARD")
             }
             return shard
-        default: throw Fault(.argumentMissing, "name one shard, or all that are stuck with --all", at: "SHARD")
+        default: throw Fault(.argumentMissing, "specify either a shard number or --all", at: "SHARD")
         }
     }
 }

@@ -125,7 +125,7 @@ extension ShardView {
     var summary: Table {
         var table = Table([
             .text("NODE"), .number("OWNED"), .number("ACTIVE"), .number("OPENING"), .number("CLOSED"),
-            .number("COPIES"), .number("BEHIND"), .number("EPOCH"),
+            .number("REPLICAS"), .number("BEHIND"), .number("EPOCH"),
         ])
         for (name, share) in shares {
             let figures = [share.owned, share.active, share.opening, share.closed, share.copies, share.behind]

@@ -7,22 +7,22 @@ internal import Wire
 /// `carillon shards`: shows the owners and replicas of shards.
 enum ShardsCommand {
     static let command = Command(
-        "shards", "Show who owns which shards, and where a key lies.",
+        "shards", "Show shard ownership, or find the shard of a channel or activity.",
         details: """
-            Without options a summary by node. ACTIVE are owned and served, OPENING are being taken over, CLOSED wait \
-            for a new epoch, BEHIND are copies that are not in step. Shards that are stuck, because too few of their \
-            copies live, are named with the reason and what to do.
+            Prints a summary for each node by default. ACTIVE shards are being served, OPENING shards are being \
+            acquired, and CLOSED shards are waiting for a new epoch. BEHIND counts replicas that are not in sync. \
+            Stuck shards, which have too few replicas online, are reported with the cause and the next step.
             """,
         options: [
             .text("key", "APP/KIND/NAME", "Show the shard of this key, for example cricket/channel/match/7."),
             .flag("all", "List every shard."),
-            .flag("stuck", "List the shards that nobody can serve, and why."),
+            .flag("stuck", "List stuck shards and the cause."),
         ] + Program.askingOptions,
         examples: [
-            CommandExample("carillon shards", "Sums up by node."),
-            CommandExample("carillon shards --key cricket/channel/match/7", "Shows who serves a channel."),
-            CommandExample("carillon shards --stuck", "Lists what nobody can serve."),
-            CommandExample("carillon shards --all -o json", "Prints the whole placement."),
+            CommandExample("carillon shards", "Shows a summary for each node."),
+            CommandExample("carillon shards --key cricket/channel/match/7", "Shows which node owns a channel."),
+            CommandExample("carillon shards --stuck", "Lists stuck shards."),
+            CommandExample("carillon shards --all -o json", "Prints the placement of all shards."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
@@ -34,14 +34,14 @@ enum ShardsCommand {
         let answers = circle.ask(.shards(of: target))
         let documents = try answers.documents()
         guard let placement = ShardView(answers, documents) else {
-            throw Fault(.malformed, "the nodes of this version do not say where shards lie")
+            throw Fault(.malformed, "the nodes run a version that does not report shard placement")
         }
         if target != nil {
-            guard let row = placement.key else { throw Fault(.clusterNotMade, "nobody knows where keys lie") }
+            guard let row = placement.key else { throw Fault(.clusterNotMade, "shards have not been assigned yet") }
             program.console.show(placement.table(of: [row]), json: placement.object(row))
         } else if invocation.flag("stuck") {
             guard let stuck = placement.stuck else {
-                throw Fault(.noCoordinator, "nobody else can say what is stuck")
+                throw Fault(.noCoordinator, "listing stuck shards requires a coordinator")
             }
             program.console.show(StuckShards.table(stuck), json: StuckShards.json(stuck))
         } else if invocation.flag("all") {
@@ -61,7 +61,7 @@ enum ShardsCommand {
         guard parts.count == 3, let kind = kinds.first(where: { $0.name == parts[1] }),
             let target = Target(app: parts[0], kind: kind, name: parts[2])
         else {
-            throw Fault(.badOptionValue, "write APP/channel/NAME or APP/activity/NAME", at: "--key")
+            throw Fault(.badOptionValue, "expected APP/channel/NAME or APP/activity/NAME", at: "--key")
         }
         return target
     }

@@ -34,24 +34,24 @@ struct StuckShards: Equatable {
 
     /// Why they are stuck, in a sentence without a full stop.
     var reason: String {
-        if missing.isEmpty { return "its copies on \(list(living)) cannot be read" }
-        let kept = living.isEmpty ? "no copy is left" : "a copy is left on \(list(living))"
-        guard awaitsNodes else { return "the copies of \(list(missing)) were given up; \(kept)" }
-        return "\(list(missing)) \(missing.count == 1 ? "does" : "do") not answer; \(kept)"
+        if missing.isEmpty { return "its replicas on \(list(living)) cannot be fetched" }
+        let kept = living.isEmpty ? "no replica remains" : "a replica remains on \(list(living))"
+        guard awaitsNodes else { return "the replicas on \(list(missing)) are lost; \(kept)" }
+        return "\(list(missing)) \(missing.count == 1 ? "is" : "are") not responding; \(kept)"
     }
 
     /// What is lost when the loss is accepted, in a sentence without a full stop.
     var loss: String {
-        let holders = missing.isEmpty ? "copies that cannot be read" : list(missing)
+        let holders = missing.isEmpty ? "unreachable replicas" : list(missing)
         return living.isEmpty
             ? "everything in \(which) that was stored on \(holders)"
-            : "what \(holders) had of \(which) and \(list(living)) had not yet"
+            : "writes to \(which) that reached \(holders) but not \(list(living))"
     }
 
     private var which: String { shards.count == 1 ? "shard \(shards[0])" : "\(shards.count) shards" }
 
     private func list(_ names: [String]) -> String {
-        guard let last = names.last, names.count > 1 else { return names.first ?? "nobody" }
+        guard let last = names.last, names.count > 1 else { return names.first ?? "no node" }
         return names.dropLast().joined(separator: ", ") + " and " + last
     }
 
@@ -63,15 +63,15 @@ struct StuckShards: Equatable {
         }
         let which =
             count == 1
-            ? "Shard \(first) is stuck: \(group.reason). It waits"
-            : "\(count) shards are stuck, shard \(first) for example: \(group.reason). They wait"
+            ? "Shard \(first) is stuck: \(group.reason)."
+            : "\(count) shards are stuck, including shard \(first): \(group.reason)."
         guard !group.missing.isEmpty else {
-            return which + " for the way between these nodes: look at their data ports. Nothing is lost"
+            return which + " Check the data ports of these nodes. No data is lost"
         }
         let awaited =
             group.awaitsNodes
-            ? " for these nodes to come back; if their data is gone for ever, accept the loss: "
-            : " until you accept the loss: "
+            ? " Start the missing nodes. If their data is permanently lost, run: "
+            : " To accept the data loss, run: "
         return which + awaited
             + "carillon shard recover \(count == 1 ? "\(first)" : "--all") --accept-loss"
     }
@@ -81,7 +81,7 @@ struct StuckShards: Equatable {
     /// Stuck shards as a table.
     static func table(_ groups: [StuckShards]) -> Table {
         var table = Table([
-            .number("SHARDS"), .text("FIRST"), .text("LIVING"), .text("MISSING"), .text("WHY"),
+            .number("SHARDS"), .text("FIRST"), .text("ONLINE"), .text("MISSING"), .text("REASON"),
             .text("NUMBERS", wide: true),
         ])
         for group in groups {

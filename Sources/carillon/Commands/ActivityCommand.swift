@@ -8,25 +8,25 @@ internal import Wire
 /// `carillon activity show`: who follows an activity, and where it was started.
 enum ActivityCommand {
     static let command = Command(
-        "activity show", "Show who follows an activity and on which devices it was started.",
+        "activity show", "Show an activity's push tokens and the devices it was started on.",
         details: """
-            Tokens are shown in part only. A start is `pending` until the app has registered the update token, \
-            `overdue` when it has not in time, and `unknown` when the answer of APNs was lost: none of them is sent \
-            again. A token in quarantine is sent to when it is registered again, and rarely before.
+            Tokens are abbreviated. A start is `pending` until the app registers its update token, `overdue` if that \
+            takes too long, and `unknown` if the APNs response was lost. None of these is resent. A quarantined token \
+            is retried only occasionally until it is registered again.
             """,
-        arguments: [CommandArgument("NAME", "The activity.")],
+        arguments: [CommandArgument("NAME", "Activity name.")],
         options: [
-            .text("app", "APP", "Section [app.NAME] of the configuration.").variable("CARILLON_APP").required()
+            .text("app", "APP", "App name, as in [app.NAME].").variable("CARILLON_APP").required()
         ] + Program.askingOptions,
         examples: [
             CommandExample("carillon activity show order/4711 --app cricket", "Lists its tokens and starts."),
-            CommandExample("carillon activity show order/4711 --app cricket -o json", "Prints them for a program."),
+            CommandExample("carillon activity show order/4711 --app cricket -o json", "Prints them as JSON."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let name = invocation.argument("NAME") ?? ""
         guard let target = Target(app: invocation.text("app") ?? "", kind: .activity, name: name) else {
-            throw Fault(.badOptionValue, "app names have 1 to 128 bytes, names 1 to 200")
+            throw Fault(.badOptionValue, "the app name must be 1 to 128 bytes, and the activity name 1 to 200 bytes")
         }
         let report = try program.ask(invocation) { client throws(Refusal) in try await client.activity(target) }
         program.console.show(table(report), json: json(report))
@@ -41,7 +41,7 @@ enum ActivityCommand {
         var rows: [[Table.Cell]] = [
             [
                 .init("activity"), .init(report.key.description), .init(""), .init(report.state), .init(""),
-                .init("\(report.tokenCount) tokens" + (report.event.isEmpty ? "" : ", newest event \(report.event)")),
+                .init("\(report.tokenCount) tokens" + (report.event.isEmpty ? "" : ", latest event \(report.event)")),
             ]
         ]
         rows += report.starts.map { start in
@@ -60,7 +60,7 @@ enum ActivityCommand {
             ]
         }
         return Table([
-            .text("WHAT"), .text("USER"), .text("DEVICE"), .text("STATE"), .number("AGE"), .text("DETAILS"),
+            .text("TYPE"), .text("USER"), .text("DEVICE"), .text("STATE"), .number("AGE"), .text("DETAILS"),
         ]).with(rows)
     }
 

@@ -8,27 +8,29 @@ internal import Wire
 enum ForgetCommands {
     private static let options =
         [
-            CommandOption.text("app", "APP", "Section [app.NAME] of the configuration.").variable("CARILLON_APP")
-                .required(), .flag("yes", "Do it; without, only say what would be done."),
+            CommandOption.text("app", "APP", "App name, as in [app.NAME].").variable("CARILLON_APP")
+                .required(), .flag("yes", "Confirm the deletion. Without this flag, only show what would be deleted."),
         ] + Program.askingOptions
 
     static let activity = Command(
-        "activity forget", "Forget an activity: its newest event, tokens and starts.",
+        "activity forget", "Delete an activity's stored event, tokens and starts.",
         details: """
-            The cluster forgets an activity by itself 12 hours after its last event or registration. What is forgotten \
-            is no longer protected by its end: a late event makes a new activity of the name.
+            By default, an activity is deleted 12 hours after its last event or registration. Deletion also removes \
+            the record that it has ended, so a late event creates a new activity with the same name.
             """,
-        arguments: [CommandArgument("NAME", "The activity.")], options: options,
-        examples: [CommandExample("carillon activity forget order/4711 --app cricket --yes", "Makes room for others.")])
+        arguments: [CommandArgument("NAME", "Activity name.")], options: options,
+        examples: [
+            CommandExample("carillon activity forget order/4711 --app cricket --yes", "Deletes its stored data.")
+        ])
 
     static let channel = Command(
-        "channel forget", "Forget what was published to a channel; the channel itself stays.",
+        "channel forget", "Delete a channel's stored events, but keep the channel.",
         details: """
-            The next event begins afresh, also after an end. A channel that nobody needs any more is better deleted: \
-            `carillon channel delete` forgets the name as well.
+            The channel then accepts new events, even if it had ended. To delete the channel as well, use carillon \
+            channel delete.
             """,
         arguments: [CommandArgument("NAME", "Name of the channel, for example match/7.")], options: options,
-        examples: [CommandExample("carillon channel forget match/7 --app cricket --yes", "Empties it after a test.")])
+        examples: [CommandExample("carillon channel forget match/7 --app cricket --yes", "Resets it after a test.")])
 
     static func activity(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         try forget(.activity, program, invocation)
@@ -43,14 +45,17 @@ enum ForgetCommands {
     ) throws(Fault) -> ExitStatus {
         let name = invocation.argument("NAME") ?? ""
         guard let target = Target(app: invocation.text("app") ?? "", kind: kind, name: name) else {
-            throw Fault(.badOptionValue, "app names have 1 to 128 bytes, names 1 to 200")
+            throw Fault(
+                .badOptionValue, "the app name must be 1 to 128 bytes, and the \(kind.name) name 1 to 200 bytes")
         }
         guard invocation.flag("yes") else {
-            program.console.say("Would forget \(kind.name) \(Printable.text(name)). Add --yes to do it.")
+            program.console.say(
+                "Would delete the stored data of \(kind.name) \(Printable.text(name)). Add --yes to confirm.")
             return .usage
         }
         let wasKnown = try program.ask(invocation) { client throws(Refusal) in try await client.forget(target) }
-        program.console.say((wasKnown ? "Forgot " : "Nothing was known of ") + Printable.text(name) + ".")
+        program.console.say(
+            (wasKnown ? "Deleted the stored data of " : "No data is stored for ") + Printable.text(name) + ".")
         return .success
     }
 }

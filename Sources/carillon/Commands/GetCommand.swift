@@ -7,10 +7,10 @@ internal import Wire
 /// `carillon get`: the most recent message of a key.
 enum GetCommand {
     static let command = Command(
-        "get", "Print the most recent message of a channel or an activity.",
-        details: "Prints the payload as its producer wrote it; -o wide or json adds version, stamp and outcome.",
+        "get", "Print the latest payload of a channel or activity.",
+        details: "Prints the payload as published. Use -o wide or -o json for its version, timestamp and outcome.",
         options: Naming.options + Program.askingOptions,
-        examples: [CommandExample("carillon get --app cricket --channel match/7", "Prints the newest payload.")])
+        examples: [CommandExample("carillon get --app cricket --channel match/7", "Prints the latest payload.")])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let target = try Naming.target(invocation)
@@ -25,14 +25,16 @@ enum GetCommand {
 
     private static func show(_ state: RecordState, _ payload: String, _ console: Console) {
         console.show(
-            Table([.text("KEY"), .text("ID"), .text("EVENT"), .number("VERSION"), .number("STAMP"), .text("OUTCOME")])
-                .with([
-                    [
-                        .init(state.key.description), .init(state.id.description), .init(state.event.name),
-                        .init("\(state.epoch).\(state.version)"), .init("\(state.stampSeconds)"),
-                        .init(state.outcome.rawValue),
-                    ]
-                ]),
+            Table([
+                .text("KEY"), .text("ID"), .text("EVENT"), .number("VERSION"), .number("TIMESTAMP"), .text("OUTCOME"),
+            ])
+            .with([
+                [
+                    .init(state.key.description), .init(state.id.description), .init(state.event.name),
+                    .init("\(state.epoch).\(state.version)"), .init("\(state.stampSeconds)"),
+                    .init(state.outcome.rawValue),
+                ]
+            ]),
             json: [
                 "key": .string(state.key.description), "id": .string(state.id.description),
                 "event": .string(state.event.name), "important": .bool(state.important),
@@ -47,15 +49,15 @@ enum GetCommand {
 /// `carillon event show`: what became of an event.
 enum EventCommand {
     static let command = Command(
-        "event show", "Say what became of an event.",
-        details: "The last 16 events of each key are remembered, over restarts.",
+        "event show", "Show the outcome of an event.",
+        details: "The last 16 events of each channel or activity are retained, even across restarts.",
         arguments: [CommandArgument("ID", "The event ID.")],
         options: Naming.options + Program.askingOptions,
         examples: [CommandExample("carillon event show goal-17 --app cricket --channel match/7", "Shows its outcome.")])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         guard let id = EventID(invocation.argument("ID") ?? "") else {
-            throw Fault(.badOptionValue, "1 to 64 printable bytes", at: "ID")
+            throw Fault(.badOptionValue, "expected 1 to 64 printable bytes", at: "ID")
         }
         let target = try Naming.target(invocation)
         let report = try program.ask(invocation) { client throws(Refusal) in try await client.status(target, id: id) }

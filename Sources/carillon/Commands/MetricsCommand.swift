@@ -7,18 +7,19 @@ internal import Terminal
 /// `carillon metrics`: a node's figures as Prometheus text, with the names that its probes leave out.
 enum MetricsCommand {
     static let command = Command(
-        "metrics", "Print a node's metrics as Prometheus text.",
+        "metrics", "Print a node's metrics in the Prometheus text format.",
         details: """
-            What `/metrics` of the node's probes gives, with the names of apps, producers and nodes, which only those \
-            see who have a key. Counters grow from the node's start and begin anew with it. Asks the first node of the \
-            configuration unless another is named. `carillon_cluster_ping_seconds` is the health of the \
-            control plane between nodes: above 50 ms for one ping in a hundred, a machine or network is overloaded.
+            Prints the same metrics as `/metrics` on the probe port, plus the app, producer and node names that \
+            require authentication. Counters reset when the node restarts. Queries the first configured node unless \
+            you pass --node. `carillon_cluster_ping_seconds` measures control plane latency: a p99 above 50 ms \
+            indicates an overloaded host or network.
             """,
         options: Program.askingOptions,
         examples: [
             CommandExample("carillon metrics", "Prints all metrics."),
             CommandExample(
-                "carillon metrics --timeout 2s > /var/lib/node_exporter/carillon.prom", "Feeds a collector."),
+                "carillon metrics --timeout 2s > /var/lib/node_exporter/carillon.prom",
+                "Writes a file for node_exporter."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
@@ -30,7 +31,7 @@ enum MetricsCommand {
             try await client.nodeStatus()
         }
         guard let document = try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 1 << 20)) else {
-            throw Fault(.malformed, "the node's status is no JSON")
+            throw Fault(.malformed, "the node's status is not valid JSON")
         }
         program.console.write(NodeMetrics.text(document, withNames: true))
         return .success

@@ -136,7 +136,8 @@ struct MutantTrial {
                 ]))
         }
         program.console.show(table, json: .array(json))
-        program.console.say("\(MutantHunt.all.count - survivors) of \(MutantHunt.all.count) accounted for")
+        program.console.say(
+            "\(MutantHunt.all.count - survivors) of \(MutantHunt.all.count) mutants detected or equivalent")
         return survivors == 0 ? .success : .failed
     }
 
@@ -151,7 +152,7 @@ struct MutantTrial {
             return [invariant, "\(seed)", "\(tried)", "\(text) (\(hunt.repetition(seed: seed)))"]
         case .survived(let tried, let traps, let others):
             if let why = hunt.equivalent { return ["equivalent", "", "\(tried)", why] }
-            let rest = "\(traps) traps, \(others) other findings, sought by \(hunt.repetition(seed: hunt.hint))"
+            let rest = "\(traps) traps, \(others) other violations; reproduce with \(hunt.repetition(seed: hunt.hint))"
             return ["survived", "", "\(tried)", rest]
         case .failed(let fault): return ["failed", "", "", "\(fault)"]
         }

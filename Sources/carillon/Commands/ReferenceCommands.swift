@@ -6,7 +6,7 @@ internal import Terminal
 /// `carillon version`: what runs.
 enum VersionCommand {
     static let command = Command(
-        "version", "Print the version.", examples: [CommandExample("carillon version -o json", "For a program.")])
+        "version", "Print the version.", examples: [CommandExample("carillon version -o json", "Prints it as JSON.")])
 
     static func run(_ program: Program) -> ExitStatus {
         if program.console.format == .json {
@@ -21,9 +21,9 @@ enum VersionCommand {
 /// `carillon errors`: what the codes mean.
 enum ErrorsCommand {
     static let command = Command(
-        "errors", "Explain a code, or list all of them.",
-        arguments: [CommandArgument("CODE", "CRL-P104 or unknown-channel.", optional: true)],
-        examples: [CommandExample("carillon errors CRL-P104", "Says what it means and what to do.")])
+        "errors", "Explain an error code, or list all codes.",
+        arguments: [CommandArgument("CODE", "Code or slug, such as CRL-P104 or unknown-channel.", optional: true)],
+        examples: [CommandExample("carillon errors CRL-P104", "Shows the code's meaning and remedy.")])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         guard let name = invocation.argument("CODE") else {
@@ -31,7 +31,7 @@ enum ErrorsCommand {
             return .success
         }
         guard let code = Code.named(name) ?? Code.named(name.uppercasedASCII) else {
-            throw Fault(.unknownCode, "'\(Printable.text(name))'")
+            throw Fault(.unknownCode, "unknown error code '\(Printable.text(name))'")
         }
         if program.console.format == .table {
             program.console.write("\(code)\n\(code.meaning)\n\(code.action)\n")
@@ -43,7 +43,7 @@ enum ErrorsCommand {
 
     private static func list(_ program: Program, _ codes: [Code]) {
         program.console.show(
-            Table([.text("CODE"), .text("SLUG"), .text("MEANS"), .text("DO", wide: true)]).with(
+            Table([.text("CODE"), .text("SLUG"), .text("MEANING"), .text("ACTION", wide: true)]).with(
                 codes.map { [.init($0.id), .init($0.slug), .init($0.meaning), .init($0.action)] }),
             json: .array(
                 codes.map {
@@ -62,7 +62,7 @@ enum CompletionCommand {
         "completion", "Print a completion script for a shell.",
         arguments: [CommandArgument("SHELL", "bash, zsh or fish.")],
         examples: [
-            CommandExample("carillon completion bash > /etc/bash_completion.d/carillon", "Installs it for everybody."),
+            CommandExample("carillon completion bash > /etc/bash_completion.d/carillon", "Installs it for all users."),
             CommandExample("carillon completion zsh > ~/.zfunc/_carillon", "For zsh, where ~/.zfunc is in fpath."),
             CommandExample("carillon completion fish > ~/.config/fish/completions/carillon.fish", "For fish."),
         ])
@@ -73,7 +73,7 @@ enum CompletionCommand {
         case "bash": script = Grammar.carillon.bashCompletion()
         case "zsh": script = Grammar.carillon.zshCompletion()
         case "fish": script = Grammar.carillon.fishCompletion()
-        default: throw Fault(.badOptionValue, "bash, zsh and fish are known", at: "SHELL")
+        default: throw Fault(.badOptionValue, "expected bash, zsh or fish", at: "SHELL")
         }
         program.console.write(script)
         return .success

@@ -8,34 +8,35 @@ internal import Terminal
 /// `carillon simulate`: whole clusters in virtual time, each from a seed, with every promise watched.
 enum SimulateCommand {
     static let command = Command(
-        "simulate", "Run whole clusters in virtual time, and watch every promise.",
+        "simulate", "Run deterministic cluster simulations and check all invariants.",
         details: """
-            Each seed is a cluster with network, disks, clocks, APNs, devices and producers, and with faults that the \
-            seed chooses. A run ends at the first promise that does not hold; the line that is printed then repeats it \
-            exactly. About half of the seeds have a plan besides their faults: a sequence of blows that waits for its \
-            moment. With --mutants each known fault of the cluster itself is switched on in turn, in the world that it \
-            needs, to show that a promise that fits notices it: first on the seed where it was found last, then on \
-            those of --seeds. A fault that survives them all fails. Ends with 1 when anything did not hold.
+            Each seed simulates a cluster with its network, disks, clocks, APNs, devices and producers, and injects \
+            random faults. About half of the seeds also run a plan, a scripted sequence of faults. A run stops at the \
+            first invariant violation and prints the command that reproduces it.
+
+            With --mutants, each deliberate bug is enabled in turn to verify that an invariant detects it: first with \
+            the seed that last found it, then with --seeds. Exits with status 1 if an invariant is violated or a \
+            mutant goes undetected.
             """,
         options: [
             .text("seeds", "A..B", "The seeds to run.").fallback("1..100"),
-            .integer("nodes", 1...9, "Nodes of each cluster.").fallback("5"),
-            .duration("chaos", "How long faults are on, in the cluster's time.").fallback("60s"),
-            .text("faults", "LIST", "Which faults there may be, with commas between; each seed chooses unless given."),
-            .integer("threads", 1...64, "Clusters that run at once.").fallback("2"),
+            .integer("nodes", 1...9, "Nodes per cluster.").fallback("5"),
+            .duration("chaos", "How long to inject faults, in virtual time.").fallback("60s"),
+            .text("faults", "LIST", "Comma-separated fault types. By default the seed selects them."),
+            .integer("threads", 1...64, "Number of simulations to run in parallel.").fallback("2"),
             .text(
                 "plan", "NAME",
-                "What the world has in mind, of \(NemesisPlan.allCases.map(\.rawValue).joined(separator: ", ")); each "
-                    + "seed chooses unless given."),
-            .flag("trace", "Print everything that happens; for one seed."),
-            .flag("mutants", "Try every known fault of the cluster on up to so many seeds."),
-            .text("mutant", "NAME", "Switch one known fault on."),
+                "Fault plan: one of \(NemesisPlan.allCases.map(\.rawValue).joined(separator: ", ")). By default the "
+                    + "seed selects it."),
+            .flag("trace", "Print every simulation event. Use with a single seed."),
+            .flag("mutants", "Verify that every deliberate bug is detected within --seeds."),
+            .text("mutant", "NAME", "Enable one deliberate bug."),
         ],
         examples: [
             CommandExample("carillon simulate --seeds 1..2000", "Runs 2,000 clusters of five nodes."),
-            CommandExample("carillon simulate --seeds 4711..4711 --nodes 5 --trace", "Repeats one, line by line."),
+            CommandExample("carillon simulate --seeds 4711..4711 --nodes 5 --trace", "Replays one seed with a trace."),
             CommandExample(
-                "carillon simulate --mutants --seeds 1..200", "Shows that known faults are found."),
+                "carillon simulate --mutants --seeds 1..200", "Runs the mutation tests."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
@@ -63,7 +64,7 @@ enum SimulateCommand {
         let parts = text.split(separator: ".", omittingEmptySubsequences: true).map { UInt64($0) }
         if parts.count == 1, let only = parts[0] { return only...only }
         guard parts.count == 2, let first = parts[0], let last = parts[1], first <= last, last - first < 1 << 32 else {
-            throw Fault(.badOptionValue, "--seeds takes A..B, not '\(Printable.text(text))'")
+            throw Fault(.badOptionValue, "--seeds expects a range A..B, got '\(Printable.text(text))'")
         }
         return first...last
     }
@@ -72,7 +73,9 @@ enum SimulateCommand {
         guard let text else { return nil }
         let words = text.split(separator: ",").map { String($0) }
         guard let faults = FaultKinds(words: words) else {
-            throw Fault(.badOptionValue, "--faults takes of \(FaultKinds.all.words.joined(separator: ", "))")
+            throw Fault(
+                .badOptionValue,
+                "--faults expects a comma-separated list of: \(FaultKinds.all.words.joined(separator: ", "))")
         }
         return faults
     }
@@ -84,7 +87,7 @@ enum SimulateCommand {
         guard let text else { return nil }
         guard let value = Value(rawValue: text) else {
             let names = Value.allCases.map(\.rawValue).joined(separator: ", ")
-            throw Fault(.badOptionValue, "--\(option) takes one of \(names)")
+            throw Fault(.badOptionValue, "--\(option) expects one of \(names)")
         }
         return value
     }

@@ -86,8 +86,8 @@ struct SimulationBatch {
 
     private var table: Table {
         var table = Table([
-            .number("SEEDS"), .number("BROKEN"), .number("ACKS"), .number("SENDS"), .number("FAILOVERS"),
-            .number("ELECTIONS"), .number("CRASHES"), .number("DISKS LOST"), .number("CUTS"), .number("EVENTS"),
+            .number("SEEDS"), .number("FAILED"), .number("ACKS"), .number("SENDS"), .number("FAILOVERS"),
+            .number("ELECTIONS"), .number("CRASHES"), .number("DISKS LOST"), .number("PARTITIONS"), .number("EVENTS"),
             .number("VIRTUAL S"), .number("SECONDS"), .text("TRACE"),
         ])
         table.append([

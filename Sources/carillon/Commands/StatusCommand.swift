@@ -10,28 +10,30 @@ internal import Wire
 /// `carillon status`: shows the health of the cluster or of one node.
 enum StatusCommand {
     static let command = Command(
-        "status", "Show how the cluster is, or one node: stages, disk, APNs.",
+        "status", "Show the health of the cluster or of one node.",
         details: """
-            Asks every node of the configuration. A cluster is healthy when every node answers, every shard is \
-            served and has all its copies, the voters are whole, and no device has lacked its newest state for more \
-            than 15 s for a reason that is not its own; from three nodes on the next loss of one is survived then. It \
-            says what is wrong and what to do, and which nodes are safe to stop. Ends with 0 when it is healthy, also \
-            with warnings, with 5 when it is not, and with 69 when nobody answers; so does --exit-when-healthy when \
-            its time is over. A node that is named with --node or --endpoint shows what it finds wrong and its six \
-            stages, and ends with 5 when it is starting or stopping or that is unhealthy.
+            Queries all configured nodes, and reports problems, their remedies and the nodes that are safe to stop. A \
+            cluster is healthy when all nodes respond, all shards are served and fully replicated, all voters are \
+            available, and no update has been pending for more than 15 s, except on a few failing devices. With three \
+            voters and three replicas, a healthy cluster tolerates one node failure. To test APNs credentials before \
+            sending events, use carillon doctor.
+
+            Exits with status 0 if the cluster is healthy (even with warnings), 5 if it is unhealthy, or 69 if no node \
+            responds. The same applies when --exit-when-healthy times out. With --node or --endpoint, shows that \
+            node's problems and pipeline metrics, and exits with status 5 if it is unhealthy, starting or stopping.
             """,
         options: [
-            .flag("watch", "Show every change until Ctrl-C; with -o json one object a line."),
+            .flag("watch", "Show changes until Ctrl-C. With -o json, print one object per line."),
             .flag("exit-when-healthy", "Wait until the cluster is healthy."),
             .text("may-stop", "NAME", "Wait until the cluster is healthy and that node is safe to stop."),
-            .text("may-stop-zone", "ZONE", "The same for all nodes of that zone together."),
-            .duration("within", "How long to wait for that.").fallback("60s"),
+            .text("may-stop-zone", "ZONE", "Wait until all nodes of that zone are safe to stop together."),
+            .duration("within", "Timeout for --exit-when-healthy, --may-stop and --may-stop-zone.").fallback("60s"),
         ] + Program.askingOptions,
         examples: [
-            CommandExample("carillon status", "Says whether the cluster is healthy, and why not."),
+            CommandExample("carillon status", "Shows the cluster's health and any problems."),
             CommandExample("carillon status --exit-when-healthy", "Waits up to a minute for a healthy cluster."),
-            CommandExample("carillon status --may-stop n1", "Ends with 0 as soon as n1 can be spared."),
-            CommandExample("carillon status --node n1", "Prints the six stages of n1 and what they did."),
+            CommandExample("carillon status --may-stop n1", "Exits with status 0 once n1 is safe to stop."),
+            CommandExample("carillon status --node n1", "Shows the pipeline metrics of n1."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
@@ -42,10 +44,10 @@ enum StatusCommand {
         let zone = invocation.text("may-stop-zone")
         let inZone = zone == nil ? [] : try program.settingsToAsk().nodes.filter { $0.zone == zone }.map(\.name)
         if let zone, zone.isEmpty || inZone.isEmpty {
-            throw Fault(.badOptionValue, "no node has the zone '\(Printable.text(zone))'", at: "--may-stop-zone")
+            throw Fault(.badOptionValue, "no node is in zone '\(Printable.text(zone))'", at: "--may-stop-zone")
         }
         if zone != nil, toStop != nil {
-            throw Fault(.badOptionValue, "ask for a node or for a zone, and stop one at a time", at: "--may-stop-zone")
+            throw Fault(.badOptionValue, "cannot be combined with --may-stop", at: "--may-stop-zone")
         }
         // `--watch` uses a short timeout, so that a dead node shows within a second.
         let patience = invocation.flag("watch") ? StatusWatch.patienceMilliseconds : .max
@@ -95,7 +97,7 @@ enum StatusCommand {
         let cluster = document["cluster"]?["name"]?.string ?? text("cluster")
         let since = Clock.wallMilliseconds() - (document["configuration"]?["since_ms"]?.integer ?? 0)
         let isRefused = document["configuration"]?["refused_at_ms"] != nil
-        let refusal = isRefused ? ", and its file was refused since then: carillon reload --check" : ""
+        let refusal = isRefused ? "; a newer file was rejected (run carillon reload --check)" : ""
         return """
             \(text("node")) of \(cluster): \(text("phase")), up \(time("uptime_ms")), version \(text("version"))
             \(text("note"))
@@ -184,7 +186,7 @@ private final class StatusWatch {
 /// The status document as a table: one row a figure, grouped by stage.
 enum StatusText {
     static func table(_ document: JSONValue) -> Table {
-        var table = Table([.text("STAGE"), .text("WHAT"), .number("VALUE")])
+        var table = Table([.text("STAGE"), .text("METRIC"), .number("VALUE")])
         for (group, figures) in document["stages"]?.members ?? [] {
             append(&table, group, figures)
         }

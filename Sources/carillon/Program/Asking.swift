@@ -30,17 +30,17 @@ struct Reach {
 extension Program {
     /// Options of every command that asks a node.
     static let askingOptions: [CommandOption] = [
-        .text("node", "NAME", "Which node of the configuration to ask; by default any that answers.")
+        .text("node", "NAME", "Node to connect to. Defaults to any node that responds.")
             .variable("CARILLON_NODE"),
-        .text("endpoint", "ENDPOINT", "Where the node listens, when that is not where the configuration says.")
+        .text("endpoint", "ENDPOINT", "Address to connect to, instead of the node's configured address.")
             .variable("CARILLON_ENDPOINT"),
         .text(
             "as", "NAME",
-            "Whose certificate to use, an admin's, producer's or reader's; by default the alphabetically first "
-                + "admin of the configuration whose secret is here."
+            "Admin, producer or reader to authenticate as. Defaults to the first admin, in alphabetical order, whose "
+                + "secret key is on this host."
         )
         .variable("CARILLON_AS"),
-        .duration("timeout", "How long to wait for an answer.").variable("CARILLON_TIMEOUT").fallback("5s"),
+        .duration("timeout", "How long to wait for a response.").variable("CARILLON_TIMEOUT").fallback("5s"),
     ]
 
     /// Asks any node and waits for what `body` returns.
@@ -158,7 +158,7 @@ extension Program {
                 }
             }
             throw Fault(
-                .certificateMissing, "'\(Printable.text(name ?? ""))' is no admin, producer or reader",
+                .certificateMissing, "'\(Printable.text(name ?? ""))' is not a configured admin, producer or reader",
                 at: settings.file)
         }
         throw Fault(.certificateMissing, "", at: settings.keys.secretFile(role, first))

@@ -63,15 +63,15 @@ extension Grammar {
     static let carillon = Grammar(
         program: "carillon", summary: "Deliver iOS Live Activity updates.",
         examples: [
-            CommandExample("carillon demo", "Shows a real match going through a node to simulated phones."),
-            CommandExample("carillon init", "Makes a cluster of one for your app, or for the simulator."),
+            CommandExample("carillon demo", "Replays a cricket match to simulated phones."),
+            CommandExample("carillon init", "Creates a single-node cluster for your app or the simulator."),
             CommandExample("carillon node --config cluster.toml --name n1", "Runs a node."),
-            CommandExample("carillon channel create match/7 --app cricket", "Makes a broadcast channel."),
+            CommandExample("carillon channel create match/7 --app cricket", "Creates a broadcast channel."),
         ],
         globals: [
-            .path("config", "FILE", "The configuration.").variable("CARILLON_CONFIG").fallback("cluster.toml"),
+            .path("config", "FILE", "Configuration file.").variable("CARILLON_CONFIG").fallback("cluster.toml"),
             OutputFormat.option,
-            .flag("no-color", "Print no colours; NO_COLOR does the same."),
+            .flag("no-color", "Disable colored output. NO_COLOR has the same effect."),
         ],
         commands: CommandTable.all.map(\.command))
 }

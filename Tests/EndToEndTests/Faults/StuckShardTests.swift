@@ -112,9 +112,9 @@ extension EndToEnd {
             #expect(
                 shown.status == .success && shown.errors.contains("\(Self.shards) shards are stuck"), "\(shown.errors)")
             #expect(shown.errors.contains("carillon shard recover --all --accept-loss"))
-            #expect(shown.errors.contains("a copy is left on n1"))
+            #expect(shown.errors.contains("a replica remains on n1"))
             let plan = try run(cluster, ["shard", "recover", "17"])
-            #expect(plan.status == .usage && plan.errors.contains("Lost may be"), "\(plan.errors)")
+            #expect(plan.status == .usage && plan.errors.contains("May be lost"), "\(plan.errors)")
             #expect(plan.errors.contains("--accept-loss"))
         }
 
@@ -139,7 +139,7 @@ extension EndToEnd {
             let log = NodeLog(path: cluster.nodeLog)
             let line = log.lines("an admin accepts loss").first
             #expect(line?["admin"]?.string == "ops" && line?["shard"]?.string == "17")
-            #expect(log.count("loss accepted") == 1)
+            #expect(log.count("data loss accepted") == 1)
         }
 
         private func recoverAll(_ cluster: LocalCluster) throws {

@@ -69,34 +69,37 @@ import Testing
     @Test(arguments: [
         (["chanel"], Code.noSuchCommand, "unknown command 'chanel'; did you mean 'channel'?"),
         (["channel", "lst"], .noSuchCommand, "unknown command 'channel lst'; did you mean 'list'?"),
-        (["channel", "zzzzz"], .noSuchCommand, "unknown command 'channel zzzzz'; 'channel' has create, list"),
-        (["channel"], .incompleteCommand, "'channel' needs one of create, list"),
-        (["-o", "json"], .incompleteCommand, "a command is missing; the first word is one of channel, publish"),
+        (
+            ["channel", "zzzzz"], .noSuchCommand,
+            "unknown command 'channel zzzzz'; the subcommands of 'channel' are create, list"
+        ),
+        (["channel"], .incompleteCommand, "'channel' requires a subcommand: create, list"),
+        (["-o", "json"], .incompleteCommand, "missing command; expected one of channel, publish"),
         (
             ["channel", "list", "--limt", "3"], .noSuchOption,
-            "unknown option --limt of 'channel list'; did you mean '--limit'?"
+            "unknown option --limt for 'channel list'; did you mean '--limit'?"
         ),
-        (["channel", "list", "-z"], .noSuchOption, "unknown option -z of 'channel list'"),
-        (["--limit", "3", "channel", "list"], .noSuchOption, "--limit belongs behind its command"),
-        (["channel", "list", "-n"], .optionValueMissing, "-n needs NUMBER"),
-        (["channel", "list", "-n", "--no-color"], .optionValueMissing, "-n needs NUMBER"),
-        (["channel", "list", "-n", "0"], .badOptionValue, "'0' is not a whole number from 1 to 100"),
-        (["channel", "list", "-n", "7", "-n", "8"], .badOptionValue, "--limit is given twice"),
+        (["channel", "list", "-z"], .noSuchOption, "unknown option -z for 'channel list'"),
+        (["--limit", "3", "channel", "list"], .noSuchOption, "--limit must come after the command"),
+        (["channel", "list", "-n"], .optionValueMissing, "-n requires NUMBER"),
+        (["channel", "list", "-n", "--no-color"], .optionValueMissing, "-n requires NUMBER"),
+        (["channel", "list", "-n", "0"], .badOptionValue, "'0' is not an integer from 1 to 100"),
+        (["channel", "list", "-n", "7", "-n", "8"], .badOptionValue, "--limit was specified more than once"),
         (
             ["channel", "list", "-o", "jsn"], .badOptionValue,
             "'jsn' is not one of table, json, wide; did you mean 'json'?"
         ),
-        (["channel", "list", "a", "b"], .tooManyArguments, "'channel list' does not take 'b'"),
-        (["channel", "create", "a"], .argumentMissing, "'channel create' needs NAME: the name of the event"),
-        (["publish", "--app", "a"], .argumentMissing, "'publish' needs FILE: payloads; - is standard input"),
-        (["publish", "x"], .argumentMissing, "--app APP is missing"),
+        (["channel", "list", "a", "b"], .tooManyArguments, "unexpected argument 'b' for 'channel list'"),
+        (["channel", "create", "a"], .argumentMissing, "'channel create' requires NAME: the name of the event"),
+        (["publish", "--app", "a"], .argumentMissing, "'publish' requires FILE: payloads; - is standard input"),
+        (["publish", "x"], .argumentMissing, "--app APP is required"),
         (
             ["channel", "create", "a", "b", "--timeout", "5"], .badOptionValue,
-            "'5' is not a time with its unit, like 250ms, 5s, 2m or 1h"
+            "'5' is not a duration such as 250ms, 5s, 2m or 1h"
         ),
         (
             ["channel", "create", "a", "b", "--timeout", "87601h"], .badOptionValue,
-            "'87601h' is not a time of at most 87600h"
+            "'87601h' is not a duration of at most 87600h"
         ),
         (["a\u{1B}[2J"], .noSuchCommand, "unknown command 'a?[2J'"),
     ])
