@@ -7,7 +7,6 @@
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <link.h>
 #include <linux/stat.h>
 #include <netdb.h>
 #include <netinet/in.h>
@@ -69,21 +68,6 @@ static inline int crl_end_with_parent(void) {
 // No core dump, and no look into the memory by processes without CAP_SYS_PTRACE.
 static inline int crl_hide_memory(void) {
     return prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
-}
-// Takes the read-only pages of a loaded file out of the process. The kernel maps a page again when it is next used.
-static inline int crl_unmap_clean_pages_of(struct dl_phdr_info *file, size_t size, void *unused) {
-    uintptr_t mask = (uintptr_t)getpagesize() - 1;
-    for (int index = 0; index < file->dlpi_phnum; index++) {
-        const ElfW(Phdr) *segment = &file->dlpi_phdr[index];
-        if (segment->p_type != PT_LOAD || (segment->p_flags & PF_W)) continue;
-        uintptr_t address = file->dlpi_addr + segment->p_vaddr;
-        uintptr_t start = (address + mask) & ~mask, end = (address + segment->p_memsz) & ~mask;
-        if (end > start) madvise((void *)start, end - start, MADV_DONTNEED);
-    }
-    return 0;
-}
-static inline void crl_unmap_clean_pages(void) {
-    dl_iterate_phdr(crl_unmap_clean_pages_of, NULL);
 }
 // Has jemalloc return freed memory now, and from now on by one thread. Does nothing with another allocator.
 static inline void crl_return_freed_memory(void) {

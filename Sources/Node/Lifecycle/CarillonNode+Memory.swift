@@ -12,10 +12,8 @@ extension CarillonNode {
     /// Releases memory that only the start needed, and from now on memory freed after bursts. Call this once the node
     /// runs.
     ///
-    /// jemalloc otherwise returns freed memory only while it allocates, so an idle node would keep its peak. Code and
-    /// tables that the loader and the start have read leave the resident set; they stay in the kernel's page cache.
+    /// jemalloc otherwise returns freed memory only while it allocates, so an idle node would keep its peak.
     public static func trimMemory() {
         crl_return_freed_memory()
-        crl_unmap_clean_pages()
     }
 }

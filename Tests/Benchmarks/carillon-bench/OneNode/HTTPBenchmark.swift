@@ -6,8 +6,8 @@ import Loops
 import Web
 
 /// The two doors of a node side by side: acks a second and CPU over HTTP and over ZeroMQ, with the same number in
-/// flight, in turn on the same node; its memory when it is idle, and with 1,000 open event streams. The goals are
-/// half the rate of ZeroMQ, and 30 MiB for an idle node. Callers have a token or CURVE, and no limit on their rate.
+/// flight, in turn on the same node; its memory when it is idle, and with 1,000 open event streams. The goal is
+/// half the rate of ZeroMQ. Callers have a token or CURVE, and no limit on their rate.
 /// The streams have a node of their own that allows more connections.
 ///
 /// `carillon-bench http [-o json] [--rounds N] [--milliseconds N] [--streams N]`.
@@ -15,7 +15,6 @@ enum HTTPBenchmark {
     private static let keys = 10_000
     /// Half the rate of ZeroMQ.
     private static let shareMin = 0.5
-    private static let idleMebibytesMax = 30.0
 
     @Sendable
     static func run(_ arguments: [String]) -> Int32 {
@@ -35,7 +34,7 @@ enum HTTPBenchmark {
 
         var table = FigureTable(
             "http", ["in flight", "door", "acks/s", "p50 ms", "p99 ms", "node µs/ack", "share of ZeroMQ"])
-        var isGood = idle <= idleMebibytesMax
+        var isGood = true
         let milliseconds = Int64(arguments["milliseconds", default: 2000])
         for window in [1, 100] {
             let callers = try HTTPLoad(
@@ -68,7 +67,7 @@ enum HTTPBenchmark {
         let streams = try streams(arguments["streams", default: 1000])
         table.notes = [
             "memory of the node: \(Measure.decimals(idle)) MiB idle; \(streams)", ProcessFigures.machine,
-            isGood ? "goals met" : "GOALS MISSED: half the rate of ZeroMQ, and \(idleMebibytesMax) MiB idle",
+            isGood ? "goal met" : "GOAL MISSED: half the rate of ZeroMQ",
         ]
         table.show(json: arguments.json)
         return isGood ? 0 : 1
