@@ -53,7 +53,7 @@ final class BatchLog {
         let size = Int(try database.integer("SELECT sum(length(entries)) FROM batches"))
         let last = max(swept, try database.integer("SELECT max(number) FROM batches"))
         guard swept >= 0, last < 1 << 62, try database.integer("SELECT min(number) FROM batches") >= 0 else {
-            throw Fault(.storageCorrupt, "batches have numbers that nobody has counted to", at: database.path)
+            throw Fault(.storageCorrupt, "a batch number is out of range", at: database.path)
         }
         sweptBytes = min(max(0, Int(try database.integer("SELECT bytes FROM swept"))), size)
         (sweptUpTo, newest, bytes) = (swept, last, size)
@@ -67,7 +67,7 @@ final class BatchLog {
         guard try database.integer("SELECT count(*) FROM sqlite_master WHERE name = 'gaps'") > 0 else { return }
         let count = try database.integer("SELECT count(*) FROM batches")
         guard try database.integer("SELECT count FROM gaps") == newest - count else {
-            throw Fault(.storageCorrupt, "the disk has lost some of its \(newest) batches", at: database.path)
+            throw Fault(.storageCorrupt, "some of the \(newest) batches are missing", at: database.path)
         }
     }
 
@@ -121,7 +121,7 @@ final class BatchLog {
         while try backwards.step() {
             for entry in seen.insert(try entries()) where entry.value != nil {
                 guard !vitalKinds.contains(entry.kind) || entry.isWhole else {
-                    throw Fault(.storageCorrupt, "the disk has spoilt a row of kind \(entry.kind)", at: database.path)
+                    throw Fault(.storageCorrupt, "a row of kind \(entry.kind) has a bad checksum", at: database.path)
                 }
                 body(entry)
             }
@@ -131,7 +131,7 @@ final class BatchLog {
     /// The entries of the current row of `backwards`. They are valid only until its next step.
     private func entries() throws(Fault) -> [Entry] {
         guard let entries = Entry.all(in: backwards.view(1)), !entries.isEmpty else {
-            throw Fault(.storageCorrupt, "the disk has spoilt batch \(backwards.integer(0))", at: database.path)
+            throw Fault(.storageCorrupt, "batch \(backwards.integer(0)) is corrupt", at: database.path)
         }
         return entries
     }

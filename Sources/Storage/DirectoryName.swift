@@ -35,7 +35,7 @@ enum DirectoryName {
         guard count >= 0 else { throw Fault(.storageUnusable, "cannot read: \(DirectoryLock.reason())", at: path) }
         let owner = String(decoding: bytes.prefix(count).prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
         guard owner.isEmpty || owner == name else {
-            throw Fault(.storageOfAnother, "it is the directory of \(owner), and this node is \(name)", at: directory)
+            throw Fault(.storageOfAnother, "it belongs to \(owner), but this node is \(name)", at: directory)
         }
         return !owner.isEmpty
     }

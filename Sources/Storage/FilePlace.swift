@@ -24,14 +24,14 @@ struct FilePlace {
     /// Fails when the name is gone, another file has it, or the file has ever had fewer bytes than it should.
     mutating func check(bytesMin: Int = 0) throws(Fault) {
         guard let found = Self.look(path) else {
-            throw Fault(.storageIO, "the file was removed, or its volume unmounted: start the node again", at: path)
+            throw Fault(.storageIO, "the file was removed or its volume was unmounted; restart the node", at: path)
         }
         guard found.identity == identity else {
-            throw Fault(.storageIO, "another file took the place of the database: start the node again", at: path)
+            throw Fault(.storageIO, "the file was replaced while in use; restart the node", at: path)
         }
         if found.size < bytesMin { wasCutShort = true }
         guard !wasCutShort else {
-            throw Fault(.storageIO, "the file was truncated, and commits are lost: start the node again", at: path)
+            throw Fault(.storageIO, "the file was truncated and commits were lost; restart the node", at: path)
         }
     }
 

@@ -50,10 +50,11 @@ enum Schema {
 
     private static func check(_ found: Int64, _ settings: StoreSettings, at path: String) throws(Fault) {
         guard found <= settings.layout, found >= 0 else {
-            throw Fault(.storageNewer, "version \(found); this program knows \(settings.layout)", at: path)
+            throw Fault(.storageNewer, "format version \(found); the newest supported is \(settings.layout)", at: path)
         }
         guard found >= settings.oldestLayout else {
-            throw Fault(.storageTooOld, "version \(found); this program reads from \(settings.oldestLayout)", at: path)
+            throw Fault(
+                .storageTooOld, "format version \(found); the oldest supported is \(settings.oldestLayout)", at: path)
         }
     }
 

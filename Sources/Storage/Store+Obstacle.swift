@@ -26,15 +26,14 @@ extension Store {
 
     private static func readThrough(_ directory: String, _ settings: StoreSettings) throws(Fault) {
         let path = directory + "/node.sqlite"
-        func checkNote(_ newest: Int64) throws(Fault) {
-            if !settings.acceptsLoss { try CommitNote.check(directory, newest: newest) }
-        }
-        guard access(path, F_OK) == 0 else { return try checkNote(0) }
+        let loss = LossCheck(directory: directory, settings: settings)
+        try loss.checkFiles()
+        guard access(path, F_OK) == 0 else { return }
         let database = try Database(path: path)
         try database.execute("PRAGMA locking_mode = EXCLUSIVE")
-        guard try Schema.layout(of: database, settings) != nil else { return try checkNote(0) }
+        guard try Schema.layout(of: database, settings) != nil else { return try loss.check(database, newest: 0) }
         let batches = try BatchLog(database, sliceBytes: settings.sliceBytes)
-        try checkNote(batches.newest)
+        try loss.check(database, newest: batches.newest)
         try batches.load(vitalKinds: settings.vitalKinds) { _ in }
     }
 
@@ -62,7 +61,7 @@ extension Store {
     /// Enough bytes for a small database and one commit.
     private static let roomNeeded = 1 << 20
 
-    private static func diskFault(_ path: String) -> Fault {
+    static func diskFault(_ path: String) -> Fault {
         let isFull = crl_errno() == ENOSPC || crl_errno() == EDQUOT
         return Fault(isFull ? .storageFull : .storageIO, DirectoryLock.reason(), at: path)
     }
@@ -78,6 +77,6 @@ extension Store {
     }
 
     private static func unwritable(_ path: String) -> Fault {
-        Fault(.storageUnusable, "cannot write there: \(DirectoryLock.reason())", at: path)
+        Fault(.storageUnusable, "the directory is not writable: \(DirectoryLock.reason())", at: path)
     }
 }

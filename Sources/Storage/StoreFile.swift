@@ -7,6 +7,7 @@ final class StoreFile {
     private var places: (database: FilePlace, log: FilePlace)
     private let note: CommitNote
     private let lock: DirectoryLock
+    private var isMarkedOpen: Bool = false
     let batches: BatchLog
     static let pageBytes = 8192
     /// SQLite's smallest page. A file that another tool has rewritten need not have `pageBytes`.
@@ -21,8 +22,10 @@ final class StoreFile {
         try DirectoryLock.makeDirectory(directory)
         lock = try DirectoryLock(directory: directory)
         if let name { try DirectoryName.claim(directory, for: name) }
-        // SQLite discards a write-ahead log that it finds without its database, so that case is refused before.
-        if !settings.acceptsLoss, (try? FilePlace(path)) == nil { try CommitNote.check(directory, newest: 0) }
+        let loss = LossCheck(directory: directory, settings: settings)
+        try loss.checkFiles()
+        // A new database gets its note first, so that no crash leaves a write-ahead log without one.
+        let early = (try? FilePlace(path)) == nil ? try CommitNote(directory: directory, newest: 0) : nil
         try DirectoryLock.makePrivateFile(path)
         let database = try Database(path: path)
         self.database = database
@@ -36,10 +39,17 @@ final class StoreFile {
         try database.execute("PRAGMA secure_delete = FAST")
         try Schema.prepare(database, settings)
         let batches = try BatchLog(database, sliceBytes: settings.sliceBytes)
-        if !settings.acceptsLoss { try CommitNote.check(directory, newest: batches.newest) }
+        try loss.check(database, newest: batches.newest)
         self.batches = batches
         places = (try FilePlace(path), try FilePlace(path + "-wal"))
-        note = try CommitNote(directory: directory)
+        if let early { note = early } else { note = try CommitNote(directory: directory, newest: batches.newest) }
+    }
+
+    /// Records a clean shutdown. Call it after the last commit.
+    func markClosed() throws(Fault) {
+        try checkPlaces()
+        try OpenMarker.clear(in: database)
+        isMarkedOpen = false
     }
 
     /// Whether the files are still at their paths. Every commit checks this too.
@@ -55,6 +65,10 @@ final class StoreFile {
     /// Appends rows in one durable transaction; nothing is kept when it throws.
     func commit(_ batches: [StoreBatch]) throws(Fault) {
         try checkPlaces()
+        if !isMarkedOpen {
+            try OpenMarker.set(in: database)
+            isMarkedOpen = true
+        }
         try self.batches.commit(batches)
         note.write(self.batches.newest)
     }

@@ -148,6 +148,8 @@ struct StoreWriter {
     /// Empties the write-ahead log.
     mutating func finish() {
         resting = false
+        // If this fails, the next start treats the shutdown as a crash, which is safe.
+        try? file.markClosed()
         checkpoint(truncate: true)
     }
 

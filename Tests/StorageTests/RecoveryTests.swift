@@ -61,7 +61,6 @@ import Testing
         #expect(store.submit(batch(1)))
         #expect(reports.wait(for: 1))
         scratch.copyFiles(to: killed)
-        Scratch.write(Scratch.read(scratch.data + "/node.count"), to: killed.data + "/node.count")
         store.stop()
         // The database is emptied, or a bit of its log flips.
         var bytes = Scratch.read(killed.data + "/" + file)
@@ -135,6 +134,7 @@ import Testing
         let reports = Reports()
         let full = Scratch()
         let store = try Store.open(directory: scratch.data)
+        let firstNote = Scratch.read(scratch.data + "/node.count")
         store.start { upTo, failure in
             if upTo == 30 { scratch.copyFiles(to: full) }
             reports.add(upTo, failure)
@@ -149,6 +149,7 @@ import Testing
         for part in 0..<40 {
             let torn = Scratch()
             full.copyFiles(to: torn)
+            Scratch.write(firstNote, to: torn.data + "/node.count")
             Scratch.write(Array(log.prefix(log.count * part / 40)), to: torn.data + "/node.sqlite-wal")
             try check(torn, durable: 0)
         }

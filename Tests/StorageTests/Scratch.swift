@@ -29,7 +29,7 @@ final class Scratch: Sendable {
     /// Copies database and log as they are: what a killed process leaves behind, as the kernel keeps what it was given.
     func copyFiles(to other: Scratch) {
         mkdir(other.data, 0o700)
-        for name in ["node.sqlite", "node.sqlite-wal"] {
+        for name in ["node.count", "node.sqlite", "node.sqlite-wal"] {
             Scratch.write(Scratch.read(data + "/" + name), to: other.data + "/" + name)
         }
     }
