@@ -288,7 +288,8 @@ public struct ClusterHealth: Sendable {
     /// choice; two tolerate no loss either, and mostly come from a third that was not added.
     private mutating func checkNextLoss(_ answers: [NodeAnswer]) {
         guard isHealthy, answers.count > 2 else { return }
-        let wanted = answers.compactMap { $0.document?["copies"]?["wanted"]?.integer }.max() ?? 0
+        // Nodes of 0.1 do not report their replicas.
+        guard let wanted = answers.compactMap({ $0.document?["copies"]?["wanted"]?.integer }).max() else { return }
         if wanted < 3 {
             let text = wanted == 1 ? "one replica, so a disk failure loses data" : "two replicas and needs both"
             add(Trouble(.copiesFew, about: "", "each shard has \(text)"))

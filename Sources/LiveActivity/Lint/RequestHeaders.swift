@@ -11,10 +11,10 @@ public struct RequestHeaders: Sendable, Hashable {
     /// In the order given.
     public private(set) var fields: [Field] = []
     /// The policy of the channel; nil when it is not known or there is none.
-    public var policy: StoragePolicy?
+    public var policy: LiveActivity.StoragePolicy?
 
     /// Makes headers. A header that is not in `fields` is not sent.
-    public init(_ fields: [(name: String, value: String)] = [], policy: StoragePolicy? = nil) {
+    public init(_ fields: [(name: String, value: String)] = [], policy: LiveActivity.StoragePolicy? = nil) {
         self.policy = policy
         for field in fields { add(field.name, field.value) }
     }

@@ -172,6 +172,12 @@ struct ClusterView {
         let left = max(0, core.leaseUntil > now.bootMilliseconds ? core.leaseUntil - now.bootMilliseconds : 0)
         Figures.lease.write(left, &json)
         json.member("healthy", !troubles.contains { $0.code.isUnhealthy })
+        // Deprecated fields of 0.1. Their replacements are `nodes` and `cluster.troubles`.
+        json.count("nodes_expected", settings.nodes.count)
+        json.name("reasons")
+        json.beginArray()
+        for trouble in troubles where trouble.code.isUnhealthy { json.string(trouble.text) }
+        json.endArray()
     }
 
     private func write(_ core: NodeCore, _ row: MemberRow, _ release: ProgramVersion?, _ json: inout JSONWriter) {

@@ -71,6 +71,7 @@ extension CoreLoop {
     private func writeStore(_ readings: Readings, _ json: inout JSONWriter, now: Moment) {
         let trouble = core.diskTrouble
         Figures.store.write(readings, &json) { json in
+            json.count("journal_rows", 0)  // Deprecated field of 0.1: the store has no journal table.
             json.member("disk", (trouble?.state ?? .well).name)
             if let trouble { json.member("disk_since_ms", now.bootMilliseconds - trouble.since) }
         }

@@ -30,6 +30,9 @@ public struct ChannelDescription: Hashable, Sendable {
     public var storage: StoragePolicy
     /// Why it failed, or what an operator should know of it; empty otherwise.
     public var reason: String
+    /// The deprecated fields `instance` and `created_at_ms`. Nodes of 0.1 sent these two constants for every channel.
+    var legacyInstance: UInt32 = 1
+    var legacyCreatedAt: Int64 = 0
 
     /// Makes a description.
     public init(channel: String, state: State, channelID: String, storage: StoragePolicy, reason: String = "") {
@@ -49,6 +52,8 @@ public struct ChannelDescription: Hashable, Sendable {
             : try header.requireText("channel", limit: Key.nameBytesMax)
         channelID = try header.text("channel_id", limit: ProducerProtocol.channelIDBytesMax)
         storage = isUnknown ? .none : try header.requireWord("storage", StoragePolicy.self, spelling: \.word)
+        legacyInstance = UInt32(try header.integer("instance", in: 0...Int64(UInt32.max)) ?? 1)
+        legacyCreatedAt = try header.time("created_at_ms")
         reason = try header.text("reason")
     }
 
@@ -56,7 +61,11 @@ public struct ChannelDescription: Hashable, Sendable {
         header.text("channel", channel)
         header.string("state", state.rawValue)
         header.text("channel_id", channelID)
-        if state != .unknown { header.string("storage", storage.word) }
+        if state != .unknown {
+            header.string("storage", storage.word)
+            header.integer("instance", Int64(legacyInstance))
+            header.integer("created_at_ms", legacyCreatedAt)
+        }
         header.text("reason", reason)
     }
 }
