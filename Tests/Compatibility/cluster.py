@@ -1,0 +1,124 @@
+"""Real nodes and an APNs simulator on loopback, run with the configuration file of a release."""
+
+import contextlib
+import http.client
+import json
+import os
+import random
+import re
+import socket
+import struct
+import subprocess
+import tempfile
+import time
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any
+
+ROOT = Path(__file__).resolve().parents[2]
+RELEASES = ROOT / "Tests/Fixtures/releases"
+APP = "/v1/apps/cricket"
+
+
+def free_ports() -> Iterator[int]:
+    for port in random.sample(range(10_000, 32_768), 1000):
+        with contextlib.suppress(OSError):
+            socket.create_server(("127.0.0.1", port)).close()
+            yield port
+
+
+def wait_for(what: str, condition: Callable[[], object]) -> None:
+    deadline = time.monotonic() + 60
+    while not condition():
+        if time.monotonic() > deadline:
+            raise TimeoutError(f"waited 60 s for {what}")
+        time.sleep(0.05)
+
+
+class Cluster(contextlib.ExitStack):
+    """Use it in a `with` block, which stops its processes and removes its directory."""
+
+    def __init__(self, binary: Path, release: Path, nodes: int) -> None:
+        super().__init__()
+        self.directory: Path = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="carillon-")))
+        self.names: list[str] = [f"n{number + 1}" for number in range(nodes)]
+        self._binary: Path = binary.resolve()
+        self._processes: dict[str, subprocess.Popen[bytes]] = {}
+        self._variables: dict[str, str] = {"PATH": os.defpath}
+        self._token: str = ""
+        (self.directory / "cluster.toml").write_bytes((release / f"cluster-{nodes}.toml").read_bytes())
+        ports = free_ports()
+        for name in self.names:
+            for key in ("PRODUCERS", "CONTROL", "DATA", "HTTP", "PROBES"):
+                self._variables[f"CARILLON_NODE_{name.upper()}_{key}"] = f"tcp://127.0.0.1:{next(ports)}"
+        for key in ("SIMULATOR_SEND_PORT", "SIMULATOR_MANAGE_PORT"):
+            self._variables[f"CARILLON_{key}"] = self._variables[f"CARILLON_ENVIRONMENT_{key}"] = str(next(ports))
+
+    def set_clock(self, seconds: int) -> None:
+        """Shifts the wall clock of the processes that start from now on."""
+        library, state = self.directory / "machine.so", self.directory / "machine"
+        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, ROOT / "Tests/Tools/faulty-machine.c"], check=True)
+        state.write_bytes(struct.pack("qq", seconds - int(time.time()), 0))
+        self._variables |= {"LD_PRELOAD": str(library), "CARILLON_MACHINE_FILE": str(state)}
+
+    def start(self) -> None:
+        for owner in ["admin ops", "producer scores", *(f"node {name}" for name in self.names)]:
+            self.run(f"keys new --role {owner}")
+        self._token = re.findall(r"crl_\w+", self.run("keys new --role admin --http ops"))[0]
+        self._spawn("simulator", ["apns-simulator"])
+        wait_for("the simulator", (self.directory / "data/simulator/control.sock").exists)
+        for name in self.names:
+            self._spawn(name, ["node", "--name", name])
+        wait_for("the nodes", lambda: all(self._is_listening(name) for name in self.names))
+        self.run("status --exit-when-healthy --within 100s")
+
+    def stop(self, names: list[str], kill: bool) -> None:
+        nodes = [self._processes[name] for name in names]
+        for node in nodes:
+            (node.kill if kill else node.terminate)()
+        for node in nodes:
+            node.wait()
+
+    def run(self, command: str, stdin: str = "", statuses: tuple[int, ...] = (0,)) -> str:
+        result = subprocess.run(
+            [self._binary, *command.split()], input=stdin, cwd=self.directory, env=self._variables,
+            capture_output=True, text=True, timeout=120, check=False,
+        )
+        if result.returncode not in statuses:
+            raise AssertionError(f"carillon {command}: status {result.returncode}\n{result.stdout}{result.stderr}")
+        return result.stdout
+
+    @contextlib.contextmanager
+    def open(
+        self, line: str, body: Any = None, key: str = "", listener: str = "HTTP"
+    ) -> Iterator[http.client.HTTPResponse]:
+        """Sends `METHOD PATH` to the first node as an admin."""
+        headers = {"Authorization": f"Bearer {self._token}"} | ({"Idempotency-Key": key} if key else {})
+        with contextlib.closing(http.client.HTTPConnection(*self.address("n1", listener), timeout=60)) as connection:
+            method, path = line.split()
+            connection.request(method, path, json.dumps(body) if isinstance(body, dict) else body, headers)
+            with connection.getresponse() as response:
+                yield response
+
+    def call(self, line: str, body: Any = None, key: str = "") -> Any:
+        """The JSON response to a request that must succeed."""
+        with self.open(line, body, key) as response:
+            if response.status >= 300:
+                raise AssertionError(f"{line}: {response.status} {response.read().decode()}")
+            return json.load(response)
+
+    def address(self, name: str, listener: str) -> tuple[str, int]:
+        return "127.0.0.1", int(self._variables[f"CARILLON_NODE_{name.upper()}_{listener}"].rsplit(":", 1)[1])
+
+    def _is_listening(self, name: str) -> bool:
+        if self._processes[name].poll() is not None:
+            raise AssertionError(f"{name} exited:\n{(self.directory / f'{name}.log').read_text()}")
+        with socket.socket() as probe:
+            return probe.connect_ex(self.address(name, "HTTP")) == 0
+
+    def _spawn(self, name: str, arguments: list[str]) -> None:
+        with (self.directory / f"{name}.log").open("w") as log:
+            command = [str(self._binary), *arguments, "--end-with-parent"]
+            process = subprocess.Popen(command, cwd=self.directory, env=self._variables, stdout=log, stderr=log)
+        self._processes[name] = self.enter_context(process)
+        self.callback(process.kill)

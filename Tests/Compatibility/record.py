@@ -1,0 +1,58 @@
+"""Records a release for test_releases.py, from its binary and the folder of its .swiftmodule files."""
+
+import argparse
+import json
+import re
+import subprocess
+import time
+from collections.abc import Iterable
+from pathlib import Path
+
+import stored_data
+import surface
+import swift_api
+from cluster import RELEASES, Cluster
+
+
+def write_lines(path: Path, lines: Iterable[str]) -> None:
+    path.write_text("".join(f"{line}\n" for line in sorted(set(lines))))
+
+
+def record_data(binary: Path, release: Path, nodes: int) -> None:
+    """One node is shut down cleanly. Three nodes are killed, so their last commits are in the write-ahead logs."""
+    archive = release / f"stored-{nodes}.tar.xz"
+    with Cluster(binary, release, nodes) as cluster:
+        cluster.start()
+        requests = stored_data.write(cluster, int(time.time()))
+        cluster.stop(cluster.names, kill=nodes > 1)
+        options = ["--owner=0", "--group=0", "--numeric-owner", "-C", str(cluster.directory / "data")]
+        subprocess.run(["tar", "-cJf", archive, *options, *cluster.names], check=True)
+    now = int(time.time())
+    with Cluster(binary, release, nodes) as cluster:
+        stored_data.resume(cluster, archive, now)
+        checks = [{"request": request, "response": stored_data.read(cluster, request)} for request in requests]
+    (release / f"stored-{nodes}.json").write_text(json.dumps({"time": now, "checks": checks}, indent=1) + "\n")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("release", help="for example 0.2")
+    parser.add_argument("binary", type=Path)
+    parser.add_argument("modules", type=Path)
+    arguments = parser.parse_args()
+    release, binary = RELEASES / arguments.release, arguments.binary.resolve()
+    if (release / "swift-api.txt").exists():
+        parser.error(f"{release} is already recorded")
+    release.mkdir(exist_ok=True)
+    for nodes, read in ((1, surface.one_node), (3, surface.three_nodes)):
+        text = subprocess.check_output([binary, "config", "default", "--nodes", str(nodes)], text=True)
+        (release / f"cluster-{nodes}.toml").write_text(re.sub(r"(?m)^(#.*)?\n", "", text))
+        with Cluster(binary, release, nodes) as cluster:
+            cluster.start()
+            write_lines(release / f"surface-{nodes}.txt", read(cluster))
+        record_data(binary, release, nodes)
+    write_lines(release / "swift-api.txt", swift_api.read(arguments.modules))
+
+
+if __name__ == "__main__":
+    main()

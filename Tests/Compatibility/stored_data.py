@@ -1,0 +1,75 @@
+"""The contents of a recorded data directory: how they are written, and how they are read back."""
+
+import subprocess
+from pathlib import Path
+from typing import Any
+
+from cluster import APP, Cluster, wait_for
+
+CHANNEL = f"{APP}/channels/match%2F7"
+ORDERS = [f"{APP}/activities/order%2F{number}" for number in range(6)]
+DEVICE = {"user": "ann", "device": "phone"}
+ALERT = {"title": "Order", "body": "On its way"}
+
+
+def payload(counter: int, event: str = "update") -> dict[str, Any]:
+    start = {"attributes-type": "Order", "attributes": {}, "alert": ALERT} if event == "start" else {}
+    return {"aps": {"event": event, "content-state": {"counter": counter, "note": "Grüße"}, **start}}
+
+
+def deliver(cluster: Cluster, path: str, query: str, body: Any, key: str) -> None:
+    cluster.call(f"POST {path}/events?{query}", body, key)
+    wait_for(f"delivery of {key}", lambda: cluster.call(f"GET {path}/events/{key}")["outcome"] == "apns_accepted")
+
+
+def write(cluster: Cluster, now: int) -> list[dict[str, Any]]:
+    """Stores channels, states, tokens, a start, an end and a scheduled event. Returns requests that read them back."""
+    checks: list[dict[str, Any]] = []
+
+    def register(path: str, kind: str, fields: dict[str, str]) -> None:
+        token = cluster.run(f"apns-simulator add --tokens {kind}").split()[-1]
+        checks.append({"line": f"POST {path}/tokens", "body": {"token": token, **fields}})
+        cluster.call(**checks[-1])
+
+    cluster.call(f"PUT {CHANNEL}?storage=newest")
+    cluster.call(f"PUT {APP}/channels/match%2F8?storage=none")
+    deliver(cluster, CHANNEL, "important=true", payload(1), "goal")
+    for number, path in enumerate(ORDERS[:4]):
+        register(path, "activity", DEVICE)
+        deliver(cluster, path, "revision=7", payload(number), f"placed-{number}")
+    checks.pop()  # The next event ends that token's activity.
+    deliver(cluster, ORDERS[3], "revision=8", payload(9, "end"), "done")
+    register(f"{APP}/devices", "start --attributes-type Order", {"kind": "start", "attributes_type": "Order", **DEVICE})
+    register(f"{APP}/devices", "ordinary", {"kind": "ordinary", **DEVICE})
+    deliver(cluster, ORDERS[4], "event=start&user=ann", payload(0, "start"), "started")
+    cluster.call(f"POST {ORDERS[5]}/events?not_before_ms={(now + 3600) * 1000}", payload(5), "later")
+    paths = [f"{APP}/channels", f"{CHANNEL}/events/goal", *ORDERS, *(f"{path}/state" for path in [CHANNEL, *ORDERS])]
+    repeat = {"line": f"POST {ORDERS[0]}/events?revision=7", "body": payload(0), "key": "placed-0"}
+    return [*({"line": f"GET {path}"} for path in paths), *checks, repeat]
+
+
+def resume(cluster: Cluster, archive: Path, recorded_at: int) -> None:
+    """Starts from recorded directories, a minute after the recording so that nothing in them has expired."""
+    (cluster.directory / "data").mkdir()
+    subprocess.run(["tar", "-xJf", archive, "-C", cluster.directory / "data"], check=True)
+    cluster.set_clock(recorded_at + 60)
+    cluster.start()
+
+
+def read(cluster: Cluster, request: dict[str, Any]) -> Any:
+    """The response without what may differ from one start to the next."""
+    response = cluster.call(**request)
+    if isinstance(response.get("tokens"), list):
+        response["tokens"].sort(key=lambda token: token["kind"])
+    if request["line"].endswith("/tokens"):
+        response.setdefault("changed", False)
+    return {name: value for name, value in response.items() if name not in ("epoch", "version", "copies")}
+
+
+def restricted(found: Any, wanted: Any) -> Any:
+    """`found` without the fields that `wanted` lacks, which a later release may add."""
+    if isinstance(found, dict) and isinstance(wanted, dict):
+        return {name: restricted(found.get(name), value) for name, value in wanted.items()}
+    if isinstance(found, list) and isinstance(wanted, list) and len(found) == len(wanted):
+        return [restricted(*pair) for pair in zip(found, wanted, strict=True)]
+    return found

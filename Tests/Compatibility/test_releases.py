@@ -1,0 +1,91 @@
+"""Everything recorded from earlier releases still works (Tests/Fixtures/releases/README.md).
+
+CARILLON_BINARY and CARILLON_MODULES select the build to test; the default is the debug build.
+"""
+
+import json
+import os
+import unittest
+from collections.abc import Iterable
+from pathlib import Path
+
+import stored_data
+import surface
+import swift_api
+from cluster import APP, RELEASES, ROOT, Cluster, wait_for
+
+BINARY = Path(os.environ.get("CARILLON_BINARY", ROOT / ".build/debug/carillon"))
+MODULES = Path(os.environ.get("CARILLON_MODULES", ROOT / ".build/debug/Modules"))
+
+
+class Release02(unittest.TestCase):
+    release: Path = RELEASES / "0.2"
+    maxDiff: int | None = None
+
+    def recorded(self, name: str) -> set[str]:
+        return set((self.release / name).read_text().splitlines())
+
+    def assert_no_breaks(self, lines: Iterable[str]) -> None:
+        if text := "\n".join(sorted(lines)):
+            self.fail(f"incompatible with {self.release.name}:\n{text}")
+
+    def resume(self, nodes: int) -> Cluster:
+        """Starts from the recorded directories and expects the responses that the release itself gave from them."""
+        stored = json.loads((self.release / f"stored-{nodes}.json").read_text())
+        cluster = self.enterContext(Cluster(BINARY, self.release, nodes))
+        stored_data.resume(cluster, self.release / f"stored-{nodes}.tar.xz", stored["time"])
+        for check in stored["checks"]:
+            with self.subTest(check["request"]["line"]):
+                found = stored_data.read(cluster, check["request"])
+                self.assertEqual(stored_data.restricted(found, check["response"]), check["response"])
+        self.assertEqual(list(cluster.directory.glob("data/*/node.old.sqlite")), [])
+        cluster.call(f"POST {APP}/activities/new/events", stored_data.payload(1), "after-upgrade")
+        return cluster
+
+    def test_surface_of_one_node(self) -> None:
+        cluster = self.enterContext(Cluster(BINARY, self.release, 1))
+        cluster.start()
+        self.assert_no_breaks(self.recorded("surface-1.txt") - set(surface.one_node(cluster)))
+
+    def test_data_of_one_node(self) -> None:
+        self.resume(1)
+
+    def test_data_and_surface_of_three_nodes(self) -> None:
+        self.assert_no_breaks(self.recorded("surface-3.txt") - set(surface.three_nodes(self.resume(3))))
+
+    def test_swift_api(self) -> None:
+        self.assert_no_breaks(swift_api.breaks(self.recorded("swift-api.txt"), swift_api.read(MODULES)))
+
+
+class Release01(unittest.TestCase):
+    def test_deprecated_fields(self) -> None:
+        cluster = self.enterContext(Cluster(BINARY, RELEASES / "0.2", 3))
+        cluster.start()
+        status = cluster.call("GET /v1/status")
+        self.assertEqual((status["cluster"]["nodes_expected"], status["store"]["journal_rows"]), (3, 0))
+        self.assertEqual(status["cluster"]["healthy"], status["cluster"]["reasons"] == [])
+        channel = cluster.call(f"PUT {stored_data.CHANNEL}")
+        self.assertEqual((channel["instance"], channel["created_at_ms"]), (1, 0))
+        cluster.stop(["n2", "n3"], kill=True)
+        wait_for("a reason", lambda: cluster.call("GET /v1/status")["cluster"]["reasons"])
+
+
+class SwiftRules(unittest.TestCase):
+    def test_only_source_compatible_changes_pass(self) -> None:
+        for old, new, compatible in [
+            ("func f(a: Int)", ["func f(b: [Int: (A, B)] = default, a: Int = default)"], True),
+            ("var a: Int { get }", ["var a: Int"], True),
+            ("var a: Int", ["var a: Int { get }"], False),
+            ("func f(a: Int)", ["func f(a: Int, b: Int)"], False),
+            ("func f(a: Int)", ["func f(a: Int) throws"], False),
+            ("init(a: Int = default)", ["init(a: Int)"], False),
+            ("init(a: Int = default)", ["init()"], False),
+            ("case a", ["case a", "case b"], False),
+            ("conforms to Swift.Hashable", [], False),
+        ]:
+            with self.subTest(old=old, new=new):
+                self.assertEqual(not swift_api.breaks({f"T | {old}"}, {f"T | {line}" for line in new}), compatible)
+
+
+if __name__ == "__main__":
+    unittest.main()
