@@ -13,6 +13,9 @@ stage "format"
 swift format lint --strict --recursive Package.swift Sources Tests
 echo "format: $(git ls-files '*.swift' | wc -l) Swift files"
 
+stage "shell and Python lint"
+Deploy/lint.sh
+
 stage "alerts"
 promtool test rules Deploy/monitoring/alerts-test.yaml
 
@@ -26,34 +29,51 @@ stage "release build"
 build_release
 
 stage "tests"
+export CARILLON_BINARY="$carillon"
 log=.build/tests.log
-status=0
-# A test that hangs is to be seen in the log, and not to take all the time that there is.
-CARILLON_BINARY="$carillon" timeout 2400 swift test --skip-build "$@" >"$log" 2>&1 || status=$?
-grep -aE '^. Suite .* (passed|failed)|^✘|error:|Fatal|^. Test run' "$log" || true
-# Where all tests run at once on a slow machine, one may wait longer for its turn than it waits for anything. Three at
-# most get a second run, alone, and are named: whoever fails there has failed.
-unsteady=()
-if [ "$status" -ne 0 ] && grep -qaE '^✘ Test run' "$log" && ! grep -qaE 'Fatal error|crashed' "$log"; then
-    mapfile -t unsteady < <(grep -aoE '^✘ Test [A-Za-z0-9_]+\(' "$log" | cut -d' ' -f3 | tr -d '(' | sort -u)
-    if [ ${#unsteady[@]} -gt 0 ] && [ ${#unsteady[@]} -le 3 ]; then
-        status=0
-        for name in "${unsteady[@]}"; do
-            CARILLON_BINARY="$carillon" swift test --skip-build --filter "/$name\\(" >"$log.again" 2>&1 || status=$?
-            grep -qE '^✔ Test run with [1-9][0-9]* test' "$log.again" || status=1
-            cat "$log.again" >>"$log"
-        done
-    fi
+logs=()
+runs=()
+
+start_tests() { # NAME COMMAND...: runs in the background, with a time limit in case a test hangs
+    logs+=(".build/tests-$1.log")
+    timeout 2400 "${@:2}" >"${logs[-1]}" 2>&1 &
+    runs+=($!)
+}
+
+trap 'kill "${runs[@]}" 2>/dev/null || true' EXIT
+if [ $# -gt 0 ]; then
+    start_tests selected swift test --skip-build --no-parallel "$@"
+else
+    # The tests of one process share a thread for each CPU, so a test with a real deadline can time out while it waits
+    # behind simulations. Such tests run one at a time in processes of their own. The rest get a lower priority.
+    bundle=("$PWD/.build/debug/carillonPackageTests.xctest" --testing-library swift-testing)
+    end_to_end='^EndToEndTests\.'
+    node='^NodeTests\.'
+    pure='^(API|Cluster|Codes|Decoder|Delivery|Gateway|LiveActivity|Pages|Simulated(APNs|Cluster)|Tidy|Wire)Tests\.'
+    start_tests end-to-end "${bundle[@]}" --no-parallel --filter "$end_to_end"
+    start_tests node "${bundle[@]}" --no-parallel --filter "$node"
+    start_tests integration "${bundle[@]}" --no-parallel --skip "$end_to_end|$node|$pure"
+    start_tests releases python3 Tests/Compatibility/test_releases.py
+    start_tests pure nice "${bundle[@]}" --filter "$pure"
 fi
-# An exit status of 0 is not enough: a run that found no test must fail too.
-passed=$(grep -aoE '^(✔|✘) Test run with [1-9][0-9]* tests' "$log" | grep -oE '[0-9]+' | head -n 1 || true)
-if [ "$status" -ne 0 ] || [ -z "$passed" ]; then
+status=0
+passed=0
+for index in "${!runs[@]}"; do
+    wait "${runs[index]}" || status=$?
+    # A run that found no test fails too.
+    count=$(sed -nE 's/^(✔ Test run with|Ran) ([0-9]+) test.*/\2/p' "${logs[index]}" | tail -n 1)
+    if [ "${count:-0}" -eq 0 ] && [ "$status" -eq 0 ]; then status=1; fi
+    passed=$((passed + ${count:-0}))
+done
+trap - EXIT
+cat "${logs[@]}" >"$log"
+grep -aE '^. Suite .* (passed|failed)|^✘|error:|Fatal|^. Test run|^(FAIL|ERROR): |^Ran ' "$log" || true
+if [ "$status" -ne 0 ]; then
     # A process that crashed has said why long before its end, where the backtraces of all its threads stand.
     grep -aE -m 5 -B 3 -A 40 'crashed|Assertion failed|\.cpp:[0-9]+\)|retain count' "$log" || true
-    tail -n 40 "$log"
-    echo "tests: ended with $status; the whole output is in $log" >&2
+    tail -n 20 "${logs[@]}"
+    echo "tests: failed with exit status $status; the full output is in $log" >&2
     exit 1
 fi
 stage "done"
-if [ ${#unsteady[@]} -gt 0 ]; then echo "failed among all others, and passed alone: ${unsteady[*]}"; fi
 echo "$passed passed, 0 failed"

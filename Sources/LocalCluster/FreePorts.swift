@@ -3,6 +3,9 @@ internal import Codes
 
 /// Ports of 127.0.0.1 that nobody listens on at this moment.
 enum FreePorts {
+    /// Below Linux's ephemeral ports, which the kernel may give to any other socket while a node is down.
+    private static let range: Range<UInt16> = 10_000..<32_768
+
     static func choose(_ count: Int) throws(Fault) -> [UInt16] {
         var sockets: [Int32] = []
         defer { for descriptor in sockets { close(descriptor) } }
@@ -13,7 +16,12 @@ enum FreePorts {
             var address = sockaddr_in()
             address.sin_family = sa_family_t(AF_INET)
             address.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
-            guard bound(descriptor, &address) else {
+            let first = UInt16.random(in: range)
+            let found = [first..<range.upperBound, range.lowerBound..<first].joined().first { port in
+                address.sin_port = port.bigEndian
+                return bound(descriptor, &address)
+            }
+            guard found != nil else {
                 throw Fault(.internalTrouble, "no free port: " + String(cString: strerror(crl_errno())))
             }
             ports.append(UInt16(bigEndian: address.sin_port))

@@ -64,13 +64,16 @@ final class NodeTrio {
         return try TestSettings.make(variables, directory: directory)
     }
 
-    /// Ports that were free just now.
+    /// Ports that were free just now, below the ephemeral range from which the kernel serves other sockets.
     private static func freePorts(_ count: Int) throws -> [String] {
         let context = MessagingContext()
-        let held = try (0..<count).map { _ in
-            try ProducerPort(context: context, endpoint: "tcp://127.0.0.1:*", security: .insecure)
-        }
+        var held: [ProducerPort] = []
         defer { for port in held { port.close() } }
+        for number in (10_000..<32_768).shuffled() where held.count < count {
+            let port = try? ProducerPort(context: context, endpoint: "tcp://127.0.0.1:\(number)", security: .insecure)
+            if let port { held.append(port) }
+        }
+        guard held.count == count else { throw Fault(.internalTrouble, "no free port") }
         return held.map { String($0.endpoint.split(separator: ":").last ?? "") }
     }
 
