@@ -1,0 +1,15 @@
+import Codes
+import LiveActivity
+import Overview
+import Terminal
+import Testing
+
+@testable import carillon
+
+/// The CLI against nodes of an earlier release.
+@Suite struct OlderNodeTests {
+    @Test func nodesThatReportNoReplicaCountGetNoWarningAboutIt() {
+        let health = ClusterHealth(SampleAnswers.status { $1.with("copies", value: .null) })
+        #expect(health.isHealthy && health.troubles.isEmpty)
+    }
+}
