@@ -34,6 +34,7 @@ let bindings: [Target] = [
     .systemLibrary(name: "CMicroHTTP"),
     .systemLibrary(name: "COpenSSL"),
     .systemLibrary(name: "CSQLite"),
+    .systemLibrary(name: "CZlib"),
     .systemLibrary(name: "CLinux"),
     .target(name: "CToml", linkerSettings: [.linkedLibrary("tomlplusplus")]),
 ]
@@ -74,7 +75,7 @@ let shells: [Target] = [
         "Web",
         [
             "Codes", "LiveActivity", "Wire", "API", "Overview", "Pages", "Loops", "HTTP2", "CMicroHTTP", "COpenSSL",
-            "CLinux",
+            "CZlib", "CLinux",
         ]),
     module("CarillonClient", ["Codes", "LiveActivity", "Wire", "Loops", "Messaging"]),
 ]

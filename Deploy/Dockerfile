@@ -13,7 +13,7 @@ FROM ${SWIFT_IMAGE} AS build
 RUN apt-get update -qq \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends \
         libzmq3-dev libnghttp2-dev libssl-dev libsqlite3-dev libtomlplusplus-dev libjemalloc-dev \
-        libmicrohttpd-dev \
+        libmicrohttpd-dev zlib1g-dev \
     && rm -rf /var/lib/apt/lists/*
 WORKDIR /build
 # Tests come along because the package names them; nothing of them is built.
@@ -33,7 +33,7 @@ LABEL org.opencontainers.image.title="Carillon" \
 RUN apt-get update -qq \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends \
         ca-certificates libzmq5 libnghttp2-14 libssl3 libsqlite3-0 libtomlplusplus3 libjemalloc2 libstdc++6 \
-        libmicrohttpd12 \
+        libmicrohttpd12 zlib1g \
     && rm -rf /var/lib/apt/lists/* \
     && groupadd --system --gid 900 carillon \
     && useradd --system --uid 900 --gid 900 --home-dir /var/lib/carillon --shell /usr/sbin/nologin carillon \

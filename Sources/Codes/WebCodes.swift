@@ -2,40 +2,46 @@ extension Code {
     /// No token came with the request.
     public static let tokenMissing = Code(
         "CRL-W100", "token-missing", "The request has no token.",
-        "Send the header `Authorization: Bearer TOKEN`; carillon keys new --role producer --http NAME makes one.",
+        "Send `Authorization: Bearer TOKEN`. Create a token with carillon keys new --role producer --http NAME.",
         exit: .permission
     )
     /// Nobody's token.
     public static let tokenUnknown = Code(
-        "CRL-W101", "token-unknown", "The token is nobody's here.",
-        "See that the file keys/ROLE/NAME.token is on this node, and that the token was copied whole.",
+        "CRL-W101", "token-unknown", "This node does not recognize the token.",
+        "Check that keys/ROLE/NAME.token exists on this node and that the token is complete.",
         exit: .permission)
     /// A token whose time is over.
     public static let tokenExpired = Code(
         "CRL-W102", "token-expired", "The token has expired.",
-        "Make the next one: carillon keys new --role producer --http NAME.", exit: .permission)
+        "Create a new one: carillon keys new --role producer --http NAME.", exit: .permission)
     /// There is nothing at the path.
     public static let unknownPath = Code(
-        "CRL-W103", "unknown-path", "There is nothing at this path.",
-        "See the paths in Docs/Protocol/HTTP.md, and write a slash inside of a name as %2F.")
+        "CRL-W103", "unknown-path", "No route matches this path.",
+        "See the routes in /v1/openapi.json or Docs/Protocol/HTTP.md.")
     /// The path takes other methods.
     public static let unknownMethod = Code(
-        "CRL-W104", "unknown-method", "This path does not take this method.", "Use one that the header `Allow` names.")
+        "CRL-W104", "unknown-method", "The method is not allowed for this path.",
+        "Check the path, or use a method from the `Allow` header.")
     /// A body above the limit.
     public static let bodyTooLong = Code(
-        "CRL-W105", "body-too-long", "The body is longer than this path takes.", "Send less at once.")
+        "CRL-W105", "body-too-long", "The request body is too large.", "Send a smaller body, or split the batch.")
     /// A token file that says nothing.
     public static let tokenMalformed = Code(
-        "CRL-W106", "token-malformed", "The file holds no hash of a token.",
-        "Remove it and make another: carillon keys new --role producer --http NAME.", exit: .config)
+        "CRL-W106", "token-malformed", "The token file does not contain a valid token hash.",
+        "Remove it and create a new token: carillon keys new --role producer --http NAME.", exit: .config)
     /// The file `NAME.next.token` is there already.
     public static let tokenExists = Code(
-        "CRL-W107", "token-exists", "The last change of this name's token is not finished.",
-        "When everybody uses the newer token, finish it on every node: mv NAME.next.token NAME.token.",
+        "CRL-W107", "token-exists", "A rotation of this token is still in progress.",
+        "Once all clients use the new token, run on every node: mv NAME.next.token NAME.token.",
         exit: .cannotCreate)
+    /// A compression format that the node cannot decode.
+    public static let unsupportedEncoding = Code(
+        "CRL-W108", "unsupported-encoding", "The Content-Encoding is not supported.",
+        "Send the body uncompressed, or use gzip or deflate.")
 
     /// Area W: what HTTP may say that the producer protocol cannot.
     static let webCodes: [Code] = [
         tokenMissing, tokenUnknown, tokenExpired, unknownPath, unknownMethod, bodyTooLong, tokenMalformed, tokenExists,
+        unsupportedEncoding,
     ]
 }

@@ -48,6 +48,7 @@ extension Gateway {
             } else {
                 session.credit.answerRequest()
             }
+            let response = warn(of: request.warnings, in: response)
             effects.append(.answer(response, to: session.connection))
             closeIfDone(session)
         case .peer(let call): tell(call, response)
@@ -57,6 +58,14 @@ extension Gateway {
         case .newChannel(let key): newChannels.answered(key, response.message)
         case .movedEvent(let number): hearStatus(response.message, ofMoved: number)
         }
+    }
+
+    /// Adds warnings to an acknowledgement, and counts them unless the event is a duplicate.
+    private mutating func warn(of warnings: [WireFinding], in response: Response) -> Response {
+        guard !warnings.isEmpty, case .ack(var ack) = response.message else { return response }
+        ack.warnings = warnings
+        for warning in warnings where !ack.repeated { counters.warnings[warning.rule, default: 0] += 1 }
+        return .message(.ack(ack))
     }
 
     /// Answers a `bye` and closes its session, once every other request has its answer.

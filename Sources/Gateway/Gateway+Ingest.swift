@@ -24,7 +24,9 @@ extension Gateway {
         case .failure(let fault): refuse(undecodable: fault, isWithinRate, session.user, connection)
         case .success(let request) where !isWithinRate: refuseForRate(request.sequence, session.user, connection)
         case .success(let request) where session.bye != nil:
-            answer(.nack(Nack(.overloaded, sequence: request.sequence, detail: "bye was said")), to: connection)
+            answer(
+                .nack(Nack(.overloaded, sequence: request.sequence, detail: "The session is closing after `bye`")),
+                to: connection)
         case .success(.hello): meet(message, connection, isCounted: true, now: now, who: who)
         case .success(let request) where mayBeOutdated(session, now: now) && request.dependsOnOrder:
             answer(.nack(refusal(ofOutdated: request.sequence, session)), to: connection)
@@ -46,7 +48,7 @@ extension Gateway {
 
     private func refusal(ofOutdated sequence: Int64, _ session: Session) -> Nack {
         guard session.isGreetedByDoor else { return Nack(.helloRequired, sequence: sequence) }
-        return Self.outdated(sequence, because: "the node has stood still")
+        return Self.outdated(sequence, because: "The node was paused")
     }
 
     /// Handles a message from a connection without a session, or a repeated `hello`.
@@ -86,7 +88,8 @@ extension Gateway {
 
     private func noPlace(_ sequence: Int64) -> Nack {
         Nack(
-            .overloaded, sequence: sequence, detail: "\(sessions.capacity) producers are connected",
+            .overloaded, sequence: sequence,
+            detail: "The node has reached `limits.producers` = \(sessions.capacity) sessions",
             retryMilliseconds: 5000)
     }
 
@@ -101,14 +104,16 @@ extension Gateway {
 
     private mutating func refuseForRate(_ sequence: Int64, _ user: String, _ connection: Connection) {
         effects.append(.overLimit(user: user, .requestsPerSecond))
-        let nack = Nack(.producerLimit, sequence: sequence, field: "requests_per_second", retryMilliseconds: 1000)
+        let detail = CallerLimit.requestsPerSecond.reached(by: user, value: settings.limits(of: user).requestsPerSecond)
+        let nack = Nack(
+            .producerLimit, sequence: sequence, detail: detail, field: "requests_per_second", retryMilliseconds: 1000)
         answer(.nack(nack), to: connection)
     }
 
     /// Reports that a user has given more commands than the audit log takes, and returns the refusal.
     mutating func noteTooManyCommands(_ sequence: Int64, _ user: String) -> Nack {
         effects.append(.overLimit(user: user, .commands))
-        let detail = "more than \(Allowance.commandsPerSecond) audited commands a second; this limit has no setting"
+        let detail = "\(user) has reached the fixed limit of \(Allowance.commandsPerSecond) audited commands per second"
         return Nack(.producerLimit, sequence: sequence, detail: detail, retryMilliseconds: 1000)
     }
 
@@ -129,7 +134,8 @@ extension Gateway {
             effects.append(.overLimit(user: session.user, .connections))
             effects.append(.session(session.who, client: hello.client, refusal: .producerLimit))
             let nack = Nack(
-                .producerLimit, sequence: hello.sequence, detail: "\(most) sessions of \(session.user) are open",
+                .producerLimit, sequence: hello.sequence,
+                detail: CallerLimit.connections.reached(by: session.user, value: most),
                 field: "connections", retryMilliseconds: 5000)
             return answer(.nack(nack), to: connection)
         }
@@ -164,9 +170,11 @@ extension Gateway {
     private mutating func take(_ request: ProducerMessage, from session: Session, _ core: NodeCore, now: Moment) {
         guard let role = session.role, role.has(request.right) else {
             effects.append(.command(AuditedCommand(request, of: session), refusal: Code.notAllowed.slug))
-            let detail = "the certificate of \(session.user) has the role \(session.role?.rawValue ?? "")"
+            let detail =
+                "\(session.user) has the role \(session.role?.rawValue ?? ""), which does not allow this request"
             return answer(
-                .nack(Nack(.notAllowed, sequence: request.sequence, detail: detail)), to: session.connection)
+                .nack(Nack(.notAllowed, sequence: request.sequence, detail: detail, field: "role")),
+                to: session.connection)
         }
         guard
             request.weight == 1 || role == .admin
@@ -214,8 +222,9 @@ extension Gateway {
         counters.events += 1
         guard session.credit.takePublish() else {
             counters.overCredit += 1
+            let detail = "Credit exceeded: too many events await a response (`limits.credit` = \(settings.credit))"
             let nack = Nack(
-                .overloaded, sequence: publish.sequence, detail: "beyond the credit", retryMilliseconds: 100)
+                .overloaded, sequence: publish.sequence, detail: detail, retryMilliseconds: 100)
             return answer(.nack(nack), to: session.connection)
         }
         if let nack = inspect(publish, session, core, now: now) {
@@ -230,79 +239,49 @@ extension Gateway {
         let sequence = publish.sequence
         guard takesEvents else { return Nack(.draining, sequence: sequence, retryMilliseconds: 1000) }
         guard let app = appIndex(publish.target.name.appBytes) else {
-            return Nack(.unknownApp, sequence: sequence, field: "app")
+            return Nack(unknownApp: publish.target.name.app, sequence: sequence)
         }
         let key = publish.target.name
         if let nack = refusal(of: key, app, session, sequence) { return nack }
-        if let nack = refusal(ofPlaces: publish, app, session) { return nack }
-        let kind: RequestKind =
-            key.kind == .channel ? .broadcast : publish.event == .start ? .start : .device
-        let linter = settings.linters.linter(app: app, name: key.ownNameBytes)
-        let report = linter.lint(publish.payload.span, as: kind, nowMilliseconds: now.wallMilliseconds)
-        if let error = report.firstError { return refusal(error, report, publish) }
-        guard let event = report.event, let layout = report.layout else {
-            return Nack(.lintFailed, sequence: sequence)
+        let review = EventReview(publish, app: app, settings.linters, nowMilliseconds: now.wallMilliseconds)
+        if let nack = refusal(ofPlaces: publish, isStart: review.isStart, app, session) { return nack }
+        switch review.verdict {
+        case .refused(let nack): return nack
+        case .accepted(let inspection):
+            effects.append(.step(eventID: publish.id.bytes, .taken(from: session.user)))
+            let warnings = review.warnings { core.servesChannel(id: $0, app: app) }
+            let call = Call(caller: .session(session.serial), user: session.userBytes, warnings: warnings)
+            let event = review.routed
+            if !waitsForNewChannel(event, inspection, call, session, app: app, core, now: now) {
+                accept(event, inspection, call, app: app, core, now: now)
+            }
+            return nil
         }
-        guard publish.event == nil || publish.event == event else {
-            return Nack(
-                .badField, sequence: sequence, detail: "the payload's event is \(event.name)", field: "event")
-        }
-        if let activity = publish.activity {
-            // The payload also goes to device tokens, so it must meet their smaller size limit too.
-            let linter = settings.linters.linter(app: app, name: activity.name.ownNameBytes)
-            let own = linter.lint(publish.payload.span, as: .device, nowMilliseconds: now.wallMilliseconds)
-            if let error = own.firstError { return refusal(error, own, publish) }
-        }
-        effects.append(.step(eventID: publish.id.bytes, .taken(from: session.user)))
-        let isStart = event == .start
-        let inspection = Inspection(
-            event: event, layout: layout,
-            attributesType: isStart ? Array(report.attributesTypeRange.map { publish.payload[$0] } ?? []) : [],
-            followsChannel: isStart && report.followsChannel)
-        let call = Call(caller: .session(session.serial), user: session.userBytes)
-        if !waitsForNewChannel(publish, inspection, call, session, app: app, core, now: now) {
-            accept(publish, inspection, call, app: app, core, now: now)
-        }
-        return nil
     }
 
     /// Checks the optional targets of an event: a second name, and the user or device of a start.
-    private func refusal(ofPlaces publish: Publish, _ app: UInt16, _ session: Session) -> Nack? {
+    private func refusal(ofPlaces publish: Publish, isStart: Bool, _ app: UInt16, _ session: Session) -> Nack? {
         if let second = publish.activity?.name.ownNameBytes, !mayUse(second, of: app, session) {
             return Nack(.notAllowed, sequence: publish.sequence, field: "activity")
         }
-        guard publish.event == .start, publish.target.name.kind == .activity else { return nil }
-        guard !publish.user.isEmpty || !publish.device.isEmpty else {
+        guard isStart, publish.target.name.kind == .activity else { return nil }
+        guard publish.hasAudience else {
             return Nack(
-                .badField, sequence: publish.sequence, detail: "a start names the user or the device it is for",
+                .badField, sequence: publish.sequence, detail: "A start needs `user` or `device`",
                 field: "user")
         }
         let isAllowed = settings.access.allows(
             user: session.user, role: session.role, app: settings.apps[Int(app)], startsFor: Array(publish.user.utf8))
-        let detail = "\(session.user) may start no activities on this user's devices: see `starts` in cluster.toml"
+        let detail = "\(session.user) may not start activities for this user: add the user's prefix to `starts`"
         return isAllowed ? nil : Nack(.notAllowed, sequence: publish.sequence, detail: detail, field: "user")
-    }
-
-    private func refusal(_ error: Finding, _ report: PayloadReport, _ publish: Publish) -> Nack {
-        let findings = report.findings.map { finding in
-            let place = JSONLocation(of: finding.offset, in: publish.payload.span)
-            return WireFinding(
-                rule: finding.code.slug, severity: .init(rawValue: finding.severity.name) ?? .error, path: finding.path,
-                text: finding.detail.isEmpty ? finding.code.meaning : finding.detail,
-                line: UInt32(clamping: place.line), column: UInt32(clamping: place.column))
-        }
-        let code: Code = error.code == .bodyTooLarge ? .tooLarge : .lintFailed
-        return Nack(
-            code, sequence: publish.sequence, detail: "\(error.code.slug) at \(error.path)", findings: findings)
     }
 }
 
 extension ProducerMessage {
-    /// Whether it must be refused when it is late. A start, which alone names a user or device, undoes no newer state,
-    /// and neither does an event with a revision.
+    /// Whether it must be refused when it is late. Neither a start nor an event with a revision undoes a newer state.
     var mayUndoLaterOne: Bool {
         guard case .publish(let publish) = self else { return dependsOnOrder }
-        return publish.revision == nil && publish.user.isEmpty && publish.device.isEmpty
+        return publish.revision == nil && !publish.isPushToStart
     }
 
     /// Whether its effect depends on its order among its caller's requests.

@@ -33,7 +33,7 @@ extension Gateway {
         if let name = query.name { return core.routeLook(name, now: now) }
         guard let node = query.node, node != settings.node else { return .here }
         guard let member = core.member(named: node), core.member(member.id)?.state == .alive else {
-            return .nowhere(Fault(.noAnswer, "\(node) does not answer"))
+            return .nowhere(Fault(.noAnswer, "\(node) is not responding"))
         }
         return .node(member)
     }

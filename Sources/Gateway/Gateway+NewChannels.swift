@@ -23,7 +23,9 @@ extension Gateway {
             return true
         }
         guard newChannels.hasRoom(for: call.user) else {
-            refuse(pending(publish.sequence, .publish, call), Fault(.overloaded, "too many wait for new channels"))
+            refuse(
+                pending(publish.sequence, .publish, call),
+                Fault(.overloaded, "Too many events are waiting for channel creation"))
             return true
         }
         var held: Half = (publish, call)

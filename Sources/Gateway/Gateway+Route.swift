@@ -94,7 +94,9 @@ extension Gateway {
     mutating func request(_ request: ProducerMessage, _ session: Session, _ core: NodeCore, now: Moment) {
         guard session.credit.takeRequest() else {
             let nack = Nack(
-                .overloaded, sequence: request.sequence, detail: "too many unanswered requests", retryMilliseconds: 100)
+                .overloaded, sequence: request.sequence,
+                detail: "The session has reached the fixed limit of \(ProducerProtocol.unansweredRequestsMax) requests",
+                retryMilliseconds: 100)
             return answer(.nack(nack), to: session.connection)
         }
         let audited = session.audited(request)
@@ -254,7 +256,7 @@ extension Gateway {
     func pending(_ sequence: Int64, _ kind: PendingRequest.Kind, _ call: Call) -> PendingRequest {
         PendingRequest(
             sequence: sequence, kind: kind, takenAtNanoseconds: nanoseconds, caller: call.caller, user: call.user,
-            audited: call.audited)
+            audited: call.audited, warnings: call.warnings)
     }
 
     /// Remembers a request that this node's core answers.

@@ -25,7 +25,7 @@ extension Gateway {
         stage = .handingOver
         let others = core.state.present.map(\.member).filter { $0.id != core.id && !$0.producers.isEmpty }
         let goAway = GoAway(
-            reason: "the node stops", endpoints: others.prefix(16).map(\.producers), afterMilliseconds: 1000)
+            reason: "the node is shutting down", endpoints: others.prefix(16).map(\.producers), afterMilliseconds: 1000)
         for serial in sessions.serials {
             guard let session = sessions[serial] else { continue }
             answer(.goAway(goAway), to: session.connection)

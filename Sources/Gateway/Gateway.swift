@@ -147,13 +147,13 @@ public struct Gateway {
     func refusal(ofWaiting request: ProducerMessage, since: Int64, _ core: NodeCore, now: Moment) -> Nack? {
         guard now.bootMilliseconds - since > Self.waitMillisecondsMax, request.mayUndoLaterOne else { return nil }
         guard core.present.count > 1 || core.members.count > 1 else { return nil }
-        return Self.outdated(request.sequence, because: "the wait on \(settings.node) was long")
+        return Self.outdated(request.sequence, because: "The request was queued on \(settings.node) for too long")
     }
 
     /// The refusal of a change that a later one may have overtaken.
     static func outdated(_ sequence: Int64, because reason: String) -> Nack {
         Nack(
-            .overloaded, sequence: sequence, detail: "\(reason), and the request may be outdated",
+            .overloaded, sequence: sequence, detail: "\(reason), so a newer request may have overtaken this one",
             retryMilliseconds: doubtMilliseconds)
     }
 
@@ -165,7 +165,7 @@ public struct Gateway {
         askAboutMovedEvents(core, now: now)
         for request in requests.takeLate(now: now.bootMilliseconds) {
             counters.late += 1
-            refuse(request, Fault(.noAnswer, "too few of the key's copies are confirmed; see `carillon status`"))
+            refuse(request, Fault(.noAnswer, "Too few replicas confirmed the write; run `carillon status`"))
         }
     }
 
@@ -199,6 +199,8 @@ public struct GatewayCounters: Hashable, Sendable {
     public var batches: UInt64 = 0
     /// Events refused during inspection.
     public var refused: UInt64 = 0
+    /// Warnings returned with accepted events, by rule.
+    public var warnings: [String: UInt64] = [:]
     /// Events beyond their session's credit.
     public var overCredit: UInt64 = 0
     /// Sessions ended because their certificate was revoked.

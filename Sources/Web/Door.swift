@@ -46,7 +46,7 @@ public struct DoorNode: Sendable {
     /// Where requests to the core go.
     public let asked: Mailbox<DoorRequest>
     /// Returns the limit that the named caller would reach with these connections and bytes, or nil.
-    public let limitReached: @Sendable (_ name: String, _ connections: Int, _ bytes: Int) -> String?
+    public let limitReached: @Sendable (_ name: String, _ connections: Int, _ bytes: Int) -> Fault?
     /// Counts a batch that was refused because the named caller has too many lines under way.
     public let batchRefused: @Sendable (_ name: String) -> Void
     /// Counts a request that was refused because the named caller has used up its `WorkBudget`.
@@ -62,7 +62,7 @@ public struct DoorNode: Sendable {
 
     /// Creates the value from its mailbox and callbacks.
     public init(
-        asked: Mailbox<DoorRequest>, limitReached: @escaping @Sendable (String, Int, Int) -> String?,
+        asked: Mailbox<DoorRequest>, limitReached: @escaping @Sendable (String, Int, Int) -> Fault?,
         batchRefused: @escaping @Sendable (String) -> Void, workRefused: @escaping @Sendable (String) -> Void,
         linter: @escaping @Sendable (AccessTokens.Owner, Target) -> Result<PayloadLinter, Fault>,
         figures: @escaping @Sendable (JSONValue) -> String, refused: @escaping @Sendable (Fault, String) -> Void,

@@ -15,9 +15,8 @@ import Testing
     }
 
     @Test(arguments: [
-        ("publish /nowhere --app a --activity b --device d", "--device"),
+        ("publish /nowhere --app a --activity b --event end --device d", "--device"),
         ("publish /nowhere --app a --activity b --event end --user u", "--user"),
-        ("publish /nowhere --app a --activity b --event update --fallback", "--fallback"),
         ("publish /nowhere --app a --activity b --event start --user u --device=", "--device"),
         ("publish /nowhere --app a --activity b --event start --user= --device d", "--user"),
         ("register ab --app a --kind start --attributes-type T --device d --activity b", "--activity"),

@@ -232,7 +232,7 @@ extension GatewayMessage {
     fileprivate var word: String {
         switch self {
         case .ready(let ready): "ready, credit \(ready.credit)"
-        case .ack(let ack): ack.repeated ? "ack again" : "ack"
+        case .ack(let ack): ([ack.repeated ? "ack again" : "ack"] + ack.warnings.map(\.rule)).joined(separator: " ")
         case .nack(let nack): nack.slug
         case .credit(let credit): "credit \(credit)"
         case .bye: "bye"

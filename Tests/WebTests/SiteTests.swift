@@ -15,7 +15,7 @@ import Wire
         let client = try world.client()
         client.send("GET \(path) HTTP/1.1\r\nHost: evil.example:7781\r\n\r\n")
         let answer = try client.answer()
-        #expect(answer.body.contains("does not answer as evil.example"))
+        #expect(answer.body.contains("refuses requests for the host evil.example"))
     }
 
     @Test func aFollowerWithoutAStreamIsToldToComeLater() throws {
@@ -88,7 +88,7 @@ import Wire
         world.say(.nack(Nack(.unknownChannel, sequence: open[0].number)))
         _ = try open[0].client.answer()
         open[0].client.request("POST", "/v1/apps/cricket/events", [], "x")
-        #expect(try open[0].client.answer().status == 202)
+        #expect(try open[0].client.answer().status == 400)
     }
 
     @Test(arguments: [0, 30]) func aBurstOfReceiptsDoesNotCutAPromptReader(stalled: Int) throws {

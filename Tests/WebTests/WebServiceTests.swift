@@ -35,7 +35,9 @@ import Wire
                 settings,
                 DoorNode(
                     asked: asked,
-                    limitReached: { _, connections, _ in connections > connectionsMax ? "connections" : nil },
+                    limitReached: { _, connections, _ in
+                        connections > connectionsMax ? Fault(.producerLimit, at: "connections") : nil
+                    },
                     batchRefused: { _ in refused.withLock { $0.append("batch") } },
                     workRefused: { _ in refused.withLock { $0.append("work") } },
                     linter: { owner, target in

@@ -20,6 +20,7 @@ extension APIRequest {
 
     /// The answer to many events: a line for each, in their order.
     public func answer(_ answers: [(item: Item, answer: HTTPAnswer)]) -> HTTPAnswer {
+        if let refusal = refusal(ofBatch: answers) { return refusal }
         var body: [UInt8] = []
         for (item, answer) in answers {
             var json = JSONWriter()
@@ -32,6 +33,13 @@ extension APIRequest {
             body += json.bytes + [UInt8(ascii: "\n")]
         }
         return HTTPAnswer(route.success, body, contentType: "application/x-ndjson")
+    }
+
+    /// The refusal of a whole batch: no event is readable, or the caller cannot publish to the app at all.
+    private func refusal(ofBatch answers: [(item: Item, answer: HTTPAnswer)]) -> HTTPAnswer? {
+        guard !answers.contains(where: { $0.answer.status == route.success }) else { return nil }
+        if answers.allSatisfy({ (try? $0.item.get()) == nil }) { return answers.first?.answer }
+        return answers.first { $0.answer.refusesWholeApp }?.answer
     }
 
     /// Whether the answer has one line per event (NDJSON).

@@ -23,6 +23,8 @@ public struct HTTPAnswer: Sendable, Hashable {
     public var header: [Field]
     /// The body.
     public var body: [UInt8]
+    /// Whether the app is unknown, or closed to the caller whatever the channel or activity.
+    private(set) var refusesWholeApp: Bool = false
 
     /// Makes an answer.
     public init(_ status: Int, _ body: [UInt8], contentType: String = "application/json", header: [Field] = []) {
@@ -39,16 +41,19 @@ extension HTTPAnswer {
         refusing code: Code, _ detail: String = "", field: String = "", retryMilliseconds: Int64? = nil,
         header: [Field] = []
     ) {
-        let nack = Nack(code, sequence: nil, detail: detail, field: field, retryMilliseconds: retryMilliseconds)
+        let retry = retryMilliseconds ?? (code.retryable ? 1000 : nil)
+        let nack = Nack(code, sequence: nil, detail: detail, field: field, retryMilliseconds: retry)
         self.init(refusing: nack)
         self.header += header
     }
 
     /// Converts a node's refusal to problem details.
     public init(refusing nack: Nack) {
-        let status = nack.nearest.httpStatus
+        // Clients retry 429 and 5xx even without Retry-After, and take 409 to mean that the event is obsolete.
+        let status = nack.needsOperator ? 422 : nack.nearest.httpStatus
         self.init(status, Self.problem(nack, status), contentType: "application/problem+json")
-        guard let retry = nack.retryMilliseconds ?? (nack.known?.retryable == true ? 1000 : nil) else { return }
+        refusesWholeApp = (status == 403 || status == 404) && (nack.field == "app" || nack.field == "role")
+        guard let retry = nack.retryMilliseconds else { return }
         header.append(Field("Retry-After", "\(max(1, retry / 1000 + (retry % 1000 > 0 ? 1 : 0)))"))
     }
 
@@ -92,6 +97,6 @@ extension Code {
         .unknownChannel: 404, .unknownKey: 404, .unknownCommand: 404, .unknownPath: 404, .unknownMethod: 405,
         .superseded: 409, .ended: 409, .dismissed: 409, .tooLarge: 413, .bodyTooLong: 413, .lintFailed: 422,
         .reusedID: 422, .producerLimit: 429, .internalTrouble: 500, .channelFailed: 502, .noAnswer: 504,
-        .unknownMember: 404, .memberLives: 409, .memberNeeded: 409,
+        .unknownMember: 404, .memberLives: 409, .memberNeeded: 409, .unsupportedEncoding: 415,
     ]
 }

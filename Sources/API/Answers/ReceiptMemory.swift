@@ -36,7 +36,7 @@ public struct ReceiptMemory: Sendable {
     }
 
     private static let gap = Array(
-        "event: gap\ndata: {\"text\":\"receipts may be missing: ask for the events whose end you do not know\"}\n\n"
+        "event: gap\ndata: {\"text\":\"receipts may be missing: query the status of pending events\"}\n\n"
             .utf8)
     /// Sent while nothing happens, so that both sides notice a lost connection.
     public static let pulse = Array(":\n\n".utf8)

@@ -28,6 +28,12 @@ public struct APIRequest: Sendable {
             }
             return .success(APIRequest(route: route, members: members, query: target.query))
         }
+        for (route, members) in Route.matches(decoded: target.path) {
+            if route.method.rawValue == method {
+                return .success(APIRequest(route: route, members: members, query: target.query))
+            }
+            if !allowed.contains(route.method.rawValue) { allowed.append(route.method.rawValue) }
+        }
         guard !allowed.isEmpty else { return .failure(Refused(HTTPAnswer(refusing: .unknownPath))) }
         let allow = HTTPAnswer.Field("Allow", allowed.joined(separator: ", "))
         return .failure(Refused(HTTPAnswer(refusing: .unknownMethod, header: [allow])))
@@ -66,20 +72,21 @@ public struct APIRequest: Sendable {
     /// Makes the requests to the node, numbered from `first` on. `nowMilliseconds` is the time since 1970.
     public func order(_ request: HTTPRequest, first: Int64, nowMilliseconds: Int64) -> Result<Order, Refused> {
         if let name = unknownQueryMember {
-            return .failure(Refused(HTTPAnswer(unknownMember: name, among: route.query, in: "the query")))
+            return .failure(Refused(HTTPAnswer(unknownMember: name, among: route.query, kind: "query parameter")))
         }
         switch route.work {
+        case .command("publish", _), .events:
+            return Result { () throws(Refused) in .ask(try events(request, first: first)) }
         case .command(let command, let fixed):
             return message(command, fixed, request, first).map { .ask([.success($0)]) }
-        case .events: return lines(request.body, first: first).map { .ask($0) }
         case .lint where request.body.isEmpty:
-            return .failure(Refused(HTTPAnswer(refusing: .malformed, "the body is empty: send a payload")))
+            return .failure(Refused(HTTPAnswer(refusing: .malformed, "The body is empty; send a payload")))
         case .lint where !members.isEmpty: return target.map { .lint($0) }
         case .lint:
             let name = query.last?.value ?? RequestKind.broadcast.name
             guard let kind = RequestKind(name: name) else {
                 let all = RequestKind.allCases.map(\.name).joined(separator: ", ")
-                return .failure(Refused(HTTPAnswer(refusing: .badField, "kind: must be one of \(all)", field: "kind")))
+                return .failure(Refused(HTTPAnswer(refusing: .badField, "`kind` must be one of \(all)", field: "kind")))
             }
             return .success(.answer(HTTPAnswer(linting: request.body, as: kind, nowMilliseconds: nowMilliseconds)))
         case .schema: return .success(.schema)
@@ -105,7 +112,8 @@ public struct APIRequest: Sendable {
         let name = channel ?? member("activity") ?? ""
         let target = Target(app: member("app") ?? "", kind: channel == nil ? .activity : .channel, name: name)
         guard let target else {
-            return .failure(Refused(HTTPAnswer(refusing: .badField, "the app's name or its own is empty or too long")))
+            return .failure(
+                Refused(HTTPAnswer(refusing: .badField, "App names have 1 to 128 bytes, other names 1 to 200")))
         }
         return .success(target)
     }
@@ -144,12 +152,13 @@ public struct APIRequest: Sendable {
         case .none, .lines, .source: break
         case .payload:
             guard let id = eventID(request) else {
-                let text = "the header Idempotency-Key is missing: name the event, and send it again with the same name"
+                let text = "The header Idempotency-Key is required: give each event an ID, and reuse it for retries"
                 return .failure(Refused(HTTPAnswer(refusing: .badField, text, field: "Idempotency-Key")))
             }
             // Bytes that are not UTF-8 have become U+FFFD, so different keys would name one event.
             guard !id.unicodeScalars.contains("\u{FFFD}") else {
-                return .failure(Refused(HTTPAnswer(refusing: .badField, "is not UTF-8", field: "Idempotency-Key")))
+                return .failure(
+                    Refused(HTTPAnswer(refusing: .badField, "The event ID is not UTF-8", field: "Idempotency-Key")))
             }
             json.member("id", id)
         case .members(let known):
@@ -158,7 +167,7 @@ public struct APIRequest: Sendable {
         json.endObject()
         frames.append(json.bytes)
         if route.takesEventID { frames.append(request.body) }
-        return Self.read(frames)
+        return read(frames)
     }
 
     private func eventID(_ request: HTTPRequest) -> String? {
@@ -167,27 +176,26 @@ public struct APIRequest: Sendable {
         return key.count > 2 && key.hasPrefix("\"") && key.hasSuffix("\"") ? String(key.dropFirst().dropLast()) : key
     }
 
-    private static func read(_ frames: [[UInt8]]) -> Result<ProducerMessage, Refused> {
+    private func read(_ frames: [[UInt8]]) -> Result<ProducerMessage, Refused> {
         ProducerMessage.decode(frames).mapError { fault in
-            let field = fault.field == "id" ? "Idempotency-Key" : fault.field
-            return Refused(HTTPAnswer(refusing: fault.code, fault.detail, field: field))
+            let field = route.takesEventID && fault.field == "id" ? "Idempotency-Key" : fault.field
+            let detail = field.isEmpty ? fault.detail : "`\(field)`: \(fault.detail)"
+            return Refused(HTTPAnswer(refusing: fault.code, detail, field: field))
         }
     }
 
-    // MARK: Many events
+    // MARK: Events
 
-    private func lines(_ body: [UInt8], first: Int64) -> Result<[Item], Refused> {
-        let lines = body.split(separator: UInt8(ascii: "\n")).filter { line in
-            !line.allSatisfy { $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: "\r") }
-        }
-        guard !lines.isEmpty else {
-            return .failure(Refused(HTTPAnswer(refusing: .malformed, "the body has no line with an event")))
-        }
+    private func events(_ request: HTTPRequest, first: Int64) throws(Refused) -> [Item] {
+        let headers = try APNsHeaders(request)
+        guard hasLines else { return [.success(headers.apply(to: try message("publish", [:], request, first).get()))] }
+        let lines = try BatchBody.events(in: request.body)
+        guard !lines.isEmpty else { throw Refused(HTTPAnswer(refusing: .malformed, "The batch has no events")) }
         guard lines.count <= Self.linesMax else {
-            let text = "\(lines.count) events, at most \(Self.linesMax)"
-            return .failure(Refused(HTTPAnswer(refusing: .bodyTooLong, text)))
+            let text = "The batch exceeds the fixed limit of \(Self.linesMax) events"
+            throw Refused(HTTPAnswer(refusing: .bodyTooLong, text))
         }
-        return .success(lines.enumerated().map { event(Array($1), first + Int64($0)) })
+        return lines.enumerated().map { event(Array($1), first + Int64($0)).map(headers.apply) }
     }
 
     /// Reads `{"channel":"match/7","id":"goal-1","payload":{…}}`; the payload's bytes stay as they are.
@@ -205,9 +213,9 @@ public struct APIRequest: Sendable {
         }
         if let refusal { return .failure(Refused(refusal)) }
         guard let payload else {
-            return .failure(Refused(HTTPAnswer(refusing: .badField, "payload: missing", field: "payload")))
+            return .failure(Refused(HTTPAnswer(refusing: .badField, "`payload` is required", field: "payload")))
         }
         json.endObject()
-        return Self.read([ProducerProtocol.tag, json.bytes, payload])
+        return read([ProducerProtocol.tag, json.bytes, payload])
     }
 }

@@ -1,7 +1,10 @@
 /// An HTTP request before authentication and validation.
 public struct HTTPRequest: Sendable {
     /// The header fields that the API reads, in lower case. Others are ignored.
-    public static let fields = ["authorization", "host", "idempotency-key", "last-event-id", "origin"]
+    public static let fields = [
+        "apns-expiration", "apns-priority", "authorization", "content-encoding", "host", "idempotency-key",
+        "last-event-id", "origin",
+    ]
 
     /// The method, as it was sent.
     public var method: String
@@ -33,7 +36,7 @@ public struct HTTPTarget {
 
     /// Parses a request target; nil if it is not a path, has invalid escapes, or has too many query members.
     public init?(_ target: String) {
-        let halves = target.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
+        let halves = Self.withoutAuthority(target).split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
         guard let path = halves.first, path.hasPrefix("/") else { return nil }
         var parts: [String] = []
         for part in path.dropFirst().split(separator: "/", omittingEmptySubsequences: false) {
@@ -51,6 +54,14 @@ public struct HTTPTarget {
             }
         }
         (self.path, self.query) = (parts, query)
+    }
+
+    /// Removes the scheme and host of an absolute-form target (RFC 9112 3.2.2).
+    private static func withoutAuthority(_ target: String) -> Substring {
+        guard !target.hasPrefix("/"), let scheme = ["http://", "https://"].first(where: { target.hasPrefix($0) }) else {
+            return target[...]
+        }
+        return target.dropFirst(scheme.count).drop { $0 != "/" && $0 != "?" }
     }
 
     /// Resolves `%2F` and its like; nil when the result is no UTF-8.

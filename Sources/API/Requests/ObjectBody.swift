@@ -1,5 +1,6 @@
 internal import Codes
 internal import LiveActivity
+internal import Wire
 
 /// Copies the members of a JSON request body verbatim into a producer-protocol header.
 enum ObjectBody {
@@ -13,7 +14,7 @@ enum ObjectBody {
         do throws(JSONFault) {
             try JSONScanner.forEachMember(body.span, limits: JSONLimits(bytesMax: 1 << 16)) { members.append($0) }
         } catch {
-            return HTTPAnswer(refusing: .malformed, error.words)
+            return HTTPAnswer(invalidJSON: error, in: body)
         }
         var missing = Set(known.filter(\.isRequired).map(\.name))
         for member in members {
@@ -24,13 +25,22 @@ enum ObjectBody {
             let value = Array(body[member.value.lowerBound - quote..<member.value.upperBound + quote])
             if takes(name, value) { continue }
             guard known.contains(where: { $0.name == name }) else {
-                return HTTPAnswer(unknownMember: name, among: known, in: "the body")
+                return HTTPAnswer(unknownMember: name, among: known, kind: "field")
             }
             missing.remove(name)
             json.name(name)
             json.raw(value)
         }
         guard let first = known.first(where: { missing.contains($0.name) }) else { return nil }
-        return HTTPAnswer(refusing: .badField, "\(first.name): missing", field: first.name)
+        return HTTPAnswer(refusing: .badField, "`\(first.name)` is required", field: first.name)
+    }
+}
+
+extension HTTPAnswer {
+    /// Refuses JSON that cannot be parsed, and names the likely cause.
+    init(invalidJSON fault: JSONFault, in bytes: [UInt8]) {
+        let hint = SavedJSON.hint(for: bytes, line: JSONLocation(of: fault.offset, in: bytes.span).line)
+        let problem = fault.offset == 0 ? "Expected a JSON object" : "Invalid JSON"
+        self.init(refusing: .malformed, "\(problem): \(fault.words)\(hint)")
     }
 }

@@ -36,7 +36,7 @@ public struct WorkBudget: Sendable {
         guard excess >= 0 else { return nil }
         return HTTPAnswer(
             refusing: .producerLimit,
-            "too much was sent that is invalid, costly or beyond requests_per_second",
+            "Invalid, expensive or rate-limited requests have used the fixed budget of 2 MiB per second",
             field: Self.limit, retryMilliseconds: 1000 + excess / Self.forgivenPerMillisecond)
     }
 
@@ -60,6 +60,11 @@ public struct WorkBudget: Sendable {
         // These answers come after many batches were let in, and must not lock a hasty backend out for long.
         guard clearAt[name] ?? .min < now * Self.forgivenPerMillisecond + Self.debtMax else { return }
         add(Self.itemCost + min(bytes, Self.freeBytes), to: name, now: now)
+    }
+
+    /// Charges a compressed body that was refused after it may have been expanded to `bytes`.
+    public mutating func chargeUndecodable(bytes: Int, to name: String, now: Int64) {
+        add(Self.itemCost + bytes, to: name, now: now)
     }
 
     /// Charges a page of the console.

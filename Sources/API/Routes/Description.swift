@@ -19,7 +19,7 @@ enum Description {
             "info": [
                 "title": "Carillon", "version": "1",
                 "description":
-                    "Publish iOS Live Activity updates. Members are those of the producer protocol (Docs/Protocol).",
+                    "Publish iOS Live Activity updates. Docs/Protocol/HTTP.md describes the fields.",
                 "license": ["name": "Apache-2.0", "identifier": "Apache-2.0"],
             ],
             "servers": [["url": "/"]],
@@ -37,9 +37,9 @@ enum Description {
         "properties": [
             "type": ["type": "string", "description": "Path that explains the code."], "title": ["type": "string"],
             "status": ["type": "integer"], "detail": ["type": "string"], "code": ["type": "string"],
-            "field": ["type": "string", "description": "The member at fault."],
+            "field": ["type": "string", "description": "The invalid field, or the limit that was reached."],
             "retry_ms": [
-                "type": "integer", "description": "The same request may succeed so many milliseconds from now.",
+                "type": "integer", "description": "Milliseconds until a retry. Absent if retrying cannot help.",
             ],
             "findings": ["type": "array", "items": ["type": "object"]],
         ],
@@ -80,17 +80,19 @@ enum Description {
         if route.takesEventID {
             all.append([
                 "name": "Idempotency-Key", "in": "header", "required": true,
-                "description": "The event's name. Sent again with it, an event is not sent to devices again.",
+                "description": "The event ID. A retry with the same ID is not sent to devices again.",
                 "schema": ["type": "string", "minLength": 1, "maxLength": 64],
             ])
         }
-        return all
-            + route.query.map { member in
-                [
-                    "name": .string(member.name), "in": "query", "required": .bool(member.isRequired),
-                    "description": .string(member.meaning), "schema": schema(member.kind),
-                ]
-            }
+        if route.publishes { all += APNsHeaders.members.map { parameter($0, in: "header") } }
+        return all + route.query.map { parameter($0, in: "query") }
+    }
+
+    private static func parameter(_ member: Member, in place: String) -> JSONValue {
+        [
+            "name": .string(member.name), "in": .string(place), "required": .bool(member.isRequired),
+            "description": .string(member.meaning), "schema": schema(member.kind),
+        ]
     }
 
     private static func schema(_ kind: Member.Kind) -> JSONValue {
@@ -126,12 +128,32 @@ enum Description {
                 "application/json", ["type": "object", "required": ["aps"], "properties": ["aps": ["type": "object"]]])
         case .members(let members): content("application/json", object(members))
         case .source: content("text/plain", ["type": "string", "description": "Swift source."])
-        case .lines:
-            content(
-                "application/x-ndjson",
-                ["type": "string", "description": "An event a line: its members, and `payload`."])
+        case .lines: batch
         }
     }
+
+    private static var batch: JSONValue {
+        let event: JSONValue = ["type": "object", "required": ["id", "payload"]]
+        let fields = Route.lineMembers.map { "`\($0.name)`" }.joined(separator: ", ")
+        return [
+            "required": true,
+            "description": .string("An event has `payload` and the fields \(fields). The body may be gzipped."),
+            "content": [
+                "application/x-ndjson": ["schema": ["type": "string", "description": "One event per line."]],
+                "application/json": ["schema": ["type": "array", "items": event]],
+            ],
+        ]
+    }
+
+    private static let acknowledgement: JSONValue = [
+        "type": "object",
+        "properties": [
+            "warnings": [
+                "type": "array", "items": ["type": "object"],
+                "description": "Why the accepted event may not do what you intend: `rule`, `path` and `text`.",
+            ]
+        ],
+    ]
 
     private static func content(_ type: String, _ schema: JSONValue) -> JSONValue {
         ["required": true, "content": .object([.init(type, ["schema": schema])])]
@@ -143,6 +165,7 @@ enum Description {
         switch route.work {
         case .events: (type, schema) = ("application/x-ndjson", ["type": "string"])
         case .receipts, .changes: (type, schema) = ("text/event-stream", ["type": "string"])
+        case .command("publish", _): (type, schema) = ("application/json", acknowledgement)
         case .command, .lint, .schema, .description, .code: (type, schema) = ("application/json", ["type": "object"])
         }
         return .object([
@@ -152,7 +175,7 @@ enum Description {
             .init(
                 "default",
                 [
-                    "description": "Why not",
+                    "description": "Error",
                     "content": ["application/problem+json": ["schema": ["$ref": "#/components/schemas/Problem"]]],
                 ]),
         ])

@@ -41,18 +41,18 @@ struct Member: Sendable {
         case .text: json.member(name, value)
         case .integer:
             guard let number = Int64(value) else {
-                return HTTPAnswer(refusing: .badField, "\(name): must be a whole number", field: name)
+                return HTTPAnswer(refusing: .badField, "`\(name)` must be an integer", field: name)
             }
             json.member(name, number)
         case .flag:
             guard value == "true" || value == "false" else {
-                return HTTPAnswer(refusing: .badField, "\(name): must be true or false", field: name)
+                return HTTPAnswer(refusing: .badField, "`\(name)` must be true or false", field: name)
             }
             json.member(name, value == "true")
         case .word(let words):
             guard words.contains(value) else {
                 let all = words.joined(separator: ", ")
-                return HTTPAnswer(refusing: .badField, "\(name): must be one of \(all)", field: name)
+                return HTTPAnswer(refusing: .badField, "`\(name)` must be one of \(all)", field: name)
             }
             json.member(name, value)
         }
@@ -62,9 +62,9 @@ struct Member: Sendable {
 
 extension HTTPAnswer {
     /// Refuses an unknown member, because a misspelt name would otherwise be silently ignored.
-    init(unknownMember name: String, among members: [Member], in place: String) {
+    init(unknownMember name: String, among members: [Member], kind: String) {
         let guess = Suggestion.phrase(for: name, among: members.map(\.name))
         let name = String(name.prefix(64))
-        self.init(refusing: .badField, "\(place) has no member '\(name)'\(guess)", field: name)
+        self.init(refusing: .badField, "Unknown \(kind) '\(name)'\(guess)", field: name)
     }
 }

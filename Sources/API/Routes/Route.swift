@@ -89,6 +89,12 @@ struct Route: Sendable {
         return false
     }
 
+    /// Whether it publishes one event or a batch.
+    var publishes: Bool {
+        if case .events = work { return true }
+        return takesEventID
+    }
+
     /// Longest body in bytes.
     var bodyBytesMax: Int {
         switch body {

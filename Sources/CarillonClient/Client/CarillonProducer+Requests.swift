@@ -4,7 +4,7 @@ public import Wire
 /// Requests other than publishing: queries, tokens, channels and administration.
 extension CarillonProducer {
     private func unexpected(_ message: GatewayMessage) -> Refusal {
-        Refusal(Fault(.malformed, "the node answered with another message than asked for"))
+        Refusal(Fault(.malformed, "the node sent an unexpected response"))
     }
 
     /// Waits until a node has let us in and answers; returns the milliseconds of its clock since 1970. Fails with

@@ -29,7 +29,7 @@ public final class CarillonProducer: Sendable {
         _ settings: ProducerSettings, context: MessagingContext? = nil,
         onResults: (@Sendable ([PublishResult]) -> Void)? = nil
     ) throws(Fault) {
-        guard !settings.nodes.isEmpty else { throw Fault(.badEndpoint, "no node is named") }
+        guard !settings.nodes.isEmpty else { throw Fault(.badEndpoint, "the settings list no nodes") }
         try Headroom.check()
         guard let wakeup = Wakeup.ifPossible(), let context = context ?? MessagingContext.ifPossible() else {
             throw Headroom.noDescriptors

@@ -24,7 +24,7 @@ public struct Refusal: Error, Sendable, CustomStringConvertible {
     static let cancelled = Refusal(Fault(.noAnswer, "the task was cancelled"))
 
     /// The time ran out before the node's host name was resolved, so the node may well run.
-    public static let lookUpPending = Refusal(Fault(.noAnswer, "the look-up of its host name has not ended"))
+    public static let lookUpPending = Refusal(Fault(.noAnswer, "the DNS lookup of the node timed out"))
 
     /// The fault in words; a node's text already says what to do.
     public var description: String { nack.map { "\($0.text) (\($0.code) \($0.slug))" } ?? fault.description }

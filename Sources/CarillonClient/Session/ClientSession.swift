@@ -200,7 +200,7 @@ final class ClientSession {
         failuresInARow += 1
         let enough = refused ? nodes : max(nodes, Self.failuresMax)
         if failuresInARow >= enough {
-            let why = refused ? "" : "the handshake failed: a wrong server key, or no Carillon node"
+            let why = refused ? "" : "the handshake failed: wrong server key, or not a Carillon node"
             failAll(Fault(.refusedConnection, why))
             failuresInARow = 0
         }
@@ -321,7 +321,7 @@ final class ClientSession {
             effects.append(.changeNode)
         }
         if let absentSince, let patience = patience.absentMilliseconds, now - absentSince >= patience {
-            failAll(lookUpTrouble ?? Fault(.noAnswer, "nothing listens at its port"))
+            failAll(lookUpTrouble ?? Fault(.noAnswer, "nothing is listening on the node's port"))
         }
         watchSilence(now)
         watchMoves(now)

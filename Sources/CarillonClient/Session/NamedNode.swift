@@ -45,7 +45,7 @@ struct NamedNode {
         isAsking = false
         switch result {
         case .failure(let fault):
-            lastTrouble = Fault(.noAnswer, "the look-up of \(endpoint.host) failed: \(fault.detail)")
+            lastTrouble = Fault(.noAnswer, "the DNS lookup of \(endpoint.host) failed: \(fault.detail)")
         case .success(let found) where found.isEmpty:
             lastTrouble = Fault(.noAnswer, "the host name \(endpoint.host) is unknown")
             // Another node may get the address of a container that has stopped.

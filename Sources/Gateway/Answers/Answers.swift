@@ -104,11 +104,11 @@ extension ChannelDescription {
             channelID: String(decoding: summary.channelID ?? [], as: UTF8.self),
             storage: summary.policy)
         if summary.state == .replacing {
-            reason = "APNs has lost the channel; another is being made"
+            reason = "not found in this APNs environment; a replacement is being created"
         } else if summary.state == .live, summary.isDoubted {
-            reason = "APNs refuses events for it; the loss is not confirmed yet"
+            reason = "APNs rejects its events; checking whether the channel still exists"
         } else if summary.state == .live, summary.replacements > 0 {
-            reason = "made anew after APNs had lost it: apps must follow this ID"
+            reason = "recreated because this APNs environment did not have it; apps must use this ID"
         }
     }
 
@@ -124,7 +124,9 @@ extension ChannelDescription {
             self.init(
                 channel: difference.formerlyOf ?? "", state: .unknown,
                 channelID: String(decoding: difference.channelID, as: UTF8.self), storage: .none)
-            if difference.formerlyOf != nil { reason = "a channel that the name had before: devices may follow it" }
+            if difference.formerlyOf != nil {
+                reason = "a previous ID of this channel; devices may still subscribe to it"
+            }
             return
         }
         self.init(known)

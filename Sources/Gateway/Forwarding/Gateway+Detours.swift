@@ -29,7 +29,7 @@ extension Gateway {
     func inOrder(_ way: Routing, of shard: @autoclosure () -> UInt16?, _ call: Call) -> Routing {
         guard forwards.hasDetours, way == .here, call.hops == 0, let shard = shard(), forwards.isOnDetour(shard)
         else { return way }
-        return .nowhere(Fault(.shardMoves, "earlier requests for shard \(shard) are on a detour"))
+        return .nowhere(Fault(.shardMoves, "Earlier requests for shard \(shard) are still being relayed"))
     }
 
     /// Where an event for this name goes.

@@ -17,13 +17,13 @@ extension Gateway {
         // A write is forwarded only once. On a longer route it could be reordered with later requests that its caller
         // sends straight to the new owner.
         guard call.isOnDetour || call.hops < (request.kind.isQuestion ? Self.hopsMax : 1) else {
-            return refuse(request, call, Fault(.shardMoves, "the nodes do not agree yet"))
+            return refuse(request, call, Fault(.shardMoves, "The nodes do not yet agree on the shard's owner"))
         }
         guard forwards.hasRoom(for: call.user) else {
-            return refuse(request, call, Fault(.overloaded, "too much waits for other nodes"))
+            return refuse(request, call, Fault(.overloaded, "Too many forwarded requests are in flight"))
         }
         guard let neighbour = neighbour(towards: member, for: request, call, core, now: now) else {
-            return refuse(request, call, core.unserved("its node is not connected", now: now))
+            return refuse(request, call, core.unserved("the shard's owner is not connected", now: now))
         }
         handOn(request, call, by: neighbour, isDetour: neighbour.id != member.id, now: now)
     }
@@ -49,12 +49,12 @@ extension Gateway {
     /// Refuses forwarded requests that have timed out, whose shard has moved, or whose node is gone.
     mutating func watchForwards(_ core: NodeCore, now: Moment) {
         guard forwards.count > 0 else { return }
-        for origin in forwards.expire(now: now.bootMilliseconds) { giveUp(origin, "the key's node is silent") }
+        for origin in forwards.expire(now: now.bootMilliseconds) { giveUp(origin, "The shard's owner did not respond") }
         if forwardPlacement != core.state.placement.version {
             forwardPlacement = core.state.placement.version
             let placement = core.state.placement
             let moved = forwards.abandonMoved { placement[$0].owner }
-            for origin in moved { giveUp(origin, "the key's node lost it") }
+            for origin in moved { giveUp(origin, "The shard moved to another node") }
         }
         guard now.bootMilliseconds >= forwardSweepAt else { return }
         forwardSweepAt = now.bootMilliseconds + 50
@@ -62,7 +62,7 @@ extension Gateway {
             guard let row = core.member(node) else { return true }
             return row.state == .dead || row.state == .left || row.member.incarnation.generation != generation
         }
-        for origin in lost { giveUp(origin, "the key's node is gone") }
+        for origin in lost { giveUp(origin, "The shard's owner stopped or restarted") }
     }
 
     /// The shard whose owner answers a request; nil: the coordinator does.
@@ -84,7 +84,9 @@ extension Gateway {
     public mutating func unsent(_ origins: [UInt64]) {
         for origin in origins where forwards.takeBack(origin) {
             counters.forwardsUnsent += 1
-            if let request = requests.take(origin) { refuse(request, Fault(.shardMoves, "its node is not connected")) }
+            if let request = requests.take(origin) {
+                refuse(request, Fault(.shardMoves, "the shard's owner is not connected"))
+            }
         }
     }
 
@@ -104,7 +106,7 @@ extension Gateway {
         }
         guard GatewayMessage.isAnswer(answer.frames, to: request.sequence) else {
             counters.forwardsMisanswered += 1
-            return refuse(request, Fault(.noAnswer, "the key's node answered something else"))
+            return refuse(request, Fault(.noAnswer, "The shard's owner sent an unexpected response"))
         }
         finish(request, .frames(answer.frames))
     }
@@ -169,13 +171,13 @@ extension Gateway {
 
     private mutating func refuseOutdated(_ sequence: Int64, _ peer: PeerCall) {
         counters.forwardsOutdated += 1
-        tell(peer, .message(.nack(Self.outdated(sequence, because: "the link to \(settings.node) has stood still"))))
+        tell(peer, .message(.nack(Self.outdated(sequence, because: "The link to \(settings.node) stalled"))))
     }
 
     private mutating func refuseRight(_ sequence: Int64, _ peer: PeerCall, _ audited: AuditedCommand? = nil) {
         counters.forwardsNotAllowed += 1
         if let audited { effects.append(.command(audited, refusal: Code.notAllowed.slug)) }
-        let detail = "by the configuration of \(settings.node), which answers for this name"
+        let detail = "The configuration of \(settings.node), which owns this key, does not allow the request"
         tell(peer, .message(.nack(Nack(.notAllowed, sequence: sequence, detail: detail))))
     }
 

@@ -16,7 +16,7 @@ public struct DocumentShelf {
     private var refilledAt = Int64.min
 
     /// Why a query is refused when the budget is used up.
-    public static let noTime = Fault(.overloaded, "too many questions about this node")
+    public static let noTime = Fault(.overloaded, "Too many status queries for this node")
 
     /// Makes an empty shelf with a full budget.
     public init() {}

@@ -68,7 +68,7 @@ struct NewChannels {
                 countsByUser[event.call.user] = left > 0 ? left : nil
             }
             let late = Nack(
-                .channelFailed, sequence: nil, detail: "APNs has not made it yet",
+                .channelFailed, sequence: nil, detail: "APNs has not created the channel yet",
                 retryMilliseconds: Self.retryMilliseconds)
             done.append((channel.events, isThere ? nil : channel.refusal ?? late))
         }

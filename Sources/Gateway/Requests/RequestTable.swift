@@ -39,6 +39,8 @@ struct Call {
     var hops: UInt8 = 0
     /// What the audit log is to be told with the answer.
     var audited: AuditedCommand?
+    /// Added to the event's acknowledgement. They stay on the producer's node when the event is forwarded.
+    var warnings: [WireFinding] = []
 
     /// A special value of `hops`: the caller's node cannot reach the destination and asks the receiver to relay the
     /// request.
@@ -87,6 +89,8 @@ struct PendingRequest {
     var user: [UInt8] = []
     /// As in `Call`.
     var audited: AuditedCommand?
+    /// As in `Call`.
+    var warnings: [WireFinding] = []
     /// When this node gives up waiting for its own core, in milliseconds since boot.
     var deadline = Int64.max
 }

@@ -22,6 +22,9 @@ public enum CallerLimit: String, CaseIterable, Sendable {
     /// client may not use. There is no setting for it.
     case hostile
 
+    /// The refusal text for a limit that has a setting.
+    func reached(by caller: String, value: Int) -> String { "\(caller) has reached its limit `\(rawValue)` = \(value)" }
+
     /// The limit that a refusal names; nil when it is about something else.
     public init?(of fault: Fault) {
         guard fault.code == .producerLimit || fault.code == .nodeLimit else { return nil }

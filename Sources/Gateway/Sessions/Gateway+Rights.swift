@@ -30,7 +30,7 @@ extension Gateway {
     }
 
     private func refusal(of key: Key, _ session: Session, _ sequence: Int64) -> Nack? {
-        guard let app = appIndex(key.appBytes) else { return Nack(.unknownApp, sequence: sequence, field: "app") }
+        guard let app = appIndex(key.appBytes) else { return Nack(unknownApp: key.app, sequence: sequence) }
         return refusal(of: key, app, session, sequence)
     }
 
@@ -38,28 +38,40 @@ extension Gateway {
     func refusal(of key: Key, _ app: UInt16, _ session: Session, _ sequence: Int64) -> Nack? {
         guard !mayUse(key.ownNameBytes, of: app, session) else { return nil }
         let isHisApp = settings.access.covers(user: session.user, role: session.role, app: settings.apps[Int(app)])
-        return Nack(.notAllowed, sequence: sequence, field: isHisApp ? key.kind.name : "app")
+        let detail =
+            isHisApp
+            ? "\(session.user) may not use the \(key.kind.name) \(key.name): add its prefix to `prefixes`"
+            : "\(session.user) may not use the app \(key.app): add it to `apps`"
+        return Nack(.notAllowed, sequence: sequence, detail: detail, field: isHisApp ? key.kind.name : "app")
     }
 
     /// Checks a registration of a device token, which belongs to no name. Such tokens get the starts of every producer
     /// of the app, so they need a separate right.
     private func refusal(ofDevice registration: Registration, _ session: Session) -> Nack? {
         guard appIndex(Array(registration.app.utf8)[...]) != nil else {
-            return Nack(.unknownApp, sequence: registration.sequence, field: "app")
+            return Nack(unknownApp: registration.app, sequence: registration.sequence)
         }
         let owner = Array(registration.user.utf8)
         let isAllowed = settings.access.allows(
             user: session.user, role: session.role, app: registration.app, devicesOf: owner)
-        return isAllowed ? nil : Nack(.notAllowed, sequence: registration.sequence, field: "user")
+        let detail = "\(session.user) may not change this user's device tokens: check `devices` and `apps`"
+        return isAllowed ? nil : Nack(.notAllowed, sequence: registration.sequence, detail: detail, field: "user")
     }
 
     private func refusal(of request: ChannelRequest, _ session: Session) -> Nack? {
         guard let app = appIndex(Array(request.app.utf8)[...]) else {
-            return Nack(.unknownApp, sequence: request.sequence, field: "app")
+            return Nack(unknownApp: request.app, sequence: request.sequence)
         }
         let isAllowed =
             mayUse(Array(request.channel.utf8)[...], of: app, session)
             || request.action == .list && mayUse([], of: app, session)
-        return isAllowed ? nil : Nack(.notAllowed, sequence: request.sequence, field: "channel")
+        let detail = "\(session.user) may not use this channel of \(request.app): check `apps` and `prefixes`"
+        return isAllowed ? nil : Nack(.notAllowed, sequence: request.sequence, detail: detail, field: "channel")
+    }
+}
+
+extension Nack {
+    init(unknownApp app: String, sequence: Int64) {
+        self.init(.unknownApp, sequence: sequence, detail: "The app '\(app)' is not configured", field: "app")
     }
 }

@@ -1,3 +1,5 @@
+public import Codes
+
 /// Accounts for what each producer and admin uses of this node, over all its connections and keys, and applies its
 /// limits. Callers are identified by certificate name. Uses neither sockets nor clocks. A second book covers the other
 /// nodes, with limits from `MeshBounds`.
@@ -171,14 +173,16 @@ public struct ProducerBook: Sendable {
 
     /// Counts an HTTP request, and returns the limit that its caller exceeds with these connections and request bytes
     /// in progress, if any.
-    public mutating func countRequest(of name: String, connections: Int, bytes: Int, now: Int64) -> String? {
-        let limit: CallerLimit? = with(name) { account in
-            if connections > account.limits.httpRequests { return .httpRequests }
-            if bytes > account.limits.waitingBytes { return .waitingBytes }
-            return account.httpRequests.take(now: now) ? nil : .requestsPerSecond
+    public mutating func countRequest(of name: String, connections: Int, bytes: Int, now: Int64) -> Fault? {
+        let reached: (limit: CallerLimit, value: Int)? = with(name) { account in
+            let limits = account.limits
+            if connections > limits.httpRequests { return (.httpRequests, limits.httpRequests) }
+            if bytes > limits.waitingBytes { return (.waitingBytes, limits.waitingBytes) }
+            return account.httpRequests.take(now: now) ? nil : (.requestsPerSecond, limits.requestsPerSecond)
         }
-        if let limit { refused(name, limit) }
-        return limit?.rawValue
+        guard let (limit, value) = reached else { return nil }
+        refused(name, limit)
+        return Fault(.producerLimit, limit.reached(by: name, value: value), at: limit.rawValue)
     }
 
     /// Counts a refusal that was decided elsewhere, such as by the request rate limit.

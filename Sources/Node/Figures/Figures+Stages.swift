@@ -32,6 +32,10 @@ extension Figures {
             ) { $0.gateway.undecodable },
             .counter("refused", "Events refused on inspection.", metric: ingested("refused")) { $0.gateway.refused },
             .counter("over_credit", "Events beyond their session's credit.") { $0.gateway.overCredit },
+            .counters(
+                "warnings", by: "rule", "Warnings returned with accepted events, by rule.",
+                metric: "carillon_publish_warnings_total"
+            ) { $0.gateway.warnings.sorted { $0.key < $1.key }.map { ($0.key, $0.value) } },
             .counter("credit_changes", "Changes of the credit.") { $0.gateway.creditChanges },
             .gauge("credit", "What each session may have unanswered now.") { $0.credit },
             .counter("revoked", "Sessions ended because their certificate was withdrawn.") { $0.gateway.revoked },

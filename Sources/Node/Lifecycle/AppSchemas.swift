@@ -43,7 +43,8 @@ public struct AppSchemas: Sendable {
         }
         let schemas = try SchemaSet(reading: bytes, place: app.schemaFile)
         let place = "app.\(app.name).attributes_types"
-        let any = AppLinters.Rule(linter: PayloadLinter(inspector: inspector, schemas: schemas))
+        let any = AppLinters.Rule(
+            linter: PayloadLinter(inspector: inspector, schemas: schemas, warnsOfUnknownKeys: true))
         var rules: [AppLinters.Rule] = []
         for text in app.attributesTypes {
             guard text != "*" else { return rules + [any] }
@@ -51,7 +52,10 @@ public struct AppSchemas: Sendable {
             let name = sign.map { String(text[text.index(after: $0)...]) } ?? text
             let prefix = sign.map { Array(text[..<$0].utf8) } ?? []
             let only = try schemas.only(name, place: place)
-            rules.append(AppLinters.Rule(prefix: prefix, linter: PayloadLinter(inspector: inspector, schemas: only)))
+            rules.append(
+                AppLinters.Rule(
+                    prefix: prefix, linter: PayloadLinter(inspector: inspector, schemas: only, warnsOfUnknownKeys: true)
+                ))
         }
         return rules + [any]
     }

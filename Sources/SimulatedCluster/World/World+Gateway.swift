@@ -261,5 +261,5 @@ extension World {
 
 extension Nack {
     /// Refused because its sender has too many unanswered events.
-    fileprivate var isForCredit: Bool { known == .overloaded && text.hasPrefix("beyond the credit") }
+    fileprivate var isForCredit: Bool { known == .overloaded && text.hasPrefix("Credit exceeded") }
 }

@@ -59,7 +59,12 @@ public final class HTTPExchange {
         set { connection?.isKnown = newValue }
     }
 
-    private func field(_ name: String) -> String? { crl_http_field(pointer, name).map { String(cString: $0) } }
+    private func field(_ name: String) -> String? {
+        guard var value = crl_http_field(pointer, name).map({ String(cString: $0) }) else { return nil }
+        // libmicrohttpd before 1.0 keeps trailing whitespace, which is not part of the value.
+        while value.last == " " || value.last == "\t" { value.removeLast() }
+        return value
+    }
 
     // MARK: From the library
 
@@ -96,7 +101,7 @@ public final class HTTPExchange {
                 contentLength: field("content-length"), transferEncoding: field("transfer-encoding"))
         else {
             isKnown = false
-            let text = "send one Content-Length that is a length, or Transfer-Encoding without it"
+            let text = "The request needs one valid Content-Length or Transfer-Encoding, not both"
             refusal = HTTPAnswer(refusing: .malformed, text)
             return true
         }
@@ -117,7 +122,7 @@ public final class HTTPExchange {
     }
 
     private func refuseLength() {
-        refusal = HTTPAnswer(refusing: .bodyTooLong, "at most \(bytesMax) bytes")
+        refusal = HTTPAnswer(refusing: .bodyTooLong, "The body exceeds this route's limit of \(bytesMax) bytes")
         request.body = []
     }
 
@@ -155,6 +160,9 @@ public final class HTTPExchange {
     }
 
     // MARK: From the handler
+
+    /// Replaces the complete body with its decoded form.
+    func decodeBody() throws(Fault) { request.body = try RequestBody.decode(request, bytesMax: bytesMax) }
 
     /// Answers a suspended request; does nothing in any other phase.
     public func answer(_ answer: HTTPAnswer) {

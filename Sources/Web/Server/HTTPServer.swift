@@ -34,7 +34,7 @@ public final class HTTPServer {
         /// Most connections from one address.
         public var connectionsPerAddress = 250
         /// Memory of each connection, in bytes: its header has to fit in.
-        public var connectionBytes = 16_384
+        public var connectionBytes = 32_768
 
         /// Creates the default limits.
         public init() {}
@@ -136,7 +136,7 @@ public final class HTTPServer {
             server = crl_http_start(&settings, callbacks)
         }
         guard let server else {
-            let text = identity == nil ? "the HTTP server does not start" : "certificate or key cannot be used"
+            let text = identity == nil ? "the HTTP server cannot start" : "certificate or key cannot be used"
             throw Fault(identity == nil ? .listenFailed : .tlsSettings, text, at: listener.address.description)
         }
         return server
@@ -164,7 +164,8 @@ public final class HTTPServer {
         }
         guard poller.addIfPossible(crl_http_poll_descriptor(next), tag: tag) else {
             MHD_stop_daemon(next)
-            throw Fault(.listenFailed, "the kernel lets epoll watch no more sockets", at: listener.address.description)
+            throw Fault(
+                .listenFailed, "epoll is full; raise fs.epoll.max_user_watches", at: listener.address.description)
         }
         (self.identity, validity) = (identity, offered)
         let unused = MHD_quiesce_daemon(server)

@@ -8,7 +8,7 @@ final class APICall {
     /// Nil for routes that need no token.
     let owner: AccessTokens.Owner?
     /// The bytes charged to the caller's account for the body.
-    let bytes: Int
+    var bytes: Int
     let deadline: Int64
     var items: [APIRequest.Item] = []
     var answers: [HTTPAnswer?] = []

@@ -100,11 +100,13 @@ final class APISite: HTTPHandler {
     private func owner(of exchange: HTTPExchange, _ token: String?) -> Result<AccessTokens.Owner, Fault> {
         guard let tokens else {
             // Without tokens any page that a browser on this machine shows could publish.
-            if exchange.request.header["origin"] != nil { return .failure(Fault(.notAllowed, "it comes from a page")) }
+            if exchange.request.header["origin"] != nil {
+                return .failure(Fault(.notAllowed, "An insecure node refuses requests from web pages"))
+            }
             // Browsers send no `Origin` on same-origin reads, and an attacker can point a domain at this machine (DNS
             // rebinding).
             if let host = exchange.request.header["host"], Self.isPublicName(host) {
-                return .failure(Fault(.notAllowed, "without tokens this node does not answer as \(host)"))
+                return .failure(Fault(.notAllowed, "An insecure node refuses requests for the host \(host)"))
             }
             return .success(AccessTokens.Owner(name: "", role: "admin", mark: ""))
         }
@@ -134,10 +136,11 @@ final class APISite: HTTPHandler {
         account.connections += 1
         account.bytes += size
         if let limit = node.limitReached(owner.name, account.connections, account.bytes) {
-            return .refuse(HTTPAnswer(refusing: .producerLimit, field: limit, retryMilliseconds: 1000))
+            return .refuse(HTTPAnswer(refusing: limit.code, limit.detail, field: limit.place, retryMilliseconds: 1000))
         }
         guard bytes + size <= Self.bytesMax else {
-            return .refuse(HTTPAnswer(refusing: .overloaded, retryMilliseconds: 1000))
+            let text = "The node has reached the fixed limit of \(Self.bytesMax >> 20) MiB of request bodies"
+            return .refuse(HTTPAnswer(refusing: .overloaded, text, retryMilliseconds: 1000))
         }
         accounts[owner.name] = account
         bytes += size
@@ -170,6 +173,7 @@ final class APISite: HTTPHandler {
             if refusal.status == Code.producerLimit.httpStatus { node.batchRefused(name) }
             return refusal
         }
+        if let refusal = decodeBody(of: exchange, work) { return refusal }
         let now = Clock.wallMilliseconds()
         let order = work.call.order(exchange.request, first: lastNumber + 1, nowMilliseconds: now)
         if let name = work.owner?.name {
@@ -199,6 +203,22 @@ final class APISite: HTTPHandler {
         }
     }
 
+    /// Decodes the body and charges its growth to the caller's account. Returns the refusal if that fails.
+    private func decodeBody(of exchange: HTTPExchange, _ work: APICall) -> HTTPAnswer? {
+        guard let name = work.owner?.name else { return nil }
+        do throws(Fault) {
+            try exchange.decodeBody()
+        } catch {
+            budget.chargeUndecodable(bytes: work.call.bodyBytesMax, to: name, now: arrivals.turnBegan)
+            return HTTPAnswer(refusing: error.code, error.detail)
+        }
+        let growth = max(0, exchange.request.body.count - work.bytes)
+        work.bytes += growth
+        bytes += growth
+        accounts[name]?.bytes += growth
+        return nil
+    }
+
     /// Checks a token again when its request is complete: it may have expired, been withdrawn or been given another
     /// role while the body was arriving. Reports and returns the fault, if there is one.
     private func recheck(_ token: String?, of former: AccessTokens.Owner, _ exchange: HTTPExchange) -> Fault? {
@@ -207,7 +227,7 @@ final class APISite: HTTPHandler {
         switch tokens.owner(of: token ?? "") {
         case .success(let current):
             if current == former { return nil }
-            fault = Fault(.tokenUnknown, "the token's name or role changed during the request")
+            fault = Fault(.tokenUnknown, "The token's name or role changed during the request")
         case .failure(let found): fault = found
         }
         exchange.isKnown = false

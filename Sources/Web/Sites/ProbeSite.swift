@@ -57,7 +57,7 @@ final class ProbeSite: HTTPHandler {
 
     func end(_ exchange: HTTPExchange) {}
 
-    private static let silence = Probe.answer(false, "the core does not answer")
+    private static let silence = Probe.answer(false, "the core loop is not responding")
 
     private func answer(_ probe: Probe, _ document: JSONValue) -> HTTPAnswer {
         probe == .health
@@ -70,7 +70,7 @@ final class ProbeSite: HTTPHandler {
     func take(_ number: Int64, isReady: Bool, isLive: Bool) {
         for question in questions.removeValue(forKey: number) ?? [] {
             let isWell = question.probe == .live ? isLive : isReady
-            let trouble = question.probe == .live ? "a loop for APNs does not turn" : "it takes no callers"
+            let trouble = question.probe == .live ? "an APNs loop is stalled" : "the node is not accepting requests"
             question.exchange.answer(Probe.answer(isWell, isWell ? "yes" : trouble))
         }
     }

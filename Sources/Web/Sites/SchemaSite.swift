@@ -16,12 +16,12 @@ final class SchemaSite {
     /// Starts parsing the request's body. Returns a refusal if another source is being parsed.
     func take(_ exchange: HTTPExchange) -> HTTPAnswer? {
         guard work == nil else {
-            return HTTPAnswer(refusing: .overloaded, "another source is being read", retryMilliseconds: 1000)
+            return HTTPAnswer(refusing: .overloaded, "Another schema request is in progress", retryMilliseconds: 1000)
         }
         let source = exchange.request.body
         let thread = LoopThread(name: "schema", wakeup: made.wakeup)
         guard thread.startIfPossible({ [made] in _ = made.post(HTTPAnswer.schema(of: source)) }) else {
-            return HTTPAnswer(refusing: .overloaded, "the machine allows no more threads", retryMilliseconds: 1000)
+            return HTTPAnswer(refusing: .overloaded, "The node cannot start another thread", retryMilliseconds: 1000)
         }
         work = (exchange, thread)
         return nil

@@ -16,6 +16,8 @@ public struct Ack: Hashable, Sendable, HeaderCoded {
     public var activity: Half?
     /// The event ID was known: this is the answer of the first time, and nothing was stored or sent again.
     public var repeated: Bool
+    /// Why the accepted event may not do what was intended, such as a misspelled key or a stale date in the past.
+    public var warnings: [WireFinding] = []
 
     /// The activity's instance and version where the publish named a channel and an activity: the other members are the
     /// channel's.
@@ -59,6 +61,7 @@ public struct Ack: Hashable, Sendable, HeaderCoded {
         version = try header.time("version")
         copies = Int(try header.count("copies"))
         repeated = try header.flag("repeated")
+        warnings = try header.objects("warnings", entries: ProducerProtocol.findingsMax, WireFinding.init)
         activity = nil
         guard let instance = try header.integer("activity_instance", in: 0...Int64(UInt32.max)) else { return }
         activity = Half(
@@ -73,6 +76,7 @@ public struct Ack: Hashable, Sendable, HeaderCoded {
         header.integer("version", version)
         header.integer("copies", Int64(copies))
         header.flag("repeated", repeated)
+        if !warnings.isEmpty { header.objects("warnings", warnings) { $1.write(&$0) } }
         guard let activity else { return }
         header.integer("activity_instance", Int64(activity.instance))
         header.integer("activity_epoch", activity.epoch)

@@ -29,7 +29,7 @@ public struct Nack: Hashable, Sendable, HeaderCoded {
         self.sequence = sequence
         self.code = code.id
         slug = code.slug
-        let sentence: String = detail.hasSuffix("?") ? detail : detail + "."
+        let sentence: String = detail.hasSuffix("?") || detail.hasSuffix(".") ? detail : detail + "."
         text = (detail.isEmpty ? code.meaning : sentence) + " " + code.action
         self.field = field
         self.retryMilliseconds = retryMilliseconds
@@ -47,6 +47,11 @@ public struct Nack: Hashable, Sendable, HeaderCoded {
 
     /// The known code, or else one that asks the same of the caller: to send again later, or to change the request.
     public var nearest: Code { known ?? (retryMilliseconds == nil ? .malformed : .overloaded) }
+
+    /// Whether the code is usually temporary, but this refusal lasts until a limit or an APNs setting changes.
+    public var needsOperator: Bool {
+        retryMilliseconds == nil && [Code.overloaded, .producerLimit, .channelFailed].contains { $0.id == code }
+    }
 
     /// The same as an error value.
     public var fault: Fault {

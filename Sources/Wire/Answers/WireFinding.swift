@@ -1,4 +1,4 @@
-/// One finding of the payload linter, as a refusal carries it.
+/// One finding of the payload linter, as an `ack` or a `nack` carries it.
 public struct WireFinding: Hashable, Sendable {
     /// How bad it is.
     public enum Severity: String, Sendable, CaseIterable {

@@ -16,11 +16,11 @@ public enum CodingProblem: Sendable {
     /// The problem as a readable fault; `field` is the kind of the message.
     func fault(in field: StaticString) -> WireFault {
         switch self {
-        case .short: WireFault(.malformed, "ends early", field: field.description)
-        case .trailing: WireFault(.malformed, "more bytes than fields", field: field.description)
-        case .tooLong: WireFault(.badField, "a count above its bound", field: field.description)
-        case .outOfRange: WireFault(.badField, "a number that names nothing", field: field.description)
-        case .badText: WireFault(.badField, "text that is no UTF-8", field: field.description)
+        case .short: WireFault(.malformed, "truncated", field: field.description)
+        case .trailing: WireFault(.malformed, "trailing bytes", field: field.description)
+        case .tooLong: WireFault(.badField, "a count exceeds its limit", field: field.description)
+        case .outOfRange: WireFault(.badField, "a value is out of range", field: field.description)
+        case .badText: WireFault(.badField, "invalid UTF-8", field: field.description)
         }
     }
 }

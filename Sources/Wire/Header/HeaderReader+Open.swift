@@ -11,14 +11,16 @@ extension HeaderReader {
             let versioned = first.count >= 4 && first.count <= 8 && first.starts(with: ProducerProtocol.tag.dropLast())
             throw versioned
                 ? WireFault(
-                    .unsupportedVersion, "this node speaks " + ProducerProtocol.versions.joined(separator: ", "))
-                : WireFault(.malformed, "frame 0 is no protocol version")
+                    .unsupportedVersion, "this node supports " + ProducerProtocol.versions.joined(separator: ", "))
+                : WireFault(.malformed, "frame 0 is not a protocol version")
         }
         guard (2...framesMax).contains(frames.count) else {
-            throw WireFault(.malformed, "\(frames.count) frames")
+            throw WireFault(.malformed, "unexpected frame count \(frames.count)")
         }
         let bytes = frames[1]
-        guard bytes.count <= headerBytesMax else { throw WireFault(.malformed, "header of \(bytes.count) bytes") }
+        guard bytes.count <= headerBytesMax else {
+            throw WireFault(.malformed, "the header has \(bytes.count) bytes; the limit is \(headerBytesMax)")
+        }
         return HeaderReader(bytes: bytes, members: try HeaderScanner.members(ofHeader: bytes))
     }
 

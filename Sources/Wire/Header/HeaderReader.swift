@@ -63,7 +63,7 @@ struct HeaderReader {
         }
         let name = JSONText.bytes(bytes.span, members[index].name)
         throw WireFault(
-            .badField, "there is no such member", field: String(decoding: name.prefix(64), as: UTF8.self),
+            .badField, "unknown field", field: String(decoding: name.prefix(64), as: UTF8.self),
             sequence: sequence)
     }
 
@@ -115,7 +115,7 @@ struct HeaderReader {
         let value = content(of: member)
         guard (1...limit).contains(value.count) else { throw fault(name, "must have 1 to \(limit) bytes") }
         for byte in value where byte < 0x20 || byte == 0x7f {
-            throw fault(name, "must not hold control characters")
+            throw fault(name, "must not contain control characters")
         }
         return value
     }
@@ -146,7 +146,7 @@ struct HeaderReader {
         for element in try elements(name, entries: entries) {
             let value = content(of: element)
             guard element.kind.isString, value.count <= limit else {
-                throw fault(name, "must hold strings of at most \(limit) bytes")
+                throw fault(name, "must contain strings of at most \(limit) bytes")
             }
             result.append(String(decoding: value, as: UTF8.self))
         }
@@ -159,7 +159,7 @@ struct HeaderReader {
     ) throws(WireFault) -> [Element] {
         var result: [Element] = []
         for element in try elements(name, entries: entries) {
-            guard element.kind == .object else { throw fault(name, "must hold objects") }
+            guard element.kind == .object else { throw fault(name, "must contain objects") }
             var inner = HeaderReader(bytes: bytes, members: HeaderScanner.parts(of: element.value, in: bytes))
             inner.sequence = sequence
             result.append(try body(&inner))

@@ -27,7 +27,7 @@ enum HeaderScanner {
         } catch {
             throw WireFault(.malformed, "header: " + error.words)
         }
-        guard collector.root == .object else { throw WireFault(.malformed, "the header is no JSON object") }
+        guard collector.root == .object else { throw WireFault(.malformed, "the header is not a JSON object") }
         return collector.members
     }
 

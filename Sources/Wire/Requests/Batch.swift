@@ -26,7 +26,7 @@ public struct Batch: Hashable, Sendable {
         var next = 2
         while items.count < count {
             guard next < frames.count else {
-                throw WireFault(.malformed, "\(items.count) of \(count) items", sequence: sequence)
+                throw WireFault(.malformed, "the batch has \(items.count) of \(count) items", sequence: sequence)
             }
             items.append(try Self.item(frames, &next, sequence))
         }
@@ -40,12 +40,13 @@ public struct Batch: Hashable, Sendable {
         var header = try HeaderReader.open(
             [ProducerProtocol.tag, frames[next]], headerBytesMax: ProducerProtocol.requestHeaderBytesMax)
         guard let command = try header.name("command", limit: 32) else {
-            throw WireFault(.badField, "an item without command", field: "command", sequence: sequence)
+            throw WireFault(.badField, "a batch item has no command", field: "command", sequence: sequence)
         }
         let hasPayload = command.elementsEqual("publish".utf8)
         guard hasPayload || command.elementsEqual("register".utf8) || command.elementsEqual("unregister".utf8) else {
             throw WireFault(
-                .badField, "a batch holds publish, register and unregister", field: "command", sequence: sequence)
+                .badField, "a batch may contain only publish, register and unregister", field: "command",
+                sequence: sequence)
         }
         let end = next + (hasPayload ? 2 : 1)
         guard end <= frames.count else {

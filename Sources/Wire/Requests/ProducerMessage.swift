@@ -85,7 +85,7 @@ extension ProducerMessage {
         if command.elementsEqual("publish".utf8) { return .publish(try publish(&header, frames)) }
         if command.elementsEqual("batch".utf8) { return .batch(try Batch(&header, frames)) }
         guard frames.count <= ProducerProtocol.framesMax else {
-            throw WireFault(.malformed, "\(frames.count) frames")
+            throw WireFault(.malformed, "unexpected frame count \(frames.count)")
         }
         switch String(decoding: command, as: UTF8.self) {
         case "hello": return .hello(try Hello(&header))
@@ -112,9 +112,13 @@ extension ProducerMessage {
             throw WireFault(.malformed, "publish has no payload frame", sequence: message.sequence)
         }
         guard frames[2].count <= ProducerProtocol.payloadBytesMax else {
-            throw WireFault(.tooLarge, "\(frames[2].count) bytes", sequence: message.sequence)
+            throw WireFault(.tooLarge, "the payload has \(frames[2].count) bytes", sequence: message.sequence)
         }
         message.payload = frames[2]
+        if message.event == nil, message.isPushToStart {
+            // An empty `device` is refused, because it would widen the start to all devices of the user.
+            (message.user, message.device) = (try header.subject("user"), try header.subject("device"))
+        }
         return message
     }
 

@@ -96,11 +96,16 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         user = event == .start ? try header.subject("user") : try header.text("user", limit: limit)
         device = event == .start ? try header.subject("device") : try header.text("device", limit: limit)
         fallback = try header.flag("fallback")
-        guard event != .start, !user.isEmpty || !device.isEmpty || fallback else { return }
-        // If these were ignored, an end that is meant for one device would end the activity on all of them.
-        throw header.fault(
-            !user.isEmpty ? "user" : !device.isEmpty ? "device" : "fallback",
-            "only with the event start; other events go to every device")
+    }
+
+    /// Whether the header names a user or a device.
+    public var hasAudience: Bool { !user.isEmpty || !device.isEmpty }
+
+    /// Whether this starts an activity for a user or device. Parses the payload if the header has no `event`.
+    public var isPushToStart: Bool {
+        guard hasAudience else { return false }
+        if let event { return event == .start }
+        return (try? JSONValue(parsing: payload.span))?["aps"]?["event"]?.string == EventKind.start.name
     }
 
     func write(_ header: inout HeaderWriter) {

@@ -73,7 +73,7 @@ public struct ActivityQuery: Hashable, Sendable, HeaderCoded {
     init(_ header: inout HeaderReader) throws(WireFault) {
         sequence = try header.requireSequence()
         target = try Target(&header)
-        guard target.name.kind == .activity else { throw header.fault("channel", "name an activity") }
+        guard target.name.kind == .activity else { throw header.fault("channel", "specify an activity") }
     }
 
     func write(_ header: inout HeaderWriter) {

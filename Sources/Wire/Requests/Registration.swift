@@ -104,7 +104,7 @@ public struct Registration: Hashable, Sendable {
     private mutating func readActivity(_ header: inout HeaderReader) throws(WireFault) {
         let target = try Target(&header)
         guard target.name.kind == .activity else {
-            throw header.fault("channel", "tokens follow activities, not channels")
+            throw header.fault("channel", "tokens are registered for activities, not channels")
         }
         self.target = target
         let word = try header.text("reason", limit: 32)
@@ -115,7 +115,7 @@ public struct Registration: Hashable, Sendable {
     }
 
     private mutating func readDevice(_ header: inout HeaderReader) throws(WireFault) {
-        guard !device.isEmpty else { throw header.fault("device", "a token of this kind belongs to a device") }
+        guard !device.isEmpty else { throw header.fault("device", "required for start and ordinary tokens") }
         guard kind == .start else { return }
         attributesType = try header.requireText(
             "attributes_type", limit: ProducerProtocol.attributesTypeBytesMax)

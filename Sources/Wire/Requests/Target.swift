@@ -26,13 +26,13 @@ public struct Target: Hashable, Sendable {
         let app = try header.requireName("app", limit: Key.appBytesMax)
         let channel = try header.name("channel", limit: Key.nameBytesMax)
         let activity = try header.name("activity", limit: Key.nameBytesMax)
-        guard let name = channel ?? activity else { throw header.fault("channel", "name a channel or an activity") }
+        guard let name = channel ?? activity else { throw header.fault("channel", "specify a channel or an activity") }
         guard channel == nil || activity == nil else {
-            throw header.fault("activity", "name a channel or an activity, not both")
+            throw header.fault("activity", "specify a channel or an activity, not both")
         }
         let kind = channel == nil ? Key.Kind.activity : .channel
         guard let key = Key(appBytes: app, kind: kind, nameBytes: name) else {
-            throw header.fault("app", "app and name make no key")
+            throw header.fault("app", "invalid app or name")
         }
         self.name = key
         instance = try header.integer("instance", in: 1...Int64(UInt32.max)).map { UInt32($0) }
@@ -43,17 +43,17 @@ public struct Target: Hashable, Sendable {
         let app = try header.requireName("app", limit: Key.appBytesMax)
         let channel = try header.name("channel", limit: Key.nameBytesMax)
         let activity = try header.name("activity", limit: Key.nameBytesMax)
-        guard let name = channel ?? activity else { throw header.fault("channel", "name a channel or an activity") }
+        guard let name = channel ?? activity else { throw header.fault("channel", "specify a channel or an activity") }
         let instance = try header.integer("instance", in: 1...Int64(UInt32.max)).map { UInt32($0) }
         guard let key = Key(appBytes: app, kind: channel == nil ? .activity : .channel, nameBytes: name) else {
-            throw header.fault("app", "app and name make no key")
+            throw header.fault("app", "invalid app or name")
         }
         guard channel != nil, let activity else { return (Target(name: key, instance: instance), nil) }
         guard instance == nil else {
-            throw header.fault("instance", "a channel and an activity count their instances apart: leave it out")
+            throw header.fault("instance", "not allowed when publishing to both a channel and an activity")
         }
         guard let second = Key(appBytes: app, kind: .activity, nameBytes: activity) else {
-            throw header.fault("activity", "app and name make no key")
+            throw header.fault("activity", "invalid app or name")
         }
         return (Target(name: key, instance: nil), Target(name: second, instance: nil))
     }

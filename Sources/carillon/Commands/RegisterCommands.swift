@@ -10,46 +10,46 @@ enum RegisterCommands {
     private static let options: [CommandOption] =
         [
             .text("app", "APP", "Section [app.NAME] of the configuration.").variable("CARILLON_APP").required(),
-            .word("kind", Registration.TokenKind.allCases.map(\.rawValue), "Which of APNs' tokens it is.")
+            .word("kind", Registration.TokenKind.allCases.map(\.rawValue), "The kind of token.")
                 .fallback("update"),
             .text("activity", "NAME", "For an update token: the activity."),
-            .integer("instance", 1...Int(UInt32.max), "For an update token: the instance; the newest by default."),
+            .integer("instance", 1...Int(UInt32.max), "For an update token: the instance; the latest by default."),
             .text("attributes-type", "NAME", "For a push-to-start token: the ActivityAttributes type that it starts."),
-            .text("user", "ID", "Your name for the user.").fallback(""),
-            .text("device", "ID", "Your name for the device; start and ordinary tokens need one.").fallback(""),
+            .text("user", "ID", "Your ID for the user.").fallback(""),
+            .text("device", "ID", "Your ID for the device; start and ordinary tokens need one.").fallback(""),
         ]
 
     static let register = Command(
-        "register", "Add a token: of an activity, which gets its current state at once, or of a device.",
+        "register", "Register an update token, a push-to-start token or a notification token.",
         details: """
-            A new token of the same user and device replaces the old one. A token in quarantine leaves it when it is \
-            registered again.
+            A new token of the same user and device replaces the old one. An update token gets the current state at \
+            once. Registering a quarantined token again ends its quarantine.
             """,
         arguments: [token], options: options + Program.askingOptions,
         examples: [
             CommandExample(
                 "carillon register 80c1e4d0 --app cricket --activity order/4711 --device phone-9",
-                "Lets a device follow an activity with its update token."),
+                "Subscribes a device's update token to an activity."),
             CommandExample(
                 "carillon register 99aa --kind start --attributes-type Score --app cricket --user u17 --device phone-9",
-                "Keeps a device's push-to-start token."),
+                "Registers a device's push-to-start token."),
             CommandExample(
                 "carillon register 77bb --kind ordinary --app cricket --user u17 --device phone-9",
-                "Keeps the token for ordinary notifications, for a fallback."),
+                "Registers the token for ordinary notifications, for a fallback."),
         ])
     static let unregister = Command(
-        "unregister", "Take a token off its activity or device.",
+        "unregister", "Remove a token from its activity or device.",
         arguments: [token],
         options: options + [
             .word(
                 "reason", Registration.Reason.allCases.map(\.rawValue),
-                "What the app says of the activity there; a dismissed one is not started on the device again.")
+                "The state that the app reports. A dismissed activity is not started on that device again.")
         ] + Program.askingOptions,
         examples: [
             CommandExample("carillon unregister 80c1e4d0 --app cricket --activity order/4711", "Removes a token."),
             CommandExample(
                 "carillon unregister 80c1 --app cricket --activity order/4711 --device phone-9 --reason dismissed",
-                "Says that the user took the activity off the screen."),
+                "Records that the user dismissed the activity."),
         ])
 
     static func register(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
@@ -78,31 +78,31 @@ enum RegisterCommands {
         var text = invocation.argument("TOKEN") ?? ""
         if text == "-" { text = try digits(ofInput: try CommandFiles.read("-", bytesMax: 4096).get()) }
         guard let token = PushToken(text) else {
-            throw Fault(.badOptionValue, "an even number of hexadecimal digits, at most 512", at: "TOKEN")
+            throw Fault(.badOptionValue, "expected an even number of hexadecimal digits, at most 512", at: "TOKEN")
         }
         let app = invocation.text("app") ?? ""
         let user = invocation.text("user") ?? ""
         let device = invocation.text("device") ?? ""
         guard kind == .update || !device.isEmpty else {
-            throw Fault(.argumentMissing, "a token of this kind belongs to a device", at: "--device")
+            throw Fault(.argumentMissing, "required for start and ordinary tokens", at: "--device")
         }
         switch kind {
         case .update: break
         case .start:
             guard let type = invocation.text("attributes-type"), !type.isEmpty else {
-                throw Fault(.argumentMissing, "a push-to-start token starts one type", at: "--attributes-type")
+                throw Fault(.argumentMissing, "required for a push-to-start token", at: "--attributes-type")
             }
             return Registration(app: app, startToken: token, attributesType: type, user: user, device: device)
         case .ordinary: return Registration(app: app, ordinaryToken: token, user: user, device: device)
         }
         guard let activity = invocation.text("activity") else {
-            throw Fault(.argumentMissing, "an update token follows an activity", at: "--activity")
+            throw Fault(.argumentMissing, "required for an update token", at: "--activity")
         }
         let instance = invocation.integer("instance").map { UInt32(clamping: $0) }
         guard
             let target = Target(
                 app: app, kind: .activity, name: activity, instance: instance)
-        else { throw Fault(.badOptionValue, "app names have 1 to 128 bytes, names 1 to 200") }
+        else { throw Fault(.badOptionValue, "app names have 1 to 128 bytes, activity names 1 to 200") }
         return Registration(
             target: target, token: token, user: user, device: device)
     }
@@ -110,6 +110,7 @@ enum RegisterCommands {
     /// The one token of standard input. Apple prints tokens in groups of eight digits; longer words, or several lines,
     /// are several tokens, which joined would pass for one that no device has.
     static func digits(ofInput bytes: [UInt8]) throws(Fault) -> String {
+        let bytes = Array(SavedText(bytes).plain.utf8)
         let lines = bytes.split { $0 == 0x0A || $0 == 0x0D }.filter { line in line.contains { $0 > 0x20 } }
         let words = bytes.split { $0 <= 0x20 }
         guard words.count <= 1 || (lines.count == 1 && words.allSatisfy { $0.count <= 8 }) else {

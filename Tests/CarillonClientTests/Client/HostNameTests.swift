@@ -53,7 +53,7 @@ import Wire
         #expect(unknown == Fault(.noAnswer, "the host name node.test is unknown"))
         let failed = try await fault(
             { (_) throws(Fault) in throw Fault(.resolveFailed, "try again") }, answerMilliseconds: 60_000)
-        #expect(failed == Fault(.noAnswer, "the look-up of node.test failed: try again"))
+        #expect(failed == Fault(.noAnswer, "the DNS lookup of node.test failed: try again"))
     }
 
     @Test func aLookUpThatOutlastsTheCallIsToldAsSuch() async throws {

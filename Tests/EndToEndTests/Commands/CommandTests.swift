@@ -97,7 +97,7 @@ extension EndToEnd {
             #expect(nobody.status == .unavailable && nobody.errors.contains("CRL-P117"), "\(nobody.errors)")
             let lost = try trial.run(
                 ["publish", payload, "--timeout", "200ms", "--endpoint", "tcp://127.0.0.1:1"] + Self.named)
-            #expect(lost.status == .unavailable && lost.errors.contains("Repeat with --id cli-"), "\(lost.errors)")
+            #expect(lost.status == .unavailable && lost.errors.contains("Retry with --id cli-"), "\(lost.errors)")
             for run in [unknown, lint, foreign, missing, nobody] { #expect(run.output.isEmpty) }
         }
 

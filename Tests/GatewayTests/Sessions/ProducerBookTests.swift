@@ -1,3 +1,4 @@
+import Codes
 import Testing
 
 @testable import Gateway
@@ -130,8 +131,10 @@ import Testing
         var book = book { ($0.httpRequests, $0.waitingBytes) = (2, 1000) }
         #expect(book.countRequest(of: "other", connections: 100, bytes: 0, now: 0) == nil)
         #expect(book.countRequest(of: "scores", connections: 2, bytes: 1000, now: 0) == nil)
-        #expect(book.countRequest(of: "scores", connections: 3, bytes: 0, now: 0) == "http_requests")
-        #expect(book.countRequest(of: "scores", connections: 1, bytes: 1001, now: 0) == "waiting_bytes")
+        #expect(
+            book.countRequest(of: "scores", connections: 3, bytes: 0, now: 0)?.detail
+                == "scores has reached its limit `http_requests` = 2")
+        #expect(book.countRequest(of: "scores", connections: 1, bytes: 1001, now: 0)?.place == "waiting_bytes")
         #expect(refused(book, "scores", .httpRequests) == 1 && refused(book, "scores", .waitingBytes) == 1)
     }
 
@@ -164,7 +167,7 @@ import Testing
 
     @Test func everyHTTPRequestCountsTowardsTheRate() {
         var book = book { $0.caller.requestsPerSecond = 2 }
-        let limits = [0, 0, 0, 500].map { book.countRequest(of: "scores", connections: 1, bytes: 0, now: $0) }
+        let limits = [0, 0, 0, 500].map { book.countRequest(of: "scores", connections: 1, bytes: 0, now: $0)?.place }
         #expect(limits == [nil, nil, "requests_per_second", nil])
     }
 }

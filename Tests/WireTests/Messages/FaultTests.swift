@@ -64,9 +64,6 @@ import Wire
         (#""seq":1,"app":"a","channel":"c","id":"i","revision":9223372036854775808"#, "revision"),
         (#""seq":1,"app":"a","channel":"c","id":"i","expires_at_ms":-1"#, "expires_at_ms"),
         (#""seq":1,"app":"a","channel":"c","id":"i","not_before_ms":1e3"#, "not_before_ms"),
-        (#""seq":1,"app":"a","activity":"c","id":"i","user":"u""#, "user"),
-        (#""seq":1,"app":"a","activity":"c","id":"i","event":"end","device":"d""#, "device"),
-        (#""seq":1,"app":"a","activity":"c","id":"i","event":"update","fallback":true"#, "fallback"),
     ])
     func badMembersAreNamed(members: String, field: String) {
         let fault = fault(#"{"command":"publish","# + members + "}", "{}")
@@ -77,6 +74,12 @@ import Wire
     @Test func anyEventMaySayThatItIsForNobodyInParticular() {
         let start = #"{"command":"publish","seq":4,"app":"a","activity":"c","id":"i","#
         #expect(fault(start + #""user":"","device":null,"fallback":false}"#, "{}") == nil)
+    }
+
+    @Test func anEmptyDeviceDoesNotWidenAStartThatOnlyThePayloadDeclares() {
+        let header = #"{"command":"publish","seq":4,"app":"a","activity":"c","id":"i","user":"u","device":""}"#
+        #expect(fault(header, #"{"aps":{"event":"start"}}"#)?.field == "device")
+        #expect(fault(header, #"{"aps":{"event":"update"}}"#) == nil)
     }
 
     @Test func publishNeedsItsPayloadWithinBounds() {

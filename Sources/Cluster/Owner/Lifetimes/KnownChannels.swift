@@ -8,6 +8,8 @@ struct KnownChannels {
     /// How many there are, by the name of their app.
     private(set) var countsByApp: [String: Int] = [:]
     private var entries: [Key: ChannelEntry] = [:]
+    /// How many keys send their events to each APNs channel.
+    private var users: [Destination: Int] = [:]
 
     subscript(key: Key) -> ChannelEntry? { entries[key] }
 
@@ -16,7 +18,21 @@ struct KnownChannels {
         watch.note(key, from: entries[key], to: entry, now: now)
         if entries[key] != nil { countsByApp[key.app, default: 0] -= 1 }
         if entry != nil { countsByApp[key.app, default: 0] += 1 }
+        count(entries[key], by: -1)
+        count(entry, by: 1)
         entries[key] = entry
+    }
+
+    /// Whether the events of some key go to this APNs channel.
+    func serves(_ channel: Destination) -> Bool { users[channel] != nil }
+
+    private mutating func count(_ entry: ChannelEntry?, by change: Int) {
+        guard let entry, entry.state == .live, let own = entry.channelID else { return }
+        for id in [own] + entry.alsoServed {
+            let channel = Destination(kind: .channel, app: entry.app, address: id)
+            let count = users[channel, default: 0] + change
+            users[channel] = count > 0 ? count : nil
+        }
     }
 
     /// Goes on reporting the channel of an adopted name if APNs did not know it for the current state. The former

@@ -1,0 +1,45 @@
+internal import Codes
+internal import Wire
+
+/// The `apns-priority` and `apns-expiration` request headers. They are defaults for the events of the request.
+struct APNsHeaders {
+    /// The headers, for the OpenAPI document.
+    static let members: [Member] = [
+        .word("apns-priority", ["5", "10"], "The priority of events that have no `priority`."),
+        .integer(
+            "apns-expiration", 0...plausibleSeconds.upperBound,
+            "The expiry of events that have no `expires_at_ms`, in seconds since 1970. 0 means `no_store`."),
+    ]
+    /// A smaller number is a duration, and a larger one is in milliseconds.
+    private static let plausibleSeconds: ClosedRange<Int64> = 1_000_000_000...99_999_999_999
+
+    private var priority: UInt8?
+    private var expirationSeconds: Int64?
+
+    init(_ request: HTTPRequest) throws(APIRequest.Refused) {
+        if let text = request.header["apns-priority"], !text.isEmpty {
+            priority = UInt8(text)
+            guard priority == 5 || priority == 10 else { throw Self.refusal("apns-priority", text, "5 or 10") }
+        }
+        if let text = request.header["apns-expiration"], !text.isEmpty {
+            guard let seconds = Int64(text), seconds == 0 || Self.plausibleSeconds.contains(seconds) else {
+                throw Self.refusal("apns-expiration", text, "0 or a time in seconds since 1970")
+            }
+            expirationSeconds = seconds
+        }
+    }
+
+    func apply(to message: ProducerMessage) -> ProducerMessage {
+        guard priority != nil || expirationSeconds != nil, case .publish(var publish) = message else { return message }
+        publish.priority = publish.priority ?? priority
+        if let seconds = expirationSeconds, publish.expiresAtMilliseconds == nil {
+            if seconds == 0 { publish.noStore = true } else { publish.expiresAtMilliseconds = seconds * 1000 }
+        }
+        return .publish(publish)
+    }
+
+    private static func refusal(_ name: String, _ value: String, _ expected: String) -> APIRequest.Refused {
+        let text = "The header \(name) is '\(value.prefix(20))', but must be \(expected)"
+        return APIRequest.Refused(HTTPAnswer(refusing: .badField, text, field: name))
+    }
+}

@@ -1,0 +1,38 @@
+/// Matches paths in which a proxy has decoded `%2F`, so that a name or an event ID covers several segments.
+extension Route {
+    /// A route with the values of its path parameters.
+    typealias Match = (route: Route, members: [(name: String, value: String)])
+
+    private static let parametersWithSlashes: Set<String> = ["channel", "activity", "id"]
+    /// A name of 200 bytes and an ID of 64 cannot make more segments.
+    private static let segmentsMax: Int = 140
+    private static let longestFirst: [Route] = all.sorted { $0.parts.count > $1.parts.count }
+
+    /// The routes of all methods that fit, the most specific first.
+    static func matches(decoded path: [String]) -> [Match] {
+        // A slash inside a segment shows that the path was not decoded.
+        guard path.count <= segmentsMax, !path.contains(where: { $0.isEmpty || $0.contains("/") }) else { return [] }
+        let matches: [Match] = longestFirst.compactMap { route in
+            bind(route.parts[...], to: path[...]).map { (route, $0) }
+        }
+        // A final word such as `events` is never part of a name, or a wrong method would create or delete a channel.
+        let endingInAWord = matches.filter { $0.route.parts.last == path.last.map(Part.word) }
+        return endingInAWord.isEmpty ? matches : endingInAWord
+    }
+
+    private static func bind(_ parts: ArraySlice<Part>, to path: ArraySlice<String>) -> [(name: String, value: String)]?
+    {
+        guard let part = parts.first else { return path.isEmpty ? [] : nil }
+        guard path.count >= parts.count else { return nil }
+        switch part {
+        case .word(let word): return word == path.first ? bind(parts.dropFirst(), to: path.dropFirst()) : nil
+        case .member(let name):
+            let longest = parametersWithSlashes.contains(name) ? path.count - parts.count + 1 : 1
+            for count in (1...longest).reversed() {
+                guard let rest = bind(parts.dropFirst(), to: path.dropFirst(count)) else { continue }
+                return [(name, path.prefix(count).joined(separator: "/"))] + rest
+            }
+            return nil
+        }
+    }
+}

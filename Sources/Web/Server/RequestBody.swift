@@ -1,0 +1,54 @@
+internal import API
+internal import CZlib
+internal import Codes
+internal import Wire
+
+/// Turns a request body as it was sent into plain UTF-8.
+enum RequestBody {
+    /// Other values are ignored, because some clients put a charset into `Content-Encoding`.
+    private static let unsupported: Set<String> = ["br", "compress", "lz4", "snappy", "zstd"]
+    private static let supported: Set<String> = ["gzip", "x-gzip", "deflate"]
+
+    /// Decompresses to at most `bytesMax`. A gzip body is recognized without `Content-Encoding` too.
+    static func decode(_ request: HTTPRequest, bytesMax: Int) throws(Fault) -> [UInt8] {
+        guard !request.body.isEmpty else { return [] }
+        let encoding = request.header["content-encoding"]?.lowercased() ?? ""
+        guard !unsupported.contains(encoding) else {
+            throw Fault(.unsupportedEncoding, "Content-Encoding \(encoding) is not supported")
+        }
+        // A proxy may decompress the body and leave the header.
+        let isJSON = request.body.first == UInt8(ascii: "{") || request.body.first == UInt8(ascii: "[")
+        let isCompressed = supported.contains(encoding) && !isJSON || request.body.starts(with: [0x1F, 0x8B])
+        guard isCompressed else { return SavedJSON.utf8(request.body) }
+        let expanded = request.body.withUnsafeBufferPointer { expand($0, bytesMax: bytesMax) }
+        return SavedJSON.utf8(try expanded.get())
+    }
+
+    private static func expand(_ input: UnsafeBufferPointer<UInt8>, bytesMax: Int) -> Result<[UInt8], Fault> {
+        let stream = UnsafeMutablePointer<z_stream>.allocate(capacity: 1)
+        let output = UnsafeMutableBufferPointer<UInt8>.allocate(capacity: bytesMax + 1)
+        stream.initialize(to: z_stream())
+        defer {
+            inflateEnd(stream)
+            stream.deallocate()
+            output.deallocate()
+        }
+        guard crl_inflate_begin(stream) == Z_OK else { return .failure(Fault(.internalTrouble, "zlib cannot start")) }
+        (stream.pointee.next_in, stream.pointee.avail_in) = (input.baseAddress, uInt(input.count))
+        (stream.pointee.next_out, stream.pointee.avail_out) = (output.baseAddress, uInt(output.count))
+        var status = inflate(stream, Z_FINISH)
+        // Concatenated gzip files are one gzip file.
+        while status == Z_STREAM_END, stream.pointee.avail_in > 0 {
+            inflateReset(stream)
+            status = inflate(stream, Z_FINISH)
+        }
+        guard stream.pointee.avail_out > 0 else {
+            return .failure(Fault(.bodyTooLong, "The decompressed body exceeds the fixed limit of \(bytesMax) bytes"))
+        }
+        guard status == Z_STREAM_END else {
+            let reason = stream.pointee.msg.map { String(cString: $0) } ?? "it is truncated"
+            return .failure(Fault(.malformed, "The body cannot be decompressed: \(reason)"))
+        }
+        return .success(Array(output.dropLast(Int(stream.pointee.avail_out))))
+    }
+}

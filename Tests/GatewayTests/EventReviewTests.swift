@@ -1,0 +1,53 @@
+import LiveActivity
+import Testing
+import Wire
+
+@testable import Gateway
+
+/// Which events are accepted, and with which warnings.
+@Suite struct EventReviewTests {
+    private let node: LoneNode = LoneNode()
+    private let start: String = #""event":"start","attributes-type":"T","attributes":{},"alert":{"title":"a"}"#
+
+    init() {
+        let scores = Visitor(user: "scores", credential: "scores#key", role: .producer)
+        _ = node.take(.hello(Hello(sequence: 1, client: "test")), scores)
+    }
+
+    private func event(_ aps: String, user: String = "") throws -> Publish {
+        Publish(
+            sequence: 2, target: try #require(Target(app: "shop", kind: .activity, name: "match/1")),
+            id: try #require(EventID("e")), payload: Array(#"{"aps":{"content-state":{},\#(aps)}}"#.utf8), user: user)
+    }
+
+    @Test func aDuplicateRepeatsItsWarningsButIsNotCounted() throws {
+        let stale = try event(#""event":"update","stale-date":1"#)
+        #expect(node.take(.publish(stale)) == ["1/2 ack stale-in-past"])
+        #expect(node.take(.publish(stale)) == ["1/2 ack again stale-in-past"])
+        #expect(node.gateway.counters.warnings == ["stale-in-past": 1])
+    }
+
+    @Test func thePayloadAloneDeclaresAStart() throws {
+        #expect(node.take(.publish(try event(start))) == ["1/2 bad-field"])
+        #expect(node.take(.publish(try event(start, user: "stranger"))) == ["1/2 not-allowed"])
+        #expect(node.take(.publish(try event(start, user: "fan-1"))) == ["1/2 ack"])
+    }
+
+    @Test func aUserIsIgnoredOnAnUpdateAndRefusedOnAnEnd() throws {
+        #expect(node.take(.publish(try event(#""event":"end""#, user: "u"))) == ["1/2 bad-field"])
+        let update = ProducerMessage.publish(try event(#""event":"update""#, user: "u"))
+        #expect(node.take(update) == ["1/2 ack audience-ignored"])
+        #expect(update.mayUndoLaterOne)
+    }
+
+    @Test func aWarningAboutAVeryLongKeyCanBeDecoded() throws {
+        let key = "a" + String(repeating: "\u{301}", count: 400)
+        let publish = try event(#""event":"update","\#(key)":1"#)
+        var ack = Ack(sequence: 1, instance: 1, epoch: 1, version: 1, copies: 1)
+        ack.warnings = EventReview(publish, app: 0, node.gateway.settings.linters, nowMilliseconds: 0).warnings { _ in
+            true
+        }
+        #expect(
+            ack.warnings.count == 1 && GatewayMessage.decode(GatewayMessage.ack(ack).frames()) == .success(.ack(ack)))
+    }
+}
