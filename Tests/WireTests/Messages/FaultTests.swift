@@ -17,9 +17,9 @@ import Wire
         #expect(fault("{}", tag: "CRL12345678")?.code == .malformed)
         for tag in ["CRL2", "CRL9", "CRL10"] { #expect(fault("{}", tag: tag)?.code == .unsupportedVersion) }
         let tagOnly = ProducerMessage.decode([ProducerProtocol.tag])
-        #expect(tagOnly == .failure(WireFault(.malformed, "1 frames")))
+        #expect(tagOnly == .failure(WireFault(.malformed, "unexpected frame count 1")))
         let four = [ProducerProtocol.tag, Array(#"{"command":"ping","seq":1}"#.utf8), [], []]
-        #expect(ProducerMessage.decode(four) == .failure(WireFault(.malformed, "4 frames")))
+        #expect(ProducerMessage.decode(four) == .failure(WireFault(.malformed, "unexpected frame count 4")))
     }
 
     /// A slip in a member's name means nothing, unless the producer wants to know.
