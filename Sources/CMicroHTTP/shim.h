@@ -117,6 +117,7 @@ static inline struct MHD_Daemon *crl_http_start(const struct crl_http_settings *
     struct MHD_OptionItem tls[] = {
         {MHD_OPTION_HTTPS_MEM_CERT, 0, (void *)settings->certificate},
         {MHD_OPTION_HTTPS_MEM_KEY, 0, (void *)settings->key},
+        {MHD_OPTION_HTTPS_PRIORITIES, 0, (void *)"NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2"},
         {MHD_OPTION_END, 0, NULL},
     };
     // When the server does not start, the library may have closed it or not: then it is left alone.
@@ -128,7 +129,7 @@ static inline struct MHD_Daemon *crl_http_start(const struct crl_http_settings *
         MHD_OPTION_CONNECTION_MEMORY_LIMIT, settings->memory_bytes, MHD_OPTION_NOTIFY_COMPLETED, crl_http_end,
         callbacks, MHD_OPTION_NOTIFY_CONNECTION, crl_http_notify, callbacks, MHD_OPTION_URI_LOG_CALLBACK,
         crl_http_begin, callbacks, MHD_OPTION_UNESCAPE_CALLBACK, crl_http_leave, NULL, MHD_OPTION_STRICT_FOR_CLIENT, 1,
-        MHD_OPTION_ARRAY, settings->certificate ? tls : tls + 2, MHD_OPTION_END);
+        MHD_OPTION_ARRAY, settings->certificate ? tls : tls + 3, MHD_OPTION_END);
 }
 
 // Answers a request with bytes that are copied; 0 when that cannot be.

@@ -51,11 +51,19 @@ extension Code {
     public static let evenVoters = Code(
         "CRL-C112", "even-voters", "An even number of voters survives no more losses than one fewer.",
         "Name an odd number of voters in [cluster].", exit: .config)
+    /// A setting of an earlier release. A warning.
+    public static let deprecatedSetting = Code(
+        "CRL-C113", "deprecated-setting", "The setting is deprecated, but still works.",
+        "See Docs/Upgrading.md.", exit: .config)
+    /// A key or token in a setting or argument that takes none.
+    public static let secretMisplaced = Code(
+        "CRL-C114", "secret-misplaced", "A setting or argument contains a key or token.",
+        "Remove the secret from there, and rotate it if others could have read it.", exit: .config)
 
     /// Area C: what the configuration may say.
     static let configurationCodes: [Code] = [
         configurationUnreadable, configurationSyntax, unknownSetting, wrongType, outOfRange, settingMissing, badValue,
         danglingName, conflictingSettings, configurationVersion, unknownVariable, insecure,
-        evenVoters,
+        evenVoters, deprecatedSetting, secretMisplaced,
     ]
 }

@@ -7,11 +7,11 @@ public struct Fault: Error, Hashable, Sendable, CustomStringConvertible {
     /// Where: a file with line and column, a field, an endpoint. Empty when there is nothing to point at.
     public let place: String
 
-    /// Makes a fault of `code` with what was wrong and where.
+    /// Makes a fault of `code` with what was wrong and where. Secrets in either are redacted.
     public init(_ code: Code, _ detail: String = "", at place: String = "") {
         self.code = code
-        self.detail = detail
-        self.place = place
+        self.detail = SecretKind.redact(detail)
+        self.place = SecretKind.redact(place)
     }
 
     /// `cluster.toml:3:1: unknown key 'portt' (CRL-C102 unknown-setting). Did you mean …`: place, particulars, code,

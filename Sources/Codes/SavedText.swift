@@ -9,8 +9,11 @@ public struct SavedText: Sendable {
         public let line: Int
         /// The column in Unicode scalars, counted from 1.
         public let column: Int
-        /// For example `line 3, column 8 has a non-breaking space (U+00A0); replace it with a normal space`.
-        public let description: String
+        /// For example `has a non-breaking space (U+00A0); replace it with a normal space`.
+        public let advice: String
+
+        /// The advice, preceded by the position: `line 3, column 8 has …`.
+        public var description: String { "line \(line), column \(column) \(advice)" }
     }
 
     /// The normalized text. Bytes that are not valid UTF-8 or UTF-16 are kept, for the parser to reject.
@@ -61,9 +64,7 @@ public struct SavedText: Sendable {
             let hex: String = String(scalar.value, radix: 16, uppercase: true)
             let number: String = String(repeating: "0", count: 4 - hex.count) + hex
             let fix: String = ascii.isEmpty ? "remove it" : "replace it with \(ascii == " " ? "a normal space" : ascii)"
-            return Lookalike(
-                line: line, column: column,
-                description: "line \(line), column \(column) has \(name) (U+\(number)); \(fix)")
+            return Lookalike(line: line, column: column, advice: "has \(name) (U+\(number)); \(fix)")
         }
         return nil
     }

@@ -11,14 +11,17 @@ public final class ProviderKey: @unchecked Sendable {  // the EVP_PKEY is never 
     public let exposure: Fault?
     let pointer: OpaquePointer
 
-    /// Reads an unencrypted P-256 key in PEM form. `place` names it in faults.
+    /// Reads an unencrypted P-256 key in any form that `PEMContent` accepts. `place` names it in faults.
     /// Fails with `providerKeyNotPEM` or `providerKeyNotP256`.
     public convenience init(pem: [UInt8], place: String) throws(Fault) {
         try self.init(pem: pem, place: place, exposure: nil)
     }
 
     private init(pem: [UInt8], place: String, exposure: Fault?) throws(Fault) {
-        guard let key = readPrivateKey(pem) else { throw Fault(.providerKeyNotPEM, at: place) }
+        let pem: [UInt8] = try PEMContent.privateKey.normalized(pem, code: .providerKeyNotPEM, at: place)
+        guard let key = pem.withUnsafeBytes(readPrivateKey) else {
+            throw Fault(.providerKeyNotPEM, "the content is not a valid private key", at: place)
+        }
         guard isP256(key) else {
             EVP_PKEY_free(key)
             throw Fault(.providerKeyNotP256, at: place)
@@ -33,6 +36,12 @@ public final class ProviderKey: @unchecked Sendable {  // the EVP_PKEY is never 
     }
 
     deinit { EVP_PKEY_free(pointer) }
+
+    /// Reads an app's key from its environment variable or, if it has none, from its file.
+    public static func load(for app: APNsApp) throws(Fault) -> ProviderKey {
+        guard let key = app.key else { return try load(path: app.keyFile) }
+        return try ProviderKey(pem: key.bytes, place: app.keyPlace)
+    }
 
     /// Reads the key file at `path`. Fails with `providerKeyMissing`, `providerKeyNotPEM` or `providerKeyNotP256`.
     /// Loose file permissions only set `exposure`.
@@ -102,8 +111,8 @@ private func readKeyFile(_ path: String) throws(Fault) -> ([UInt8], stat) {
     return (Array(bytes[0..<count]), status)
 }
 
-private func readPrivateKey(_ pem: [UInt8]) -> OpaquePointer? {
-    guard let bio = BIO_new_mem_buf(pem, Int32(pem.count)) else { return nil }
+private func readPrivateKey(_ pem: UnsafeRawBufferPointer) -> OpaquePointer? {
+    guard let bio = BIO_new_mem_buf(pem.baseAddress, Int32(pem.count)) else { return nil }
     defer {
         BIO_free(bio)
         ERR_clear_error()

@@ -59,6 +59,10 @@ public struct APNsApp: Sendable, Hashable {
     public var environment: APNsEnvironment
     /// Path of the .p8 file.
     public var keyFile: String
+    /// The key itself, which takes precedence over `keyFile`.
+    public var key: Secret?
+    /// The file or variable that holds the key, for messages.
+    public var keyPlace: String { key?.description ?? keyFile }
     /// Ten characters, from Apple's developer site.
     public var keyID: String
     /// Ten characters.

@@ -96,13 +96,13 @@ final class AppContext: Sendable {
                 continue
             }
             let number = UInt16(index)
-            let key = try ProviderKey.load(path: app.keyFile)
+            let key = try ProviderKey.load(for: app)
             if let exposure = key.exposure { reporter.raise(.keyFile, .warning, exposure, app: number) }
             let signer = ProviderTokenSigner(key: key, keyID: app.keyID, teamID: app.teamID)
             let source =
                 (sources + former).first { $0.signer.isSame(as: signer) }
                 ?? ProviderTokenSource(
-                    signer: signer, keyFile: app.keyFile, renewAfterMilliseconds: settings.tokenRenewalMilliseconds,
+                    signer: signer, keyFile: app.keyPlace, renewAfterMilliseconds: settings.tokenRenewalMilliseconds,
                     after: former.map(\.generation).max() ?? 0
                 ) { reporter.raise(.token, .error, $0, app: number) }
             sources.append(source)

@@ -7,6 +7,17 @@ enum FieldValue: Sendable, Equatable {
     case boolean(Bool)
     case text(String)
     case list([String])
+
+    var texts: [String] {
+        switch self {
+        case .text(let text): [text]
+        case .list(let words): words
+        default: []
+        }
+    }
+
+    /// Advice on the first character that a web page may have put in place of an ASCII one.
+    var lookalike: String? { texts.compactMap { SavedText($0.utf8).lookalike()?.advice }.first }
 }
 
 /// The type and range of a setting; used to check files and environment variables and to generate the reference.
@@ -80,6 +91,16 @@ enum FieldType: Sendable {
     }
 
     private func check(_ value: FieldValue) -> Result<FieldValue, Fault> {
+        if let kind = value.texts.compactMap({ SecretKind(in: $0) }).first { return .failure(kind.misplaced(at: "")) }
+        if case .text(let text) = value, SecretKind.resemblesKeyLines(text) {
+            return .failure(SecretKind.privateKey.misplaced(at: ""))
+        }
+        return checkForm(value).mapError { fault in
+            value.lookalike.map { Fault(fault.code, "\(fault.detail); it \($0)") } ?? fault
+        }
+    }
+
+    private func checkForm(_ value: FieldValue) -> Result<FieldValue, Fault> {
         switch (self, value) {
         case (.integer(let range), .integer(let number)) where !range.contains(number):
             return .failure(Fault(.outOfRange, "\(number) is not in \(range.lowerBound) to \(range.upperBound)"))

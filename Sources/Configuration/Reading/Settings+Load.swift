@@ -89,6 +89,7 @@ extension Settings {
         settings.keys = reader.read("keys", entry("keys"), base: settings.keys)
         settings.nodes = reader.readAll("node", entry("node"))
         settings.apps = reader.readAll("app", entry("app"))
+        for index in settings.apps.indices { AppCredentials.read(&settings.apps[index], &reader) }
         settings.environments = readEnvironments(entry("environment"), &reader)
         settings.producers = reader.readAll("producer", entry("producer"))
         settings.admins = reader.readAll("admin", entry("admin"))
@@ -96,7 +97,7 @@ extension Settings {
         settings.delivery = reader.read("delivery", entry("delivery"), base: settings.delivery)
         settings.budgets = readBudgets(entry("budget"), &reader)
         settings.limits = reader.read("limits", entry("limits"), base: settings.limits)
-        settings.storage = reader.read("storage", entry("storage"), base: settings.storage)
+        LegacySettings.readStorage(entry("storage"), into: &settings, &reader)
         settings.log = reader.read("log", entry("log"), base: settings.log)
         settings.simulator = reader.read("simulator", entry("simulator"), base: settings.simulator)
         settings.demo = reader.read("demo", entry("demo"), base: settings.demo)

@@ -18,11 +18,14 @@ struct SettingsReader {
     private var variables: [String: String] = [:]
     /// Where each key and section got its value; for checks across keys.
     private var origins: [String: (place: String, position: SourcePosition)] = [:]
+    /// Keys whose value was invalid.
+    private var rejected: Set<String> = []
 
     init(file: String, environment: [String: String]) {
         self.file = file
         directory = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
-        self.environment = environment
+        // An env file saved on Windows, or a secret created with echo, leaves a line ending on the value.
+        self.environment = environment.mapValues { $0.last?.isNewline == true ? String($0.dropLast()) : $0 }
     }
 
     /// Everything wrong so far, by place.
@@ -52,6 +55,7 @@ struct SettingsReader {
     mutating func readAll<Section: NamedSection>(_ path: String, _ entry: TomlEntry?) -> [Section] {
         var sections: [Section] = []
         for named in table(path, entry) {
+            if rejectSecret(in: named.key, named.keyPosition) { continue }
             guard TextForm.isName(named.key) else {
                 report(.badValue, "'\(named.key)' is not \(TextForm.name.description)", named.keyPosition)
                 continue
@@ -78,6 +82,8 @@ struct SettingsReader {
     /// Reports every entry that is not among the known keys.
     mutating func refuseUnknown(_ entries: [TomlEntry], in path: String, known: [String]) {
         for entry in entries where !known.contains(entry.key) {
+            if rejectSecret(in: entry.key, entry.keyPosition) { continue }
+            if case .string(let text) = entry.node.value, rejectSecret(in: text, entry.keyPosition) { continue }
             let what = entry.node.table == nil ? "key '\(entry.key)'" : "section '\(entry.key)'"
             let section = path.isEmpty ? "" : " in [\(path)]"
             var guess = Suggestion.phrase(for: entry.key, among: known)
@@ -86,6 +92,23 @@ struct SettingsReader {
             }
             report(.unknownSetting, "unknown \(what)\(section)\(guess)", entry.keyPosition)
         }
+    }
+
+    /// The value of a secret, which only an environment variable can hold. An empty variable counts as not set.
+    mutating func secret(_ key: String) -> Secret? {
+        let variable: String = Variables.name(of: key)
+        variables[variable] = key
+        guard let text = environment[variable], !text.isEmpty else { return nil }
+        return Secret(text, origin: "environment variable \(variable)")
+    }
+
+    /// Whether the key's value was already reported as invalid.
+    func hasRejected(_ key: String) -> Bool { rejected.contains(key) }
+
+    private mutating func rejectSecret(in text: String, _ position: SourcePosition) -> Bool {
+        guard let kind = SecretKind(in: text) else { return false }
+        problems.append(Problem(position: position, fault: kind.misplaced(at: place(position))))
+        return true
     }
 
     private mutating func read<Section>(
@@ -119,7 +142,10 @@ struct SettingsReader {
         case .success(let value):
             field.set(&section, value)
             resolve(field, &section)
-        case .failure(let fault): report(fault.code, "\(field.name): \(fault.detail)", at: key)
+            if let hint = value.lookalike { warn(.badValue, "\(field.name): the value \(hint)", at: key) }
+        case .failure(let fault):
+            rejected.insert(key)
+            report(fault.code, "\(field.name): \(fault.detail)", at: key)
         }
     }
 

@@ -1,3 +1,5 @@
+public import Codes
+
 /// The three APNs environments, which share no tokens or channels (Docs/APNs.md 1.1).
 public enum PushEnvironment: String, Sendable, CaseIterable {
     /// Carillon's own simulator.
@@ -20,8 +22,10 @@ public struct AppSettings: Sendable, Hashable {
     public var teamID = ""
     /// Apple's key ID, `kid` of the provider token.
     public var keyID = ""
-    /// The key's file, PKCS 8 in PEM.
+    /// The key's file, PKCS 8 in PEM. Empty when `key` is set.
     public var keyFile = ""
+    /// The key itself, from `CARILLON_APP_NAME_KEY`.
+    public var key: Secret?
     /// The schema of its types; empty: events are not compared with types.
     public var schemaFile = ""
     /// Which type an event is of: `*`, `NAME` or `PREFIX=NAME`; the first that fits.
@@ -46,9 +50,10 @@ extension AppSettings: NamedSection {
         .path(
             "key_file", \.keyFile,
             """
-            The key that signs provider tokens (.p8, PKCS 8 in PEM). Only its path is written here. The simulator \
-            writes one at its first start.
-            """, required: true),
+            Path of the APNs key (.p8). Required unless CARILLON_APP_NAME_KEY holds the key itself, which takes \
+            precedence. Both accept PEM, PEM on one line or with escaped line breaks, and base64. The simulator \
+            creates its key at its first start.
+            """, optional: true),
         .path(
             "schema_file", \.schemaFile,
             """

@@ -4,10 +4,12 @@ internal import Codes
 /// Reads TOML 1.0 into a tree with positions, through the C wrapper around toml++.
 enum TomlParser {
     /// The root table, or the first syntax error at `file:line:column`.
-    static func parse(_ bytes: [UInt8], file: String) -> Result<TomlNode, Fault> {
+    static func parse(_ input: [UInt8], file: String) -> Result<TomlNode, Fault> {
+        let saved = SavedText(input)
+        let bytes: [UInt8] = saved.bytes
         // The C++ reader decodes without complaint what it later cannot print: refuse bad UTF-8 here.
-        guard String(validating: bytes, as: UTF8.self) != nil else {
-            return .failure(Fault(.configurationSyntax, "the file is not UTF-8", at: file))
+        if let line = saved.firstInvalidLine {
+            return .failure(Fault(.configurationSyntax, "line \(line) is not UTF-8; save the file as UTF-8", at: file))
         }
         if let line = TomlPaths.lineOfTooLong(bytes) {
             let text = "a key has more than \(TomlPaths.partsMax) parts"
@@ -26,15 +28,24 @@ enum TomlParser {
                 }
             }
         }
-        guard outcome != -1 else { return .failure(fault(error, file)) }
+        guard outcome != -1 else { return .failure(fault(error, saved, file)) }
         return .success(builder.root ?? TomlNode(value: .table([]), position: SourcePosition(line: 1, column: 1)))
     }
 
-    private static func fault(_ error: crl_toml_error, _ file: String) -> Fault {
+    private static func fault(_ error: crl_toml_error, _ text: SavedText, _ file: String) -> Fault {
         let message = withUnsafeBytes(of: error.message) { raw in
             String(decoding: raw.prefix { $0 != 0 }, as: UTF8.self)
         }
         let place = error.line == 0 ? file : "\(file):\(error.line):\(error.column)"
+        let lines: [ArraySlice<UInt8>] = text.bytes.split(separator: 0x0A, omittingEmptySubsequences: false)
+        let line = String(decoding: lines.prefix(Int(error.line)).last ?? [], as: UTF8.self)
+        // The parser's message quotes the input.
+        if let kind = line.contains("PRIVATE KEY-") ? .privateKey : SecretKind(in: line) {
+            return kind.misplaced(at: place)
+        }
+        if let lookalike = text.lookalike(onLine: Int(error.line)), lookalike.column <= error.column {
+            return Fault(.configurationSyntax, "\(message.replacingNewlines); \(lookalike)", at: place)
+        }
         return Fault(.configurationSyntax, message.replacingNewlines, at: place)
     }
 }

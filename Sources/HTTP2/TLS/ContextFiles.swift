@@ -25,7 +25,7 @@ func use(_ credentials: Credentials, in context: OpaquePointer) throws(Fault) {
         for certificate in chain[index...] { X509_free(certificate) }
         throw Fault(.tlsSettings, tlsErrorText(), at: credentials.certificate.place)
     }
-    let key = try withReader(credentials.key) { PEM_read_bio_PrivateKey($0, nil, refusePassword, nil) }
+    let key = try withReader(credentials.key, .privateKey) { PEM_read_bio_PrivateKey($0, nil, refusePassword, nil) }
     guard let key else { throw Fault(.tlsSettings, "no private key: \(tlsErrorText())", at: credentials.key.place) }
     defer { EVP_PKEY_free(key) }
     guard SSL_CTX_use_PrivateKey(context, key) == 1, SSL_CTX_check_private_key(context) == 1 else {
@@ -34,7 +34,7 @@ func use(_ credentials: Credentials, in context: OpaquePointer) throws(Fault) {
 }
 
 private func readCertificates(_ source: PEM) throws(Fault) -> [OpaquePointer] {
-    let certificates = try withReader(source) { reader in
+    let certificates = try withReader(source, .certificates) { reader in
         var certificates: [OpaquePointer] = []
         while let next = PEM_read_bio_X509(reader, nil, refusePassword, nil) { certificates.append(next) }
         return certificates
@@ -45,19 +45,33 @@ private func readCertificates(_ source: PEM) throws(Fault) -> [OpaquePointer] {
     return certificates
 }
 
-private func withReader<Result>(_ source: PEM, _ body: (OpaquePointer?) -> Result) throws(Fault) -> Result {
+private func withReader<Result>(
+    _ source: PEM, _ content: PEMContent, _ body: (OpaquePointer?) -> Result
+) throws(Fault) -> Result {
     ERR_clear_error()
-    switch source {
-    case .file(let path):
-        guard let reader = BIO_new_file(path, "r") else { throw Fault(.tlsSettings, systemError(), at: path) }
+    let pem: [UInt8] = try content.normalized(bytes(of: source), code: .tlsSettings, at: source.place)
+    return pem.withUnsafeBytes { raw in
+        let reader = BIO_new_mem_buf(raw.baseAddress, Int32(raw.count))
         defer { BIO_free(reader) }
         return body(reader)
-    case .bytes(let bytes):
-        return bytes.withUnsafeBytes { raw in
-            let reader = BIO_new_mem_buf(raw.baseAddress, Int32(raw.count))
-            defer { BIO_free(reader) }
-            return body(reader)
+    }
+}
+
+private func bytes(of source: PEM) throws(Fault) -> [UInt8] {
+    switch source {
+    case .bytes(let bytes): return bytes
+    case .file(let path):
+        guard let file = fopen(path, "re") else { throw Fault(.tlsSettings, systemError(), at: path) }
+        defer { fclose(file) }
+        var bytes: [UInt8] = []
+        var buffer = [UInt8](repeating: 0, count: 16_384)
+        while feof(file) == 0 {
+            let count = Int(fread(&buffer, 1, 16_384, file))
+            guard ferror(file) == 0 else { throw Fault(.tlsSettings, systemError(), at: path) }
+            bytes += buffer.prefix(count)
+            guard bytes.count <= 16 << 20 else { throw Fault(.tlsSettings, "the file exceeds 16 MiB", at: path) }
         }
+        return bytes
     }
 }
 

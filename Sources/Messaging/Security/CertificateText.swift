@@ -10,19 +10,23 @@ enum CertificateText {
     static func parse(
         _ bytes: [UInt8], stem: String, path: String, place: Certificate.Role? = nil
     ) throws(Fault) -> Certificate {
-        guard let text = String(validating: bytes, as: UTF8.self) else {
-            throw Fault(.certificateMalformed, "no UTF-8", at: path)
+        let text = SavedText(bytes)
+        if let line = text.firstInvalidLine {
+            throw Fault(.certificateMalformed, "line \(line) is not UTF-8; save the file as UTF-8", at: path)
         }
-        let values = settings(of: text)
+        let values = settings(of: text.plain)
+        for field in ["name", "role"] {
+            if let kind = SecretKind(in: values["metadata/\(field)"] ?? "") { throw kind.misplaced(at: path) }
+        }
         guard let publicText = values["curve/public-key"] else {
             throw Fault(.certificateMalformed, "no public-key in a section curve", at: path)
         }
-        guard let publicKey = PublicKey(text: publicText) else {
+        guard let publicKey = PublicKey(text: unescaped(publicText)) else {
             throw Fault(.certificateMalformed, "public-key is not 40 characters of Z85", at: path)
         }
         var secret: [UInt8]?
         if let secretText = values["curve/secret-key"] {
-            guard let bytes = Z85.decode(secretText) else {
+            guard let bytes = Z85.decode(unescaped(secretText)) else {
                 throw Fault(.certificateMalformed, "secret-key is not 40 characters of Z85", at: path)
             }
             secret = bytes
@@ -41,21 +45,26 @@ enum CertificateText {
         return Certificate(name: name, role: role, publicKey: publicKey, secret: secret)
     }
 
-    /// `section/name` → value of every indented line; the first of two wins.
+    /// `section/name` → value of every assignment; the first of two wins. Web pages drop the indentation.
     private static func settings(of text: String) -> [String: String] {
         var section = ""
         var values: [String: String] = [:]
         for line in text.split(whereSeparator: \.isNewline) {
             let content = trimmed(line)
             guard let first = content.first, first != "#" else { continue }
-            if line.first?.isWhitespace != true {
-                section = String(content)
-            } else if let equals = content.firstIndex(of: "=") {
+            if let equals = content.firstIndex(of: "=") {
                 let name = section + "/" + trimmed(content[..<equals])
                 if values[name] == nil { values[name] = unquoted(trimmed(content[content.index(after: equals)...])) }
+            } else if line.first?.isWhitespace != true || content == "curve" || content == "metadata" {
+                section = String(content)
             }
         }
         return values
+    }
+
+    /// Undoes HTML escaping. Z85 has no semicolon, so a valid key is never changed.
+    private static func unescaped(_ key: String) -> String {
+        key.replacing("&lt;", with: "<").replacing("&gt;", with: ">").replacing("&amp;", with: "&")
     }
 
     private static func trimmed(_ text: Substring) -> Substring {

@@ -68,7 +68,7 @@ extension CoreLoop {
     /// An app that moves to another environment keeps its loaded key, because its file may hold the next one.
     private nonisolated func readKeys(_ change: SettingsChange) throws(Fault) -> APNsService.Keys {
         // The keys that wait are checked all the same, because the node could not restart without them.
-        for app in change.moving { _ = try ProviderKey.load(path: app.keyFile) }
+        for app in change.moving { _ = try ProviderKey.load(for: APNsApp(app, change.settings)) }
         let kept = change.moving.compactMap { app in change.settings.apps.firstIndex { $0.name == app.name } }
         return try apns.readKeys(APNsSettings(change.settings).apps, keeping: Set(kept))
     }

@@ -208,6 +208,7 @@ extension APNsApp {
             serverName: place.serverName.isEmpty ? nil : place.serverName,
             connections: settings.delivery.connections * settings.delivery.loops,
             streamsPerConnection: settings.delivery.streamsMax)
+        key = app.key
     }
 }
 

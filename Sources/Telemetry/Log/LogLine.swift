@@ -116,6 +116,7 @@ enum LogLine {
     }
 
     private static func cut(_ text: String) -> String {
+        let text: String = SecretKind.redact(text)
         guard text.utf8.count > valueBytesMax else { return text }
         var end = text.utf8.index(text.startIndex, offsetBy: valueBytesMax)
         while end.samePosition(in: text.unicodeScalars) == nil { end = text.utf8.index(before: end) }

@@ -47,8 +47,8 @@ public final class HTTPServer {
 
         /// Reads both files.
         public init(certificateFile: String, keyFile: String) throws(Fault) {
-            certificate = try SmallFile.read(certificateFile, bytesMax: 1 << 18, .tlsSettings)
-            key = try SmallFile.read(keyFile, bytesMax: 1 << 18, .tlsSettings)
+            certificate = try SmallFile.readPEM(.certificates, certificateFile)
+            key = try SmallFile.readPEM(.privateKey, keyFile)
         }
     }
 

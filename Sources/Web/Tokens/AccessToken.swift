@@ -46,7 +46,7 @@ public struct AccessToken: Sendable {
     public static func list(directory: String) -> [Known] {
         ((try? TokenDirectory.list(directory, role: "")) ?? []).compactMap { file in
             guard let bytes = try? SmallFile.read(file.path, bytesMax: TokenFile.bytesMax, .tokenMalformed),
-                let content = TokenFile(bytes)
+                let content = try? TokenDirectory.parse(bytes, path: file.path)
             else { return nil }
             return Known(
                 name: file.name, isNext: file.isNext, expiresAtMilliseconds: content.expiresAtMilliseconds)

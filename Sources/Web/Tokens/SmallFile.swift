@@ -24,6 +24,11 @@ enum SmallFile {
         return Array(bytes[..<count])
     }
 
+    /// Reads a TLS key or certificate chain as strict PEM.
+    static func readPEM(_ content: PEMContent, _ path: String) throws(Fault) -> [UInt8] {
+        try content.normalized(read(path, bytesMax: 1 << 18, .tlsSettings), code: .tlsSettings, at: path)
+    }
+
     /// Whether the file is there, is small enough and may be read. If reading it has failed nevertheless, the machine
     /// is to blame, for example for lack of descriptors.
     static func isReadable(_ path: String, bytesMax: Int) -> Bool {

@@ -82,13 +82,24 @@ struct TokenDirectory {
             guard let known = contents[file] else { throw error }
             return known
         }
-        guard let content = TokenFile(bytes) else { throw Fault(.tokenMalformed, "", at: file.path) }
-        return content
+        return try Self.parse(bytes, path: file.path)
+    }
+
+    /// Parses a token file, however an editor saved it.
+    static func parse(_ bytes: [UInt8], path: String) throws(Fault) -> TokenFile {
+        let text: String = SavedText(bytes).plain
+        if let content = TokenFile(text.utf8.filter { !"\t'".utf8.contains($0) }) { return content }
+        let cause: String =
+            SecretKind(in: text).map { "the file contains \($0.rawValue) instead of a token's hash" }
+            ?? "the file needs a sha256 line with 64 hex digits and an expires_at_ms line"
+        throw Fault(.tokenMalformed, cause, at: path)
     }
 
     /// Whose token it is.
     func owner(of token: String) -> Result<AccessTokens.Owner, Fault> {
-        table.owner(hash: AccessToken.hash(token), nowMilliseconds: Clock.wallMilliseconds())
+        // A token read from a file may carry a byte order mark or a line ending. Tokens are printable ASCII.
+        let token = String(decoding: token.utf8.filter { $0 > 0x20 && $0 < 0x7F }, as: UTF8.self)
+        return table.owner(hash: AccessToken.hash(token), nowMilliseconds: Clock.wallMilliseconds())
     }
 
     static func list(_ directory: String, role: String) throws(Fault) -> [File] {

@@ -1,8 +1,8 @@
-internal import APNsSimulator
 internal import CLinux
 internal import Codes
 internal import Configuration
 internal import LiveActivity
+internal import Node
 internal import Terminal
 
 /// `carillon init`: writes the configuration, keys and tokens for a cluster of one.
@@ -109,6 +109,8 @@ struct Wishes {
 
     /// The cluster for these details; throws when a value that APNs requires is missing.
     func cluster() throws(Fault) -> NewCluster {
+        let answers: String = [bundleID, keyFile, keyID, teamID].compactMap { $0 }.joined(separator: "\n")
+        if let kind = SecretKind(in: answers) { throw kind.misplaced(at: "carillon init") }
         var cluster = NewCluster()
         if let bundleID { (cluster.bundleID, cluster.app) = (bundleID, NewCluster.appName(ofBundle: bundleID)) }
         cluster.app = app ?? cluster.app
@@ -133,13 +135,6 @@ struct Wishes {
     func readKey() throws(Fault) -> [UInt8]? {
         guard let keyFile else { return nil }
         let bytes = try CommandFiles.read(keyFile, bytesMax: 16_384).get()
-        guard String(decoding: bytes, as: UTF8.self).contains("BEGIN PRIVATE KEY") else {
-            throw Fault(.badOptionValue, "this is no key in PEM, as Apple gives it", at: keyFile)
-        }
-        // Try signing: a key of another type is valid PEM but cannot sign provider tokens.
-        guard (try? ProviderTokenSigner(file: keyFile).token(keyID: "", teamID: "")) != nil else {
-            throw Fault(.badOptionValue, "this is no P-256 key, as Apple gives it", at: keyFile)
-        }
-        return bytes
+        return try SuppliedKey.pem(bytes, place: keyFile)
     }
 }

@@ -35,7 +35,8 @@ struct NewCluster {
     static func keyID(ofFile path: String) -> String? {
         let name = path.split(separator: "/").last ?? ""
         guard name.hasPrefix("AuthKey_"), name.hasSuffix(".p8") else { return nil }
-        return String(name.dropFirst(8).dropLast(3))
+        // Browsers and file managers add suffixes such as " (1)" and " - Copy".
+        return String(name.dropFirst(8).prefix { $0.isLetter || $0.isNumber })
     }
 
     /// The text of cluster.toml, kept short to be readable; `carillon config default` has every key.

@@ -13,6 +13,7 @@ struct Carillon {
 
     static func run(_ arguments: [String], _ environment: [String: String]) -> ExitStatus {
         crl_survive_failed_writes()
+        if let fault = misplacedSecret(arguments, environment) { return Console(environment: environment).fail(fault) }
         switch Grammar.carillon.parse(arguments, environment: environment) {
         case .success(.help(let text)):
             let program = Program(environment: environment, invocation: nil)
@@ -29,6 +30,15 @@ struct Carillon {
             console.say("Try 'carillon --help'.")
             return status
         }
+    }
+
+    /// No argument or option takes a secret, and commands print what they are given.
+    static func misplacedSecret(_ arguments: [String], _ environment: [String: String]) -> Fault? {
+        let variables: [(place: String, value: String)] = Grammar.carillon.variables.sorted().map {
+            ("environment variable \($0)", environment[$0] ?? "")
+        }
+        let given: [(place: String, value: String)] = arguments.enumerated().map { ("argument \($0 + 1)", $1) }
+        return (given + variables).compactMap { SecretKind(in: $0.value)?.misplaced(at: $0.place) }.first
     }
 
     private static func perform(_ invocation: Invocation, _ program: Program) -> ExitStatus {

@@ -28,6 +28,11 @@ import Testing
         )
     }
 
+    @Test(arguments: LogFormat.allCases) func secretsAreRedacted(format: LogFormat) {
+        let text: String = line(["name": .string("crl_" + String(repeating: "5e", count: 32))], format)
+        #expect(text.contains("[redacted]") && !text.contains("5e"))
+    }
+
     @Test func journalPrefixCarriesThePriority() {
         #expect(line([:], .json, journal: true).hasPrefix("<5>{"))
     }

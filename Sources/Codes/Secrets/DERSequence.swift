@@ -1,0 +1,24 @@
+/// The header of a DER sequence, which every key and certificate starts with.
+struct DERSequence {
+    private let content: ArraySlice<UInt8>
+    private let length: Int
+
+    init?(_ bytes: [UInt8]) {
+        guard bytes.count >= 8, bytes[0] == 0x30, bytes[1] <= 0x82 else { return nil }
+        let start: Int = 2 + max(0, Int(bytes[1]) - 0x80)
+        length = start == 2 ? Int(bytes[1]) : bytes[2..<start].reduce(0) { $0 << 8 | Int($1) }
+        content = bytes[start...]
+        // An integer or another sequence comes first. Text that starts with the digit 0 rarely passes this.
+        guard content.first == 0x02 || content.first == 0x30 && start > 2 else { return nil }
+    }
+
+    var isComplete: Bool { content.count >= length }
+
+    /// Whether it starts like a PKCS #8, PKCS #1 or SEC 1 private key.
+    var isPrivateKey: Bool {
+        let starts: [[UInt8]] = [[2, 1, 0, 0x30], [2, 1, 0, 2], [2, 1, 1, 4]]
+        return starts.contains { content.starts(with: $0) }
+    }
+
+    var isPKCS12: Bool { content.starts(with: [2, 1, 3, 0x30]) }
+}

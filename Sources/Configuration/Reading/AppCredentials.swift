@@ -1,0 +1,25 @@
+internal import Codes
+
+/// Decides where an app's APNs key comes from, and checks that its bundle ID is not another of Apple's identifiers.
+enum AppCredentials {
+    static func read(_ app: inout AppSettings, _ reader: inout SettingsReader) {
+        let section: String = "app.\(app.name)"
+        let variable: String = Variables.name(of: "\(section).key")
+        app.key = reader.secret("\(section).key")
+        if app.key != nil {
+            app.keyFile = ""
+        } else if app.keyFile.isEmpty, !reader.hasRejected("\(section).key_file") {
+            reader.report(
+                .settingMissing, "key 'key_file' is missing in [\(section)], and \(variable) is not set", at: section)
+        }
+        var mistake: String?
+        if let suffix = app.bundleID.lowercased().firstRange(of: ".push-type.") {
+            let bundleID: Substring = app.bundleID[..<suffix.lowerBound]
+            mistake = "is an APNs topic; use \"\(bundleID)\", because Carillon adds the suffix"
+        } else if !app.teamID.isEmpty, app.bundleID.hasPrefix(app.teamID + ".") {
+            mistake = "starts with the team ID; use \"\(app.bundleID.dropFirst(app.teamID.count + 1))\""
+        }
+        guard let mistake else { return }
+        reader.report(.badValue, "bundle_id: '\(app.bundleID)' \(mistake)", at: "\(section).bundle_id")
+    }
+}

@@ -1,0 +1,72 @@
+import Codes
+import Foundation
+import Testing
+
+/// Keys are read in every form that people supply, and no form reaches a message.
+struct SecretTests {
+    private static let der: Data = Data([0x30, 0x81, 0x93, 2, 1, 0, 0x30] + (113...255).map { UInt8($0) })
+    private static let body: String = der.base64EncodedString(options: [.lineLength64Characters, .endLineWithLineFeed])
+    private static let pem: String = "-----BEGIN PRIVATE KEY-----\n\(body)\n-----END PRIVATE KEY-----\n"
+    private static let forms: [String] =
+        ["\n", "\r\n", "", " ", "\\n", "\\\\n", "\\r\\n", "\n\n", "\n\u{A0} ", "<br>"].map {
+            pem.replacing("\n", with: $0)
+        } + [
+            "\u{FEFF}\(pem)", "“\(pem)”", pem.replacing("-----", with: "—–"), pem.replacing("/", with: "\\/"), body,
+            Data(pem.utf8).base64EncodedString(), Data(pem.utf8).base64EncodedString(options: .lineLength76Characters),
+        ]
+
+    private func read(_ bytes: some Sequence<UInt8>) throws -> String {
+        let pem: [UInt8] = try PEMContent.privateKey.normalized(Array(bytes), code: .providerKeyNotPEM, at: "key")
+        return String(decoding: pem, as: UTF8.self)
+    }
+
+    @Test func everyFormIsReadRecognizedAndRedacted() throws {
+        #expect(try read(Self.der) == Self.pem)
+        for form in Self.forms {
+            let wide: Data = try #require(form.data(using: .utf16))
+            #expect(try read(form.utf8) == Self.pem)
+            #expect(try read(wide) == Self.pem)
+            #expect(SecretKind(in: form) == .privateKey)
+            let fault = Fault(.providerKeyMissing, form, at: "/etc/" + form)
+            for text in [fault.detail, fault.place] { #expect(text.hasSuffix("[redacted]") && text.count < 50) }
+        }
+    }
+
+    @Test func damageIsNamed() {
+        let causes: [String: String] = [
+            "empty": "\n", "END line": String(Self.pem.dropLast(40)), "BEGIN line": String(Self.pem.dropFirst(28)),
+            "lost in copying": Self.pem.replacing("+", with: " "), "file name": "AuthKey_ABC123DEFG.p8",
+            "encrypted": Self.pem.replacing("PRIVATE", with: "ENCRYPTED PRIVATE"),
+            "a public key": Self.pem.replacing("PRIVATE", with: "PUBLIC"),
+            "a certificate": Self.pem.replacing("PRIVATE KEY", with: "CERTIFICATE"),
+        ]
+        for (cause, text) in causes {
+            let fault = #expect(throws: Fault.self) { try read(text.utf8) }
+            #expect(fault?.detail.contains(cause) == true, "\(cause)")
+        }
+    }
+
+    @Test func aChainKeepsAllCertificatesThatAreNotCommentedOut() throws {
+        let one: String = Self.pem.replacing("PRIVATE KEY", with: "CERTIFICATE")
+        let file: String = "\(one)\u{FEFF}\(one)\(Self.pem)# \(one.replacing("\n", with: "\n# "))"
+        let chain: [UInt8] = try PEMContent.certificates.normalized(Array(file.utf8), code: .tlsSettings, at: "")
+        #expect(chain == Array((one + one).utf8))
+    }
+
+    @Test func tokensAreRedactedInPlace() {
+        let provider: String = Data(#"{"alg":"ES256","kid":"ABC123DEFG"}"#.utf8).base64EncodedString()
+        for token in ["crl_" + String(repeating: "5e", count: 32), provider.replacing("=", with: "") + ".e30.c2ln"] {
+            #expect(SecretKind.redact("no app '\(token)' here") == "no app '[redacted]' here")
+        }
+    }
+
+    @Test(arguments: [
+        "/run/secrets/Main/AuthKey_ABC123DEFG2.p8", "match/#1/final=CricketActivityAttributes",
+        "u#:3F2504E0-4F89-11D3-9A0C-0305E82C33012", String(repeating: "a1", count: 80),
+        "/Users/Maria/Library/ApplicationSupport/Carillon/Production/Keys/Current",
+    ])
+    func ordinaryValuesAreLeftAlone(value: String) {
+        #expect(SecretKind(in: value) == nil && !SecretKind.resemblesKeyLines(value))
+        #expect(SecretKind.redact(value) == value)
+    }
+}
