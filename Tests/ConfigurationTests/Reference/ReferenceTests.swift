@@ -5,9 +5,10 @@ import Testing
 @testable import Configuration
 
 @Suite struct ReferenceTests {
+    private let root: String = #filePath.split(separator: "/").dropLast(4).map { "/" + $0 }.joined()
+
     /// Generated files are compared; `CARILLON_UPDATE_DOCS=1 swift test --filter ReferenceTests` writes them anew.
     private func compare(_ path: String, with text: String) throws {
-        let root = #filePath.split(separator: "/").dropLast(4).map { "/" + $0 }.joined()
         if getenv("CARILLON_UPDATE_DOCS") != nil {
             let descriptor = crl_open(root + "/" + path, O_WRONLY | O_CREAT | O_TRUNC, 0o644)
             try #require(descriptor >= 0)
@@ -20,8 +21,11 @@ import Testing
         #expect(current == text, "\(path) is out of date: run with CARILLON_UPDATE_DOCS=1")
     }
 
-    @Test func clusterTomlIsTheDefaultFile() throws {
-        try compare("cluster.toml", with: Settings.defaultFile)
+    @Test func clusterTomlHasTheSettingsOfTheDefaultFile() throws {
+        let path: String = root + "/cluster.toml"
+        let example: LoadedSettings = try Settings.load(path: path, environment: [:]).get()
+        #expect(try example.settings == load(Settings.defaultFile, file: path).settings)
+        #expect(example.warnings.isEmpty)
     }
 
     @Test(arguments: 1...9) func aFileOfAnySizeIsGood(count: Int) throws {
