@@ -1,25 +1,25 @@
 extension Code {
     /// The provider key file is not there or cannot be read.
     public static let providerKeyMissing = Code(
-        "CRL-A100", "provider-key-missing", "The provider key cannot be read.",
-        "Put the .p8 file from Apple's developer site at this path, readable by the node.", exit: .noInput)
+        "CRL-A100", "provider-key-missing", "The APNs key cannot be read.",
+        "Set key_file to the .p8 file from Apple and check its permissions, or set CARILLON_APP_NAME_KEY.",
+        exit: .noInput)
     /// The file holds no private key in PEM form.
     public static let providerKeyNotPEM = Code(
-        "CRL-A101", "provider-key-not-pem", "The provider key file holds no unencrypted private key in PEM form.",
-        "Use the .p8 file as Apple gave it: it begins with -----BEGIN PRIVATE KEY-----.", exit: .config)
+        "CRL-A101", "provider-key-not-pem", "The APNs key is not a valid, unencrypted private key.",
+        "Use the complete .p8 key from Apple, as PEM or base64.", exit: .config)
     /// The key is no P-256 key.
     public static let providerKeyNotP256 = Code(
-        "CRL-A102", "provider-key-not-p256", "The provider key is not a P-256 key, and APNs takes nothing but ES256.",
-        "Use the .p8 file as Apple gave it.", exit: .config)
+        "CRL-A102", "provider-key-not-p256", "The key is not a P-256 key, which APNs requires.",
+        "Use the .p8 key from Apple's developer site.", exit: .config)
     /// A warning: others than the owner may read the key.
     public static let providerKeyExposed = Code(
-        "CRL-A103", "provider-key-exposed", "Other users of this machine may read the provider key.",
-        "Run chmod 600 on the file, or 440 if it belongs to root and a group of the process.", exit: .config)
+        "CRL-A103", "provider-key-exposed", "Other users of this machine can read the APNs key.",
+        "Run chmod 600 on the file, or chmod 440 if root owns it and the process is in its group.", exit: .config)
     /// A new key could not be written.
     public static let providerKeyNotWritten = Code(
-        "CRL-A104", "provider-key-not-written", "The provider key could not be written.",
-        "Choose a directory that exists and may be written, and a file that does not exist yet.",
-        exit: .cannotCreate)
+        "CRL-A104", "provider-key-not-written", "The APNs key could not be written.",
+        "Choose a new file name in a writable directory.", exit: .cannotCreate)
     /// OpenSSL refused to sign.
     public static let providerTokenNotSigned = Code(
         "CRL-A105", "provider-token-not-signed", "The provider token could not be signed.",

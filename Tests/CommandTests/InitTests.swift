@@ -32,7 +32,7 @@ import Testing
         let app = settings.apps[0]
         #expect(app.name == "ride-2" && app.environment == .sandbox && app.keyID == "ABC123DEFG")
         #expect(app.keyFile == "data/keys/AuthKey_ABC123DEFG.p8" && !settings.simulator.startsWithNode)
-        #expect(!made.next(in: ".", option: "").contains("Where the node runs"))
+        #expect(!made.next(in: ".", option: "").contains("simulated phone"))
     }
 
     @Test(arguments: [

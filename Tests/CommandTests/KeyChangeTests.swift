@@ -30,11 +30,11 @@ import Testing
         change.read([answer("n1", former: 2, next: nil), answer("n2", former: 1)])
         #expect(!change.isKnownEverywhere)
         #expect(change.leftToDo.count == 2)
-        #expect(change.leftToDo[0].hasPrefix("n1 does not let the new key in"))
-        #expect(change.leftToDo[1].hasPrefix("3 connections of scores to n1, n2 with the former key"))
+        #expect(change.leftToDo[0].hasPrefix("the new key is missing on n1"))
+        #expect(change.leftToDo[1].hasPrefix("3 connections of scores to n1, n2 with the old key"))
         change.read([answer("n1"), answer("n2")])
         #expect(change.isKnownEverywhere)
-        #expect(change.leftToDo.map { $0.hasPrefix("scores was not seen with its new key yet") } == [true])
+        #expect(change.leftToDo.map { $0.hasPrefix("scores has not connected with its new key yet") } == [true])
         change.read([answer("n1"), answer("n2", next: 1)])
         #expect(change.leftToDo == [])
         #expect(change.leftToTakeBack.count == 1)
@@ -43,15 +43,15 @@ import Testing
     @Test func nobodyKnowsWhoIsConnectedToASilentNode() {
         var change = change()
         change.read([answer("n1", next: 1), NodeAnswer(name: "n2", result: .failure(Fault(.noAnswer)))])
-        #expect(change.leftToDo.map { $0.hasPrefix("n2 does not answer") } == [true])
+        #expect(change.leftToDo.map { $0.hasPrefix("n2 is not responding") } == [true])
     }
 
     @Test func aNodeIsStartedAgainWithItsNewKey() {
         var change = change("node", name: "n1")
         change.read([answer("n1", own: "OLD", next: nil), answer("n2", own: "X")])
         #expect(change.isKnownEverywhere, "a node needs not know itself")
-        #expect(change.leftToDo.map { $0.hasPrefix("n1 runs with its former key") } == [true])
-        #expect(change.leftToDo[0].contains("to every producer"))
+        #expect(change.leftToDo.map { $0.hasPrefix("n1 still uses its old key") } == [true])
+        #expect(change.leftToDo[0].contains("give every producer"))
         #expect(change.conclusion.contains("cannot see"))
         #expect(change.leftToTakeBack == [])
         change.read([answer("n1", own: "NEW"), answer("n2", own: "X")])

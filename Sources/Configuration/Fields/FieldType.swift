@@ -35,7 +35,7 @@ enum FieldType: Sendable {
     /// How the reference and messages name it.
     var description: String {
         switch self {
-        case .integer(let range): "whole number, \(range.lowerBound) to \(range.upperBound)"
+        case .integer(let range): "integer, \(range.lowerBound) to \(range.upperBound)"
         case .number(let range): "number, \(plain(range.lowerBound)) to \(plain(range.upperBound))"
         case .boolean: "true or false"
         case .text(let form): form.description
@@ -103,13 +103,14 @@ enum FieldType: Sendable {
     private func checkForm(_ value: FieldValue) -> Result<FieldValue, Fault> {
         switch (self, value) {
         case (.integer(let range), .integer(let number)) where !range.contains(number):
-            return .failure(Fault(.outOfRange, "\(number) is not in \(range.lowerBound) to \(range.upperBound)"))
+            return .failure(
+                Fault(.outOfRange, "\(number) is outside the range \(range.lowerBound) to \(range.upperBound)"))
         case (.number(let range), .number(let number)) where !range.contains(number):
             let bounds = "\(plain(range.lowerBound)) to \(plain(range.upperBound))"
-            return .failure(Fault(.outOfRange, "\(plain(number)) is not in \(bounds)"))
+            return .failure(Fault(.outOfRange, "\(plain(number)) is outside the range \(bounds)"))
         case (.word(let words), .text(let text)) where !words.contains(text):
             let guess = Suggestion.phrase(for: text, among: words)
-            return .failure(Fault(.badValue, "'\(shown(text))' is none of \(description)\(guess)"))
+            return .failure(Fault(.badValue, "'\(shown(text))' is not one of \(description)\(guess)"))
         case (.path(let optional), .text(let text)) where (text.isEmpty && !optional) || text.utf8.contains(0):
             return .failure(Fault(.badValue, "expected a path"))
         case (.text(let form), .text(let text)) where !form.accepts(text):

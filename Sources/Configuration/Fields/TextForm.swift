@@ -8,7 +8,7 @@ struct TextForm: Sendable {
     static let any = TextForm(description: "text") { _ in true }
 
     /// A name that is safe to use in logs, metrics, file names and environment variables.
-    static let name = TextForm(description: "a name of a-z, 0-9, - and _, at most 32, beginning with a letter") {
+    static let name = TextForm(description: "a name of up to 32 characters (a-z, 0-9, -, _) starting with a letter") {
         isName($0)
     }
 
@@ -26,12 +26,12 @@ struct TextForm: Sendable {
     static let appName = TextForm(description: "app names, or \"*\" for all") { $0 == "*" || isName($0) }
 
     /// A prefix of channel names, activity names or user IDs.
-    static let prefix = TextForm(description: "beginnings of names; \"\" allows all") {
+    static let prefix = TextForm(description: "prefixes; \"\" allows all") {
         $0.utf8.count <= 128 && $0.utf8.allSatisfy { $0 > 0x20 && $0 != 0x7F }
     }
 
     /// Which type of a schema an event is of.
-    static let attributesType = TextForm(description: "types as NAME or PREFIX=NAME; \"*\" is the only one") { text in
+    static let attributesType = TextForm(description: "types as NAME or PREFIX=NAME, or \"*\"") { text in
         if text == "*" { return true }
         guard let sign = text.lastIndex(of: "=") else { return isTypeName(text[...]) }
         return prefix.accepts(String(text[..<sign])) && isTypeName(text[text.index(after: sign)...])

@@ -11,7 +11,7 @@ struct CrossChecks {
         checkBudgets(&reader)
         checkSimulator(&reader)
         if settings.cluster.insecure {
-            reader.warn(.insecure, "insecure = true: whoever reaches a port is an admin", at: "cluster.insecure")
+            reader.warn(.insecure, "insecure = true: anyone who can connect has admin rights", at: "cluster.insecure")
         }
     }
 
@@ -43,24 +43,24 @@ struct CrossChecks {
         for (name, budget) in all where budget.burst * Double(100 - budget.reservePercent) < 100 {
             reader.report(
                 .conflictingSettings,
-                "burst: \(plain(budget.burst)) less the reserve of \(budget.reservePercent) % leaves less than one "
-                    + "request to ordinary events", at: "budget.\(name).burst")
+                "burst: \(plain(budget.burst)) minus the reserve of \(budget.reservePercent) % leaves less than one "
+                    + "request for ordinary events", at: "budget.\(name).burst")
         }
     }
 
     private func checkSimulator(_ reader: inout SettingsReader) {
         let simulator = settings.simulator
         if simulator.sendPort == simulator.managePort {
-            reader.report(.conflictingSettings, "manage_port: is send_port too", at: "simulator.manage_port")
+            reader.report(.conflictingSettings, "manage_port: must differ from send_port", at: "simulator.manage_port")
         }
         if simulator.startsWithNode, settings.nodes.count > 1 {
             reader.report(
-                .conflictingSettings, "starts_with_node: there are several nodes, and one simulator for all",
+                .conflictingSettings, "starts_with_node: requires a single node; run carillon apns-simulator instead",
                 at: "simulator.starts_with_node")
         }
         if simulator.controlSocket.utf8.count > 107 {
             reader.report(
-                .badValue, "control_socket: a socket's path has at most 107 bytes", at: "simulator.control_socket")
+                .badValue, "control_socket: the path exceeds the limit of 107 bytes", at: "simulator.control_socket")
         }
     }
 }

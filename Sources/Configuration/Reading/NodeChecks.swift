@@ -31,7 +31,7 @@ struct NodeChecks {
             if bound.isEmpty {
                 guard !settings.isClusterOfOne else { continue }
                 reader.report(
-                    .settingMissing, "key '\(name)' is missing in [node.\(node.name)]: there are other nodes",
+                    .settingMissing, "key '\(name)' is missing in [node.\(node.name)]; a multi-node cluster needs it",
                     at: reader.knows(key) ? key : "node.\(node.name)")
             } else if advertised == nil {
                 reader.report(
@@ -41,7 +41,7 @@ struct NodeChecks {
         }
         if let host = Endpoint("tcp://\(node.advertiseHost):1"), host.isWildcard {
             reader.report(
-                .badValue, "advertise_host: nobody can connect to '\(node.advertiseHost)'",
+                .badValue, "advertise_host: '\(node.advertiseHost)' is a wildcard, not a reachable host",
                 at: "node.\(node.name).advertise_host")
         }
     }
@@ -56,8 +56,8 @@ struct NodeChecks {
             guard let endpoint = Endpoint(bound), !endpoint.isLoopback else { continue }
             reader.report(
                 .conflictingSettings,
-                "\(name): other machines reach \(bound), and insecure = true makes admins of them; use certificates, "
-                    + "or say insecure_for_everyone = true in [cluster]", at: "node.\(node.name).\(name)")
+                "\(name): insecure = true gives admin rights to anyone who can reach \(bound); use certificates, "
+                    + "or set insecure_for_everyone = true in [cluster]", at: "node.\(node.name).\(name)")
         }
     }
 
@@ -69,15 +69,15 @@ struct NodeChecks {
         ]
         if let missing = files.first(where: \.1.isEmpty), let other = files.first(where: { !$0.1.isEmpty }) {
             reader.report(
-                .settingMissing, "\(missing.0): is needed with \(other.0)", at: "\(section).\(other.0)")
+                .settingMissing, "\(missing.0): is required with \(other.0)", at: "\(section).\(other.0)")
         }
         guard node.httpCertificateFile.isEmpty, !node.httpUnencryptedForEveryone, let http = Endpoint(node.http),
             !http.isLoopback
         else { return }
         reader.report(
             .conflictingSettings,
-            "http: other machines reach \(node.http) and would send their tokens in clear; name http_certificate_file "
-                + "and http_key_file, or say http_unencrypted_for_everyone = true", at: "\(section).http")
+            "http: \(node.http) is not on loopback, so tokens would travel unencrypted; set http_certificate_file "
+                + "and http_key_file, or set http_unencrypted_for_everyone = true", at: "\(section).http")
     }
 
     /// Checks that each of the node's sockets has its own port.
@@ -86,7 +86,7 @@ struct NodeChecks {
         for (index, socket) in sockets.enumerated() {
             for earlier in sockets.prefix(index) where earlier.bound.port == socket.bound.port {
                 reader.report(
-                    .conflictingSettings, "\(socket.key): is the port of \(earlier.key) too",
+                    .conflictingSettings, "\(socket.key): port \(socket.bound.port) is also used by \(earlier.key)",
                     at: "node.\(node.name).\(socket.key)")
             }
         }
@@ -138,15 +138,15 @@ struct NodeChecks {
                 reader.report(
                     .danglingName, "voters: there is no section [node.\(name)]\(guess)", at: "cluster.voters")
             } else if voters.prefix(index).contains(name) {
-                reader.report(.conflictingSettings, "voters: '\(name)' is named twice", at: "cluster.voters")
+                reader.report(.conflictingSettings, "voters: '\(name)' is listed twice", at: "cluster.voters")
             }
         }
         if voters.count > Self.votersMax {
             reader.report(
-                .outOfRange, "voters: \(voters.count) are more than \(Self.votersMax)", at: "cluster.voters")
+                .outOfRange, "voters: \(voters.count) exceeds the maximum of \(Self.votersMax)", at: "cluster.voters")
         } else if voters.count > 0 && voters.count % 2 == 0 {
             reader.warn(
-                .evenVoters, "\(voters.count) voters survive as many losses as \(voters.count - 1)",
+                .evenVoters, "\(voters.count) voters tolerate no more failures than \(voters.count - 1)",
                 at: "cluster.voters")
         }
     }
@@ -154,7 +154,7 @@ struct NodeChecks {
     private func checkSeeds(_ reader: inout SettingsReader) {
         for seed in settings.cluster.seedEndpoints where settings.node(seed.name) != nil {
             reader.report(
-                .conflictingSettings, "seeds: [node.\(seed.name)] is in this file", at: "cluster.seeds")
+                .conflictingSettings, "seeds: [node.\(seed.name)] is already in this file", at: "cluster.seeds")
         }
     }
 
@@ -162,17 +162,17 @@ struct NodeChecks {
         let coordinator = settings.coordinator
         if coordinator.heartbeatMilliseconds * 3 > coordinator.electionMilliseconds {
             reader.report(
-                .conflictingSettings, "heartbeat_ms: is more than a third of election_ms",
+                .conflictingSettings, "heartbeat_ms: must be at most a third of election_ms",
                 at: "coordinator.heartbeat_ms")
         }
         if coordinator.leaseHeartbeatMilliseconds * 3 > coordinator.leaseMilliseconds {
             reader.report(
-                .conflictingSettings, "lease_heartbeat_ms: is more than a third of lease_ms",
+                .conflictingSettings, "lease_heartbeat_ms: must be at most a third of lease_ms",
                 at: "coordinator.lease_heartbeat_ms")
         }
         if settings.membership.ackTimeoutMilliseconds >= settings.membership.probeMilliseconds {
             reader.report(
-                .conflictingSettings, "ack_timeout_ms: is not less than probe_ms", at: "membership.ack_timeout_ms")
+                .conflictingSettings, "ack_timeout_ms: must be less than probe_ms", at: "membership.ack_timeout_ms")
         }
     }
 }

@@ -61,7 +61,7 @@ struct SettingsReader {
                 continue
             }
             guard named.node.table != nil else {
-                report(.unknownSetting, "[\(path)] has no keys of its own: write [\(path).NAME]", named.keyPosition)
+                report(.unknownSetting, "[\(path)] needs a name: write [\(path).NAME]", named.keyPosition)
                 continue
             }
             var base = Section()
@@ -182,7 +182,7 @@ struct SettingsReader {
         where name.hasPrefix(Variables.prefix) && variables[name] == nil && !others.contains(name) {
             let guess = Suggestion.phrase(for: name, among: known)
             warnings.append(
-                Fault(.unknownVariable, "overrides nothing\(guess)", at: "environment variable \(name)"))
+                Fault(.unknownVariable, "matches no setting\(guess)", at: "environment variable \(name)"))
         }
     }
 

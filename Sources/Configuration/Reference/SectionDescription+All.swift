@@ -2,14 +2,14 @@ extension SectionDescription {
     /// Every section there is, in the order of the reference and of the default file.
     static let all: [SectionDescription] = [
         .plain(
-            "cluster", ClusterSettings(), "What holds for all nodes.",
+            "cluster", ClusterSettings(), "Settings shared by all nodes.",
             values: ["voters": .list(["n1", "n2", "n3"])]),
-        .plain("keys", KeySettings(), "Where certificates lie. Secrets are never written in this file."),
+        .plain("keys", KeySettings(), "Location of CURVE certificates and HTTP token hashes."),
         .named(
             "node", NodeSettings.self,
             """
-            A process of the cluster; `carillon node --name NAME` picks its section. The file is the same for all \
-            nodes. Names are for people and certificates; who a node is stands in its data directory.
+            One node, selected with `carillon node --name NAME`. All nodes can share one file. The name is used in \
+            logs and certificates; the node's identity is stored in its data directory.
             """, example: "n1", values: nodeExample(1)),
         .named(
             "app", AppSettings.self, "A bundle ID in one APNs environment, with its credentials.", example: "cricket",
@@ -20,45 +20,45 @@ extension SectionDescription {
             ]),
         .plain(
             "environment.simulator", EnvironmentSettings.preset(.simulator),
-            "How to reach Carillon's own APNs simulator."),
+            "Endpoints of Carillon's APNs simulator."),
         .plain(
             "environment.sandbox", EnvironmentSettings.preset(.sandbox),
-            "How to reach Apple's development environment; these presets hold when nothing is written.",
+            "Endpoints of Apple's development environment. The defaults rarely need changing.",
             style: .commented(like: "environment.simulator")),
         .plain(
             "environment.production", EnvironmentSettings.preset(.production),
-            "How to reach Apple's production environment; these presets hold when nothing is written.",
+            "Endpoints of Apple's production environment. The defaults rarely need changing.",
             style: .commented(like: "environment.simulator")),
         .named(
-            "producer", ProducerSettings.self, "What the holder of the producer certificate NAME may do.",
+            "producer", ProducerSettings.self, "Rights and limits of the producer with certificate or token NAME.",
             example: "scores",
             values: [
                 "apps": .list(["cricket"]), "prefixes": .list(["match/"]), "devices": .list([""]),
                 "starts": .list([""]),
             ]),
         .named(
-            "admin", AdminSettings.self, "What the holder of the admin certificate NAME may do.", example: "ops",
+            "admin", AdminSettings.self, "Rights of the admin with certificate or token NAME.", example: "ops",
             values: [:]),
         .named(
             "reader", ReaderSettings.self,
-            "What the holder of the reader certificate NAME may see. A reader without a section sees no payloads.",
+            "Rights of the reader with certificate or token NAME. A reader without a section sees no payloads.",
             example: "wall", values: [:]),
-        .plain("delivery", DeliverySettings(), "How events leave for APNs."),
-        .plain("budget.app", Budgets().app, "How fast one app may be sent to, over all its destinations."),
+        .plain("delivery", DeliverySettings(), "Connections to APNs, timeouts and pacing."),
+        .plain("budget.app", Budgets().app, "Rate limit for all pushes of one app."),
         .plain(
             "budget.channel_stored", Budgets().channelStored,
-            "How fast one channel may be sent to that stores its most recent message.", style: .like("budget.app"),
+            "Rate limit per channel that stores its most recent message.", style: .like("budget.app"),
             fields: BudgetSettings.channelFields),
         .plain(
             "budget.channel_unstored", Budgets().channelUnstored,
-            "How fast one channel may be sent to that stores nothing. Apple allows these more, and says not how much.",
+            "Rate limit per channel that stores no message. Apple gives these a higher, unpublished budget.",
             style: .like("budget.app"),
             fields: BudgetSettings.channelFields),
-        .plain("limits", LimitSettings(), "The bounds of everything that is fed from outside."),
-        .plain("membership", MembershipSettings(), "How nodes find out who is alive."),
-        .plain("coordinator", CoordinatorSettings(), "Elections, leases, and when shards move."),
-        .plain("storage", StorageSettings(), "The database of a node. An ack always means that the disk has it."),
-        .plain("log", LogSettings(), "What is written to stderr."),
+        .plain("limits", LimitSettings(), "Resource limits of a node."),
+        .plain("membership", MembershipSettings(), "Failure detection and gossip."),
+        .plain("coordinator", CoordinatorSettings(), "Elections, leases and rebalancing."),
+        .plain("storage", StorageSettings(), "The node's database. Acknowledged events are always on disk."),
+        .plain("log", LogSettings(), "Logging to stderr."),
         .plain("simulator", SimulatorSettings(), "The APNs simulator, `carillon apns-simulator`."),
         .plain("demo", DemoSettings(), "The size of `carillon demo`."),
     ]

@@ -2,7 +2,7 @@ extension Settings {
     /// Most nodes that `defaultFile(nodes:)` describes.
     public static let defaultNodesMax = 9
 
-    /// The annotated cluster.toml that runs as it stands; the file at the root of the repository is this text.
+    /// A working configuration with every setting and its description, as `config default` prints it.
     public static let defaultFile = defaultFile(nodes: 3)
 
     /// The same for 1 to 9 nodes on loopback, `n1` and so on.
@@ -16,7 +16,7 @@ extension Settings {
             text += "\n" + rendered(section)
             guard section.path == "node.NAME" else { continue }
             for (index, name) in names.enumerated().dropFirst() {
-                text += "\n" + comment("Its keys are explained at [\(section.examplePath)].")
+                text += "\n" + comment("These settings are described under [\(section.examplePath)].")
                 text += plainly(
                     section.keys, SectionDescription.nodeExample(index + 1), at: section.path.dropLast(4) + name)
             }
@@ -28,7 +28,7 @@ extension Settings {
         let size = names.count == 1 ? "a cluster of one node" : "a cluster of \(names.count) nodes"
         let all = names.joined(separator: " ")
         return """
-            # Carillon: \(size) on this machine, sending to the APNs simulator. The file runs as it stands:
+            # Carillon: \(size) on this machine, sending to the APNs simulator. To run it:
             #
             #     for name in \(all); do carillon keys new --config cluster.toml --role node $name; done
             #     carillon keys new --config cluster.toml --role producer scores
@@ -37,14 +37,12 @@ extension Settings {
             #     for name in \(all); do carillon node --config cluster.toml --name $name & done
             #     carillon status --config cluster.toml --watch --exit-when-healthy
             #
-            # - A cluster of one is a file with one [node.NAME]; it says so in its status.
-            # - Every key of one section can be overridden: CARILLON_SECTION_KEY, for example
-            #   CARILLON_DELIVERY_CONNECTIONS=4 or CARILLON_NODE_N1_PRODUCERS=tcp://*:7701; commas
-            #   separate lists.
-            # - Relative paths are relative to the directory of this file.
-            # - Names say their unit: _ms milliseconds, _s seconds, _bytes bytes.
-            # - `carillon config check` finds every mistake with its line; every key is in
-            #   Docs/Reference/Configuration.md.
+            # - For a single-node cluster, keep one [node.NAME] section.
+            # - CARILLON_SECTION_KEY overrides any setting, for example CARILLON_DELIVERY_CONNECTIONS=4.
+            #   Separate list items with commas.
+            # - Paths are relative to the directory of this file.
+            # - Suffixes give the unit: _ms milliseconds, _s seconds, _bytes bytes.
+            # - `carillon config check` validates this file.
 
             # The version of this format.
             config_version = 1
@@ -61,10 +59,10 @@ extension Settings {
                 text += "\n" + comment(key.meaning) + "#   \(key.rule)\n" + assignment(key, section.values) + "\n"
             }
         case .like(let other):
-            text += comment("Its keys are explained at [\(other)].")
+            text += comment("These settings are described under [\(other)].")
             text += plainly(section.keys, section.values, at: section.examplePath)
         case .commented(let other):
-            text += comment("Its keys are explained at [\(other)].")
+            text += comment("These settings are described under [\(other)].")
             let lines = plainly(section.keys, section.values, at: section.examplePath).split(separator: "\n")
             text += lines.map { "# \($0)\n" }.joined()
         }

@@ -11,25 +11,24 @@ extension Settings {
     private static let referenceOpening = """
         # Configuration
 
-        Made from the table of keys in `Sources/Configuration`; do not edit. `cluster.toml` at the root of the
-        repository shows every section with values that run as they stand.
+        Generated from `Sources/Configuration`; do not edit. The repository's `cluster.toml` is a short example, and
+        `carillon config default` prints a file with every setting.
 
-        - The first key of the file is `config_version = \(version)`.
-        - The environment wins over the file, and a command's option over both. A variable's name is `CARILLON_`, the
-          section, and the key, in capitals with `_` for everything else; lists are separated by commas. A `CARILLON_`
-          variable that overrides nothing is a warning at every start.
-        - An unknown section or key is an error, and so is a number outside its range: no limit can be zero or negative.
-          All problems come at once, each as `cluster.toml:line:column`.
-        - Relative paths, also those in variables, are relative to the directory of the file.
-        - Secrets are named by path only.
-        - Names say their unit: `_ms` milliseconds, `_s` seconds, `_bytes` bytes, `_percent` of a hundred.
-        - Every number about budgets is our choice, because Apple publishes none (Docs/APNs.md 5).
+        - The file starts with `config_version = \(version)`.
+        - Flags override environment variables, which override the file. A variable is named `CARILLON_SECTION_KEY`, in
+          upper case with `_` for punctuation. Separate list items with commas. Unknown variables cause a warning.
+        - Unknown settings and values out of range are errors, each reported with its line and column.
+        - Paths, including those in variables, are relative to the directory of the file.
+        - The file holds no secrets, only their paths. `CARILLON_APP_NAME_KEY` can hold the text of an app's APNs key.
+        - Suffixes give the unit: `_ms` milliseconds, `_s` seconds, `_bytes` bytes, `_percent` percent.
+        - The default budgets are Carillon's own, because Apple publishes none (Docs/APNs.md 5).
+        - `storage.ended_keep_ms` from 0.1 is deprecated but accepted (Docs/Upgrading.md).
 
         """
 
     private static func rendered(_ section: SectionDescription) -> String {
         var text = "## [\(section.path)]\n\n\(section.summary)\n\n"
-        text += "| key | takes | default | variable | meaning |\n|---|---|---|---|---|\n"
+        text += "| Setting | Type | Default | Variable | Description |\n|---|---|---|---|---|\n"
         for key in section.keys {
             let fallback = key.required ? "required" : "`\(literal(key.fallback))`"
             let variable = Variables.name(of: "\(section.path).\(key.name)")
@@ -51,7 +50,7 @@ extension Settings {
         let known = SectionDescription.all.flatMap { section in
             [section.path] + section.keys.map { "\(section.path).\($0.name)" }
         }
-        return .failure(Fault(.unknownSetting, "no key '\(key)'\(Suggestion.phrase(for: key, among: known))"))
+        return .failure(Fault(.unknownSetting, "unknown setting '\(key)'\(Suggestion.phrase(for: key, among: known))"))
     }
 
     private static func matches(_ section: SectionDescription, _ path: String) -> Bool {
@@ -65,7 +64,7 @@ extension Settings {
         \(path)
           \(wrapped(key.meaning, width: 78).joined(separator: "\n  "))
 
-          takes     \(key.type.description)
+          type      \(key.type.description)
           default   \(key.required ? "none: required" : literal(key.fallback))
           variable  \(Variables.name(of: path))
 

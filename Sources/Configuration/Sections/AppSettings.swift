@@ -41,12 +41,18 @@ public struct AppSettings: Sendable, Hashable {
 
 extension AppSettings: NamedSection {
     static let fields: [Field<Self>] = [
-        .text("bundle_id", \.bundleID, .bundleID, "The app's bundle ID; apns-topic is made from it.", required: true),
+        .text(
+            "bundle_id", \.bundleID, .bundleID,
+            "The app's bundle ID, without .push-type.liveactivity. Carillon derives apns-topic from it.", required: true
+        ),
         .word(
             "environment", \.environment,
-            "Where it is delivered. Tokens and channels of one environment mean nothing in another.", required: true),
-        .text("team_id", \.teamID, .tenCharacters, "Apple's team ID, `iss` of the provider token.", required: true),
-        .text("key_id", \.keyID, .tenCharacters, "Apple's key ID, `kid` of the provider token.", required: true),
+            """
+            The APNs environment: sandbox for Xcode builds, production for TestFlight and the App Store. Tokens and \
+            channels are valid in one environment only.
+            """, required: true),
+        .text("team_id", \.teamID, .tenCharacters, "Your Apple Developer team ID.", required: true),
+        .text("key_id", \.keyID, .tenCharacters, "The ID of the APNs key, as in AuthKey_ID.p8.", required: true),
         .path(
             "key_file", \.keyFile,
             """
@@ -57,28 +63,28 @@ extension AppSettings: NamedSection {
         .path(
             "schema_file", \.schemaFile,
             """
-            The app's types, as `carillon schema FILE.swift` prints them. Events whose content state or attributes a \
-            phone could not decode are then refused at once. Empty: they are not compared.
+            Schema written by `carillon schema FILE.swift`. Events whose content state or attributes the app could not \
+            decode are rejected. Empty turns the check off.
             """, optional: true),
         .list(
             "attributes_types", \.attributesTypes, of: .attributesType,
             """
-            Which type of schema_file an event is of, the first that fits: "NAME" for all events, "PREFIX=NAME" for \
-            names that begin so. "*" is the one type of the file; when it has several, only a start, which names its \
-            own, is compared.
+            Maps events to types in schema_file; the first match wins. "NAME" matches all events, and "PREFIX=NAME" \
+            those whose name has that prefix. "*" selects the file's only type; if it has several, only start events, \
+            which name their type, are checked.
             """),
         .boolean(
             "exclusive_channels", \.exclusiveChannels,
             """
-            Whether nobody else makes channels for this app in this environment. Then, when the answer to a create \
-            was lost and APNs has exactly one channel that no name has, the name gets that one instead of another.
+            Set this if only this cluster creates channels for the app in this environment. If a create response is \
+            lost and APNs has exactly one unassigned channel, Carillon then adopts it instead of creating another.
             """),
         .integer(
             "delete_channels_after_ms", \.deleteChannelsAfterMilliseconds, 0...2_592_000_000,
             """
-            Time after its end, and after the last `create` of its name, at which a channel is deleted at APNs for \
-            ever, because an app may have 10,000. 0: only when somebody deletes it. Give phones that are offline the \
-            time to get the end: APNs keeps it for 8 hours.
+            Permanently delete a channel at APNs this long after its end event and its last `create`. 0 turns this \
+            off. Apple allows 10,000 channels per app. Leave time for offline phones to get the end event, which APNs \
+            stores for 8 hours.
             """),
     ]
 }

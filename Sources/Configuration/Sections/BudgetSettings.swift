@@ -19,19 +19,11 @@ extension BudgetSettings: SettingsSection {
     static let fields: [Field<Self>] = [
         .number(
             "per_second", \.perSecond, 0.001...1_000_000,
-            """
-            Requests per second over a long time, from each node: three send three times as many. Our choice: Apple \
-            publishes no number (Docs/APNs.md 5).
-            """),
-        .number(
-            "burst", \.burst, 1...1_000_000,
-            "Requests that may go at once after a quiet time. Our choice as well."),
+            "Sustained requests per second from each node. Apple does not publish its limit (Docs/APNs.md 5)."),
+        .number("burst", \.burst, 1...1_000_000, "Maximum requests in a burst after an idle period."),
         .integer(
             "reserve_percent", \.reservePercent, 0...90,
-            """
-            Share of every budget, those of channels too, that is kept for `end` and important events; others wait \
-            when only it is left.
-            """),
+            "Share of every app and channel budget that is reserved for `end` and important events."),
     ]
 
     /// The keys of a channel budget, which takes `reserve_percent` from the app budget.

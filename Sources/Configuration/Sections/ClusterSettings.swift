@@ -38,38 +38,41 @@ public struct ClusterSettings: Sendable, Hashable {
 
 extension ClusterSettings: SettingsSection {
     static let fields: [Field<Self>] = [
-        .text("name", \.name, .name, "What logs and metrics call this cluster; nodes of another name are not let in."),
+        .text(
+            "name", \.name, .name,
+            "Cluster name in logs and metrics. Nodes with a different cluster name cannot join."),
         .list(
             "voters", \.voters, of: .nodeName,
             """
-            Nodes that elect the coordinator. The first of them makes the cluster, as soon as it sees all others; a \
-            lone one as soon as all other nodes and seeds have said that they belong to none. Who is added later votes \
-            once it has joined. Empty: every node of this file. Three survive the loss of one, five of two.
+            Nodes that elect the coordinator; empty means every node in this file. Three tolerate one failure, five \
+            tolerate two. The first voter bootstraps the cluster once it reaches all other voters. A sole voter waits \
+            until all other nodes and seeds report that they belong to no cluster. A voter added later votes once it \
+            has joined.
             """, optional: true),
         .integer(
             "replicas", \.replicas, 1...7,
             """
-            Copies of each key where there are so many nodes. An event is acknowledged when a majority of them is on \
-            disk: two of three, three of five. Three go on after the loss of one, five of two.
+            Replicas per shard, up to the number of nodes. An event is acknowledged when a majority has it on disk. \
+            Three tolerate one failure, five tolerate two.
             """),
         .list(
             "seeds", \.seeds, of: .seed,
-            "Control endpoints of nodes that are not in this file, through which it can also be joined.",
+            "Control endpoints of nodes outside this file through which to join the cluster.",
             optional: true),
         .word(
             "mesh_protocol", \.meshProtocol,
             """
-            Which version of the protocol between nodes this node speaks. With `previous` it neither sends nor reads \
-            what the newest version has added. Nodes may differ in this, and an upgrade does not need it.
+            Version of the node-to-node protocol. `previous` turns off what the latest version added. Nodes may use \
+            different values, and upgrades do not require a change.
             """),
         .boolean(
             "insecure", \.insecure,
             """
-            Take connections without certificates. Anyone who reaches a port may then do everything that admins and \
-            nodes may, also accept that data is lost; every start warns. For endpoints on loopback.
+            Turn off authentication, for use on loopback. Anyone who can connect has full admin and node rights, \
+            including recovery that loses data. Logs a warning at every start.
             """),
         .boolean(
             "insecure_for_everyone", \.insecureForEveryone,
-            "Lets `insecure` hold where other machines reach the endpoint: whoever is on the network is an admin."),
+            "Allow `insecure` on non-loopback addresses. Anyone on the network then has admin rights."),
     ]
 }

@@ -24,26 +24,25 @@ extension CoordinatorSettings: SettingsSection {
     static let fields: [Field<Self>] = [
         .integer(
             "election_ms", \.electionMilliseconds, 100...60_000,
-            "A voter that hears no coordinator for so long, up to twice as long, stands for election."),
+            "Election timeout. A voter starts an election after one to two times this long without a heartbeat."),
         .integer(
             "heartbeat_ms", \.heartbeatMilliseconds, 10...10_000,
-            "Time between two heartbeats of the coordinator. At most a third of election_ms."),
+            "Interval between coordinator heartbeats. At most a third of election_ms."),
         .integer(
             "lease_ms", \.leaseMilliseconds, 300...60_000,
             """
-            A node sends to APNs and accepts events only under a lease of this length. Its keys can be taken over when \
-            the lease is over: shorter serves them again sooner, and costs take-overs of nodes that were only slow.
+            Lease duration. A node accepts events and sends to APNs only while it holds a lease, and failover starts \
+            when the lease expires. A shorter lease speeds up failover but can also trigger it for slow nodes.
             """),
         .integer(
             "lease_heartbeat_ms", \.leaseHeartbeatMilliseconds, 50...20_000,
-            "Time between two requests for a lease. At most a third of lease_ms."),
+            "Interval between lease renewals. At most a third of lease_ms."),
         .integer(
             "rebalance_after_ms", \.rebalanceAfterMilliseconds, 1_000...86_400_000,
             """
-            Copies of a missing node are made elsewhere only after this time, because most come back. Its keys are \
-            served by the other copies meanwhile.
+            How long a node may be down before its replicas are rebuilt on other nodes. The remaining replicas serve \
+            its shards in the meantime.
             """),
-        .integer(
-            "moves_max", \.movesMax, 1...4_097, "Most shards that are moved at a time, of 4097."),
+        .integer("moves_max", \.movesMax, 1...4_097, "Maximum concurrent shard moves. There are 4,097 shards."),
     ]
 }

@@ -25,49 +25,44 @@ public struct DeliverySettings: Sendable, Hashable {
 
 extension DeliverySettings: SettingsSection {
     static let fields: [Field<Self>] = [
-        .integer(
-            "loops", \.loops, 1...16,
-            "Threads that talk to APNs; destinations are spread over them. More than there are CPUs helps nobody."),
+        .integer("loops", \.loops, 1...16, "Threads that send to APNs. Use at most one per CPU."),
         .integer(
             "connections", \.connections, 1...64,
             """
-            HTTP/2 connections per app and loop for sending. Our choice: Apple names no number, and takes many short \
-            connections for an attack.
+            HTTP/2 connections to APNs per app and thread. Apple publishes no limit, but treats frequent reconnects as \
+            an attack.
             """),
         .integer(
             "streams_max", \.streamsMax, 1...10_000,
-            "Most requests in flight on one connection. APNs' own limit, which changes, is obeyed in any case."),
+            "Maximum requests in flight per connection. A lower limit announced by APNs takes precedence."),
         .integer(
             "stream_timeout_ms", \.streamTimeoutMilliseconds, 100...600_000,
-            "A request without an answer is given up after this time; its fate is then unknown and the newest goes out."
+            "Timeout of an APNs request. After it, the outcome is unknown and the latest state is sent."
         ),
         .integer(
             "connect_timeout_ms", \.connectTimeoutMilliseconds, 100...600_000,
-            "TCP, TLS and HTTP/2 settings together must be done within this time."),
+            "Timeout for the TCP, TLS and HTTP/2 handshakes together."),
         .integer(
             "key_interval_ms", \.keyIntervalMilliseconds, 10...3_600_000,
             """
-            Least time between two updates of one key; what comes faster is conflated, the newest always goes out. \
-            Below 1000 the device cannot order them: aps.timestamp counts whole seconds.
+            Minimum interval between updates of one channel or activity. Faster updates are conflated, and the latest \
+            is always sent. Below 1000, devices cannot order updates, because aps.timestamp is in seconds.
             """),
         .integer(
             "gather_ms", \.gatherMilliseconds, 0...50,
             """
-            From some hundred events a second on, a node takes what comes over ZeroMQ once in this time, which saves \
-            most of the CPU and of the flushes. Below that rate nothing waits. 0 takes every event at once.
+            Batching window for ZeroMQ events, which saves CPU and disk flushes. It applies only above a few hundred \
+            events per second. 0 turns batching off.
             """),
         .integer(
             "start_token_wait_ms", \.startTokenWaitMilliseconds, 1_000...86_400_000,
             """
-            A started activity whose app has not registered its update token after this time is reported: in the log, \
-            in the status and by `carillon activity show`.
+            How long after a start the app may take to register its update token. A missing token is then reported in \
+            the log, the status and `carillon activity show`.
             """),
         .integer(
             "token_renew_ms", \.tokenRenewMilliseconds, 1_200_000...3_540_000,
-            """
-            The provider token is signed anew after this time. Apple wants that no oftener than every 20 and at least \
-            every 60 minutes.
-            """
+            "Interval between provider token renewals. Apple requires 20 to 60 minutes."
         ),
     ]
 }

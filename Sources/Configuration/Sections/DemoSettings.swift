@@ -17,10 +17,10 @@ public struct DemoSettings: Sendable, Hashable {
 
 extension DemoSettings: SettingsSection {
     static let fields: [Field<Self>] = [
-        .integer("channel_devices", \.channelDevices, 1...1_000_000, "Devices that follow the channel."),
-        .integer("token_devices", \.tokenDevices, 1...100_000, "Devices that hold a token of their own."),
-        .integer("offline_percent", \.offlinePercent, 0...90, "Share of the devices that are offline for a while."),
-        .integer("late_percent", \.latePercent, 0...90, "Share of the devices that join when the match is under way."),
-        .integer("duration_s", \.durationSeconds, 5...86_400, "Time into which the match is compressed."),
+        .integer("channel_devices", \.channelDevices, 1...1_000_000, "Simulated devices subscribed to the channel."),
+        .integer("token_devices", \.tokenDevices, 1...100_000, "Simulated devices with their own update token."),
+        .integer("offline_percent", \.offlinePercent, 0...90, "Share of devices that go offline for a while."),
+        .integer("late_percent", \.latePercent, 0...90, "Share of devices that join during the match."),
+        .integer("duration_s", \.durationSeconds, 5...86_400, "Duration of the simulated match."),
     ]
 }

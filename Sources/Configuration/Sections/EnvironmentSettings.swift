@@ -40,19 +40,19 @@ public struct EnvironmentSettings: Sendable, Hashable {
 
 extension EnvironmentSettings: SettingsSection {
     static let fields: [Field<Self>] = [
-        .text("send_host", \.sendHost, .host, "Host of device pushes."),
+        .text("send_host", \.sendHost, .host, "APNs host for device pushes."),
         .integer(
             "send_port", \.sendPort, 1...65535,
-            "Port of device pushes and broadcasts. Apple also serves device pushes on 2197, for firewalls."),
+            "Port for device pushes and broadcasts. Apple also accepts device pushes on 2197."),
         .text(
             "broadcast_host", \.broadcastHost, .optionalHost,
-            "Host of broadcasts; empty: send_host. Apple's own pages name two hosts; both are known to answer."),
-        .text("manage_host", \.manageHost, .host, "Host of channel management."),
-        .integer("manage_port", \.managePort, 1...65535, "Port of channel management."),
+            "APNs host for broadcasts. Empty uses send_host. Apple documents two hosts (Docs/APNs.md 1.1)."),
+        .text("manage_host", \.manageHost, .host, "APNs host for channel management."),
+        .integer("manage_port", \.managePort, 1...65535, "Port for channel management."),
         .path(
-            "ca_file", \.caFile, "Trusted certificate authorities in PEM; empty: those of the system.", optional: true),
+            "ca_file", \.caFile, "Trusted CA certificates in PEM. Empty uses the system trust store.", optional: true),
         .text(
             "server_name", \.serverName, .optionalHost,
-            "The name that the server's certificate must carry; empty: the host's own."),
+            "Name to verify in the server's certificate. Empty uses the host name."),
     ]
 }

@@ -33,10 +33,10 @@ extension KeySettings: SettingsSection {
         .path(
             "directory", \.directory,
             """
-            Directory of the certificates that `carillon keys new` writes: producer/, reader/, admin/ and node/, in \
-            each one public file NAME.key for whoever may connect, and beside it the secret NAME.key_secret, which \
-            only the process of that name needs. It is read again without a restart; removing a public file locks its \
-            owner out. While a key is changed there is a second pair, NAME.next.key: `carillon keys rotate`.
+            Directory that `carillon keys new` writes to, with the subdirectories producer/, reader/, admin/ and \
+            node/. Each public NAME.key grants access; only its owner needs NAME.key_secret. Changes apply without a \
+            restart, and removing NAME.key revokes access. `carillon keys rotate` adds NAME.next.key during a \
+            rotation.
             """)
     ]
 }

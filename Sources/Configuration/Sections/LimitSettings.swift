@@ -35,48 +35,52 @@ extension LimitSettings: SettingsSection {
     static let fields: [Field<Self>] = [
         .integer(
             "keys", \.keys, 1...10_000_000,
-            "Most live keys of a node, each with its newest payload in memory; more are refused as overloaded."),
+            "Maximum live channels and activities per node. Each keeps its latest payload in memory."),
         .integer(
             "tokens_per_activity", \.tokensPerActivity, 1...1_000_000,
-            "Most device tokens that follow one activity; more are refused as overloaded."),
+            "Maximum update tokens registered for one activity."),
         .integer(
             "update_tokens", \.updateTokens, 1...100_000_000,
-            "Most update tokens that one node keeps, of all producers; more are refused as overloaded."),
+            "Maximum update tokens per node, across all producers."),
         .integer(
             "device_tokens", \.deviceTokens, 1...100_000_000,
             """
-            Most push-to-start and ordinary tokens of all producers; more are refused as overloaded. Every node has \
-            all of them in memory.
+            Maximum push-to-start and notification tokens, across all producers. Every node keeps all of them in \
+            memory.
             """),
         .integer(
             "starts_per_device_hour", \.startsPerDeviceHour, 1...255,
             """
-            Most starts of one producer sent to one device within an hour, also over restarts. Our choice: Apple names \
-            no number.
+            Maximum starts per hour from one producer to one device. The count survives restarts. Apple does not \
+            publish its limit.
             """
         ),
         .integer(
-            "producers", \.producers, 1...100_000, "Most producer sessions at a time; more get no `ready`."),
+            "producers", \.producers, 1...100_000,
+            "Maximum concurrent producer sessions. Further sessions get no `ready`."),
         .integer(
             "credit", \.credit, 1...65_535,
-            "Most events that one producer may have unanswered; it waits when its credit is used up."),
+            "Maximum unacknowledged events per producer session. At the limit, the producer waits."),
         .integer(
             "frame_bytes", \.frameBytes, 8_192...16_777_216,
-            "Largest frame that the producers' socket takes from the wire; a larger one ends its connection."),
+            "Maximum size of a ZeroMQ frame from a producer. A larger frame closes the connection."),
         .integer(
             "store_queue", \.storeQueue, 16...1_000_000,
-            "Most writes that wait for the disk; when it is full, events are refused as overloaded."),
+            "Maximum queued disk writes. When the queue is full, events are rejected as overloaded."),
         .integer(
             "dispatch_queue", \.dispatchQueue, 16...10_000_000,
-            "Most orders that wait for one APNs loop; when it is full, keys wait in the core and conflate there."),
+            "Maximum queued pushes per APNs thread. When the queue is full, updates wait and are conflated."),
         .integer(
             "receipts_per_producer", \.receiptsPerProducer, 1...1_000_000,
-            "Most receipts that wait for one producer; more are dropped and counted, and can still be asked for."),
+            """
+            Maximum queued receipts per producer. Further receipts are dropped and counted; their outcomes can still \
+            be queried.
+            """),
         .integer(
             "http_connections", \.httpConnections, 1...100_000,
-            "Most connections of the HTTP interface; more are closed at once."),
+            "Maximum connections to the HTTP API. Further connections are closed."),
         .integer(
             "http_connections_per_address", \.httpConnectionsPerAddress, 1...100_000,
-            "Most of them from one address; raise it behind a proxy, from which all come."),
+            "Maximum HTTP connections from one IP address. Raise it behind a proxy."),
     ]
 }

@@ -39,10 +39,10 @@ public struct LogSettings: Sendable, Hashable {
 
 extension LogSettings: SettingsSection {
     static let fields: [Field<Self>] = [
-        .word("level", \.level, "Lines below it are not written. `debug` is safe in production for a while."),
+        .word("level", \.level, "Minimum log level. `debug` is safe in production for short periods."),
         .word("format", \.format, "`auto` writes text on a terminal and JSON elsewhere."),
         .integer(
             "lines_max", \.linesMax, 16...1_000_000,
-            "Most lines that wait for a slow reader of stderr; more are dropped and counted. No loop ever waits."),
+            "Maximum log lines buffered for stderr. Further lines are dropped and counted; logging never blocks."),
     ]
 }

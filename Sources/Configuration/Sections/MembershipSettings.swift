@@ -31,30 +31,35 @@ extension MembershipSettings: SettingsSection {
     static let fields: [Field<Self>] = [
         .integer(
             "probe_ms", \.probeMilliseconds, 50...60_000,
-            "Time between two probes. Shorter finds a dead node sooner and takes a slow one for dead more often."),
+            """
+            Interval between failure detection probes. A shorter one detects failures sooner, with more false \
+            positives.
+            """),
         .integer(
             "ack_timeout_ms", \.ackTimeoutMilliseconds, 10...30_000,
-            "A probe without an answer for so long is tried through others. Less than probe_ms."),
-        .integer("indirect_probes", \.indirectProbes, 1...16, "How many others are asked to try."),
+            "Timeout of a direct probe, after which other nodes probe indirectly. Must be less than probe_ms."),
+        .integer("indirect_probes", \.indirectProbes, 1...16, "Number of nodes asked to probe indirectly."),
         .integer(
             "suspicion_factor", \.suspicionFactor, 1...32,
-            "Least time to refute a suspicion: this, times probe_ms, times the number of digits of the member count."),
+            """
+            The minimum suspicion timeout is this factor times probe_ms times the number of digits in the node count.
+            """),
         .integer(
             "suspicion_max_factor", \.suspicionMaxFactor, 1...16,
-            "A suspicion that nobody confirms lasts so many times longer."),
+            "Multiplier for the suspicion timeout while no other node confirms the suspicion."),
         .integer(
             "confirmations", \.confirmations, 1...16,
-            "Suspicions by others that shorten it to 1.3 times the least time."),
-        .integer("gossip_ms", \.gossipMilliseconds, 20...60_000, "Time between two rounds of gossip."),
-        .integer("gossip_peers", \.gossipPeers, 1...16, "Members that a round reaches."),
+            "Confirmations from other nodes that cut the suspicion timeout to 1.3 times its minimum."),
+        .integer("gossip_ms", \.gossipMilliseconds, 20...60_000, "Interval between gossip rounds."),
+        .integer("gossip_peers", \.gossipPeers, 1...16, "Nodes contacted in each gossip round."),
         .integer(
             "dead_probe_ms", \.deadProbeMilliseconds, 100...600_000,
-            "Time between two probes of a dead member and of a node of the configuration; they never stop."),
+            "Interval between probes of dead nodes and of configured nodes that have not joined."),
         .integer(
             "exchange_ms", \.exchangeMilliseconds, 100...3_600_000,
-            "Time between two exchanges of everything with one member."),
+            "Interval between full membership exchanges with one other node."),
         .integer(
             "health_max", \.healthMax, 1...64,
-            "A node that is slow itself stretches its time-outs up to so many times, instead of blaming others."),
+            "Maximum factor by which a slow node extends its own timeouts, to avoid suspecting healthy nodes."),
     ]
 }

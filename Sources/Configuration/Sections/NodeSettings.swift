@@ -53,57 +53,53 @@ extension NodeSettings: NamedSection {
     static let fields: [Field<Self>] = [
         .text(
             "producers", \.producers, .endpoint,
-            "Where producers and admins connect. tcp://*:7701 listens on every interface.", required: true),
+            "ZeroMQ endpoint for producers and the CLI. tcp://*:7701 listens on every interface.", required: true),
         .text(
             "control", \.control, .optionalEndpoint,
-            """
-            Where other nodes reach the control plane: who is alive, who coordinates, leases. Small messages that must \
-            not wait behind others. Empty only for a cluster of one.
-            """),
+            "Endpoint for membership, elections and leases between nodes. May be empty in a single-node cluster."),
         .text(
             "data", \.data, .optionalEndpoint,
-            "Where other nodes reach the data plane: copies and forwarded events. Empty only for a cluster of one."),
+            "Endpoint for replication and forwarded events. May be empty in a single-node cluster."),
         .text(
             "http", \.http, .optionalEndpoint,
             """
-            Where callers reach the node over HTTP (Docs/Protocol/HTTP.md), with a token of carillon keys new --http. \
-            Other machines reach it only with TLS, see below. Empty: nowhere.
+            Endpoint of the HTTP API (Docs/Protocol/HTTP.md) and the console. Clients need a token from `carillon keys \
+            new --http`. Requires TLS unless it is on loopback. Empty turns it off.
             """),
         .path(
             "http_certificate_file", \.httpCertificateFile,
-            "Certificate chain of `http` in PEM, for TLS; it is read again when it changes. Empty: without TLS.",
+            "PEM certificate chain for HTTPS (TLS 1.2 or later), reloaded when it changes. Empty turns TLS off.",
             optional: true),
-        .path("http_key_file", \.httpKeyFile, "The key of that certificate, in PEM.", optional: true),
+        .path("http_key_file", \.httpKeyFile, "PEM private key for http_certificate_file.", optional: true),
         .boolean(
             "http_unencrypted_for_everyone", \.httpUnencryptedForEveryone,
             """
-            Lets `http` go without TLS where other machines reach it: whoever listens on the network has the tokens. \
-            For a node behind a proxy that ends TLS.
+            Allow plain HTTP on a non-loopback address, for use behind a proxy that terminates TLS. Anyone who can \
+            read the traffic can read the tokens.
             """),
         .text(
             "probes", \.probes, .optionalEndpoint,
             """
-            Where /live, /ready, /health and /metrics are asked, without TLS or token: kubelet and Prometheus come \
-            from other machines. Nothing there names anybody. Empty: nowhere.
+            Endpoint for /live, /ready, /health and /metrics, without TLS or authentication. It exposes no user data. \
+            Empty turns it off.
             """),
         .text(
             "advertise_host", \.advertiseHost, .optionalHost,
             """
-            Host under which others reach this node; names are looked up again whenever a connection is made. Empty: \
-            the host of the endpoints above. Needed when those listen on every interface (* or 0.0.0.0).
+            Host that other nodes and clients use to reach this node, resolved at each connection. Empty uses the host \
+            of each endpoint. Required if those listen on * or 0.0.0.0.
             """),
         .path(
-            "data_dir", \.dataDirectory,
-            "Directory of the node's database. Two nodes never share one; losing it loses this node's copies.",
+            "data_dir", \.dataDirectory, "Directory of the node's database. Each node needs its own.",
             required: true),
         .text(
             "zone", \.zone, .any,
-            "Failure domain, such as a rack or a machine. Copies of a key lie in different ones while enough are up."),
+            "Failure domain, such as a rack or availability zone. Replicas are spread across zones where possible."),
         .integer(
             "weight", \.weight, 0...1000,
-            "Share of the keys that it takes relative to other nodes, in per cent; 0 takes none."),
+            "This node's share of the shards, relative to the weights of other nodes. 0 assigns it none."),
         .path(
             "secret_key_file", \.secretKeyFile,
-            "The node's secret certificate. Empty: node/NAME.key_secret in the directory of [keys].", optional: true),
+            "The node's secret certificate. Empty uses node/NAME.key_secret in `keys.directory`.", optional: true),
     ]
 }

@@ -21,78 +21,80 @@ public struct ProducerSettings: Sendable, Hashable {
 
 extension ProducerSettings: NamedSection {
     static let fields: [Field<Self>] = [
-        .list("apps", \.apps, of: .appName, "Apps that it may publish to; \"*\" for all.", required: true),
+        .list(
+            "apps", \.apps, of: .appName, "Apps that this producer may publish to; \"*\" allows all.", required: true),
         .list(
             "prefixes", \.prefixes, of: .prefix,
-            "Beginnings of the names that it may use, for example \"match/\"; \"\" allows all.", required: true),
+            "Name prefixes that this producer may publish to, such as \"match/\"; \"\" allows all.", required: true),
         .list(
             "devices", \.devices, of: .prefix,
             """
-            Beginnings of the user IDs whose push-to-start and ordinary tokens it may register and remove; "" allows \
-            all, and devices without a user. These tokens belong to a device and to no name: whoever may replace them \
-            gets the starts of every producer of the app. Empty: none.
+            User ID prefixes for which this producer may register and remove push-to-start and notification tokens. "" \
+            allows all users, and devices without a user; an empty list allows none. The app's producers share these \
+            tokens, so this right can redirect the starts of other producers.
             """, optional: true),
         .list(
             "starts", \.starts, of: .prefix,
             """
-            Beginnings of the user IDs on whose devices it may start activities, which ring there; "" allows all, and \
-            devices without a user. Empty: none.
+            User ID prefixes for which this producer may start activities, which shows an alert. "" allows all users, \
+            and devices without a user; an empty list allows none.
             """, optional: true),
         .boolean(
             "makes_channels", \.makesChannels,
             """
-            Whether an event for a channel that does not exist makes it. Else it is refused, which tells of a slip in \
-            the name: Apple gives an app 10,000 channels.
+            Create a channel on its first event. If false, events for unknown channels are rejected, so that typos do \
+            not use up Apple's 10,000 channels per app.
             """),
         .integer(
             "connections", \.limits.connections, 1...100_000,
-            "Most connections, each with a session, that it may have to one node."),
+            "Maximum ZeroMQ connections from this producer to one node."),
         .integer(
             "http_requests", \.limits.httpRequests, 1...100_000,
             """
-            Most HTTP requests under way and open event streams that it may have at one node. Keep it well below \
-            `limits.http_connections`, so that others find a place.
+            Maximum concurrent HTTP requests and event streams per node. Keep it well below `limits.http_connections` \
+            to leave room for other clients.
             """),
         .integer(
             "connections_per_minute", \.limits.connectionsPerMinute, 1...100_000,
             """
-            Connections that it may make to one node in a minute over a long time; as many as in `connections` may \
-            come at once. Docs/Security.md says what a higher one costs.
+            Sustained rate of new connections per node; the burst size is `connections`. Read Docs/Security.md before \
+            raising it.
             """),
         .integer(
             "requests_per_second", \.limits.requestsPerSecond, 1...10_000_000,
-            "Requests that one node takes of it in a second, each item of a batch counted; more are refused."),
+            "Request rate limit per node. Each item of a batch counts as one request."),
         .integer(
             "waiting_bytes", \.limits.waitingBytes, 1_048_576...1_099_511_627_776,
             """
-            Most bytes that may wait on a node for it: of its messages until they are read, and of answers until it \
-            takes them. Beyond that the connection that has most of them is cut.
+            Maximum bytes of unread requests and responses buffered for this producer per node. Above it, the \
+            connection with the largest backlog is closed.
             """),
         .integer(
             "names", \.limits.names, 1...10_000_000,
             """
-            Most names that it may have begun of those that one node keeps, ended ones among them ([storage] \
-            activity_keep_ms); it then goes on with these only. While others are away, a node that serves for them \
-            takes as many more.
+            Maximum channels and activities created by this producer that one node stores, including ended ones (see \
+            `storage.activity_keep_ms`). At the limit, existing ones still accept events. The limit grows in \
+            proportion while the node covers for failed nodes.
             """),
         .integer(
             "device_tokens", \.limits.deviceTokens, 1...10_000_000,
             """
-            Most push-to-start and ordinary tokens that it may have registered; counted anew when another node takes \
-            them over.
+            Maximum push-to-start and notification tokens registered by this producer. The count restarts after a \
+            failover.
             """),
         .integer(
             "update_tokens", \.limits.updateTokens, 1...10_000_000,
             """
-            Most update tokens that it may have registered of those that one node keeps, refused ones among them, and \
-            more like `names`; counted anew after a restart or take-over. Also the most starts on devices that one \
-            node remembers for it, or sends for it in an hour; the start that passes it still goes to all its devices.
+            Maximum update tokens of this producer per node, including those that APNs rejected. It grows like \
+            `names`, and the count restarts after a restart or failover. Also limits the device starts that a node \
+            tracks for the producer, or sends per hour; the start that crosses the limit still reaches all its \
+            devices.
             """),
         .integer(
             "channels", \.limits.channels, 1...1_000_000,
             """
-            Most channels that it may have made and not deleted, in all apps and on all nodes; Apple gives an app \
-            10,000.
+            Maximum existing channels created by this producer, across all apps and nodes. Apple allows 10,000 per \
+            app.
             """),
     ]
 }
@@ -150,7 +152,9 @@ public struct AdminSettings: Sendable, Hashable {
 
 extension AdminSettings: NamedSection {
     static let fields: [Field<Self>] = [
-        .list("apps", \.apps, of: .appName, "Apps whose channels it may create and delete; \"*\" for all.")
+        .list(
+            "apps", \.apps, of: .appName,
+            "Apps whose channels this admin may create and delete; \"*\" allows all.")
     ]
 }
 
@@ -169,6 +173,6 @@ extension ReaderSettings: NamedSection {
     static let fields: [Field<Self>] = [
         .boolean(
             "payloads", \.payloads,
-            "Whether it may see what phones show: the payloads of all apps. Names and figures every reader sees.")
+            "Allow this reader to see the payloads of all apps. Every reader can see names and metrics.")
     ]
 }

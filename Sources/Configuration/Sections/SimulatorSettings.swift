@@ -37,35 +37,37 @@ public struct SimulatorSettings: Sendable, Hashable {
 
 extension SimulatorSettings: SettingsSection {
     static let fields: [Field<Self>] = [
-        .text("host", \.host, .host, "Address that it binds."),
-        .integer("send_port", \.sendPort, 1...65535, "Port of device pushes and broadcasts."),
-        .integer("manage_port", \.managePort, 1...65535, "Port of channel management."),
+        .text("host", \.host, .host, "Address to listen on."),
+        .integer("send_port", \.sendPort, 1...65535, "Port for device pushes and broadcasts."),
+        .integer("manage_port", \.managePort, 1...65535, "Port for channel management."),
         .path(
             "control_socket", \.controlSocket,
-            "Unix socket through which commands and the demo ask for its state; its path has at most 107 bytes."),
+            "Unix socket for simulator commands and the demo. The path is limited to 107 bytes."),
         .path(
             "credentials_dir", \.credentialsDirectory,
-            "Directory of its certificate authority (ca.pem) and provider keys; made at its first start."),
-        .integer(
-            "answer_delay_ms", \.answerDelayMilliseconds, 0...60_000, "Time between a request and its answer."),
+            "Directory for the simulator's CA (ca.pem) and APNs keys, created at its first start."),
+        .integer("answer_delay_ms", \.answerDelayMilliseconds, 0...60_000, "Delay before each response."),
         .word(
             "stamp_reading", \.stampReading,
-            "Whether a device shows a message whose stamp equals the one it shows. Apple does not say: try both."),
+            """
+            Whether a device applies an update with the same timestamp as its current state. Apple does not document \
+            this, so test both.
+            """),
         .integer(
             "past_limit_s", \.pastLimitSeconds, 0...86_400,
             """
-            Devices ignore a stamp that lies further in the past; 0: none does. Seen between 10 and 200 s; Apple does \
-            not say.
+            Devices ignore updates with a timestamp older than this; 0 turns the check off. Apple documents no limit; \
+            reports range from 10 to 200 s.
             """
         ),
         .integer(
             "devices", \.devices, 1...10_000_000,
-            "Most virtual devices, of which 200,000 fit; registering more is refused."),
+            "Maximum simulated devices. The simulator holds at most 200,000."),
         .integer(
             "followers", \.followers, 0...10_000_000,
-            "Devices of each app that follow every channel created while it runs; --devices names another number."),
+            "Simulated devices per app that subscribe to each new channel. --devices overrides it."),
         .boolean(
             "starts_with_node", \.startsWithNode,
-            "Whether `carillon node` starts it, and ends it when it ends itself. Only for a cluster of one."),
+            "Start and stop the simulator with `carillon node`. For single-node clusters only."),
     ]
 }

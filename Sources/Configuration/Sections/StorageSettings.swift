@@ -16,21 +16,21 @@ extension StorageSettings: SettingsSection {
         .integer(
             "checkpoint_pages", \.checkpointPages, 100...1_000_000,
             """
-            Pages of 8 KB in the write-ahead log after which it is folded into the database, a pause of some 25 to \
-            50 ms. Under a light load that happens earlier, after 256 commits.
+            Size of the write-ahead log, in 8 KB pages, that triggers a checkpoint. A checkpoint pauses writes for \
+            about 25 to 50 ms. Under light load, one runs after 256 commits.
             """
         ),
         .integer(
             "activity_keep_ms", \.activityKeepMilliseconds, 60_000...2_592_000_000,
             """
-            Time for which an activity is remembered after its last event or registration, ended or not: no phone \
-            shows one for longer than 12 hours. A channel is remembered until it is deleted.
+            How long an activity, ended or not, is kept after its last event or registration. Phones show an activity \
+            for at most 12 hours. Channels are kept until they are deleted.
             """),
         .integer(
             "tombstone_keep_ms", \.tombstoneKeepMilliseconds, 1_000...2_592_000_000,
             """
-            Time for which deleted rows are remembered for a replica that is away, as long as a shard has fewer of \
-            them than others; one that has missed more gets the whole shard.
+            How long tombstones are kept for an offline replica, while the shard has fewer tombstones than live rows. \
+            A replica that misses more receives the whole shard.
             """),
     ]
 }

@@ -33,8 +33,8 @@ struct TomlNode: Sendable, Equatable {
         case .table: "a section"
         case .array: "a list"
         case .string: "text"
-        case .integer: "a whole number"
-        case .number: "a fraction"
+        case .integer: "an integer"
+        case .number: "a decimal number"
         case .boolean: "true or false"
         case .date: "a date"
         }

@@ -46,9 +46,9 @@ extension MeshPort {
         let fault: Fault =
             switch found.excess {
             case .withdrawn: Fault(.keyWithdrawn)
-            case .waitingBytes: Fault(.nodeLimit, "more waits of it than any node sends", at: found.excess.rawValue)
-            case .connections: Fault(.nodeLimit, "more connections than any node makes", at: found.excess.rawValue)
-            case .hostile: Fault(.nodeLimit, "it sent what no node sends", at: found.excess.rawValue)
+            case .waitingBytes: Fault(.nodeLimit, "the peer has too much unread data", at: found.excess.rawValue)
+            case .connections: Fault(.nodeLimit, "the peer opened too many connections", at: found.excess.rawValue)
+            case .hostile: Fault(.nodeLimit, "the peer violated the protocol", at: found.excess.rawValue)
             }
         settings.whenRefused(RefusedConnection(address: peer.host, key: nil, name: found.name, fault: fault))
     }

@@ -13,15 +13,15 @@ public struct TCPEndpoint: Hashable, Sendable {
     init(_ text: String) throws(Fault) {
         guard text.hasPrefix("tcp://"), text.utf8.count <= 300, let colon = text.lastIndex(of: ":"),
             let port = UInt16(text[text.index(after: colon)...]), port > 0
-        else { throw Fault(.badEndpoint, "no tcp://HOST:PORT", at: text) }
+        else { throw Fault(.badEndpoint, "expected tcp://HOST:PORT", at: text) }
         var host = String(text[text.index(text.startIndex, offsetBy: 6)..<colon])
         if host.hasPrefix("["), host.hasSuffix("]") { host = String(host.dropFirst().dropLast()) }
         guard !host.isEmpty, host.utf8.allSatisfy(Self.isHostByte) else {
-            throw Fault(.badEndpoint, "no host", at: text)
+            throw Fault(.badEndpoint, "the host is missing or invalid", at: text)
         }
         // Connecting to a wildcard address (0.0.0.0, 0, ::, 0::0) would reach this machine instead of the peer.
         guard !host.utf8.allSatisfy({ "0.:".utf8.contains($0) }) else {
-            throw Fault(.badEndpoint, "every interface of the peer, and none", at: text)
+            throw Fault(.badEndpoint, "cannot connect to a wildcard address", at: text)
         }
         self.init(host: host, port: port)
     }

@@ -27,7 +27,7 @@ struct GivenIdentities {
         var answer = Multipart()
         guard poll.wait(milliseconds: 10_000), socket.receive(into: &answer) == .received,
             let number = Self.number(in: answer.identity)
-        else { throw Fault(.badEndpoint, "the socket does not hear its own process", at: place) }
+        else { throw Fault(.badEndpoint, "the socket failed its in-process self-test", at: place) }
         first = number
     }
 

@@ -27,6 +27,6 @@ extension Authenticator {
         let code: Code = certificate.role == .node ? .nodeLimit : .producerLimit
         return RefusedConnection(
             address: PeerAddress.plain(String(decoding: frames[4], as: UTF8.self)), key: certificate.publicKey,
-            name: certificate.name, fault: Fault(code, "too many connections, or shut out for abuse"))
+            name: certificate.name, fault: Fault(code, "too many connections, or blocked for abuse"))
     }
 }

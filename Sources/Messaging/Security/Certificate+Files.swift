@@ -9,7 +9,7 @@ extension Certificate {
     public static func read(_ path: String, secret: Bool) throws(Fault) -> Certificate {
         let file = try CertificateFile.read(path)
         if secret, !file.isPrivate {
-            throw Fault(.secretPermissions, "mode \(String(file.mode & 0o777, radix: 8))", at: path)
+            throw Fault(.secretPermissions, "mode \(String(file.mode & 0o777, radix: 8)) is too open", at: path)
         }
         let certificate = try CertificateText.parse(file.bytes, stem: CertificateFile.stem(of: path), path: path)
         guard secret else { return certificate.publicPart }
@@ -83,7 +83,7 @@ enum CertificateFile {
         defer { close(file) }
         var status = stat()
         guard fstat(file, &status) == 0, status.st_mode & mode_t(S_IFMT) == mode_t(S_IFREG) else {
-            throw Fault(.certificateMissing, "no regular file", at: path)
+            throw Fault(.certificateMissing, "not a regular file", at: path)
         }
         var bytes = [UInt8](repeating: 0, count: CertificateText.bytesMax + 1)
         var count = 0
@@ -93,7 +93,9 @@ enum CertificateFile {
             guard got > 0 else { break }
             count += got
         }
-        guard count <= CertificateText.bytesMax else { throw Fault(.certificateMalformed, "too long", at: path) }
+        guard count <= CertificateText.bytesMax else {
+            throw Fault(.certificateMalformed, "the file exceeds 16 KiB", at: path)
+        }
         let isPrivate = SecretFile.isPrivate(mode: status.st_mode, owner: status.st_uid, group: status.st_gid)
         return Content(bytes: Array(bytes[..<count]), mode: status.st_mode, isPrivate: isPrivate)
     }

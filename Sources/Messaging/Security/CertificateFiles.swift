@@ -53,7 +53,7 @@ public struct CertificateFiles: Sendable {
         try refuseWithdrawnSecret()
         guard access(nextPublicPath, F_OK) != 0 else { return false }
         guard !hasNextSecret else {
-            throw Fault(.certificateNotWritten, "end the last change first, with --finish", at: nextSecretPath)
+            throw Fault(.certificateNotWritten, "complete the previous rotation with --finish", at: nextSecretPath)
         }
         let former = try Certificate.read(publicPath, secret: false)
         let certificate = try Certificate.generate(name: former.name, role: former.role)
@@ -73,7 +73,7 @@ public struct CertificateFiles: Sendable {
             let next = try Certificate.read(nextPublicPath, secret: false).publicKey
             // Otherwise the owner would be left with a secret whose public key is no longer accepted.
             guard try Certificate.read(secretPath, secret: true).publicKey == next else {
-                let text = "it is that of the former key: put the new one there, or remove it if that lies elsewhere"
+                let text = "this is the old secret key, and the new one is not in this directory"
                 throw Fault(.secretOfAnother, text, at: secretPath)
             }
         }

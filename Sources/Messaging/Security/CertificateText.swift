@@ -19,7 +19,7 @@ enum CertificateText {
             if let kind = SecretKind(in: values["metadata/\(field)"] ?? "") { throw kind.misplaced(at: path) }
         }
         guard let publicText = values["curve/public-key"] else {
-            throw Fault(.certificateMalformed, "no public-key in a section curve", at: path)
+            throw Fault(.certificateMalformed, "public-key is missing from the curve section", at: path)
         }
         guard let publicKey = PublicKey(text: unescaped(publicText)) else {
             throw Fault(.certificateMalformed, "public-key is not 40 characters of Z85", at: path)
@@ -39,7 +39,7 @@ enum CertificateText {
             throw Fault(.badCertificateName, "role '\(word)'", at: path)
         }
         if let place, name != stem || role != place {
-            let text = "it says \(role.rawValue) '\(name)' and lies where \(place.rawValue) '\(stem)' belongs"
+            let text = "the certificate is for \(role.rawValue) '\(name)', but its path is for \(place) '\(stem)'"
             throw Fault(.certificateMisplaced, text, at: path)
         }
         return Certificate(name: name, role: role, publicKey: publicKey, secret: secret)
@@ -85,9 +85,9 @@ enum CertificateText {
     static func write(_ certificate: Certificate, secret: [UInt8]?) -> String {
         let note =
             secret == nil
-            ? "#   ZeroMQ CURVE public certificate. Give it to those who are to let its owner in.\n"
-            : "#   ZeroMQ CURVE SECRET certificate. DO NOT SHARE: whoever has it is its owner.\n"
-        var text = note + "#   Made by Carillon; czmq and pyzmq read it too.\n\n"
+            ? "#   ZeroMQ CURVE public certificate. Copy it to the peers that should trust this key.\n"
+            : "#   ZeroMQ CURVE SECRET certificate. DO NOT SHARE: it grants its owner's access.\n"
+        var text = note + "#   Created by Carillon; compatible with czmq and pyzmq.\n\n"
         text += "metadata\n"
         text += "    name = \"\(certificate.name)\"\n"
         text += "    role = \"\(certificate.role.rawValue)\"\n"

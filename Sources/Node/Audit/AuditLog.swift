@@ -38,7 +38,7 @@ final class AuditLog: Sendable {
             $0.take("\(address) \(fault.place)", .stranger, perMinute: 1, now: Clock.bootMilliseconds())
         }
         guard let leftOut else { return }
-        log.info("connection broken off", fields(of: fault, from: address, leftOut))
+        log.info("handshake aborted", fields(of: fault, from: address, leftOut))
     }
 
     /// Logs an HTTP request without a valid token, or a ZeroMQ client at a port for HTTP.
@@ -83,7 +83,7 @@ final class AuditLog: Sendable {
     func tellLeftOut(now bootMilliseconds: Int64) {
         _ = brokenOffPace.withLock { $0.forgetQuiet(now: bootMilliseconds) }
         for (source, count) in pace.withLock({ $0.forgetQuiet(now: bootMilliseconds) }) {
-            log.warning("lines left out", ["source": .string(source), "left_out": .count(count)])
+            log.warning("audit lines suppressed", ["source": .string(source), "left_out": .count(count)])
         }
     }
 

@@ -36,7 +36,7 @@ extension ProducerMessage {
         case .channel(let request):
             ("channel \(request.action.rawValue)", "\(request.app)/channel/\(request.channel)\(request.channelID)")
         case .nodeStatus: ("status", "")
-        case .recover(let recovery): ("shard recover", recovery.shard.map { "shard \($0)" } ?? "all that are stuck")
+        case .recover(let recovery): ("shard recover", recovery.shard.map { "shard \($0)" } ?? "all stuck shards")
         case .remove(let removal): ("node remove", removal.node)
         case .reload(let reload): ("reload", reload.isTrial ? "check" : "")
         }

@@ -69,12 +69,12 @@ public final class CarillonNode: Sendable {
     ) throws(Fault) -> CarillonNode {
         guard let node = settings.node(name) else {
             let known = settings.nodes.map(\.name).joined(separator: ", ")
-            throw Fault(.unknownNode, "no section [node.\(name)]; there are: \(known)", at: settings.file)
+            throw Fault(.unknownNode, "no section [node.\(name)]; configured nodes: \(known)", at: settings.file)
         }
         DescriptorLimit.raise(log)
         if settings.cluster.insecure {
             log.warning(
-                "insecure = true: whoever reaches the port is an admin", ["endpoint": .string(node.producers)])
+                "insecure = true: anyone who can connect has admin rights", ["endpoint": .string(node.producers)])
         }
         SimulatorFiles.wait(settings, log: log)
         let schemas = try AppSchemas(settings)
@@ -133,7 +133,7 @@ public final class CarillonNode: Sendable {
         let faults = core.finishRestore(randomBytes: random, now: now)
         guard core.id != nil else { throw faults.first ?? Fault(.noRandomness) }
         for fault in faults {
-            log.error("row left out", stage: .replicate, ["code": .string(fault.code.id), "error": .text(fault)])
+            log.error("stored row skipped", stage: .replicate, ["code": .string(fault.code.id), "error": .text(fault)])
         }
         return core
     }
@@ -145,7 +145,7 @@ public final class CarillonNode: Sendable {
         apns.stop(deadlineMilliseconds: 0)
         guard hasEnded else { return giveUp("core") }
         guard endOtherThreads(patience: Self.answerMilliseconds) else { return false }
-        log.notice("node begins anew")
+        log.notice("node restarting")
         return true
     }
 
@@ -201,7 +201,7 @@ public final class CarillonNode: Sendable {
 
     /// `patience`: how long, in milliseconds, a thread may take for an answer before it counts as stuck.
     func stop(withinMilliseconds milliseconds: Int64, isFinal: Bool, patience: Int64) -> Bool {
-        log.notice(isFinal ? "node leaves the cluster" : "node stops")
+        log.notice(isFinal ? "node leaving the cluster" : "node stopping")
         var isWell = handOver(isFinal: isFinal, patience: patience)
         if isWell { isWell = loop.tasks.wait(milliseconds: patience) { [loop] in await loop.refuseEvents() } }
         apns.stop(deadlineMilliseconds: milliseconds)
@@ -233,7 +233,7 @@ public final class CarillonNode: Sendable {
     private func giveUp(_ thread: String) -> Bool {
         log.error(
             "thread stuck",
-            ["thread": .string(thread), "text": "the process ends without it; what was acknowledged is on disk"])
+            ["thread": .string(thread), "text": "exiting without this thread; acknowledged events are on disk"])
         _ = Unmanaged.passRetained(self)
         return false
     }

@@ -31,7 +31,7 @@ public enum ClusterRescue {
             throw Fault(.unknownNode, "no section [node.\(name)]", at: settings.file)
         }
         let directory = node.dataDirectory
-        guard access(directory, F_OK) == 0 else { throw Fault(.nothingToRecover, "it does not exist", at: directory) }
+        guard access(directory, F_OK) == 0 else { throw Fault(.nothingToRecover, "no such directory", at: directory) }
         let store = try Store.open(directory: directory, settings: StoreSettings(settings, acceptsLoss: true))
         defer { store.stop() }
         var recovery = ClusterRecovery()
@@ -52,6 +52,6 @@ public enum ClusterRescue {
         let isTaken = store.submit(StoreBatch(number: 1, writes: rows, isRetry: false))
         store.stop()
         if let fault = failure.withLock({ $0 }) { throw fault }
-        guard isTaken else { throw Fault(.storageUnusable, "the store takes nothing") }
+        guard isTaken else { throw Fault(.storageUnusable, "the database is not accepting writes") }
     }
 }

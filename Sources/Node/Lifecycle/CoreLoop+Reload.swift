@@ -97,7 +97,7 @@ extension CoreLoop {
             log.warning("configuration", ["code": .string(warning.code.id), "text": .text(warning)])
         }
         log.notice(
-            "configuration read again",
+            "configuration reloaded",
             [
                 "changed": .string(report.changed.joined(separator: ", ")),
                 "needs_restart": .string(report.waiting.joined(separator: ", ")),

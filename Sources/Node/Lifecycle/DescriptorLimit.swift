@@ -12,7 +12,7 @@ enum DescriptorLimit {
         let before = limit.rlim_cur
         limit.rlim_cur = limit.rlim_max
         guard setrlimit(RLIMIT_NOFILE, &limit) != 0 else { return }
-        log.warning("the limit of descriptors cannot be raised", ["limit": .count(before)])
+        log.warning("cannot raise the open file limit", ["limit": .count(before)])
     }
 
     /// An allowance for files, sockets inside the process, and short-lived connections.

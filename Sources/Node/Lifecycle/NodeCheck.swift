@@ -49,7 +49,7 @@ public enum NodeCheck {
                 attempt { () throws(Fault) in
                     _ = try AllowList([role: directory])
                     guard role != .reader, access(directory, F_OK) != 0 else { return }
-                    let detail = "no such directory, so no \(role.rawValue) is let in"
+                    let detail = "no such directory, so no \(role.rawValue) can connect"
                     notes.withLock { $0.append(Fault(.certificateMissing, detail, at: directory)) }
                 }
             }

@@ -78,7 +78,7 @@ struct ProducerDoor {
         authenticator = try Authenticator(
             context: context, domains: domains,
             report: { fault in
-                log.warning("certificate lets nobody in", ["code": .string(fault.code.id), "error": .text(fault)])
+                log.warning("certificate ignored", ["code": .string(fault.code.id), "error": .text(fault)])
             }, whenRefused: audit.refused)
         allowList = list
         identity = (certificate.publicKey, security?.allowList)

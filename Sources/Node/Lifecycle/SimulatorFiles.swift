@@ -13,7 +13,7 @@ enum SimulatorFiles {
     static func wait(_ settings: Settings, log: Logger) {
         let missing = missing(settings)
         guard let first = missing.first else { return }
-        log.notice("waiting for the APNs simulator to make its files", ["path": .string(first)])
+        log.notice("waiting for the APNs simulator to create its key and CA", ["path": .string(first)])
         let deadline = Clock.bootMilliseconds() + waitMilliseconds
         while !Self.missing(settings).isEmpty, Clock.bootMilliseconds() < deadline { poll(nil, 0, 50) }
     }

@@ -10,7 +10,7 @@ enum SmallFile {
         defer { close(file) }
         var status = stat()
         guard fstat(file, &status) == 0, status.st_mode & mode_t(S_IFMT) == mode_t(S_IFREG) else {
-            throw Fault(code, "no regular file", at: path)
+            throw Fault(code, "not a regular file", at: path)
         }
         var bytes = [UInt8](repeating: 0, count: min(bytesMax, Int(status.st_size)) + 1)
         var count = 0
@@ -20,7 +20,7 @@ enum SmallFile {
             guard got > 0 else { break }
             count += got
         }
-        guard count <= bytesMax else { throw Fault(code, "more than \(bytesMax) bytes", at: path) }
+        guard count <= bytesMax else { throw Fault(code, "the file exceeds \(bytesMax) bytes", at: path) }
         return Array(bytes[..<count])
     }
 

@@ -7,20 +7,20 @@ internal import Terminal
 /// `carillon config …`: what is wrong with the configuration, and what its keys mean.
 enum ConfigCommands {
     static let check = Command(
-        "config check", "Find every mistake in the configuration.",
+        "config check", "Validate the configuration.",
         details: """
-            Prints each as file:line:column with a suggestion, and ends with 78 when there is any. It does not read \
-            provider keys (.p8), which only nodes have: carillon node --check and carillon reload --check do.
+            Prints each error as file:line:column with a suggestion, and exits with status 78 if there are any. To \
+            check APNs keys (.p8) too, use carillon node --check or carillon reload --check.
             """,
         examples: [CommandExample("carillon config check --config cluster.toml", "Checks a file.")])
     static let explain = Command(
-        "config explain", "Say what a key means.",
+        "config explain", "Describe a setting.",
         arguments: [CommandArgument("KEY", "Section and key, for example delivery.key_interval_ms.")],
-        examples: [CommandExample("carillon config explain delivery.key_interval_ms", "Explains one key.")])
+        examples: [CommandExample("carillon config explain delivery.key_interval_ms", "Describes one setting.")])
     static let initial = Command(
-        "config default", "Print an annotated configuration that runs as it stands.",
-        options: [.integer("nodes", 1...Settings.defaultNodesMax, "Nodes of the cluster.").fallback("3")],
-        examples: [CommandExample("carillon config default > cluster.toml", "Begins a configuration.")])
+        "config default", "Print a working configuration with every setting described.",
+        options: [.integer("nodes", 1...Settings.defaultNodesMax, "Number of nodes.").fallback("3")],
+        examples: [CommandExample("carillon config default > cluster.toml", "Writes it to a file.")])
 
     static func check(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let (faults, warnings): ([Fault], [Fault]) =
@@ -35,7 +35,7 @@ enum ConfigCommands {
         } else {
             for warning in warnings { program.console.warn(warning) }
             for fault in faults { _ = program.console.fail(fault) }
-            if faults.isEmpty { program.console.write("The configuration is good.\n") }
+            if faults.isEmpty { program.console.write("The configuration is valid.\n") }
         }
         return faults.isEmpty ? .success : .config
     }

@@ -60,14 +60,14 @@ struct KeyChange {
         var steps = silent
         let strangers = sights.filter { $0.known?.letsIn == false && !(isNode && $0.node == name) }.map(\.node)
         if !strangers.isEmpty {
-            steps.append("\(list(strangers)) does not let the new key in: copy \(publicFile) to the same place there")
+            steps.append("the new key is missing on \(list(strangers)): copy \(publicFile) there")
         }
         if isNode {
             let isFormer = sights.contains { $0.node == name && $0.known?.own != next }
             if isFormer {
                 steps.append(
-                    "\(name) runs with its former key: first give \(publicFile) to every producer, beside the former "
-                        + "one, or they lose this node; then start it again, with \(secretFile) on it")
+                    "\(name) still uses its old key: first give every producer \(publicFile) in addition to the old "
+                        + "one, so that they can reconnect; then restart the node with \(secretFile)")
             }
             return steps
         }
@@ -75,19 +75,19 @@ struct KeyChange {
         if !users.isEmpty {
             let count = users.reduce(0) { $0 + ($1.known?.former ?? 0) }
             steps.append(
-                "\(count) connection\(count == 1 ? "" : "s") of \(name) to \(list(users.map(\.node))) with the former "
-                    + "key: give it \(secretFile), and start it again")
+                "\(count) connection\(count == 1 ? "" : "s") of \(name) to \(list(users.map(\.node))) with the old "
+                    + "key: give it \(secretFile) and restart it")
         } else if role == "producer", sights.allSatisfy({ $0.known?.next ?? 0 == 0 }) {
-            steps.append("\(name) was not seen with its new key yet: give it \(secretFile), and start it again")
+            steps.append("\(name) has not connected with its new key yet: give it \(secretFile) and restart it")
         }
         return steps
     }
 
     /// What to say when nothing is left to do. Nodes cannot see which server key a producer was given.
     var conclusion: String {
-        guard isNode else { return "Nobody uses the former key." }
+        guard isNode else { return "The old key is no longer in use." }
         return "\(name) runs with its new key. This command cannot see producers that still lack \(publicFile): "
-            + "they are cut off from \(name), whose log says server-key-wrong."
+            + "they cannot connect to \(name), whose log says server-key-wrong."
     }
 
     /// What has to be done before the new key can be taken back.
@@ -97,7 +97,7 @@ struct KeyChange {
             return isNode ? sight.node == name && known.own == next : known.next > 0
         }
         guard !users.isEmpty else { return silent }
-        return silent + ["\(name) uses its new key on \(list(users.map(\.node))): start it again with the former one"]
+        return silent + ["\(name) uses its new key on \(list(users.map(\.node))): restart it with the old one"]
     }
 
     /// The table cell for a key's use on a node: the node's name for a node key, otherwise the number of connections.
@@ -108,7 +108,7 @@ struct KeyChange {
     }
 
     private var silent: [String] {
-        sights.filter { $0.known == nil }.map { "\($0.node) does not answer, so nobody knows who is connected to it" }
+        sights.filter { $0.known == nil }.map { "\($0.node) is not responding, so its connections are unknown" }
     }
 
     private func list(_ names: [String]) -> String { names.joined(separator: ", ") }

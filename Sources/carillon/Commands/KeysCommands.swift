@@ -10,33 +10,32 @@ internal import Web
 /// `carillon keys new` and `carillon keys list`: CURVE certificates as czmq and pyzmq read them.
 enum KeysCommands {
     static let new = Command(
-        "keys new", "Make a key pair for a producer, reader, admin or node.",
+        "keys new", "Create a key pair or HTTP token for a producer, reader, admin or node.",
         details: """
-            Writes NAME.key, the public certificate, and NAME.key_secret (mode 0600) into the directory of the \
-            role below [keys] directory. A running node lets the new key in within two seconds. What a producer may \
-            do stands in [producer.NAME], which counts after carillon reload. A reader sees status, metrics, traces, \
-            members and shards, and nothing else. With --http it makes a token for the HTTP interface instead, with \
-            the same rights: it is printed once, and only its hash is kept, in NAME.token. Said again while there is \
-            one, it makes a second token, NAME.next.token. Both are good; when everybody uses the new one, \
-            withdraw the former on every node: mv NAME.next.token NAME.token.
+            Writes the public certificate NAME.key and NAME.key_secret (mode 0600) to the role's directory under \
+            keys.directory. Running nodes accept the key within two seconds. Set a producer's rights in \
+            [producer.NAME], then run carillon reload. Readers can see status, metrics, traces, members and shards. \
+            With --http, creates a bearer token with the same rights instead. It is printed once, and NAME.token \
+            stores only its hash. To rotate a token, run the command again, which creates NAME.next.token. When all \
+            clients use the new token, revoke the old one on every node: mv NAME.next.token NAME.token.
             """,
         arguments: [CommandArgument("NAME", "Name of the owner; logs and access rules use it.")],
         options: [
-            .word("role", KeySettings.Role.allCases.map(\.rawValue), "What the owner is.").required(),
-            .flag("http", "Make a token for HTTP instead of a key pair for ZeroMQ."),
-            .integer("days", 1...3650, "After so many days the token is good no more.").fallback("365"),
-            .path("dir", "DIR", "Write here instead of where the configuration says."),
+            .word("role", KeySettings.Role.allCases.map(\.rawValue), "Role of the key's owner.").required(),
+            .flag("http", "Create an HTTP token instead of a ZeroMQ key pair."),
+            .integer("days", 1...3650, "Days until the HTTP token expires.").fallback("365"),
+            .path("dir", "DIR", "Write to this directory instead of keys.directory."),
         ],
         examples: [
-            CommandExample("carillon keys new --role producer scores", "Lets a producer called scores in."),
-            CommandExample("carillon keys new --role producer --http scores", "Prints a token for HTTP."),
-            CommandExample("carillon keys new --role reader monitoring", "Lets monitoring ask how the cluster is."),
-            CommandExample("carillon keys new --role node n1", "Makes the key of node n1."),
+            CommandExample("carillon keys new --role producer scores", "Creates keys for the producer scores."),
+            CommandExample("carillon keys new --role producer --http scores", "Prints an HTTP token."),
+            CommandExample("carillon keys new --role reader monitoring", "Creates read-only keys."),
+            CommandExample("carillon keys new --role node n1", "Creates keys for node n1."),
         ])
 
     static let list = Command(
-        "keys list", "List the certificates and the tokens for HTTP that are let in.",
-        examples: [CommandExample("carillon keys list -o json", "Prints them for a program.")])
+        "keys list", "List the authorized certificates and HTTP tokens.",
+        examples: [CommandExample("carillon keys list -o json", "Prints the list as JSON.")])
 
     static func new(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         guard let role = invocation.text("role").flatMap(KeySettings.Role.init(rawValue:)),
@@ -71,7 +70,7 @@ enum KeysCommands {
         _ program: Program, _ invocation: Invocation, _ role: Certificate.Role, _ name: String, _ directory: String
     ) throws(Fault) -> ExitStatus {
         guard role != .node, Certificate.isName(name) else {
-            throw Fault(.badCertificateName, role == .node ? "nodes do not speak HTTP to each other" : "'\(name)'")
+            throw Fault(.badCertificateName, role == .node ? "the node role cannot have an HTTP token" : "'\(name)'")
         }
         let days = Int64(invocation.integer("days") ?? 365)
         let end = Clock.wallMilliseconds() + days * 86_400_000
@@ -85,7 +84,7 @@ enum KeysCommands {
             ])
         if let former = token.formerPath {
             program.console.say(
-                "Both tokens are good; copy the new file to every node. When everybody uses the new token, on every "
+                "Both tokens are valid. Copy the new file to every node. When all clients have switched, run on every "
                     + "node: mv \(ShellWord.argument(token.path)) \(ShellWord.argument(former))")
         }
         sayNext(program, role, name)
@@ -99,7 +98,7 @@ enum KeysCommands {
             if role == .admin, loaded.settings.admins.contains(where: { $0.name == name }) { return }
         }
         program.console.say(
-            "Next: say what it may do in [\(role.rawValue).\(name)] of the configuration, then: carillon reload")
+            "Next: set its rights in [\(role.rawValue).\(name)] of the configuration, then run carillon reload")
     }
 
     static func list(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
@@ -127,9 +126,9 @@ enum KeysCommands {
         for role in KeySettings.Role.allCases where role != .node {
             for token in AccessToken.list(directory: settings.keys.directory(of: role)) {
                 let left = token.expiresAtMilliseconds - Clock.wallMilliseconds()
-                let state = left < 0 ? "ended" : "ends in \(Humanised.duration(milliseconds: left))"
+                let state = left < 0 ? "expired" : "expires in \(Humanised.duration(milliseconds: left))"
                 rows.append([
-                    .init(token.name), .init(role.rawValue), .init("token for HTTP"),
+                    .init(token.name), .init(role.rawValue), .init("HTTP token"),
                     .init((token.isNext ? "next, " : "") + state, left < 30 * 86_400_000 ? .yellow : nil),
                 ])
                 items.append([

@@ -10,24 +10,23 @@ internal import Wire
 /// `carillon keys rotate`: replaces a key pair without locking its owner out.
 enum KeysRotateCommand {
     static let command = Command(
-        "keys rotate", "Change the key of a producer, admin or node without cutting it off.",
+        "keys rotate", "Rotate the key of a producer, admin or node without downtime.",
         details: """
-            Makes a second pair of keys, NAME.next.key and NAME.next.key_secret, beside the first; both are let in. \
-            Then it says what is left to do until everybody uses the new one; say it again as often as you like: it \
-            changes nothing more. --finish puts the new pair in the place of the first, and refuses as long as the \
-            former key is in use. Docs/Security.md has the steps for each role.
+            Creates a second key pair, NAME.next.key and NAME.next.key_secret, and lists the remaining steps. Nodes \
+            accept both keys. Run it again to see the progress. --finish replaces the old pair with the new one, and \
+            fails while the old key is in use. See Docs/Security.md for each role's steps.
             """,
-        arguments: [CommandArgument("NAME", "Whose key; see carillon keys list.")],
+        arguments: [CommandArgument("NAME", "Owner of the key; see carillon keys list.")],
         options: [
-            .word("role", KeySettings.Role.allCases.map(\.rawValue), "What the owner is, if the name has several."),
-            .flag("http", "Change nothing, and say how a token for HTTP is changed."),
-            .flag("finish", "Withdraw the former key."),
-            .flag("take-back", "Withdraw the new key instead."),
-            .flag("force", "Withdraw it also when it is in use, or when nobody knows."),
+            .word("role", KeySettings.Role.allCases.map(\.rawValue), "The role, if the name has several."),
+            .flag("http", "Explain how to rotate an HTTP token, without changing anything."),
+            .flag("finish", "Revoke the old key."),
+            .flag("take-back", "Cancel the rotation and revoke the new key."),
+            .flag("force", "Revoke the key even if it is in use or a node is not responding."),
         ] + Program.askingOptions,
         examples: [
-            CommandExample("carillon keys rotate scores", "Makes a new key for scores, or says what is left to do."),
-            CommandExample("carillon keys rotate scores --finish", "Ends it when nobody uses the former key."),
+            CommandExample("carillon keys rotate scores", "Starts a rotation, or lists its remaining steps."),
+            CommandExample("carillon keys rotate scores --finish", "Revokes the old key if it is unused."),
         ])
 
     /// How long nodes may take to read a new file.
@@ -36,14 +35,14 @@ enum KeysRotateCommand {
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         guard !invocation.flag("http") else {
             let steps: String = """
-                a token is changed by making a second one: carillon keys new --role ROLE --http NAME. Both are good; \
-                when everybody uses the new one, on every node: mv NAME.next.token NAME.token
+                to rotate a token, create a second one: carillon keys new --role ROLE --http NAME. When all clients \
+                use it, run on every node: mv NAME.next.token NAME.token
                 """
             throw Fault(.badOptionValue, steps, at: "--http")
         }
         let (ends, takesBack) = (invocation.flag("finish"), invocation.flag("take-back"))
         guard !ends || !takesBack else {
-            throw Fault(.badOptionValue, "either --finish or --take-back", at: "--finish")
+            throw Fault(.badOptionValue, "use either --finish or --take-back", at: "--finish")
         }
         let settings = try program.settings()
         let (role, files) = try owner(settings, invocation)
@@ -52,7 +51,7 @@ enum KeysRotateCommand {
         guard let former = keys.first, keys.count == 2 else {
             // The command was repeated, or crashed earlier between two files. Both operations are idempotent.
             if ends { try files.finishChange() } else { try files.takeBackChange() }
-            program.console.say("\(files.publicPath): this is the only key; no change is under way")
+            program.console.say("\(files.publicPath): this is the only key; no rotation is in progress")
             return .success
         }
         var change = KeyChange(
@@ -63,7 +62,7 @@ enum KeysRotateCommand {
         look(&change, circle, until: isNew ? \.isKnownEverywhere : ends ? \.isDone : nil)
         if ends { return try finish(change, files, program, isForced: invocation.flag("force")) }
         if takesBack { return try takeBack(change, files, program, isForced: invocation.flag("force")) }
-        if isNew { program.console.say("Made \(files.nextPublicPath) and its secret; the former key is let in too.") }
+        if isNew { program.console.say("Created \(files.nextPublicPath) and its secret. Both keys are valid.") }
         let left = change.leftToDo
         show(change, "changing", left, program)
         for step in left { program.console.say(Printable.text("Left to do: \(step).")) }
@@ -88,7 +87,7 @@ enum KeysRotateCommand {
         }
         guard found.count == 1 else {
             let roles = found.map(\.rawValue).joined(separator: ", ")
-            throw Fault(.badOptionValue, "\(name) is \(roles): say which one", at: "--role")
+            throw Fault(.badOptionValue, "\(name) has several roles; choose one of \(roles)", at: "--role")
         }
         return (role, CertificateFiles(settings, role, name))
     }
@@ -113,8 +112,8 @@ enum KeysRotateCommand {
         try files.finishChange()
         showEnd(change, "finished", program)
         program.console.say(
-            "The new key is now \(files.publicPath); the former one lets nobody in after a second. "
-                + "Where this directory was copied to, copy that file, then remove \(files.nextPublicPath).")
+            "The new key is now \(files.publicPath); the old key is revoked within two seconds. "
+                + "Copy that file to every other copy of this directory, then remove \(files.nextPublicPath).")
         return .success
     }
 
@@ -128,7 +127,7 @@ enum KeysRotateCommand {
         }
         try files.takeBackChange()
         showEnd(change, "taken-back", program)
-        program.console.say("The new key is withdrawn; \(files.publicPath) stays as it was.")
+        program.console.say("The new key is revoked; \(files.publicPath) is unchanged.")
         return .success
     }
 
@@ -139,15 +138,15 @@ enum KeysRotateCommand {
 
     private static func show(_ change: KeyChange, _ state: String, _ left: [String], _ program: Program) {
         var table = Table([
-            .text("NODE"), .text("LETS IN"), .number("FORMER KEY USED BY"), .number("NEW KEY USED BY"),
+            .text("NODE"), .text("ACCEPTS"), .number("OLD KEY USED BY"), .number("NEW KEY USED BY"),
         ])
         for sight in change.sights {
             guard let known = sight.known else {
-                table.append([.init(sight.node), .init("no answer", .red)])
+                table.append([.init(sight.node), .init("no response", .red)])
                 continue
             }
             table.append([
-                .init(sight.node), .init(known.letsIn ? "both" : "former", known.letsIn ? .green : .yellow),
+                .init(sight.node), .init(known.letsIn ? "both" : "old", known.letsIn ? .green : .yellow),
                 .init(change.users(of: change.former, at: sight)), .init(change.users(of: change.next, at: sight)),
             ])
         }

@@ -12,22 +12,22 @@ enum NodeCommand {
     static let command = Command(
         "node", "Run a node of the cluster.",
         details: """
-            Runs until SIGTERM or SIGINT: then others take over what it owns, new events are refused, requests in \
-            flight end, and everything is stored. SIGUSR1 does the same for good: the node also waits until others \
-            have its copies and leaves the cluster. A second signal ends at once, which is safe: what was \
-            acknowledged is on disk. SIGHUP does what carillon reload does.
+            On SIGTERM or SIGINT, the node hands off its shards, rejects new events, finishes requests in flight and \
+            exits. SIGUSR1 also waits for its replicas to move and removes it from the cluster permanently. A second \
+            signal exits immediately, which is safe: acknowledged events are on disk. SIGHUP reloads the \
+            configuration.
             """,
         options: [
-            .text("name", "NAME", "Section [node.NAME] of the configuration; may be left out when there is only one.")
+            .text("name", "NAME", "The [node.NAME] section to run. Optional if there is only one.")
                 .variable("CARILLON_NAME"),
-            .flag("check", "Say everything that would keep it from starting: files, keys, ports, disk; start nothing."),
-            .flag("restored", "The data directory is a backup, as those of all nodes are: send nothing old."),
-            .flag("end-with-parent", "End when the parent process does; for programs that start nodes."),
+            .flag("check", "Check files, keys, ports and disk without starting the node."),
+            .flag("restored", "Start after restoring all nodes from backups, without resending old events."),
+            .flag("end-with-parent", "Exit when the parent process exits."),
         ],
         examples: [
-            CommandExample("carillon node", "Runs the node of a cluster of one."),
+            CommandExample("carillon node", "Runs a single-node cluster."),
             CommandExample("carillon node --config cluster.toml --name n1", "Runs node n1."),
-            CommandExample("carillon node --name n1 --check", "Says whether it would start."),
+            CommandExample("carillon node --name n1 --check", "Checks that n1 can start."),
         ])
 
     /// After this time a start or a reload is taken to be over, and the memory that it needed is given back.
@@ -40,13 +40,13 @@ enum NodeCommand {
         let findings = NodeCheck.findings(settings, name: name, isRestored: isRestored)
         for warning in findings.warnings { program.console.warn(warning) }
         let statuses = findings.faults.map { program.console.fail($0) }
-        let runs = findings.running.map { "runs: \($0.detail)" }
+        let runs = findings.running.map { "is running: \($0.detail)" }
         let isUnhealthy = findings.warnings.contains { $0.code == .certificateExpired }
         if let runs, !statuses.isEmpty {
-            program.console.say("\(settings.file): node \(name) \(runs); it would not start again")
+            program.console.say("\(settings.file): node \(name) \(runs); a restart would fail")
         } else if statuses.isEmpty {
-            let verdict = runs.map { "\($0); it could start again" } ?? "can start"
-            program.console.say("\(settings.file): node \(name) \(verdict)\(isUnhealthy ? ", but not healthy" : "")")
+            let verdict = runs.map { "\($0); it can restart" } ?? "can start"
+            program.console.say("\(settings.file): node \(name) \(verdict)\(isUnhealthy ? ", but is unhealthy" : "")")
         }
         return statuses.first ?? (isUnhealthy ? .unhealthy : .success)
     }
@@ -56,7 +56,7 @@ enum NodeCommand {
         let names = settings.nodes.map(\.name)
         guard let name = invocation.text("name") else {
             guard names.count == 1 else {
-                throw Fault(.argumentMissing, "which node: \(names.joined(separator: ", "))", at: "--name")
+                throw Fault(.argumentMissing, "choose a node: \(names.joined(separator: ", "))", at: "--name")
             }
             return names[0]
         }
@@ -86,7 +86,7 @@ enum NodeCommand {
         while (try? SimulatorControl(path: settings.simulator.controlSocket)) == nil {
             // A simulator that exited has printed why. Fail, because the node could deliver nothing without it.
             guard child.poll() == nil, Clock.bootMilliseconds() < patience else {
-                throw Fault(.simulatorUnreachable, "it has not started", at: settings.simulator.controlSocket)
+                throw Fault(.simulatorUnreachable, "the simulator did not start", at: settings.simulator.controlSocket)
             }
             Waiting.pause(milliseconds: 20)
         }

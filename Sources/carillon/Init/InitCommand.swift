@@ -8,28 +8,28 @@ internal import Terminal
 /// `carillon init`: writes the configuration, keys and tokens for a cluster of one.
 enum InitCommand {
     static let command = Command(
-        "init", "Make a cluster of one, ready to run.",
+        "init", "Create a single-node cluster, ready to run.",
         details: """
-            Writes the configuration, keys, and a token for HTTP, and says what to do next. Without options it asks \
-            for your app when it is run in a terminal, and takes the APNs simulator when it is not, or when you answer \
-            nothing: that needs no Apple account. Nothing that is there is overwritten. Secrets are in files that only \
-            you can read; the key that Apple gave you is copied.
+            Writes the configuration, keys and an HTTP token, and prints the next steps. In a terminal and without \
+            options, it prompts for your app's details. The default is the APNs simulator, which needs no Apple \
+            account. Existing files are never overwritten. Secrets, including a copy of your APNs key, go into files \
+            that only you can read.
             """,
         options: [
-            .text("bundle-id", "ID", "Of your app; com.example.cricket for the simulator."),
-            .path("key-file", "FILE", "The key for APNs (.p8) that Apple gave you; none: use the simulator."),
-            .text("key-id", "ID", "Of that key; Apple's file name says it."),
-            .text("team-id", "ID", "Of your team at Apple."),
+            .text("bundle-id", "ID", "Your app's bundle ID. The simulator defaults to com.example.cricket."),
+            .path("key-file", "FILE", "Your APNs key (.p8). Omit it to use the simulator."),
+            .text("key-id", "ID", "The key's ID. Defaults to the ID in the file name AuthKey_ID.p8."),
+            .text("team-id", "ID", "Your Apple Developer team ID."),
             .word(
                 "environment", PushEnvironment.allCases.map(\.rawValue),
                 "sandbox for apps that Xcode installs, production for TestFlight and the App Store."),
-            .text("app", "NAME", "What the app is called here; the last part of its bundle ID unless given."),
+            .text("app", "NAME", "The app's name in Carillon. Defaults to the last part of its bundle ID."),
         ],
         examples: [
-            CommandExample("carillon init", "Asks what it has to know."),
+            CommandExample("carillon init", "Prompts for the details."),
             CommandExample(
                 "carillon init --bundle-id com.example.ride --team-id ABCDE12345 --key-file AuthKey_ABC123DEFG.p8",
-                "For phones that run your app."),
+                "Sets up delivery to real phones."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
@@ -47,7 +47,7 @@ enum InitCommand {
         case .failure(let problems): throw problems.faults[0]
         }
         let files = try place.write(cluster, key: key)
-        let table = Table([.text("FILE"), .text("WHAT")]).with(files.map { [.init($0.path), .init($0.meaning)] })
+        let table = Table([.text("FILE"), .text("PURPOSE")]).with(files.map { [.init($0.path), .init($0.meaning)] })
         program.console.show(
             table,
             json: .array(files.map { ["file": .string($0.path), "what": .string($0.meaning)] }))
@@ -87,13 +87,13 @@ struct Wishes {
             let line = (readLine() ?? "").split(separator: " ").joined(separator: " ")
             return line.isEmpty ? nil : line
         }
-        bundleID = answer("Bundle ID of your app (nothing: the APNs simulator, which needs no Apple account):")
+        bundleID = answer("Bundle ID of your app (leave empty for the simulator, which needs no Apple account):")
         guard bundleID != nil else { return }
-        keyFile = answer("Path of the key for APNs, AuthKey_….p8 (nothing: the simulator):").map(Self.typed)
+        keyFile = answer("Path of the APNs key, AuthKey_….p8 (leave empty for the simulator):").map(Self.typed)
         guard let keyFile else { return }
-        keyID = NewCluster.keyID(ofFile: keyFile) ?? answer("ID of that key:")
+        keyID = NewCluster.keyID(ofFile: keyFile) ?? answer("Key ID:")
         teamID = answer("Team ID:")
-        let isPublic = answer("Do phones have the app from TestFlight or the App Store? (y, nothing: from Xcode)")
+        let isPublic = answer("Is the app installed from TestFlight or the App Store, rather than Xcode? [y/N]")
         environment = isPublic?.lowercased().hasPrefix("y") == true ? .production : .sandbox
     }
 
@@ -117,10 +117,12 @@ struct Wishes {
         let isReal = keyFile != nil || keyID != nil || teamID != nil || environment ?? .simulator != .simulator
         guard isReal else { return cluster }
         guard environment != .simulator else {
-            throw Fault(.badOptionValue, "the simulator makes its own keys", at: "--environment")
+            throw Fault(
+                .badOptionValue, "the simulator creates its own key; use sandbox or production with yours",
+                at: "--environment")
         }
         func need(_ value: String?, _ option: String) throws(Fault) -> String {
-            guard let value else { throw Fault(.argumentMissing, "for phones APNs wants to know it", at: option) }
+            guard let value else { throw Fault(.argumentMissing, "required for sandbox and production", at: option) }
             return value
         }
         cluster.environment = environment ?? .sandbox

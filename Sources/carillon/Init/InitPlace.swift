@@ -57,7 +57,7 @@ struct InitPlace {
         }
         var files = [
             File(path: configuration, meaning: "the configuration"),
-            File(path: path("data/keys"), meaning: "keys of the node and of you, its admin"),
+            File(path: path("data/keys"), meaning: "the node and admin keys"),
         ]
         let end = Clock.wallMilliseconds() + Self.tokenMilliseconds
         for (role, name, file, meaning) in [
@@ -70,7 +70,7 @@ struct InitPlace {
         }
         if let key {
             try write(key, to: path(cluster.keyFile), mode: 0o600)
-            files.append(File(path: path(cluster.keyFile), meaning: "a copy of the key for APNs"))
+            files.append(File(path: path(cluster.keyFile), meaning: "a copy of the APNs key"))
         }
         try write(Array(cluster.configuration.utf8), to: configuration, mode: 0o644)
         return files

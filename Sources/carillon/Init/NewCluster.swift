@@ -43,14 +43,14 @@ struct NewCluster {
     var configuration: String {
         let hint = environment == .sandbox ? "  # TestFlight and App Store: production" : ""
         return """
-            # Carillon: one node on this machine. What else there is to set: carillon config default, or
-            # Docs/Reference/Configuration.md. Mistakes are found by carillon config check.
+            # Carillon: one node on this machine. `carillon config default` prints every setting, and
+            # `carillon config check` validates this file.
             config_version = 1
 
             [node.\(Self.node)]
-            producers = "tcp://127.0.0.1:7701"   # for ZeroMQ, and for this program's own commands
-            http = "tcp://127.0.0.1:7781"        # for callers, and for people with a browser
-            probes = "tcp://127.0.0.1:7791"      # for Kubernetes and Prometheus
+            producers = "tcp://127.0.0.1:7701"   # ZeroMQ producers and the CLI
+            http = "tcp://127.0.0.1:7781"        # HTTP API and console
+            probes = "tcp://127.0.0.1:7791"      # health checks and metrics
             data_dir = "data/\(Self.node)"
 
             [app.\(app)]
@@ -60,15 +60,15 @@ struct NewCluster {
             key_id = "\(keyID)"
             key_file = "\(keyFile)"
 
-            # Your backend, which has the token in \(Self.tokenFile).
+            # Your backend. Its HTTP token is in \(Self.tokenFile).
             [producer.\(Self.producer)]
             apps = ["\(app)"]
-            prefixes = [""]          # it may use every name,
-            devices = [""]           # register the phones of every user,
-            starts = [""]            # start activities on them,
-            makes_channels = true    # and need not make a channel before its first event
+            prefixes = [""]          # may publish to any channel or activity
+            devices = [""]           # may register devices for any user
+            starts = [""]            # may start activities for any user
+            makes_channels = true    # the first event creates a channel
 
-            # Whoever has the password in \(Self.passwordFile) sees everything, and can change nothing.
+            # Read-only access to the console. The password is in \(Self.passwordFile).
             [reader.\(Self.reader)]
             payloads = true
 
@@ -79,7 +79,7 @@ struct NewCluster {
 
     private static let simulator = """
 
-        # Instead of Apple: carillon node starts it, with a phone that follows every channel.
+        # `carillon node` starts the APNs simulator, with one phone subscribed to every channel.
         [simulator]
         starts_with_node = true
         followers = 1
@@ -91,8 +91,8 @@ struct NewCluster {
         let place = directory == "." ? "" : directory + "/"
         let phones =
             environment == .simulator
-            ? "Where the node runs you read what the phone shows."
-            : "Phones follow the channel by the ID that this prints: "
+            ? "The node's terminal prints what the simulated phone shows."
+            : "To get the channel ID that your app subscribes to, run: "
                 + "carillon channel show match/7 --app \(app)\(option)"
         return """
             Next, start the node:
@@ -107,7 +107,7 @@ struct NewCluster {
                      \(Self.address)/v1/apps/\(app)/channels/match%2F7/events
 
             \(phones)
-            The console is at \(Self.address)/ (any name, password in \(place)\(Self.passwordFile)).
+            The console is at \(Self.address)/ (any user name, password in \(place)\(Self.passwordFile)).
             """
     }
 }

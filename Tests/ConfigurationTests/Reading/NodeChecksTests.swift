@@ -68,7 +68,7 @@ private let three = """
     @Test func aNodeAmongOthersNeedsBothPlanes() {
         let found = faults(base + "[node.n2]\nproducers = \"tcp://127.0.0.1:7702\"\ndata_dir = \"data/n2\"\n")
         #expect(found.map(\.code) == [Code](repeating: .settingMissing, count: 4))
-        #expect(found.first?.detail == "key 'control' is missing in [node.n1]: there are other nodes")
+        #expect(found.first?.detail == "key 'control' is missing in [node.n1]; a multi-node cluster needs it")
         #expect(found.first?.place == "cluster.toml:2:7")
         let seeded = faults(base + "[cluster]\nseeds = [\"n9=tcp://far:7711\"]\n")
         #expect(seeded.map(\.code) == [.settingMissing, .settingMissing], "there are others, although not in the file")
@@ -102,7 +102,7 @@ private let three = """
         #expect(same.map(\.code) == [.conflictingSettings])
         #expect(same.first?.detail == "control: [node.n2] binds the same endpoint")
         let own = faults(three, ["CARILLON_NODE_N3_DATA": "tcp://10.0.0.1:7713"])
-        #expect(own.first?.detail == "data: is the port of control too")
+        #expect(own.first?.detail == "data: port 7713 is also used by control")
         let directory = faults(three, ["CARILLON_NODE_N3_DATA_DIR": "data/n2"])
         #expect(directory.first?.detail == "data_dir: [node.n2] uses the same directory")
     }

@@ -50,7 +50,7 @@ import Testing
             ], otherVariables: ["CARILLON_CONFIG"]
         ).get().warnings
         #expect(warnings.map(\.code) == [.unknownVariable, .unknownVariable])
-        #expect(warnings.first?.detail == "overrides nothing; did you mean 'CARILLON_DELIVERY_CONNECTIONS'?")
+        #expect(warnings.first?.detail == "matches no setting; did you mean 'CARILLON_DELIVERY_CONNECTIONS'?")
         #expect(warnings.last?.place == "environment variable CARILLON_ZZZ")
     }
 

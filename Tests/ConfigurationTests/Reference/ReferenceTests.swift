@@ -64,6 +64,6 @@ import Testing
             Issue.record("explained")
             return
         }
-        #expect(fault.detail == "no key 'delivery.conections'; did you mean 'delivery.connections'?")
+        #expect(fault.detail == "unknown setting 'delivery.conections'; did you mean 'delivery.connections'?")
     }
 }

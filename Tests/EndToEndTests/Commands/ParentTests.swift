@@ -35,7 +35,7 @@ extension EndToEnd {
             for counter in 1...20 {
                 _ = try await client.publish(Event.update(Event.target(activity: "match/1"), counter))
             }
-            #expect(trial.log.count("node stops") == 0)
+            #expect(trial.log.count("node stopping") == 0)
             await client.close()
         }
 

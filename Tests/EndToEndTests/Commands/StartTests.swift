@@ -15,7 +15,7 @@ extension EndToEnd {
             let second = try trial.run(["node", "--name", "n1"])
             #expect(second.status == .cannotCreate && second.errors.contains("CRL-S100"), "\(second.errors)")
             let check = try trial.run(["node", "--name", "n1", "--check"])
-            #expect(check.status == .success && check.errors.contains("n1 runs: "), "\(check.errors)")
+            #expect(check.status == .success && check.errors.contains("n1 is running: "), "\(check.errors)")
             try await admin.ping()
             await admin.close()
         }

@@ -88,7 +88,7 @@ extension EndToEnd {
                 #expect(
                     eventually(within: 5000) {
                         trial.log.lines("connection refused").contains { $0["result"]?.string == slug }
-                            || mayBreakOff && !trial.log.lines("connection broken off").isEmpty
+                            || mayBreakOff && !trial.log.lines("handshake aborted").isEmpty
                     }, "\(slug)")
                 await client.close(flushMilliseconds: 0)
             }
