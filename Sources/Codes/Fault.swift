@@ -11,7 +11,8 @@ public struct Fault: Error, Hashable, Sendable, CustomStringConvertible {
     public init(_ code: Code, _ detail: String = "", at place: String = "") {
         self.code = code
         self.detail = SecretKind.redact(detail)
-        self.place = SecretKind.redact(place)
+        let isKeyGivenAsPath: Bool = code.exit == .noInput && SecretKind.resemblesKeyLines(place)
+        self.place = isKeyGivenAsPath ? "[redacted]" : SecretKind.redact(place)
     }
 
     /// `cluster.toml:3:1: unknown key 'portt' (CRL-C102 unknown-setting). Did you mean …`: place, particulars, code,

@@ -34,7 +34,7 @@ struct SecretTests {
 
     @Test func damageIsNamed() {
         let causes: [String: String] = [
-            "empty": "\n", "END line": String(Self.pem.dropLast(40)), "BEGIN line": String(Self.pem.dropFirst(28)),
+            "empty": "\n", "END line": String(Self.pem.dropLast(40)), "BEGIN line": String(Self.pem.dropFirst(40)),
             "lost in copying": Self.pem.replacing("+", with: " "), "file name": "AuthKey_ABC123DEFG.p8",
             "encrypted": Self.pem.replacing("PRIVATE", with: "ENCRYPTED PRIVATE"),
             "a public key": Self.pem.replacing("PRIVATE", with: "PUBLIC"),
@@ -51,6 +51,11 @@ struct SecretTests {
         let file: String = "\(one)\u{FEFF}\(one)\(Self.pem)# \(one.replacing("\n", with: "\n# "))"
         let chain: [UInt8] = try PEMContent.certificates.normalized(Array(file.utf8), code: .tlsSettings, at: "")
         #expect(chain == Array((one + one).utf8))
+    }
+
+    @Test func hexKeysAndKeyLinesAreNotEchoedAsPaths() {
+        #expect(SecretKind(in: "308193020100301306072a8648ce3d020106082a8648ce3d030107") == .privateKey)
+        #expect(Fault(.inputUnreadable, at: String(Self.body.dropFirst(65))).place == "[redacted]")
     }
 
     @Test func tokensAreRedactedInPlace() {

@@ -12,6 +12,19 @@ import Testing
         return String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
     }
 
+    @Test func anEditedFileIsReadAndAnInvalidOneIsReported() throws {
+        let directory: String = try makeDirectory()
+        defer {
+            for name in ["edited", "secret"] { unlink("\(directory)/\(name).token") }
+            rmdir(directory)
+        }
+        let digits = String(repeating: "5e", count: 32)
+        try SmallFile.write("sha256\t= “\(digits)”\r\nexpires_at_ms = 7 # soon\r\n", to: directory + "/edited.token")
+        try SmallFile.write("crl_" + digits, to: directory + "/secret.token")
+        #expect(AccessToken.list(directory: directory).map(\.expiresAtMilliseconds) == [7])
+        #expect(AccessToken.faults(directory: directory).map { $0.detail.contains("an HTTP token") } == [true])
+    }
+
     @Test func theNewerTokenIsAlwaysTheNextOne() throws {
         let directory = try makeDirectory()
         let (first, next) = (directory + "/scores.token", directory + "/scores.next.token")

@@ -61,6 +61,8 @@ public enum SecretKind: String, Sendable {
     private static func kind(_ text: String) -> SecretKind? {
         let bytes: ArraySlice<UInt8> = ArraySlice(text.utf8)
         if text.contains("PRIVATE KEY-") { return .privateKey }
+        // The version and algorithm of a PKCS #8 elliptic curve key, in hex.
+        if text.lowercased().contains("020100301306072a8648ce3d") { return .privateKey }
         if let found = first(in: bytes) { return found.kind }
         return bytes.split { $0 <= 0x20 || "\"',".utf8.contains($0) }.contains(where: isCurveKey) ? .curveKey : nil
     }

@@ -72,7 +72,7 @@ extension Settings {
             return false
         }
         guard entry.node.value == .integer(Int64(version)) else {
-            reader.report(.configurationVersion, "config_version must be \(version)", entry.node.position)
+            reader.report(.configurationVersion, "config_version must be the integer \(version)", entry.node.position)
             return false
         }
         return true

@@ -43,6 +43,7 @@ enum TomlParser {
         if let kind = line.contains("PRIVATE KEY-") ? .privateKey : SecretKind(in: line) {
             return kind.misplaced(at: place)
         }
+        if line.hasPrefix("```") { return Fault(.configurationSyntax, "remove this Markdown code fence", at: place) }
         if let lookalike = text.lookalike(onLine: Int(error.line)), lookalike.column <= error.column {
             return Fault(.configurationSyntax, "\(message.replacingNewlines); \(lookalike)", at: place)
         }

@@ -42,12 +42,11 @@ public enum NodeCheck {
             }
         }
         if !settings.cluster.insecure {
-            attempt { () throws(Fault) in
-                _ = try Certificate.readOwn(settings.secretKeyFile(of: node))
-            }
+            attempt { () throws(Fault) in _ = try Certificate.readOwn(settings.secretKeyFile(of: node)) }
             for (role, directory) in keyDirectories(settings, node) {
                 attempt { () throws(Fault) in
-                    _ = try AllowList([role: directory])
+                    let ignored: [Fault] = try ignoredFiles(role, directory)
+                    notes.withLock { $0 += ignored }
                     guard role != .reader, access(directory, F_OK) != 0 else { return }
                     let detail = "no such directory, so no \(role.rawValue) can connect"
                     notes.withLock { $0.append(Fault(.certificateMissing, detail, at: directory)) }
@@ -79,6 +78,12 @@ public enum NodeCheck {
         }
         (findings.faults, findings.warnings) = (faults, notes.withLock { $0 } + certificateWarnings(settings, node))
         return findings
+    }
+
+    /// The certificates and token files that a node would skip. Throws if the directory cannot be read.
+    private static func ignoredFiles(_ role: Certificate.Role, _ directory: String) throws(Fault) -> [Fault] {
+        try AllowList([role: directory]).snapshot.faults
+            + AccessToken.faults(directory: directory).filter { $0.code == .tokenMalformed }
     }
 
     /// The directories of public keys that the node reads, in the order of their paths.

@@ -53,6 +53,12 @@ public struct AccessToken: Sendable {
         }
     }
 
+    /// Why files in a role's directory are missing from `list`.
+    public static func faults(directory: String) -> [Fault] {
+        var tokens = TokenDirectory([("", directory)])
+        return tokens.reload()
+    }
+
     /// SHA-256.
     static func hash(_ token: String) -> [UInt8] {
         var hash = [UInt8](repeating: 0, count: 32)

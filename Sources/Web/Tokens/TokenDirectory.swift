@@ -88,7 +88,8 @@ struct TokenDirectory {
     /// Parses a token file, however an editor saved it.
     static func parse(_ bytes: [UInt8], path: String) throws(Fault) -> TokenFile {
         let text: String = SavedText(bytes).plain
-        if let content = TokenFile(text.utf8.filter { !"\t'".utf8.contains($0) }) { return content }
+        let settings: String = text.split(separator: "\n").map { $0.prefix { $0 != "#" } }.joined(separator: "\n")
+        if let content = TokenFile(settings.utf8.filter { !"\t'".utf8.contains($0) }) { return content }
         let cause: String =
             SecretKind(in: text).map { "the file contains \($0.rawValue) instead of a token's hash" }
             ?? "the file needs a sha256 line with 64 hex digits and an expires_at_ms line"

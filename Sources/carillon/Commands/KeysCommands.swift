@@ -111,7 +111,7 @@ enum KeysCommands {
                 continue
             }
             let snapshot = try AllowList([certificateRole: directory]).snapshot
-            for fault in snapshot.faults { program.console.warn(fault) }
+            for fault in snapshot.faults + AccessToken.faults(directory: directory) { program.console.warn(fault) }
             let all =
                 snapshot.byName.values.map { ($0, false) } + snapshot.nextByName.values.map { ($0, true) }
             for (certificate, isNext) in all.sorted(by: { ($0.0.name, $0.1 ? 1 : 0) < ($1.0.name, $1.1 ? 1 : 0) }) {

@@ -52,6 +52,7 @@ struct SuppliedSettingsTests {
     }
 
     @Test func charactersFromWebPagesAreNamed() throws {
+        #expect(faults("```toml\n" + base).description.contains("Markdown code fence"))
         #expect(faults(base + "schema_file = “a”").description.contains("typographic quote"))
         #expect(faults(base + "schema_file\u{A0}= 'a'").description.contains("non-breaking space"))
         #expect(faults(base.replacing("SIMKEY", with: "\u{200B}SIMKEY")).description.contains("invisible character"))
