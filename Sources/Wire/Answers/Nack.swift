@@ -30,8 +30,8 @@ public struct Nack: Hashable, Sendable, HeaderCoded {
         self.code = code.id
         slug = code.slug
         let sentence: String = detail.hasSuffix("?") || detail.hasSuffix(".") ? detail : detail + "."
-        text = (detail.isEmpty ? code.meaning : sentence) + " " + code.action
-        self.field = field
+        text = (detail.isEmpty ? code.meaning : SecretKind.redact(sentence)) + " " + code.action
+        self.field = SecretKind.redact(field)
         self.retryMilliseconds = retryMilliseconds
         self.findings = Array(findings.prefix(ProducerProtocol.findingsMax))
         versions = code == .unsupportedVersion ? ProducerProtocol.versions : []

@@ -86,8 +86,8 @@ func faults(_ text: String, _ environment: [String: String] = [:]) -> [Fault] {
                     "cluster.toml:\(line):\([1, 21, 9, 9, 2][index])"
                 })
         #expect(found[0].detail == "unknown key 'conections' in [delivery]; did you mean 'connections'?")
-        #expect(found[1].detail == "stream_timeout_ms: 0 is not in 100 to 600000")
-        #expect(found[2].detail == "loops: expected whole number, 1 to 16, found text")
+        #expect(found[1].detail == "stream_timeout_ms: 0 is outside the range 100 to 600000")
+        #expect(found[2].detail == "loops: expected integer, 1 to 16, found text")
         #expect(found[3].detail.hasSuffix("; did you mean 'info'?"))
         #expect(found[4].detail == "unknown section 'delivry'; did you mean 'delivery'?")
     }
@@ -125,7 +125,8 @@ func faults(_ text: String, _ environment: [String: String] = [:]) -> [Fault] {
             found.map(\.detail) == [
                 "key 'producers' is missing in [node.n1]", "key 'bundle_id' is missing in [app.a]",
                 "key 'environment' is missing in [app.a]", "key 'team_id' is missing in [app.a]",
-                "key 'key_id' is missing in [app.a]", "key 'key_file' is missing in [app.a]",
+                "key 'key_id' is missing in [app.a]",
+                "key 'key_file' is missing in [app.a], and CARILLON_APP_A_KEY is not set",
             ])
         #expect(found.first?.place == "cluster.toml:2:7")
         #expect(found.last?.place == "cluster.toml:4:6")
