@@ -1,10 +1,10 @@
-# What should wake or reach somebody. Each has a row in Docs/Operating.md, "Alerts": what it means, where to look, what to
-# do. `critical` is for now, `warning` for today. alerts-test.yaml says when they fire.
+# Prometheus alert rules. The runbooks are in Docs/Monitoring.md, "Alerts"; the tests are in alerts-test.yaml.
+# Page on `critical`, and handle `warning` the same day.
 groups:
   - name: carillon
     rules:
       - alert: CarillonStatesLate
-        # Single devices that take nothing are no alert: the node tells them apart.
+        # The health condition excludes lag that affects only individual devices.
         expr: |
           carillon_newest_unsent_age_seconds > 15 and on (job, instance)
             carillon_trouble{severity="unhealthy",
@@ -12,25 +12,25 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Devices have lacked a newest state for {{ $value }} s"
+          summary: "An update on {{ $labels.instance }} has waited {{ $value }} s for APNs to accept it"
       - alert: CarillonNodeDown
         expr: up{job="carillon"} == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
+          summary: "{{ $labels.instance }} is down or cannot be scraped"
       - alert: CarillonShardsUnserved
         expr: sum by (job) (carillon_cluster_shards_active) < 4097
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Only {{ $value }} of 4097 shards are served: names of the others are not sent"
+          summary: "Only {{ $value }} of 4097 shards are available; updates on the rest are not being sent"
       - alert: CarillonAPNsFails
         expr: carillon_apns_failing_seconds > 30
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "APNs has served {{ $labels.instance }} nothing for {{ $value }} s"
+          summary: "APNs requests from {{ $labels.instance }} have been failing for {{ $value }} s"
       - alert: CarillonAPNsRefuses
         expr: |
           sum by (job) (rate(carillon_apns_requests_total{status!~"200|410|429"}[5m]))
@@ -38,13 +38,13 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "APNs refuses {{ $value | humanizePercentage }} of all requests"
+          summary: "APNs is rejecting {{ $value | humanizePercentage }} of all requests"
       - alert: CarillonProviderTokenOld
         expr: carillon_provider_token_age_seconds > 3300
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "The token for APNs is {{ $value }} s old; from 3600 s on everything is refused"
+          summary: "The provider token is {{ $value }} s old; APNs rejects it at 3600 s"
       - alert: CarillonDiskFails
         expr: |
           rate(carillon_store_failed_commits_total[5m]) > 0
@@ -52,7 +52,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The disk of {{ $labels.instance }} takes no writes, or its database is damaged"
+          summary: "Disk writes are failing on {{ $labels.instance }}, or its database is corrupt"
       - alert: CarillonDiskFilling
         expr: |
           carillon_trouble{reason="disk-filling"} > 0
@@ -72,15 +72,15 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} shards have a copy less than they should"
+          summary: "{{ $value }} shards are under-replicated"
       - alert: CarillonTrouble
         expr: sum by (job, reason) (carillon_trouble{severity="unhealthy"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Nodes see the trouble {{ $labels.reason }}"
+          summary: "Health condition {{ $labels.reason }} is active; run carillon status"
       - alert: CarillonConfigurationsDiffer
-        # No node sees this by itself. The wait leaves time for a rolling change.
+        # The delay allows for a rolling configuration change.
         expr: |
           count by (job) (count_values by (job) ("fingerprint", carillon_configuration_fingerprint > 0)) > 1
         for: 15m
@@ -88,28 +88,28 @@ groups:
         annotations:
           summary: "The nodes run with {{ $value }} different configurations"
       - alert: CarillonStartsWithoutToken
-        # Nodes count by app and type, which have names: carillon status tells them.
+        # carillon status shows the affected apps and attributes types.
         expr: sum by (job) (carillon_trouble{reason="starts-silent"}) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Phones do not answer the starts of {{ $value }} types"
+          summary: "No update tokens are being registered after starts of {{ $value }} attributes types"
       - alert: CarillonAcksSlow
         expr: |
           histogram_quantile(0.99, sum by (job, le) (rate(carillon_ack_seconds_bucket[5m]))) > 0.5
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "One event in a hundred waits {{ $value }} s for its answer"
+          summary: "p99 acknowledgment latency is {{ $value | humanizeDuration }}"
       - alert: CarillonChannelsNearLimit
         expr: max by (job) (carillon_channels) > 8000
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "There are {{ $value }} channels; APNs makes no more than 10,000 for an app"
+          summary: "There are {{ $value }} channels; APNs allows 10,000 per app"
       - alert: CarillonAlertsCutShort
-        # A node may count before its first scrape, which shows no increase. It has just started if its turns have begun
-        # anew, or if it was missing while Prometheus already watched the job.
+        # increase() misses counts from before a node's first scrape, so also match nodes that have just started:
+        # their loop counter has reset, or they were absent while Prometheus was already scraping the job.
         expr: |
           sum by (job) (
             increase(carillon_cluster_alerts_cut_short_total[15m]) > 0
@@ -119,4 +119,4 @@ groups:
                     and on (job) up offset 15m))
         labels: {severity: warning}
         annotations:
-          summary: "A crash or a hand-over has cut alerts short: some phones may have got the state without ringing"
+          summary: "A crash or handoff interrupted alerts; some devices may have been updated without the alert"

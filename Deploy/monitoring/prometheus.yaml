@@ -1,4 +1,4 @@
-# What compose.yaml starts Prometheus with (profile monitoring). Elsewhere, take the job and the rules.
+# Used by the monitoring profile of compose.yaml. For your own Prometheus, copy the job and the rules.
 global:
   scrape_interval: 10s
   evaluation_interval: 10s

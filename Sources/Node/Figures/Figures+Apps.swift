@@ -7,7 +7,7 @@ extension Figures {
     private static let eachApp = FigureStep(each: "apps", by: [("app", "app")])
 
     private static func answers(_ labels: MetricLabel...) -> Series {
-        Series("carillon_apns_requests_total", help: "Requests to APNs by answer.", labels)
+        Series("carillon_apns_requests_total", help: "APNs requests by response status and reason.", labels)
     }
 
     static let apps = FigureSection<(name: String, environment: String, channels: Int, apns: APNsStatistics.App)>(
@@ -15,36 +15,36 @@ extension Figures {
         [
             .gauge("channels", "Channels of the app.") { $0.channels },
             .gauge(
-                "connections", "Open connections.", metric: "carillon_apns_connections"
+                "connections", "Open connections to APNs.", metric: "carillon_apns_connections"
             ) { $0.apns.connections.count },
             .gauge(
                 "streams", "Requests in flight.", metric: "carillon_apns_streams_in_use"
             ) { $0.apns.connections.map(\.streamsInUse).reduce(0, +) },
             .gauge(
-                "streams_limit", "Streams that may be used.", metric: "carillon_apns_streams_limit"
+                "streams_limit", "Maximum concurrent HTTP/2 streams to APNs.", metric: "carillon_apns_streams_limit"
             ) { $0.apns.connections.map(\.streamsAllowed).reduce(0, +) },
-            .counter("requests", "Requests handed to connections.") { $0.apns.requests },
+            .counter("requests", "Requests submitted to APNs connections.") { $0.apns.requests },
             .counter(
                 "accepted", "Requests that APNs accepted.",
                 metric: answers(MetricLabel("status", "200"), MetricLabel("reason", ""))
             ) { $0.apns.accepted },
-            .counter("goaways", "GOAWAYs received.", metric: "carillon_apns_goaways_total") { $0.apns.goAways },
+            .counter("goaways", "GOAWAY frames received.", metric: "carillon_apns_goaways_total") { $0.apns.goAways },
             .counter(
-                "timeouts", "Requests without an answer in time.", metric: "carillon_apns_timeouts_total"
+                "timeouts", "APNs requests that timed out.", metric: "carillon_apns_timeouts_total"
             ) { $0.apns.timeouts },
-            .counter("answers_lost", "Requests whose answer was lost, time-outs among them.") { $0.apns.answersLost },
-            .gauge("latency_p50_us", "The median time of a request.") { $0.apns.latencyNanosecondsP50 / 1000 },
-            .gauge("latency_p99_us", "Its 99th percentile.") { $0.apns.latencyNanosecondsP99 / 1000 },
+            .counter("answers_lost", "Requests with no response, including timeouts.") { $0.apns.answersLost },
+            .gauge("latency_p50_us", "APNs request latency, p50.") { $0.apns.latencyNanosecondsP50 / 1000 },
+            .gauge("latency_p99_us", "APNs request latency, p99.") { $0.apns.latencyNanosecondsP99 / 1000 },
             .histogram(
-                "latency_counts", "From sending a request to APNs to its answer.",
+                "latency_counts", "APNs request latency.",
                 metric: "carillon_apns_request_seconds"
             ) { $0.apns.latencyNanosecondCounts },
             .age(
-                "token_age_ms", "Age of the token for APNs, which takes none above an hour.",
+                "token_age_ms", "Age of the provider token. APNs rejects it after one hour.",
                 metric: "carillon_provider_token_age_seconds"
             ) { $0.apns.tokenAgeMilliseconds },
             .age(
-                "failing_ms", "How long no request was served; 0: sending works.",
+                "failing_ms", "How long all APNs requests have been failing; 0 if healthy.",
                 metric: "carillon_apns_failing_seconds"
             ) { $0.apns.trouble?.milliseconds ?? 0 },
             .counters(
@@ -60,17 +60,19 @@ extension Figures {
     static let appRefusals = FigureSection<APNsStatistics.AnswerCount>(
         [eachApp, FigureStep(each: "refused", by: [("status", "status"), ("reason", "reason")])],
         [
-            .counter("count", "Requests that APNs refused in this way.", metric: answers()) { $0.count }
+            .counter("count", "Requests that APNs rejected with this status and reason.", metric: answers()) {
+                $0.count
+            }
         ])
 
     static let producers = FigureSection<ProducerBook.Report>(
         [FigureStep(each: "producers", by: [("producer", "name")])],
         [
             .gauge(
-                "connections", "Connections by certificate.", metric: "carillon_producer_connections"
+                "connections", "Open connections by producer.", metric: "carillon_producer_connections"
             ) { $0.connections },
             .counters(
-                "refused", by: "limit", "What a certificate had too much of, by limit.",
+                "refused", by: "limit", "Producer connections and requests rejected, by limit.",
                 metric: "carillon_producer_refused_total"
             ) { $0.refused.map { ($0.limit.rawValue, $0.count) } },
         ])

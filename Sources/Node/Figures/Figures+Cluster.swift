@@ -10,12 +10,12 @@ extension Figures {
         ["cluster"],
         [
             .gauge("term", "The coordinator's term.", metric: "carillon_cluster_term") { $0.term },
-            .gauge("state_index", "The last entry of the coordinator's log that is applied here.") { $0.stateIndex },
+            .gauge("state_index", "Index of the last coordinator log entry applied on this node.") { $0.stateIndex },
             .gauge(
-                "channels", "Channels of the cluster; APNs takes 10,000 an app.", metric: "carillon_channels"
+                "channels", "Channels in the cluster. APNs allows 10,000 per app.", metric: "carillon_channels"
             ) { $0.channels },
             .troubles(
-                "troubles", "1 for each trouble that this node sees; see carillon errors REASON.",
+                "troubles", "1 for each active health condition; see carillon errors REASON.",
                 metric: "carillon_trouble"
             ) { $0.troubles },
         ])
@@ -24,29 +24,31 @@ extension Figures {
     static let lease = FigureSection<Int64>(
         ["cluster", "lease"],
         [
-            .flag("held", "1 while the node may send.", metric: "carillon_lease_held") { $0 > 0 },
-            .gauge("remaining_ms", "How long it still may.") { $0 },
+            .flag("held", "1 while the node holds its lease to send.", metric: "carillon_lease_held") { $0 > 0 },
+            .gauge("remaining_ms", "Time until the lease expires.") { $0 },
         ])
 
     static let shards = FigureSection<ClusterView>(
         ["shards"],
         [
-            .gauge("total", "Shards of the cluster, the registry among them.") { _ in ClusterView.total },
-            .gauge("owned", "Shards owned here.", metric: "carillon_cluster_shards_owned") { $0.owned },
-            .gauge("active", "Shards served here.", metric: "carillon_cluster_shards_active") { $0.active },
-            .gauge("opening", "Shards that are being taken over.") { $0.opening },
-            .gauge("closed", "Shards owned here that take no requests.") { $0.closed },
-            .gauge("behind", "Copies here that are behind.", metric: "carillon_cluster_shards_behind") { $0.behind },
+            .gauge("total", "Shards in the cluster, including the registry.") { _ in ClusterView.total },
+            .gauge("owned", "Shards that this node owns.", metric: "carillon_cluster_shards_owned") { $0.owned },
+            .gauge("active", "Shards that this node serves.", metric: "carillon_cluster_shards_active") { $0.active },
+            .gauge("opening", "Shards in failover or handoff to this node.") { $0.opening },
+            .gauge("closed", "Owned shards that are not accepting requests.") { $0.closed },
+            .gauge("behind", "Replicas on this node that are out of sync.", metric: "carillon_cluster_shards_behind") {
+                $0.behind
+            },
             .gauge("epoch_max", "The highest epoch of any shard.") { $0.epochMax },
-            .gauge("rows", "Rows of all copies here, tombstones among them.") { $0.rows },
+            .gauge("rows", "Rows in this node's replicas, including tombstones.") { $0.rows },
         ])
 
     static let copies = FigureSection<CopyCount>(
         ["copies"],
         [
-            .gauge("wanted", "Copies that each shard should have.") { $0.wanted },
+            .gauge("wanted", "Target number of replicas per shard.") { $0.wanted },
             .gauge(
-                "short", "Shards served here with a copy missing.", metric: "carillon_cluster_copies_short"
+                "short", "Under-replicated shards that this node serves.", metric: "carillon_cluster_copies_short"
             ) { $0.short },
         ])
 
@@ -54,66 +56,68 @@ extension Figures {
         ["mesh"],
         [
             .counter(
-                "forwards", "Requests handed on to other nodes.", metric: "carillon_mesh_forwards_total"
+                "forwards", "Requests forwarded to other nodes.", metric: "carillon_mesh_forwards_total"
             ) { $0.gateway.forwards },
-            .counter("forwards_by_detour", "Those of them that went through a third node.") { $0.gateway.detours },
-            .counter("forwards_taken", "Requests that other nodes have handed on.") { $0.gateway.forwardsTaken },
+            .counter("forwards_by_detour", "Requests forwarded through a third node.") { $0.gateway.detours },
+            .counter("forwards_taken", "Forwarded requests received.") { $0.gateway.forwardsTaken },
             .counter(
-                "forwards_not_allowed", "Requests of other nodes for callers without the right.",
+                "forwards_not_allowed", "Forwarded requests rejected as unauthorized.",
                 metric: "carillon_mesh_forwards_not_allowed_total"
             ) { $0.gateway.forwardsNotAllowed },
             .counter(
-                "forwards_outdated", "Requests of other nodes that were refused because their link had stood still.",
+                "forwards_outdated", "Forwarded requests rejected as stale after a link stalled.",
                 metric: "carillon_mesh_forwards_outdated_total"
             ) { $0.gateway.forwardsOutdated },
-            .gauge("forwards_under_way", "Requests that other nodes are to answer.") { $0.forwards },
+            .gauge("forwards_under_way", "Forwarded requests awaiting a response.") { $0.forwards },
             .counter(
-                "forwards_unanswered", "Requests handed on that nobody answered.",
+                "forwards_unanswered", "Forwarded requests that got no response.",
                 metric: "carillon_mesh_forwards_unanswered_total"
             ) { $0.gateway.forwardsUnanswered },
             .counter(
-                "copies_late", "Requests for this node's shards that too few disks confirmed in time.",
+                "copies_late", "Requests that timed out waiting for replication.",
                 metric: "carillon_mesh_copies_late_total"
             ) { $0.gateway.late },
-            .counter("forwards_unsent", "Requests that could not be sent to their node.") { $0.gateway.forwardsUnsent },
-            .counter("answers_late", "Answers that came after their request was given up.") { $0.gateway.forwardsLate },
-            .counter("answers_wrong", "Answers that did not fit their request.") { $0.gateway.forwardsMisanswered },
+            .counter("forwards_unsent", "Requests that could not be forwarded.") { $0.gateway.forwardsUnsent },
+            .counter("answers_late", "Responses received after their request timed out.") { $0.gateway.forwardsLate },
+            .counter("answers_wrong", "Responses that did not match their request.") { $0.gateway.forwardsMisanswered },
             .counter(
-                "undecodable", "Mesh messages that could not be read.", metric: "carillon_mesh_undecodable_total"
+                "undecodable", "Mesh messages that failed to decode.", metric: "carillon_mesh_undecodable_total"
             ) { $0.loop.meshUndecodable },
             .counter(
-                "impostors", "Mesh messages under a wrong certificate.", metric: "carillon_mesh_impostors_total"
+                "impostors", "Mesh messages whose sender did not match its certificate.",
+                metric: "carillon_mesh_impostors_total"
             ) { $0.loop.impostors },
-            .counter("misaddressed", "Control messages for another cluster, node or run.") { $0.node.misaddressed },
+            .counter("misaddressed", "Control messages for another cluster, node or process.") { $0.node.misaddressed },
             .counter(
-                "leaps", "Mesh messages with a number that nobody can have counted to.",
+                "leaps", "Mesh messages with an implausibly high term, index, epoch or generation.",
                 metric: "carillon_mesh_leaps_total"
             ) { $0.node.leaps },
             .counter(
-                "unheard", "Mesh messages about the log of nodes that may not speak for it.",
+                "unheard", "Consensus messages ignored because the sender is not eligible to lead.",
                 metric: "carillon_mesh_unheard_total"
             ) { $0.node.unheard },
             .counter(
-                "take_overs", "Shards taken over.", metric: "carillon_cluster_take_overs_total"
+                "take_overs", "Shards acquired by this node.", metric: "carillon_cluster_take_overs_total"
             ) { $0.node.takeOvers },
             .counter(
-                "alerts_cut_short", "Alerts that an earlier owner or run had begun to send. The rest go out quietly.",
+                "alerts_cut_short", "Alerts interrupted by a restart or owner change; some devices may miss them.",
                 metric: "carillon_cluster_alerts_cut_short_total"
             ) { $0.node.alertsCutShort },
-            .counter("let_go", "Shards let go.") { $0.node.letGo },
+            .counter("let_go", "Shards released by this node.") { $0.node.letGo },
             .counter(
-                "suspicions", "Members that did not answer.", metric: "carillon_cluster_suspicions_total"
+                "suspicions", "Times a node was suspected of having failed.",
+                metric: "carillon_cluster_suspicions_total"
             ) { $0.membership.suspicions },
-            .counter("deaths", "Members that were taken for dead.") { $0.membership.deaths },
-            .counter("stalls", "Times that this node stood still and put off its deadlines.") { $0.membership.stalls },
+            .counter("deaths", "Times a node was declared dead.") { $0.membership.deaths },
+            .counter("stalls", "Times this node stalled and extended its timeouts.") { $0.membership.stalls },
             .counter(
-                "elections", "Elections begun here.", metric: "carillon_cluster_elections_total"
+                "elections", "Elections started by this node.", metric: "carillon_cluster_elections_total"
             ) { $0.consensus.elections },
             .counter(
-                "digests_differed", "Digests of a shard that differed from this node's."
+                "digests_differed", "Shard digest mismatches between replicas."
             ) { $0.shards.digestsDiffered },
-            .counter("whole_transfers", "Whole shards sent.") { $0.shards.wholeTransfers },
-            .counter("fenced", "Times that this owner learned of a higher epoch.") { $0.shards.fenced },
+            .counter("whole_transfers", "Full shard snapshots sent.") { $0.shards.wholeTransfers },
+            .counter("fenced", "Times this node was fenced by a higher epoch.") { $0.shards.fenced },
         ])
 
     static let controlPlane = plane("control")
@@ -134,10 +138,10 @@ extension Figures {
                 "dropped", "Messages for other nodes that could not be sent.",
                 metric: series("carillon_mesh_dropped_total")
             ) { $0.sendsFull + $0.sendsUnreachable + $0.sendsUnknown },
-            .counter("revoked", "Messages dropped because their certificate is not let in any more.") { $0.revoked },
-            .counter("handshakes_refused", "Handshakes refused because of the key.") { $0.handshakesRefused },
-            .counter("connections_cut", "Connections of other nodes that were ended here.") { $0.cut },
-            .counter("dialled", "Sockets made to reach another node.") { $0.dialled },
+            .counter("revoked", "Messages dropped because their certificate was revoked.") { $0.revoked },
+            .counter("handshakes_refused", "Handshakes rejected for an unauthorized key.") { $0.handshakesRefused },
+            .counter("connections_cut", "Peer connections closed by this node.") { $0.cut },
+            .counter("dialled", "Outgoing peer sockets created.") { $0.dialled },
         ]
         return FigureSection(["mesh", FigureStep(stringLiteral: name)], rows)
     }
@@ -145,16 +149,16 @@ extension Figures {
     static let pings = FigureSection<PingTimes>(
         ["mesh", "pings"],
         [
-            .counter("answered", "Pings to living members that were answered.") { $0.roundTrips.count },
+            .counter("answered", "Pings to live nodes that got a response.") { $0.roundTrips.count },
             .counter(
-                "unanswered", "Pings to living members that were not answered in 10 s.",
+                "unanswered", "Pings to live nodes with no response within 10 s.",
                 metric: "carillon_cluster_pings_unanswered_total"
             ) { $0.unanswered },
-            .gauge("p50_us", "The median time of a ping.") { $0.roundTrips.percentile(0.5) },
-            .gauge("p99_us", "Its 99th percentile.") { $0.roundTrips.percentile(0.99) },
-            .gauge("max_us", "The longest.") { $0.roundTrips.maximum },
+            .gauge("p50_us", "Ping round-trip time, p50.") { $0.roundTrips.percentile(0.5) },
+            .gauge("p99_us", "Ping round-trip time, p99.") { $0.roundTrips.percentile(0.99) },
+            .gauge("max_us", "Ping round-trip time, maximum.") { $0.roundTrips.maximum },
             .histogram(
-                "counts", "From sending a ping to a living member to its answer processed.",
+                "counts", "Ping round-trip time between nodes, including processing.",
                 metric: "carillon_cluster_ping_seconds", perMicrosecond: 1
             ) { $0.roundTrips.counts },
         ])
@@ -162,9 +166,9 @@ extension Figures {
     static let meshRefusals = FigureSection<ProducerBook.Report>(
         ["mesh", FigureStep(each: "refused", by: [("member", "name")])],
         [
-            .gauge("connections", "Connections of a node that had too much of something.") { $0.connections },
+            .gauge("connections", "Open connections of a peer that exceeded a limit.") { $0.connections },
             .counters(
-                "refused", by: "limit", "What another node had too much of, by limit.",
+                "refused", by: "limit", "Peer connections and messages rejected, by limit.",
                 metric: "carillon_mesh_refused_total"
             ) { $0.refused.map { ($0.limit.rawValue, $0.count) } },
         ])

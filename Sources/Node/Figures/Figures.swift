@@ -18,15 +18,16 @@ enum Figures {
         [],
         [
             .age(
-                "age_of_newest_unsent_ms", "How long the worst key's devices have lacked its newest state.",
+                "age_of_newest_unsent_ms",
+                "Delivery lag: the longest wait of any key for APNs to accept its latest state.",
                 metric: "carillon_newest_unsent_age_seconds"
             ) { $0.ageOfNewestUnsent },
             .counter(
-                "turns", "Turns of the core thread; an idle node makes some tens a second.",
+                "turns", "Core event loop iterations; tens per second when idle.",
                 metric: "carillon_core_turns_total"
             ) { $0.loop.turns },
             .counter(
-                "lost_log_lines", "Lines of the log, audit lines among them, that could not be written.",
+                "lost_log_lines", "Log lines, including audit lines, that could not be written.",
                 metric: "carillon_lost_log_lines_total"
             ) { $0.lostLogLines },
         ])
@@ -34,34 +35,34 @@ enum Figures {
     static let store = FigureSection<Readings>(
         ["store"],
         [
-            .counter("commits", "Transactions on disk.", metric: "carillon_store_commits_total") { $0.store.commits },
-            .counter("rows", "Rows in them.") { $0.store.rows },
+            .counter("commits", "Committed transactions.", metric: "carillon_store_commits_total") { $0.store.commits },
+            .counter("rows", "Rows committed.") { $0.store.rows },
             .counter(
                 "failed_commits", "Transactions that failed.", metric: "carillon_store_failed_commits_total"
             ) { $0.store.failedCommits },
-            .counter("queue_full", "Batches turned away because too many waited.") { $0.loop.storeFull },
+            .counter("queue_full", "Write batches rejected because the queue was full.") { $0.loop.storeFull },
             .gauge(
-                "batch_bytes", "Size of all stored batches, with what was replaced.",
+                "batch_bytes", "Size of stored batches, including superseded data.",
                 metric: "carillon_store_batch_bytes"
             ) { $0.store.batchBytes },
             .gauge(
-                "log_bytes", "What waits in the database's log.", metric: "carillon_store_log_bytes"
+                "log_bytes", "Bytes pending in the write-ahead log.", metric: "carillon_store_log_bytes"
             ) { $0.store.logBytes },
             .gauge(
-                "free_bytes", "What the disk still takes; 0: not known.", metric: "carillon_store_free_bytes"
+                "free_bytes", "Free disk space; 0 if unknown.", metric: "carillon_store_free_bytes"
             ) { $0.store.freeBytes },
             .counter(
-                "failed_housekeepings", "Times that the database could not be tidied.",
+                "failed_housekeepings", "Failed database maintenance runs.",
                 metric: "carillon_store_failed_housekeepings_total"
             ) { $0.store.failedHousekeepings },
-            .gauge("last_commit_us", "How long the last transaction took.") { $0.store.lastCommitMicroseconds },
-            .gauge("worst_commit_us", "How long the slowest took.") { $0.store.worstCommitMicroseconds },
+            .gauge("last_commit_us", "Duration of the last commit.") { $0.store.lastCommitMicroseconds },
+            .gauge("worst_commit_us", "Duration of the slowest commit.") { $0.store.worstCommitMicroseconds },
         ])
 
     static let process = FigureSection<ProcessUsage>(
         ["process"],
         [
-            .counter("cpu_us", "Processor time of all threads.") { $0.cpuMicroseconds },
+            .counter("cpu_us", "CPU time of all threads.") { $0.cpuMicroseconds },
             .gauge(
                 "resident_bytes", "Resident memory of the process.", metric: "carillon_resident_bytes"
             ) { $0.residentBytes },
@@ -69,7 +70,7 @@ enum Figures {
                 "open_fds", "Open file descriptors; an estimate before Linux 6.2.", metric: "carillon_open_fds"
             ) { $0.descriptors.open },
             .gauge(
-                "max_fds", "File descriptors that the process may have open.", metric: "carillon_max_fds"
+                "max_fds", "Limit on open file descriptors.", metric: "carillon_max_fds"
             ) { $0.descriptors.limit },
         ])
 
@@ -77,7 +78,7 @@ enum Figures {
         ["configuration"],
         [
             .gauge(
-                "fingerprint", "A hash of the settings that must be equal on all nodes; 0: not known.",
+                "fingerprint", "Hash of the settings that must match on all nodes; 0 if unknown.",
                 metric: "carillon_configuration_fingerprint"
             ) { $0 }
         ])

@@ -38,9 +38,10 @@ final class Demo {
         let crowd = try Crowd(plan, control, channelID: channelID, commentary)
         if let sabotage = plan.sabotage.flatMap(Faults.Sabotage.init(rawValue:)) {
             try control.setFaults([.sabotage(sabotage)])
-            screen.note("Sabotage: \(sabotage.rawValue). The checks at the end must notice.")
+            screen.note("Sabotage: \(sabotage.rawValue). The final checks should fail.")
         }
-        screen.note("Channel match/ipl-2024-final: \(plan.channelDevices) devices; \(plan.tokenDevices) more by token.")
+        screen.note(
+            "Channel match/ipl-2024-final: \(plan.channelDevices) subscribers, plus \(plan.tokenDevices) by token.")
         let view = DemoView(screen: screen, plan: plan, control: control, channelID: channelID, commentary, watch)
         let takeOver = try TakeOver(
             cluster, control, channelID: channelID, target: commentary.channel, screen)
@@ -64,7 +65,7 @@ final class Demo {
             Waiting.pause(milliseconds: 50)
         }
         guard cluster.nodes.count > 1 else { return }
-        screen.note("\(cluster.nodes.count) nodes have found each other; \(watch.coordinator) coordinates.")
+        screen.note("\(cluster.nodes.count) nodes are ready; \(watch.coordinator) is the coordinator.")
     }
 
     /// Publishes ball after ball, evenly over the time of the plan, then the end.
@@ -114,7 +115,7 @@ final class Demo {
 
     private func hand(_ payload: [UInt8], important: Bool, _ commentary: Commentary) throws(Fault) {
         guard commentary.say(payload, ball: board.ball, important: important) else {
-            throw Fault(.overloaded, "the client takes no more events")
+            throw Fault(.overloaded, "the client's publish queue is full")
         }
     }
 }

@@ -19,7 +19,8 @@ final class DemoCluster {
 
     /// The console's reader, which has a section in the default configuration.
     private static let reader = "wall"
-    private static let dayMilliseconds: Int64 = 86_400_000
+    /// Long enough that nodes do not warn of the token's expiry. It is valid only for the demo's own cluster.
+    private static let tokenLifetimeMilliseconds: Int64 = 90 * 86_400_000
 
     private let home: Home
     /// Names of the nodes.
@@ -45,7 +46,7 @@ final class DemoCluster {
     init(_ program: Program, orders: String?) throws(Fault) {
         let settings = try program.settings()
         guard let app = settings.apps.first(where: { $0.environment == .simulator }) else {
-            throw Fault(.danglingName, "no [app.NAME] is delivered to the simulator", at: settings.file)
+            throw Fault(.danglingName, "no [app.NAME] has environment = \"simulator\"", at: settings.file)
         }
         home = .existing(program, settings, orders: orders)
         nodes = settings.nodes.map(\.name)
@@ -59,7 +60,7 @@ final class DemoCluster {
             nodes.count == 1
                 ? "Starting an APNs simulator and node \(nodes[0]) with fresh keys …"
                 : "Starting an APNs simulator and \(nodes.count) nodes with fresh keys …"
-        case .existing(_, let settings, _): "Playing on the \(nodes.count) nodes of \(settings.file) …"
+        case .existing(_, let settings, _): "Using the \(nodes.count) nodes of \(settings.file) …"
         }
     }
 
@@ -85,7 +86,7 @@ final class DemoCluster {
             try KeysCommands.makeDirectory(directory)
             let token = try AccessToken.make(
                 name: Self.reader, directory: directory,
-                expiresAtMilliseconds: Clock.wallMilliseconds() + Self.dayMilliseconds)
+                expiresAtMilliseconds: Clock.wallMilliseconds() + Self.tokenLifetimeMilliseconds)
             return "\(Self.page(cluster.nodes[0].http)) (any name, password \(token.text))"
         case .existing(_, let settings, _):
             return settings.nodes.first { !$0.http.isEmpty }.map { Self.page(of: $0) }
@@ -118,7 +119,7 @@ final class DemoCluster {
     func close(keep: Bool, _ screen: Screen) {
         guard case .own(let cluster) = home else { return }
         cluster.stop()
-        if keep { screen.note("Kept: \(cluster.directory)") } else { cluster.remove() }
+        if keep { screen.note("Kept the demo's files in \(cluster.directory)") } else { cluster.remove() }
     }
 
     // MARK: Clients

@@ -6,36 +6,35 @@ internal import Terminal
 /// `carillon demo`: a real match through a real node to simulated phones, with its promises checked at the end.
 enum DemoCommand {
     static let command = Command(
-        "demo", "Show a real match going through a cluster to simulated phones.",
+        "demo", "Replay a cricket match through a cluster to simulated phones.",
         details: """
-            Starts an APNs simulator and three nodes as child processes on loopback with fresh keys, and publishes \
-            every ball of the final of the Indian Premier League 2024 (facts after Cricsheet, match 1426312). In the \
-            middle of the second innings the node that owns the match's channel is killed with SIGKILL and started \
-            again a little later. Ends with 0 only if every online device shows the final score, no device went \
-            back, nothing acknowledged was lost, nothing rang twice and the channel was taken over; else with 1. \
-            With --existing it plays on the running cluster of the configuration instead, whose simulator must have \
-            been started with the schemas of Deploy/match.json.
+            Starts an APNs simulator and three nodes on loopback with new keys, and publishes every ball of the 2024 \
+            Indian Premier League final (data from Cricsheet, match 1426312). During the second innings, it kills \
+            the node that owns the channel with SIGKILL, then restarts it. Exits with status 0 if every online device \
+            shows the final score, no device reverted to an older state, no acknowledged event was lost, no alert \
+            was duplicated and the channel failed over; otherwise with status 1. With --existing, it uses the \
+            configured cluster, whose simulator must be running with the schemas in Deploy/match.json.
             """,
         options: [
             .flag("plain", "Print lines instead of a live view; for pipes and CI."),
             .integer("seconds", 5...3600, "How long the match takes.").fallback("60"),
-            .integer("devices", 1...1_000_000, "Devices that follow the channel.").fallback("3000"),
-            .integer("tokens", 1...10_000, "Devices that hold a token of their own.").fallback("300"),
-            .integer("nodes", 1...9, "Nodes of the cluster; one is killed when there are several.").fallback("3"),
-            .flag("no-kill", "Kill nobody."),
-            .word("sabotage", DemoPlan.sabotages, "Break a promise on purpose, to see that the checks notice."),
+            .integer("devices", 1...1_000_000, "Devices subscribed to the channel.").fallback("3000"),
+            .integer("tokens", 1...10_000, "Devices with their own update token.").fallback("300"),
+            .integer("nodes", 1...9, "Cluster size; one node is killed if there are several.").fallback("3"),
+            .flag("no-kill", "Do not kill a node."),
+            .word("sabotage", DemoPlan.sabotages, "Inject a fault that the final checks must detect."),
             .flag("keep", "Keep the directory with configuration, keys, data and logs."),
-            .flag("existing", "Play on the running cluster of the configuration."),
+            .flag("existing", "Use the configured cluster, which must be running."),
             .path(
                 "orders", "FILE",
-                "With --existing: a file or pipe that gets lines `kill NAME` and `start NAME`."
+                "With --existing: a file or pipe that receives `kill NAME` and `start NAME` lines."
             ),
         ],
         examples: [
             CommandExample("carillon demo", "Shows the match in about a minute."),
-            CommandExample("carillon demo --plain --seconds 15", "The same for a pipe, faster."),
-            CommandExample("carillon demo --sabotage reorder", "Ends with 1: devices went back."),
-            CommandExample("carillon demo --nodes 1", "Shows a node alone."),
+            CommandExample("carillon demo --plain --seconds 15", "Runs faster, with plain output."),
+            CommandExample("carillon demo --sabotage reorder", "Exits with status 1: updates were reordered."),
+            CommandExample("carillon demo --nodes 1", "Runs a single node."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {

@@ -62,7 +62,7 @@ final class DemoView {
             + TextWidth.padded(Self.score(channel.shown.newestState), to: 20)
             + "published \(ledger.published), acknowledged \(ledger.acknowledged), "
             + "conflated \(node.figure("admit", "conflated")), sent \(node.figure("settle", "reports")), "
-            + "devices current \(channel.shown.currentOnline) of \(channel.shown.online), "
+            + "devices up to date \(channel.shown.currentOnline) of \(channel.shown.online), "
             + "ack p50 \(Humanised.duration(nanoseconds: ledger.ackNanoseconds.percentile(0.5)))"
     }
 
@@ -103,7 +103,7 @@ final class DemoView {
             row("Route", "\(node.figure("route", "keys")) keys, \(node.figure("route", "tokens")) tokens"),
             row("Replicate", "\(rate("replicate", "accepted")) on disk before the ack"),
             row("Admit", "\(rate("admit", "released")) released, \(node.figure("admit", "conflated")) conflated"),
-            row("Dispatch", "\(rate("dispatch", "offered")) to APNs, \(node.figure("dispatch", "lanes")) lanes"),
+            row("Dispatch", "\(rate("dispatch", "offered")) to APNs, \(node.figure("dispatch", "lanes")) queues"),
             row("Settle", "\(rate("settle", "reports")) outcomes, \(node.figure("settle", "receipts")) receipts"),
         ]
     }
@@ -117,12 +117,12 @@ final class DemoView {
         let ack = ledger.ackNanoseconds
         let apns = ledger.apnsNanoseconds
         return [
-            "devices  \(Bar.text(share, columns: 24))  \(shown.currentOnline) of \(shown.online) show the newest, "
+            "devices  \(Bar.text(share, columns: 24))  \(shown.currentOnline) of \(shown.online) up to date, "
                 + "\(shown.offline) offline",
             "latency  publish to ack p50 \(time(ack.percentile(0.5))) p99 \(time(ack.percentile(0.99))), "
                 + "to APNs p50 \(time(apns.percentile(0.5))) p99 \(time(apns.percentile(0.99)))",
-            "budgets  waited for the key's second \(node.figure("admit", "deferred_by_key")), the channel's budget "
-                + "\(node.figure("admit", "deferred_by_channel")), the app's "
+            "deferred by pacing \(node.figure("admit", "deferred_by_key")), by channel rate limit "
+                + "\(node.figure("admit", "deferred_by_channel")), by app rate limit "
                 + "\(node.figure("admit", "deferred_by_app"))",
             "match    \(Bar.text(Double(elapsed) / Double(plan.seconds * 1000), columns: 24))  "
                 + "ball \(ledger.published / 2)",

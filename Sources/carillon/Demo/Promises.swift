@@ -32,7 +32,7 @@ struct Promises {
         screen.note(
             "\(ledger.published) events published, \(ledger.acknowledged) acknowledged, "
                 + "\(state.counter("accepted")) requests accepted by APNs, \(state.counter("delivered")) deliveries, "
-                + "\(state.counter("rings")) rings for \(wickets) wickets and the result.")
+                + "\(state.counter("rings")) alerts for \(wickets) wickets and the result.")
         let verdicts =
             [
                 verdict(
@@ -40,15 +40,18 @@ struct Promises {
                     "every online device shows the final score and has ended (\(devices))",
                     [final.map { "the score on " + $0 }, ended.map { "ended on " + $0 }].compactMap { $0 }
                         .joined(separator: ", ")),
-                verdict(screen, state.counter("went_back") == 0, "no device went back", state.counter("went_back")),
-                verdict(screen, lost.isEmpty, "nothing acknowledged was lost", lost.joined(separator: ", ")),
-                verdict(screen, state.counter("rang_twice") == 0, "nothing rang twice", state.counter("rang_twice")),
+                verdict(
+                    screen, state.counter("went_back") == 0, "no device reverted to an older state",
+                    state.counter("went_back")),
+                verdict(screen, lost.isEmpty, "no acknowledged event was lost", lost.joined(separator: ", ")),
+                verdict(
+                    screen, state.counter("rang_twice") == 0, "no alert was duplicated", state.counter("rang_twice")),
                 verdict(
                     screen, ledger.refused.isEmpty,
-                    "no event was refused" + (ledger.overtaken > 0 ? ", \(ledger.overtaken) were overtaken" : ""),
+                    "no event was rejected" + (ledger.overtaken > 0 ? ", \(ledger.overtaken) were superseded" : ""),
                     ledger.refused.first ?? ""),
                 verdict(
-                    screen, state.counter("decode_failures") == 0, "every device could read every state",
+                    screen, state.counter("decode_failures") == 0, "every device decoded every state",
                     state.counter("decode_failures")),
             ] + losses(screen, takeOver)
         return !verdicts.contains(false)
@@ -62,9 +65,9 @@ struct Promises {
         return [
             verdict(
                 screen, takeOver.wasTakenOver,
-                "the channel of the killed node was taken over by \(takeOver.successor), without updates for \(gap)"),
+                "the channel failed over to \(takeOver.successor) (time to the next update: \(gap))"),
             verdict(
-                screen, reasons.isEmpty, "the killed node is back and the cluster whole",
+                screen, reasons.isEmpty, "the killed node rejoined and the cluster is healthy",
                 reasons.joined(separator: "; ")),
         ]
     }
@@ -101,7 +104,7 @@ struct Promises {
     }
 
     private func verdict(_ screen: Screen, _ holds: Bool, _ promise: String, _ trouble: String = "") -> Bool {
-        screen.note(holds ? "  held    \(promise)" : "  BROKEN  \(promise)\(trouble.isEmpty ? "" : ": " + trouble)")
+        screen.note(holds ? "  PASS  \(promise)" : "  FAIL  \(promise)\(trouble.isEmpty ? "" : ": " + trouble)")
         return holds
     }
 }

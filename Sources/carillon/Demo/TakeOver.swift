@@ -59,7 +59,7 @@ final class TakeOver {
     func strike() throws(Fault) {
         guard case .waiting = state else { return }
         guard let owner = owner()?.name else {
-            screen.note("Nobody says who owns the channel: nobody is killed.")
+            screen.note("Skipping the failover: no node reported the channel's owner.")
             return
         }
         acceptedBefore = try control.channel(channelID).accepted
@@ -67,7 +67,7 @@ final class TakeOver {
         killedAt = Clock.bootMilliseconds()
         try cluster.kill(owner)
         state = .orphaned
-        screen.note("\(owner) owns \(target.name): killed with SIGKILL, without a word to anybody.")
+        screen.note("Killed \(owner), the owner of \(target.name), with SIGKILL.")
     }
 
     /// Follows the take-over and restarts the killed node when that is due. Cheap enough to call often.
@@ -76,7 +76,7 @@ final class TakeOver {
         let now = Clock.bootMilliseconds()
         if gapMilliseconds == nil, try control.channel(channelID).accepted > acceptedBefore {
             gapMilliseconds = now - killedAt
-            screen.note("APNs took the next update \(seconds(now - killedAt)) after the kill.")
+            screen.note("APNs accepted the next update \(seconds(now - killedAt)) after the kill.")
         }
         switch state {
         case .waiting, .restarted: break
@@ -87,7 +87,7 @@ final class TakeOver {
             (state, successor, servedAt) = (.served, owner.name, Clock.bootMilliseconds())
             screen.note(
                 "\(owner.name) took over \(seconds(Clock.bootMilliseconds() - killedAt)) after the kill "
-                    + "(epoch \(owner.epoch)); it had a copy of everything that was acknowledged.")
+                    + "(epoch \(owner.epoch)).")
         case .served:
             guard let servedAt, gapMilliseconds != nil, now - servedAt >= Self.restMilliseconds else { return }
             try restart()
@@ -99,7 +99,7 @@ final class TakeOver {
         guard hasKilled, state != .restarted else { return }
         state = .restarted
         try cluster.start(victim)
-        screen.note("\(victim) is started again: it catches up and takes its share.")
+        screen.note("Restarted \(victim). It will catch up and take back its share of the shards.")
     }
 
     /// Waits for a healthy cluster; returns the reasons why it is not healthy if time runs out.

@@ -9,14 +9,15 @@ import Testing
 /// The table of figures against the documentation and against a node.
 @Suite struct FiguresTests {
     private static let opening = """
-        # Figures
+        # Metrics
 
-        Made from the table in `Sources/Node/Figures` by `FiguresTests` with `CARILLON_UPDATE_DOCS=1`.
+        Generated from `Sources/Node/Figures` by `FiguresTests` with `CARILLON_UPDATE_DOCS=1`.
 
-        The numbers in a node's status (`carillon status -o json`), and the metrics that `/metrics` and
-        `carillon metrics` make of some. Counters begin anew with the node. Ages are milliseconds in the status and
-        seconds in a metric, rounded up. A histogram is a list of pairs in the status: a bound in microseconds, and how
-        many lay between it and the bound before. `/metrics` leaves out the labels that name somebody.
+        The numeric fields of `carillon status -o json`, and the Prometheus metrics that `/metrics` and
+        `carillon metrics` export for them. Counters reset when the node restarts. Ages are in milliseconds in the
+        status, and in seconds, rounded up, in metrics. In the status, a histogram is a list of pairs: a bucket's upper
+        bound in microseconds and its count, which is not cumulative. Unauthenticated requests to `/metrics` get no
+        labels that name apps, producers or nodes.
 
         """
 
@@ -38,8 +39,8 @@ import Testing
     @Test func theReferenceIsWhatTheTableSays() throws {
         var text = Self.opening
         for group in Figures.all {
-            text += "\n## " + (group.path.isEmpty ? "At the top" : "`\(title(group.path))`")
-            text += "\n\n| member | kind | metric | meaning |\n|---|---|---|---|\n"
+            text += "\n## " + (group.path.isEmpty ? "Top level" : "`\(title(group.path))`")
+            text += "\n\n| Field | Type | Metric | Description |\n|---|---|---|---|\n"
             for figure in group.figures { text += line(figure, group.path) }
         }
         let page = URL(filePath: #filePath).appending(path: "../../../../Docs/Reference/Figures.md").standardized
