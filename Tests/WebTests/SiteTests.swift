@@ -64,7 +64,9 @@ import Wire
         }
         let good = try ask("var home: Int")
         #expect(good.status == 200 && good.body.contains("contentState"))
-        let bad = try ask("var home: Score")
+        let partial = try ask("var home: Score")
+        #expect(partial.status == 200 && partial.body.contains("source:3:5: ContentState.home is not checked"))
+        let bad = try ask("var home: Int /*")
         #expect(bad.status == 400 && bad.body.contains("source:3:"))
         let long = String(repeating: "x", count: 8000)
         let large = try ask((0..<100).map { "var a\($0): E\n" }.joined(), "enum E: String {\ncase \(long)\n}")

@@ -12,7 +12,10 @@ extension HTTPAnswer {
     public static func schema(of source: [UInt8]) -> HTTPAnswer {
         let reading = SwiftSource.read([SwiftSource.File(name: "source", bytes: source)], effortMax: schemaEffortMax)
         guard let first = reading.faults.first else {
-            return HTTPAnswer(200, Array(SchemaSet(reading.schemas).document.line.utf8))
+            var fields: [JSONValue.Member] = SchemaSet(reading.schemas).document.object ?? []
+            let warnings: [JSONValue] = reading.warnings.map { .string("\($0.place): \($0.detail)") }
+            if !warnings.isEmpty { fields.append(JSONValue.Member("warnings", .array(warnings))) }
+            return HTTPAnswer(200, Array(JSONValue.object(fields).line.utf8))
         }
         let lines: [String] = reading.faults.prefix(sourceFaultsMax).map { "\($0.place): \($0.detail)" }
         return HTTPAnswer(refusing: first.code, first.detail.isEmpty ? "" : lines.joined(separator: "\n"))

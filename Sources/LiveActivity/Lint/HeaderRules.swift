@@ -70,19 +70,19 @@ private struct HeaderRules {
         let token = path.dropFirst("/3/device/".utf8.count)
         let isToken = !token.isEmpty && token.utf8.count % 2 == 0
         guard path.hasPrefix("/3/device/"), isToken, token.utf8.allSatisfy({ JSONText.hexDigit($0) != nil }) else {
-            return add(.headerPath, .error, ":path", "the path is /3/device/<token in hexadecimal>")
+            return add(.headerPath, .error, ":path", "the path must be /3/device/<token in hexadecimal>")
         }
     }
 
     private mutating func checkTopic() {
         let topic = headers["apns-topic"]
         if kind == .broadcast {
-            if topic != nil { add(.headerTopic, .warning, "apns-topic", "a broadcast has no topic, only its path") }
+            if topic != nil { add(.headerTopic, .warning, "apns-topic", "broadcasts do not use apns-topic") }
             return
         }
         guard let topic else { return add(.headerTopic, .error, "apns-topic", "the topic is missing") }
         if !topic.hasSuffix(Self.suffix) || topic.utf8.count == Self.suffix.utf8.count {
-            add(.headerTopic, .error, "apns-topic", "the topic is <bundle id>\(Self.suffix)")
+            add(.headerTopic, .error, "apns-topic", "the topic must be <bundle id>\(Self.suffix)")
         }
     }
 
@@ -94,13 +94,13 @@ private struct HeaderRules {
         let isSpelling = type.lowercased() == "liveactivity"
         add(
             .headerPushType, isSpelling ? .warning : .error, "apns-push-type",
-            isSpelling ? "servers are known to send liveactivity in small letters" : "")
+            isSpelling ? "write liveactivity in lowercase" : "")
     }
 
     private mutating func checkPriority() {
         switch headers["apns-priority"] {
         case "5", "10": break
-        case "1": add(.headerPriority, .warning, "apns-priority", "1 is not named for Live Activities")
+        case "1": add(.headerPriority, .warning, "apns-priority", "priority 1 is not documented for Live Activities")
         case nil:
             if kind == .broadcast { add(.headerPriority, .error, "apns-priority", "a broadcast needs a priority") }
         default: add(.headerPriority, .error, "apns-priority")
@@ -120,7 +120,7 @@ private struct HeaderRules {
         }
         guard seconds > 0 else {
             if kind == .start {
-                let detail = "with 0 the start is lost at a moment without network; ten minutes ahead are usual"
+                let detail = "with expiration 0, a device that is briefly offline misses the start"
                 add(.headerExpirationRange, .warning, "apns-expiration", detail)
             }
             return
@@ -134,7 +134,7 @@ private struct HeaderRules {
         }
         if seconds > nowSeconds + hours * 3600 {
             let limit = kind == .broadcast ? "8 hours" : "30 days"
-            add(.headerExpirationRange, .warning, "apns-expiration", "APNs keeps nothing for more than \(limit)")
+            add(.headerExpirationRange, .warning, "apns-expiration", "APNs stores a push for at most \(limit)")
         }
     }
 
@@ -145,7 +145,7 @@ private struct HeaderRules {
         if let id = headers["apns-collapse-id"] {
             if id.utf8.count > 64 { add(.headerCollapseID, .error, "apns-collapse-id") }
             if kind == .broadcast {
-                add(.headerCollapseID, .warning, "apns-collapse-id", "a broadcast has no collapse ID")
+                add(.headerCollapseID, .warning, "apns-collapse-id", "broadcasts do not use apns-collapse-id")
             }
         }
         guard kind == .broadcast else { return }

@@ -78,7 +78,7 @@ extension LintRule {
             update(#""content-state":{"homeScore":1,"phase":"live","kickOff":"2026-09-21T14:13:20Z"}"#),
             need: .schema),
         LintRule(
-            .schemaDateEpoch, .error,
+            .schemaDateEpoch, .warning,
             update(#""content-state":{"homeScore":1,"phase":"live","kickOff":1790000000}"#), need: .schema),
         LintRule(
             .schemaUnknownKey, .warning,

@@ -6,9 +6,8 @@ extension LintRule {
         var text = opening
         for rule in all {
             text += "\n### `\(rule.code.slug)`\n\n"
-            text +=
-                "`\(rule.code.id)`, \(rule.severity.name)\(rule.needText). \(rule.code.meaning)"
-            text += " **Do:** \(rule.code.action)\n"
+            text += "`\(rule.code.id)`, \(rule.severity.name)\(rule.needText).\n\(rule.code.meaning)\n"
+            text += "\(rule.code.action)\n"
             if let example = rule.shownExample { text += "\n```\(rule.language)\n\(example)\n```\n" }
         }
         return text
@@ -34,69 +33,95 @@ extension LintRule {
     private static let opening = """
         # Lint rules
 
-        What `carillon lint` says about a payload and its headers before they are sent, and what a node answers in the
-        `findings` of a NACK. Severity `error`: APNs refuses it or the device drops it, mostly without a sign;
-        `warning`: allowed and probably not meant; `info`: allowed and probably meant. Only errors make `carillon
-        lint` end with 65 and a node refuse an event. The reasons stand in [Docs/APNs.md](../APNs.md), sections 3 to
-        5.
+        APNs accepts many payloads that the device then drops silently. `carillon lint` finds them, and a node
+        applies the same rules when you publish. [APNs](../APNs.md), sections 3 to 5, gives the reasons.
+
+        | Severity | Meaning | `carillon lint` exit status | Node |
+        |---|---|---|---|
+        | error | APNs rejects the push or the device drops it | 65 | rejects the event |
+        | warning | Valid, but probably a mistake | 0; 65 with `--strict` | accepts it and returns the warning |
+        | info | Valid and harmless | 0 | accepts it |
 
         ```
-        carillon lint --kind broadcast --publish goal.json
-        carillon lint --kind device --schema schema.json --attributes-type MatchAttributes match.ndjson
         carillon schema MatchAttributes.swift > schema.json
+        carillon lint --kind broadcast --publish --schema schema.json goal.json
         ```
 
-        Where Carillon itself does not run, as on a Mac, its container does the same, and so does any node over HTTP:
+        `--kind` is the destination: an update token (`device`), a push-to-start token (`start`) or a channel
+        (`broadcast`). Use `--publish` for payloads that Carillon sends. It skips the `timestamp-*` rules, because
+        the node sets `aps.timestamp`, and it reads files with a byte order mark or in UTF-16. Findings are printed
+        as `file:line:column: severity: message`.
+
+        On a Mac, use the container or a node:
 
         ```
         docker build -f Deploy/Dockerfile -t carillon .
         docker run --rm -i carillon lint --kind broadcast --publish - < goal.json
         docker run --rm -v "$PWD:/here:ro" -w /here carillon schema MatchAttributes.swift > schema.json
-        docker run --rm -v "$PWD:/here:ro" -w /here carillon lint --kind broadcast --schema schema.json goal.json
         curl -H "Authorization: Bearer $TOKEN" --json @goal.json \\
              http://127.0.0.1:7781/v1/apps/cricket/channels/match%2F7/lint
         ```
 
-        `--kind` says where the payload goes: to an update token (`device`), a push-to-start token (`start`) or a
-        channel (`broadcast`). Every finding is a line as compilers write it, which editors and CI understand: place,
-        severity, path in the payload, what it means, what to do, and the rule. `-o wide` prints a table with the codes.
-        In NDJSON the line is that of the file.
+        Custom keys outside `aps` and `aps.interruption-level` are always allowed. A start may also carry
+        `aps.sound`, `aps.badge` and the other keys of an ordinary notification, for its fallback.
 
         ## Schemas
 
-        APNs does not look into `content-state` and `attributes`; the device decodes them with a plain `JSONDecoder`
-        and drops what does not fit. A schema says what fits:
+        The device decodes `content-state` and `attributes` with a default `JSONDecoder`. A schema describes what
+        decodes. A node uses the app's `schema_file`, and `attributes_types` selects the type for each event. Nodes
+        do not report `schema-unknown-key`, because another version of the app may read the key.
 
         ```json
         \(exampleSchema)
         ```
 
-        | written | Swift |
+        | Shape | Swift type |
         |---|---|
-        | `"Int"` `"Int8"`…`"UInt32"` `"UInt"` `"Double"` `"Bool"` `"String"` | the type of this name |
-        | `"Date"` `"URL"` `"UUID"` `"Data"` `"Duration"` | the type of this name |
+        | `"Int"` `"Int8"`…`"UInt32"` `"UInt"` `"Double"` `"Float"` `"Float16"` | the type of that name |
+        | `"Bool"` `"String"` `"Date"` `"URL"` `"UUID"` `"Data"` `"Duration"` | the type of that name |
         | `"T?"` `"[T]"` `"ClosedRange<Date>"` | as in Swift |
-        | `"[String: T]"` `"[Int: T]"` `"[K: T]"` | an object for String and Int, else an alternating array |
-        | `{"enum": ["a", "b"]}` `{"enum": [0, 1]}` | an enum of String or Int: its raw values |
-        | `{"cases": {"idle": {}, "moving": {"km": "Double"}}}` | an enum with associated values; `_0` has no label |
-        | `{"struct": {"name": "String"}}` | a nested struct |
-        | `{"array": SHAPE}` `{"dictionary": {"key": SHAPE, "value": SHAPE}}` | of what has no spelling of its own |
-        | `{"enum?": …}` `{"cases?": …}` `{"struct?": …}` `{"array?": …}` `{"dictionary?": …}` | the optional of it |
+        | `"[K: T]"` | an object if K is String or Int, otherwise an array of alternating keys and values |
+        | `"Any"` `"Any?"` | unchecked; with `?` the key may be absent |
+        | `{"enum": ["a", "b"]}` `{"enum": [0, 1]}` | an enum with these raw values |
+        | `{"cases": {"idle": {}, "moving": {"km": "Double"}}}` | any other enum; unlabeled values are `_0`, `_1` |
+        | `{"struct": {"name": "String"}}` | a nested struct or class |
+        | `{"array": SHAPE}` `{"dictionary": {"key": SHAPE, "value": SHAPE}}` | a collection of any shape |
+        | `{"pairs": {"key": SHAPE, "value": SHAPE}}` | a dictionary that is always an alternating array |
+        | `{"enum?": …}` `{"struct?": …}` and so on | the optional form |
 
-        `carillon schema FILE.swift` makes it from the `ActivityAttributes` types of the app. It understands structs
-        with stored properties, optionals, arrays, sets, dictionaries, closed ranges, nested structs, enums of String
-        or Int or with associated values, `CodingKeys` with string values, type aliases, extensions that add types,
-        default values, comments, attributes, conditional compilation (both branches are read) and several files. A
-        property with a default value is required all the same, as synthesised decoding wants it; a constant with a
-        value is not decoded. It does not understand `init(from:)`, property wrappers, generics, classes, tuples,
-        `CodingKeyRepresentable` and types of other modules, and names each with file, line and column.
+        If `ContentState` is not a struct, `contentState` is `{}` and `contentStateShape` holds its shape; likewise
+        `attributesShape`. Version 0.2 cannot read `Any`, `Float16` or `pairs`: upgrade all nodes before you deploy
+        a schema that uses them.
 
-        A node compares events in the same way when `[app.NAME]` has a `schema_file`; `attributes_types` says which
-        type an event is of.
+        ## Generating a schema
+
+        `carillon schema` reads structs, classes, enums, generics, type aliases, extensions, `CodingKeys`,
+        `RawRepresentable` and `OptionSet` types, and conformances through protocols. As in Swift, a `var` with a
+        default value is still required, and a `let` with a value is not decoded.
+
+        It reads source text and does not compile it. Pass every file that declares or extends the types: it cannot
+        see an `init(from:)` in a file that you leave out. It is tested against `JSONDecoder` on Linux, not on iOS.
+
+        ### Unchecked parts
+
+        These parts get a `source-unchecked` warning, and the rest of the type is still checked. `--strict` makes
+        the command exit with status 65 on a warning. You can replace any `"Any"` in the schema by hand.
+
+        | Part | What is checked |
+        |---|---|
+        | A type that the files do not declare | Nothing. Pass its file. |
+        | A custom `init(from:)` | Unconditional `decode` and `decodeIfPresent` calls on one keyed container |
+        | A custom `init(rawValue:)` in an enum, or floating-point raw values | The raw type |
+        | A decoder from a protocol extension, macro, property wrapper or container overload | Nothing |
+        | A property under a condition such as `#if DEBUG` | Nothing. Platform conditions are evaluated for iOS. |
+        | An initial value of unclear type, as in `var a = f()` | Nothing. Add a type annotation. |
+        | A recursive type | The first level |
+        | A dictionary with `CodingKeyRepresentable` keys | The values |
+        | A type that adopts an undeclared protocol | A struct with several properties is checked as synthesized. |
 
         ## Rules
 
-        The examples are judged as of 1790000000 (2026-09-21T14:13:20Z) and against the schema above.
+        The examples use the schema above and the time 1790000000 (2026-09-21T14:13:20Z).
 
         """
 }

@@ -8,7 +8,7 @@ public struct PayloadLinter: Sendable {
     /// The types that the payload may be of; nil when they are not known and nothing is decoded. Among several, a start
     /// names its own; an update or end, which names none, is compared only when there is one type.
     public var schemas: SchemaSet?
-    /// Whether keys that the types do not have are warned of. It takes another pass, which a node spares its events.
+    /// Whether keys that the types do not have are warned of. Nodes do not: a newer app version may read them.
     public var warnsOfUnknownKeys: Bool
 
     /// Makes a linter.
@@ -30,22 +30,25 @@ public struct PayloadLinter: Sendable {
     ) -> PayloadReport {
         var report = inspector.inspect(payload, as: kind, nowMilliseconds: nowMilliseconds)
         checkHistory(&report, history, payload)
-        if let schemas {
-            check(&report, schemas, payload, unknownKeys: false)
-            // Findings are bounded, and warnings may not take the place of an error.
-            if warnsOfUnknownKeys, report.isAcceptable { check(&report, schemas, payload, unknownKeys: true) }
+        if let schemas { check(&report, schemas, payload, unknownKeys: warnsOfUnknownKeys) }
+        if !report.isAcceptable {
+            report.layout = nil
+            // A misspelled key is already named by its error.
+            report.findings.removeAll { $0.code == .schemaUnknownKey }
         }
-        if !report.isAcceptable { report.layout = nil }
         return report
     }
 
     private func checkHistory(_ report: inout PayloadReport, _ history: SentHistory, _ payload: Span<UInt8>) {
-        if let last = history.lastTimestampSeconds, let stamp = report.producerTimestampSeconds, stamp <= last {
+        if inspector.requireTimestamp, let last = history.lastTimestampSeconds,
+            let stamp = report.producerTimestampSeconds, stamp <= last
+        {
             report.add(
                 Finding(
                     .timestampNotNewer, .error, at: report.timestampOffset, path: "aps.timestamp",
                     detail: stamp == last
-                        ? "the last message had the same timestamp" : "the last timestamp was \(last - stamp) s later"))
+                        ? "the previous payload had the same timestamp"
+                        : "the previous timestamp was \(last - stamp) s later"))
         }
         guard history.attributesBytes > 0, report.attributesRange == nil, let state = report.contentStateRange else {
             return
@@ -55,7 +58,7 @@ public struct PayloadLinter: Sendable {
             report.add(
                 Finding(
                     .contentStateTooLarge, .warning, at: state.lowerBound, path: "aps.content-state",
-                    detail: "content-state and the attributes of the start have \(total) bytes"))
+                    detail: "content-state and the attributes of the start total \(total) bytes; the limit is 4096"))
         }
     }
 
@@ -78,7 +81,8 @@ public struct PayloadLinter: Sendable {
         let only = schemas.types.count == 1 ? schemas.types[0] : nil
         guard report.event == .start, let range = report.attributesTypeRange else { return only }
         let name = JSONText.string(payload, range)
-        if let type = schemas[name] { return type }
+        // The name of a generic type includes its arguments.
+        if let type = schemas[name] ?? schemas[String(name.prefix { $0 != "<" })] { return type }
         let guess = Suggestion.phrase(for: name, among: schemas.types.map(\.name))
         report.add(
             Finding(

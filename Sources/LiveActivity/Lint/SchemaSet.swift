@@ -11,7 +11,7 @@ public struct SchemaSet: Sendable, Hashable {
     /// Reads a schema file. Throws `schema-unreadable` with `place`, line and column.
     public init(reading bytes: [UInt8], place: String) throws(Fault) {
         types = try ActivitySchema.read(bytes, place: place)
-        guard !types.isEmpty else { throw Fault(.schemaUnreadable, "there is no type", at: place) }
+        guard !types.isEmpty else { throw Fault(.schemaUnreadable, "the schema has no types", at: place) }
     }
 
     /// The type of this name; nil when there is none.
@@ -24,7 +24,7 @@ public struct SchemaSet: Sendable, Hashable {
             let guess = Suggestion.phrase(for: name, among: names)
             let list = names.prefix(8).joined(separator: ", ")
             throw Fault(
-                .schemaTypeUnknown, "there is no type \(name.prefix(64))\(guess); there are: \(list)", at: place)
+                .schemaTypeUnknown, "no type \(name.prefix(64))\(guess); the schema has: \(list)", at: place)
         }
         return SchemaSet([type])
     }

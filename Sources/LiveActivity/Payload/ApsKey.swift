@@ -3,6 +3,12 @@ enum ApsKey: Int, CaseIterable {
     case timestamp, event, contentState, attributesType, attributes, alert, staleDate, relevanceScore
     case dismissalDate, inputPushToken, inputPushChannel, sound
 
+    /// Keys that Apple documents for ordinary notifications only. A start may carry them for its fallback.
+    static let notificationNames: Set<String> = [
+        "badge", "category", "thread-id", "content-available", "mutable-content", "target-content-id",
+        "filter-criteria",
+    ]
+
     /// The spelling.
     var name: StaticString {
         switch self {

@@ -14,7 +14,7 @@ public struct PayloadInspector: Sendable, Hashable {
     /// Most bytes of `content-state` and `attributes` together (Docs/APNs.md 4.6).
     public static let activityBytesMax = 4096
 
-    /// Whether a payload without `aps.timestamp` is an error. Not on the data path, where Carillon puts the stamp in.
+    /// Whether `aps.timestamp` must be present and valid. False when publishing, because the node replaces it.
     public var requireTimestamp: Bool
 
     /// Makes an inspector.
@@ -44,7 +44,9 @@ public struct PayloadInspector: Sendable, Hashable {
             report.findings = [Finding(.bodyCompressed, .error, at: 0, path: "")]
         } else {
             let path = fault.reason == .tooLarge ? "" : JSONPath(to: fault, in: payload).description
-            report.findings = [Finding(fault.code, .error, at: fault.offset, path: path, detail: fault.words)]
+            report.findings = [
+                Finding(fault.code, .error, at: fault.offset, path: path, detail: fault.explanation(in: payload))
+            ]
         }
         return report
     }

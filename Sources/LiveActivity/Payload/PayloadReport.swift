@@ -29,9 +29,15 @@ public struct PayloadReport: Sendable, Hashable {
         sizeWithStamp = payloadBytes
     }
 
-    /// Adds a finding unless there are as many as a report may have.
+    /// Adds a finding. In a full report an error replaces a lesser finding, so that warnings cannot hide it.
     mutating func add(_ finding: Finding) {
-        if findings.count < PayloadInspector.findingsMax { findings.append(finding) }
+        if findings.count == PayloadInspector.findingsMax {
+            guard finding.severity == .error, let index = findings.lastIndex(where: { $0.severity != .error }) else {
+                return
+            }
+            findings.remove(at: index)
+        }
+        findings.append(finding)
     }
 
     /// Whether the payload may be sent: no finding is an error.

@@ -7,10 +7,15 @@ extension PayloadRules {
 
     mutating func checkTimestamp(_ bytes: Span<UInt8>) {
         let member = visitor[.timestamp]
+        if member.kind?.isNumber == true, case let seconds = number(member, bytes), seconds < Self.millisecondsFrom {
+            report.producerTimestampSeconds = whole(seconds)
+            report.timestampOffset = member.spelled.lowerBound
+        }
+        guard inspector.requireTimestamp else { return }
         guard let kind = member.kind else {
             if let offset = visitor.rootTimestamp {
                 add(.timestampMisplaced, .error, at: offset, "timestamp")
-            } else if inspector.requireTimestamp {
+            } else {
                 addMissing(.timestampMissing, .error, .timestamp)
             }
             return
@@ -18,11 +23,9 @@ extension PayloadRules {
         guard kind.isNumber else { return addMissing(.timestampType, .error, .timestamp) }
         let seconds = number(member, bytes)
         guard seconds < Self.millisecondsFrom else { return add(.timestampMilliseconds, .error, .timestamp) }
-        report.producerTimestampSeconds = whole(seconds)
-        report.timestampOffset = member.spelled.lowerBound
         let ahead = seconds - Double(nowSeconds)
         if ahead > Double(PayloadInspector.futureToleranceSeconds) {
-            add(.timestampFuture, .warning, .timestamp, "aps.timestamp lies \(Int64(ahead)) s ahead of the clock")
+            add(.timestampFuture, .warning, .timestamp, "aps.timestamp is \(Int64(ahead)) s ahead of the clock")
         } else if -ahead > Double(PayloadInspector.pastToleranceSeconds) {
             add(.timestampPast, .warning, .timestamp)
         }

@@ -12,7 +12,7 @@ extension PayloadRules {
         if report.sizeWithStamp > most {
             add(
                 .bodyTooLarge, .error, at: min(most, bytes.count), "",
-                "the payload has \(report.sizeWithStamp) bytes with its timestamp; at most \(most) are allowed")
+                "the payload is \(report.sizeWithStamp) bytes including its timestamp; the limit is \(most)")
         }
         if report.isAcceptable { report.layout = layout }
     }

@@ -52,10 +52,18 @@ struct PayloadRules {
     }
 
     private mutating func checkUnknownKeys(_ bytes: Span<UInt8>) {
-        for range in visitor.unknown {
+        for range in visitor.unknown.prefix(PayloadInspector.findingsMax) {
             // The reader needs the beginning of a long name only.
-            let name = JSONText.string(bytes, range).prefix(64)
-            add(.apsUnknownKey, .warning, at: range.lowerBound - 1, "aps.\(name)")
+            let name = String(JSONText.string(bytes, range).prefix(64))
+            if name == "interruption-level" { continue }
+            if !ApsKey.notificationNames.contains(name) {
+                let meant = ApsKey.allCases.first { Lookalike.isLike("\($0.name)", name) }
+                let detail = meant.map { "the device ignores this key; Apple spells it \($0.name)" } ?? ""
+                add(.apsUnknownKey, .warning, at: range.lowerBound - 1, "aps.\(name)", detail)
+            } else if report.event != .start {
+                let detail = "Apple documents this key for ordinary notifications, not for Live Activities"
+                add(.apsUnknownKey, .info, at: range.lowerBound - 1, "aps.\(name)", detail)
+            }
         }
     }
 
@@ -88,7 +96,7 @@ struct PayloadRules {
         if visitor[.attributes].kind == .object { report.attributesRange = visitor[.attributes].value }
         let total = (report.contentStateRange?.count ?? 0) + (report.attributesRange?.count ?? 0)
         if total > PayloadInspector.activityBytesMax {
-            add(.contentStateTooLarge, .warning, .contentState, "content-state and attributes have \(total) bytes")
+            add(.contentStateTooLarge, .warning, .contentState, "content-state and attributes total \(total) bytes")
         }
     }
 
@@ -115,6 +123,7 @@ struct PayloadRules {
         if let place = visitor.alert.flat { add(.alertFlatLoc, .error, at: place.offset, place.path) }
         if let place = visitor.alert.shape { add(.alertLocShape, .error, at: place.offset, place.path) }
         if let place = visitor.alert.sound { add(.alertType, .error, at: place.offset, place.path) }
-        if visitor[.sound].isPresent { add(.soundOutsideAlert, .warning, .sound) }
+        // The fallback notification of a start plays aps.sound.
+        if visitor[.sound].isPresent, report.event != .start { add(.soundOutsideAlert, .warning, .sound) }
     }
 }

@@ -2,12 +2,14 @@
 public struct ActivitySchema: Hashable, Sendable {
     /// Name of the type: `attributes-type` of a push-to-start.
     public let name: String
-    /// Shape of the attributes.
+    /// Shape of the attributes, without unchecked properties.
     public let attributes: [Shape.Property]
-    /// Shape of `ContentState`.
+    /// Shape of `ContentState`, without unchecked properties.
     public let contentState: [Shape.Property]
     /// A number of the content state that never falls in right operation, such as a ball or a sequence number.
     public let monotoneField: String?
+    let attributesType: ValueType
+    let contentStateType: ValueType
     let attributesTable: SchemaTable
     let contentStateTable: SchemaTable
 
@@ -15,18 +17,26 @@ public struct ActivitySchema: Hashable, Sendable {
     public init(
         name: String, attributes: [Shape.Property] = [], contentState: [Shape.Property], monotoneField: String? = nil
     ) {
+        self.init(
+            name: name, attributesType: ValueType(.structure(attributes)),
+            contentStateType: ValueType(.structure(contentState)), monotoneField: monotoneField)
+    }
+
+    init(name: String, attributesType: ValueType, contentStateType: ValueType, monotoneField: String? = nil) {
         self.name = name
-        self.attributes = attributes
-        self.contentState = contentState
+        self.attributesType = attributesType
+        self.contentStateType = contentStateType
         self.monotoneField = monotoneField
-        attributesTable = SchemaTable(.structure(attributes))
-        contentStateTable = SchemaTable(.structure(contentState))
+        attributes = attributesType.publicProperties
+        contentState = contentStateType.publicProperties
+        attributesTable = SchemaTable(attributesType)
+        contentStateTable = SchemaTable(contentStateType)
     }
 
     /// Types are equal when they are described alike.
     public static func == (left: ActivitySchema, right: ActivitySchema) -> Bool {
-        left.name == right.name && left.attributes == right.attributes && left.contentState == right.contentState
-            && left.monotoneField == right.monotoneField
+        left.name == right.name && left.attributesType == right.attributesType
+            && left.contentStateType == right.contentStateType && left.monotoneField == right.monotoneField
     }
 
     /// Hashes the name only.
@@ -43,5 +53,5 @@ extension ActivitySchema {
 
 extension Shape {
     /// Whether a plain `JSONDecoder` would decode `bytes`, one whole document, into this type.
-    public func decodes(_ bytes: Span<UInt8>) -> Bool { SchemaTable(self).decodes(bytes) }
+    public func decodes(_ bytes: Span<UInt8>) -> Bool { SchemaTable(ValueType(self)).decodes(bytes) }
 }

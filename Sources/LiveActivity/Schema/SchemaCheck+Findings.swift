@@ -5,7 +5,7 @@ extension SchemaTable {
     func decodes(_ bytes: Span<UInt8>) -> Bool {
         var check = SchemaCheck(self)
         do throws(JSONFault) { try JSONScanner.scan(bytes, visitor: &check) } catch { return false }
-        return check.troubles.allSatisfy { $0.code == .schemaDateEpoch }
+        return !check.troubles.contains(where: \.isError)
     }
 
     /// What is wrong with the object at `range` of a payload that the scanner has accepted; paths begin with `root`.
@@ -23,7 +23,7 @@ extension SchemaTable {
             } else {
                 findings.append(
                     Finding(
-                        trouble.code, trouble.code == .schemaUnknownKey ? .warning : .error,
+                        trouble.code, trouble.isError ? .error : .warning,
                         at: range.lowerBound + trouble.offset, path: path, detail: trouble.detail))
             }
         }
@@ -57,7 +57,7 @@ extension SchemaTable {
         let absent = required.filter { name in !present.contains { $0.name == name } }
         return absent.map { name in
             let twin = present.first { Lookalike.isLike($0.name, name) }
-            let hint = twin.map { ", found \($0.name.prefix(64)): the spelling of keys counts" } ?? ""
+            let hint = twin.map { ", found \($0.name.prefix(64)) (keys must match exactly)" } ?? ""
             return Finding(
                 .schemaMissingKey, .error, at: base + object.lowerBound + (twin?.offset ?? 0),
                 path: "\(path).\(name)", detail: "the required key \(name) is missing\(hint)")

@@ -6,6 +6,10 @@ extension SchemaCheck {
         if kind == .null, node.isOptional { return }
         let matches: Bool
         switch node.kind {
+        case .unchecked: return
+        case .float: matches = Self.number(kind, range, bytes).map { Float($0).isFinite } ?? false
+        // 65,520 is the first value that Float16 rounds to infinity.
+        case .float16: matches = Self.number(kind, range, bytes).map { Float($0).magnitude < 65_520 } ?? false
         case .string: matches = kind.isString
         case .boolean: matches = kind == .bool
         case .integer(let type): matches = Self.isInteger(kind, range, type, bytes)
@@ -61,14 +65,14 @@ extension SchemaCheck {
         if kind.isString {
             return note(
                 .schemaDateString, at: Self.start(kind, range),
-                "\(node.kind.words); the device does not read ISO 8601")
+                "\(node.kind.words), found a string; ISO 8601 is not decoded")
         }
         guard let seconds = Self.number(kind, range, bytes) else { return noteType(kind, range, node) }
         if isBound { checkBound(seconds, range) }
-        if seconds > Self.epochFrom {
+        if seconds > Self.epochFrom, !Self.distantFuture.contains(seconds) {
             note(
                 .schemaDateEpoch, at: range.lowerBound,
-                "\(node.kind.words); this one lies after 2040 and was probably counted from 1970")
+                "\(node.kind.words); this date is after 2040, so it is probably Unix time")
         }
     }
 
@@ -78,7 +82,7 @@ extension SchemaCheck {
             top.lower = value
             top.lowerIsKnown = true
         } else if top.position == 2, top.lowerIsKnown, top.lower > value {
-            note(.schemaType, at: range.lowerBound, "the upper bound of this range lies below the lower one")
+            note(.schemaType, at: range.lowerBound, "the upper bound of the range is less than its lower bound")
         }
     }
 
@@ -93,8 +97,10 @@ extension SchemaCheck {
         guard !isKnown else { return }
         let text = JSONText.string(bytes, range)
         let known = table.members[node.first..<node.first + node.count].lazy.map(table.name)
-        let hint = known.first { Lookalike.isLike($0, text) }.map { "; spelling counts: write \($0)" } ?? ""
-        note(.schemaEnum, at: range.lowerBound - 1, "the value is none of \(names(of: node))\(hint)")
+        // Swift compares strings by canonical equivalence, not by bytes.
+        guard !known.contains(text) else { return }
+        let hint = known.first { Lookalike.isLike($0, text) }.map { "; the closest is \($0)" } ?? ""
+        note(.schemaEnum, at: range.lowerBound - 1, "expected one of \(names(of: node))\(hint)")
     }
 
     private mutating func checkNumber(
@@ -105,7 +111,7 @@ extension SchemaCheck {
         let known = table.numbers[node.first..<node.first + node.count]
         guard !known.contains(value) else { return }
         let list = known.prefix(12).map(String.init).joined(separator: ", ")
-        note(.schemaEnum, at: range.lowerBound, "the value is none of \(list)")
+        note(.schemaEnum, at: range.lowerBound, "expected one of \(list)")
     }
 
     /// Whether a number, however spelled, is a value of the type.
@@ -116,9 +122,8 @@ extension SchemaCheck {
         if let value = JSONText.integer(bytes, range) { return type.bounds.contains(value) }
         if kind == .integer { return type == .uint && UInt64(JSONText.string(bytes, range)) != nil }
         // By conversion, as the library's rounding would need the C library.
-        guard let value = JSONText.double(bytes, range), value.magnitude < 9_223_372_036_854_775_808 else {
-            return false
-        }
+        guard let value = JSONText.double(bytes, range) else { return false }
+        guard value.magnitude < 0x1p63 else { return type == .uint && value > 0 && value < 0x1p64 }
         let whole = Int64(value)
         return Double(whole) == value && type.bounds.contains(whole)
     }

@@ -19,6 +19,9 @@ struct SchemaCheck: JSONVisitor {
         let detail: String
         /// The struct whose members are missing, and where its object lies.
         var missing: (node: Int, object: Range<Int>)?
+
+        /// Whether decoding fails.
+        var isError: Bool { code != .schemaUnknownKey && code != .schemaDateEpoch }
     }
 
     /// A container that is open and of interest.
@@ -40,6 +43,8 @@ struct SchemaCheck: JSONVisitor {
 
     /// From here on a `Date` was surely counted from 1970: 2040-01-01 (Docs/APNs.md 4.8).
     static let epochFrom = 1_230_681_600.0
+    /// `Date.distantFuture`, give or take the days by which calendars differ. Apps use it to mean "never".
+    static let distantFuture: ClosedRange<Double> = 63_113_000_000...63_115_000_000
     /// Nothing more is noted after this many troubles.
     static let troublesMax = PayloadInspector.findingsMax
 
@@ -75,7 +80,7 @@ struct SchemaCheck: JSONVisitor {
             enter(found, range)
         case .dictionary(keysAreIntegers: true):
             if Int64(JSONText.string(bytes, range)) == nil {
-                note(.schemaType, at: range.lowerBound - 1, inside: true, "a key of this dictionary is a whole number")
+                note(.schemaType, at: range.lowerBound - 1, "expected an integer as the dictionary key")
             }
         default: break
         }
@@ -88,9 +93,7 @@ struct SchemaCheck: JSONVisitor {
         top.position += 1
         guard let found else {
             top.expected = -1
-            if case .cases = node.kind {
-                note(.schemaEnum, at: range.lowerBound - 1, inside: false, "the case is none of \(names(of: node))")
-            } else if notesUnknownKeys {
+            if notesUnknownKeys {
                 let known = node.count == 0 ? "no keys" : names(of: node)
                 note(.schemaUnknownKey, at: range.lowerBound - 1, "the device ignores this key: the type has \(known)")
             }
@@ -114,6 +117,10 @@ struct SchemaCheck: JSONVisitor {
             return
         }
         let node = table.nodes[index]
+        if case .unchecked = node.kind {
+            passedOver = depth
+            return
+        }
         guard node.kind.isWritten(as: kind) else {
             passedOver = depth
             return note(.schemaType, at: offset, "\(node.kind.words), found \(kind.words)")
@@ -145,6 +152,7 @@ struct SchemaCheck: JSONVisitor {
             top.position += 1
             // A decoder takes the two that it needs and looks no further.
             if top.position > 2 { return nil }
+            if case .duration = top.node.kind, top.position == 2 { return top.node.count }
         case .pairs:
             top.position += 1
             return top.position % 2 == 1 ? top.node.first : top.node.count
@@ -162,8 +170,10 @@ struct SchemaCheck: JSONVisitor {
                 Trouble(
                     code: .schemaMissingKey, offset: frame.offset, steps: steps(), detail: "",
                     missing: (frame.index, range)))
-        case .cases where frame.position != 1:
-            note(.schemaType, at: frame.offset, "\(node.kind.words), found \(frame.position) members")
+        case .cases where frame.found == 0 && frame.position > 0:
+            note(.schemaEnum, at: frame.name.lowerBound - 1, "expected one of the cases \(names(of: node))")
+        case .cases where frame.found != 1:
+            note(.schemaType, at: frame.offset, "\(node.kind.words), found \(frame.found) cases")
         case .range where frame.position < 2, .duration where frame.position < 2:
             note(.schemaType, at: frame.offset, "\(node.kind.words), found \(frame.position) elements")
         case .pairs where frame.position % 2 != 0:
@@ -174,18 +184,22 @@ struct SchemaCheck: JSONVisitor {
 
     // MARK: - What there is to say
 
-    /// Notes trouble with the value at hand, or (`inside`) with the member of the innermost container.
-    mutating func note(_ code: Code, at offset: Int, inside: Bool = true, _ detail: String) {
-        add(Trouble(code: code, offset: offset, steps: steps(inside: inside), detail: detail))
+    /// Notes trouble with the value at hand.
+    mutating func note(_ code: Code, at offset: Int, _ detail: String) {
+        add(Trouble(code: code, offset: offset, steps: steps(), detail: detail))
     }
 
     private mutating func add(_ trouble: Trouble) {
-        if troubles.count < Self.troublesMax { troubles.append(trouble) }
+        if troubles.count == Self.troublesMax {
+            guard trouble.isError, let warning = troubles.lastIndex(where: { !$0.isError }) else { return }
+            troubles.remove(at: warning)
+        }
+        troubles.append(trouble)
     }
 
-    private func steps(inside: Bool = true) -> [Step] {
+    private func steps() -> [Step] {
         let frames = depth > 0 ? outer + [top] : []
-        return (inside ? frames[...] : frames.dropLast()).map { frame in
+        return frames.map { frame in
             switch frame.node.kind {
             case .array, .range, .duration, .pairs: .position(frame.position - 1)
             default: .name(frame.name)
@@ -212,23 +226,26 @@ extension SchemaTable.Kind {
     /// How the type is written, for messages.
     var words: String {
         switch self {
-        case .integer(let type): "a Swift \(type.rawValue) is a whole number in its range"
-        case .double: "a Swift Double is a number"
-        case .boolean: "a Swift Bool is true or false"
-        case .string: "a Swift String is a string"
-        case .date: "a Swift Date is a number of seconds since 2001-01-01"
-        case .url: "a Swift URL is a string that is not empty"
-        case .uuid: "a Swift UUID is a string of the form 8-4-4-4-12"
-        case .data: "a Swift Data is a base64 string"
-        case .duration: "a Swift Duration is an array of two whole numbers"
-        case .array: "a Swift array is an array"
-        case .range: "a Swift ClosedRange is an array of lower and upper bound"
-        case .pairs: "this Swift dictionary is an array in which keys and values alternate"
-        case .dictionary: "this Swift dictionary is an object"
-        case .enumeration: "this Swift enum is a string"
-        case .numbers: "this Swift enum is a whole number"
-        case .cases: "this Swift enum is an object with the case as its one member"
-        case .structure: "a Swift struct is an object"
+        case .unchecked: "expected any value"
+        case .integer(let type): "expected an integer in the range of \(type.rawValue)"
+        case .double: "expected a number in the range of Double"
+        case .float: "expected a number in the range of Float"
+        case .float16: "expected a number in the range of Float16"
+        case .boolean: "expected true or false (Bool)"
+        case .string: "expected a string"
+        case .date: "expected seconds since 2001-01-01 (Date)"
+        case .url: "expected a non-empty string (URL)"
+        case .uuid: "expected a UUID string (8-4-4-4-12 hexadecimal digits)"
+        case .data: "expected a base64 string (Data)"
+        case .duration: "expected an array of two integers (Duration)"
+        case .array: "expected an array"
+        case .range: "expected an array of the lower and upper bound (range)"
+        case .pairs: "expected an array of alternating keys and values (dictionary)"
+        case .dictionary: "expected an object (dictionary)"
+        case .enumeration: "expected a string (enum)"
+        case .numbers: "expected an integer (enum)"
+        case .cases: "expected an object with one case as its key (enum)"
+        case .structure: "expected an object (struct)"
         }
     }
 }

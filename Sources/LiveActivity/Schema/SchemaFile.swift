@@ -13,11 +13,13 @@ public struct SchemaFault: Error, Hashable, Sendable {
 extension ActivitySchema {
     /// Reads a schema file. Throws `schema-unreadable` with `place`, line and column.
     public static func read(_ bytes: [UInt8], place: String) throws(Fault) -> [ActivitySchema] {
-        let limits = JSONLimits(bytesMax: 1_048_576, depthMax: 64, keysPerObjectMax: 1024)
+        let bytes = SavedText(bytes).bytes
+        let limits = JSONLimits(bytesMax: 1_048_576, depthMax: 128, keysPerObjectMax: 4096)
         let document: JSONValue
         do throws(JSONFault) { document = try JSONValue(parsing: bytes.span, limits: limits) } catch {
             throw Fault(
-                .schemaUnreadable, error.words, at: "\(place):\(JSONLocation(of: error.offset, in: bytes.span))")
+                .schemaUnreadable, error.explanation(in: bytes.span),
+                at: "\(place):\(JSONLocation(of: error.offset, in: bytes.span))")
         }
         do throws(SchemaFault) { return try read(document) } catch {
             let offset = JSONPlace.offset(of: error.steps, in: bytes.span, limits: limits)
@@ -43,34 +45,31 @@ extension ActivitySchema {
 
     private static func read(_ name: String, _ value: JSONValue, _ path: [String]) throws(SchemaFault) -> ActivitySchema
     {
-        guard let state = value["contentState"] else {
-            throw SchemaFault(steps: path, problem: "has no contentState")
-        }
-        let contentState = try Shape.properties(state, path + ["contentState"], depth: 0)
-        let attributes =
-            if let members = value["attributes"] {
-                try Shape.properties(members, path + ["attributes"], depth: 0)
-            } else { [Shape.Property]() }
+        guard value["contentState"] != nil else { throw SchemaFault(steps: path, problem: "has no contentState") }
+        let contentState = try ValueType.root("contentState", of: value, path)
+        let attributes = try ValueType.root("attributes", of: value, path)
         let field = value["monotone"]?.string
         if let field {
-            guard contentState.contains(where: { $0.name == field && $0.shape.isCount }) else {
+            guard contentState.properties.contains(where: { $0.name == field && $0.shape.isNumber }) else {
                 throw SchemaFault(steps: path + ["monotone"], problem: "must name an Int or Double")
             }
         }
         return ActivitySchema(
-            name: name, attributes: attributes, contentState: contentState, monotoneField: field)
+            name: name, attributesType: attributes, contentStateType: contentState, monotoneField: field)
     }
 }
 
-extension Shape {
-    static let depthMax = 16
+extension ValueType {
+    static let depthMax = 64
 
-    /// Whether it can be a monotone field.
-    fileprivate var isCount: Bool {
-        switch self {
-        case .integer, .double: true
-        default: false
+    fileprivate static func root(_ name: String, of type: JSONValue, _ path: [String]) throws(SchemaFault) -> ValueType
+    {
+        let listed = try properties(type[name] ?? .object([]), path + [name], depth: 0)
+        guard let whole = type[name + "Shape"] else { return .structure(listed) }
+        guard listed.isEmpty else {
+            throw SchemaFault(steps: path + [name + "Shape"], problem: "must be removed when \(name) lists properties")
         }
+        return try shape(whole, path + [name + "Shape"], depth: 0)
     }
 
     static func properties(_ value: JSONValue, _ path: [String], depth: Int) throws(SchemaFault) -> [Property] {
@@ -83,11 +82,11 @@ extension Shape {
         return properties
     }
 
-    private static func shape(_ value: JSONValue, _ path: [String], depth: Int) throws(SchemaFault) -> Shape {
+    private static func shape(_ value: JSONValue, _ path: [String], depth: Int) throws(SchemaFault) -> ValueType {
         guard depth < depthMax else { throw SchemaFault(steps: path, problem: "is nested too deeply") }
         if let name = value.string {
-            guard let shape = Shape(named: name) else {
-                throw SchemaFault(steps: path, problem: "is no known type: \(name)")
+            guard let shape = ValueType(named: name) else {
+                throw SchemaFault(steps: path, problem: "has an unknown type: \(name)")
             }
             return shape
         }
@@ -101,30 +100,30 @@ extension Shape {
         return isOptional ? .optional(shape) : shape
     }
 
-    private static func enumeration(_ value: JSONValue, _ path: [String]) throws(SchemaFault) -> Shape {
+    private static func enumeration(_ value: JSONValue, _ path: [String]) throws(SchemaFault) -> ValueType {
         let elements = value.array ?? []
         let names = elements.compactMap(\.string)
         if !names.isEmpty, names.count == elements.count { return .enumeration(names) }
         let numbers = elements.compactMap(\.integer)
         guard !numbers.isEmpty, numbers.count == elements.count else {
-            throw SchemaFault(steps: path, problem: "must be an array of strings, or of whole numbers")
+            throw SchemaFault(steps: path, problem: "must be an array of strings, or of integers")
         }
         return .numbers(numbers)
     }
 
     private static func compound(
         _ word: String, _ value: JSONValue, _ path: [String], _ depth: Int
-    ) throws(SchemaFault) -> Shape {
+    ) throws(SchemaFault) -> ValueType {
         switch word {
         case "enum": return try enumeration(value, path)
         case "array": return .array(try shape(value, path, depth: depth + 1))
-        case "dictionary":
+        case "dictionary", "pairs":
             guard let key = value["key"], let element = value["value"] else {
                 throw SchemaFault(steps: path, problem: "must have key and value")
             }
-            return .dictionary(
-                from: try shape(key, path + ["key"], depth: depth + 1),
-                to: try shape(element, path + ["value"], depth: depth + 1))
+            let keys = try shape(key, path + ["key"], depth: depth + 1)
+            let values = try shape(element, path + ["value"], depth: depth + 1)
+            return word == "pairs" ? .pairs(key: keys, values) : .dictionary(from: keys, to: values)
         case "cases":
             var cases: [Case] = []
             for member in value.object ?? [] {
@@ -134,7 +133,7 @@ extension Shape {
             guard !cases.isEmpty else { throw SchemaFault(steps: path, problem: "must be an object of cases") }
             return .cases(cases)
         case "struct": return .structure(try properties(value, path, depth: depth + 1))
-        default: throw SchemaFault(steps: path, problem: "is no known kind of type: \(word)")
+        default: throw SchemaFault(steps: path, problem: "has an unknown kind of type: \(word)")
         }
     }
 }

@@ -4,7 +4,7 @@ struct SchemaTable: Sendable {
     /// What a value must be.
     enum Kind: Sendable {
         case integer(Shape.IntegerType)
-        case double, boolean, string, date, url, uuid, data
+        case unchecked, double, float, float16, boolean, string, date, url, uuid, data
         case duration
         case array, range, pairs
         case dictionary(keysAreIntegers: Bool)
@@ -38,7 +38,7 @@ struct SchemaTable: Sendable {
     private(set) var names: [UInt8] = []
 
     /// The root is node 0.
-    init(_ shape: Shape) {
+    init(_ shape: ValueType) {
         _ = add(shape)
     }
 
@@ -73,14 +73,17 @@ struct SchemaTable: Sendable {
         return true
     }
 
-    private mutating func add(_ shape: Shape) -> Int {
+    private mutating func add(_ shape: ValueType) -> Int {
         let place = nodes.count
         nodes.append(Node(kind: .structure))
         let (inner, isOptional) = Self.unwrapped(shape)
         var node = Node(kind: Self.kind(inner), isOptional: isOptional)
         switch inner {
         case .array(let element), .range(let element), .dictionary(_, let element): node.first = add(element)
-        case .duration: node.first = add(.integer(.int))
+        case .duration:
+            // The high and low halves of a 128-bit count of attoseconds.
+            node.first = add(.integer(.int))
+            node.count = add(.integer(.uint))
         case .pairs(let key, let value):
             // Children of a pair need not be neighbours: the value's position stands in `count`.
             node.first = add(key)
@@ -97,7 +100,7 @@ struct SchemaTable: Sendable {
         return place
     }
 
-    private mutating func addMembers(_ list: [(name: String, shape: Shape)], to node: inout Node) {
+    private mutating func addMembers(_ list: [(name: String, shape: ValueType)], to node: inout Node) {
         var added: [Member] = []
         for (name, shape) in list {
             added.append(member(name, node: add(shape), isOptional: Self.unwrapped(shape).isOptional))
@@ -119,7 +122,7 @@ struct SchemaTable: Sendable {
         return Member(nameStart: start, nameEnd: names.count, node: node, isOptional: isOptional)
     }
 
-    private static func unwrapped(_ shape: Shape) -> (shape: Shape, isOptional: Bool) {
+    private static func unwrapped(_ shape: ValueType) -> (shape: ValueType, isOptional: Bool) {
         var shape = shape
         var isOptional = false
         while case .optional(let inner) = shape {
@@ -129,10 +132,13 @@ struct SchemaTable: Sendable {
         return (shape, isOptional)
     }
 
-    private static func kind(_ shape: Shape) -> Kind {
+    private static func kind(_ shape: ValueType) -> Kind {
         switch shape {
         case .integer(let type): .integer(type)
+        case .unchecked: .unchecked
         case .double: .double
+        case .float: .float
+        case .float16: .float16
         case .boolean: .boolean
         case .string: .string
         case .date: .date

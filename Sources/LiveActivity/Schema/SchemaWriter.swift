@@ -10,17 +10,26 @@ extension SchemaSet {
 
 extension ActivitySchema {
     fileprivate var document: JSONValue {
-        var members = [
-            JSONValue.Member("attributes", Shape.document(attributes)),
-            JSONValue.Member("contentState", Shape.document(contentState)),
-        ]
+        var members = attributesType.fields(named: "attributes") + contentStateType.fields(named: "contentState")
         if let monotoneField { members.append(JSONValue.Member("monotone", .string(monotoneField))) }
         return .object(members)
     }
 }
 
-extension Shape {
-    fileprivate static func document(_ properties: [Property]) -> JSONValue {
+extension ValueType {
+    /// A root that is not a struct has no properties, and its type goes in a second field.
+    fileprivate func fields(named name: String) -> [JSONValue.Member] {
+        let field = JSONValue.Member(name, Self.document(properties))
+        if case .structure = self { return [field] }
+        return [field, JSONValue.Member(name + "Shape", document)]
+    }
+
+    /// Whether these are pairs that would be read back as an object if they were written as a dictionary.
+    private var needsExplicitPairs: Bool {
+        if case .pairs(let key, _) = self { key == .string || key == .integer(.int) } else { false }
+    }
+
+    private static func document(_ properties: [Property]) -> JSONValue {
         .object(properties.map { JSONValue.Member($0.name, $0.shape.document) })
     }
 
@@ -33,6 +42,8 @@ extension Shape {
         case .array(let element): return Self.compound("array", element.document)
         case .dictionary(let integers, let value):
             return Self.dictionary(.string(integers ? "Int" : "String"), value.document)
+        case .pairs(let key, let value) where needsExplicitPairs:
+            return Self.compound("pairs", ["key": key.document, "value": value.document])
         case .pairs(let key, let value): return Self.dictionary(key.document, value.document)
         case .enumeration(let names): return Self.compound("enum", .array(names.map { .string($0) }))
         case .numbers(let numbers): return Self.compound("enum", .array(numbers.map { .integer($0) }))
@@ -56,7 +67,10 @@ extension Shape {
     private var spelling: String? {
         switch self {
         case .integer(let type): type.rawValue
+        case .unchecked: "Any"
         case .double: "Double"
+        case .float: "Float"
+        case .float16: "Float16"
         case .boolean: "Bool"
         case .string: "String"
         case .date: "Date"
@@ -67,6 +81,7 @@ extension Shape {
         case .optional(let inner): inner.spelling.map { $0 + "?" }
         case .array(let element): element.spelling.map { "[\($0)]" }
         case .dictionary(let integers, let value): value.spelling.map { "[\(integers ? "Int" : "String"): \($0)]" }
+        case .pairs where needsExplicitPairs: nil
         case .pairs(let key, let value): key.spelling.flatMap { key in value.spelling.map { "[\(key): \($0)]" } }
         case .range(let bound): bound.spelling.map { "ClosedRange<\($0)>" }
         case .enumeration, .numbers, .cases, .structure: nil

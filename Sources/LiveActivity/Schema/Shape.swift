@@ -108,17 +108,4 @@ public indirect enum Shape: Hashable, Sendable {
             self.shape = shape
         }
     }
-
-    /// Whether the value may be left out.
-    var isOptional: Bool {
-        if case .optional = self { true } else { false }
-    }
-
-    /// Whether it can bound a range.
-    var isOrdered: Bool {
-        switch self {
-        case .integer, .double, .date: true
-        default: false
-        }
-    }
 }

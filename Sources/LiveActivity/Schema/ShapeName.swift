@@ -1,15 +1,20 @@
 extension Shape {
     /// Reads a Swift type by its spelling, such as `[String: Int]?`; nil for what the schema language has not.
     public init?(named text: String) {
-        var reader = ShapeNameReader(text)
-        guard let shape = reader.type(depth: 0), reader.isAtEnd else { return nil }
+        guard let shape = ValueType(named: text)?.publicShape else { return nil }
         self = shape
     }
 }
 
-extension Shape {
+extension ValueType {
+    init?(named text: String) {
+        var reader = ShapeNameReader(text)
+        guard let shape = reader.type(depth: 0), reader.isAtEnd else { return nil }
+        self = shape
+    }
+
     /// The dictionary with these keys: an object for `String` and `Int`, otherwise an array.
-    static func dictionary(from key: Shape, to value: Shape) -> Shape {
+    static func dictionary(from key: ValueType, to value: ValueType) -> ValueType {
         switch key {
         case .string: .dictionary(keysAreIntegers: false, value)
         case .integer(.int): .dictionary(keysAreIntegers: true, value)
@@ -20,7 +25,7 @@ extension Shape {
 
 /// Recursive descent over a type's spelling.
 private struct ShapeNameReader {
-    private static let depthMax = 16
+    private static let depthMax = 32
     private let text: [UInt8]
     private var place = 0
 
@@ -28,7 +33,7 @@ private struct ShapeNameReader {
 
     var isAtEnd: Bool { place == text.count }
 
-    mutating func type(depth: Int) -> Shape? {
+    mutating func type(depth: Int) -> ValueType? {
         guard depth < Self.depthMax, var shape = base(depth) else { return nil }
         while take("?") {
             if !shape.isOptional { shape = .optional(shape) }
@@ -36,12 +41,15 @@ private struct ShapeNameReader {
         return shape
     }
 
-    private mutating func base(_ depth: Int) -> Shape? {
+    private mutating func base(_ depth: Int) -> ValueType? {
         if take("[") { return collection(depth) }
         let name = word()
         if let integer = Shape.IntegerType(named: name) { return .integer(integer) }
         switch name {
-        case "Double", "Float": return .double
+        case "Any": return .unchecked
+        case "Double": return .double
+        case "Float": return .float
+        case "Float16": return .float16
         case "Bool": return .boolean
         case "String": return .string
         case "Date": return .date
@@ -54,12 +62,12 @@ private struct ShapeNameReader {
         }
     }
 
-    private mutating func range(_ depth: Int) -> Shape? {
+    private mutating func range(_ depth: Int) -> ValueType? {
         guard take("<"), let bound = type(depth: depth + 1), bound.isOrdered, take(">") else { return nil }
         return .range(bound)
     }
 
-    private mutating func collection(_ depth: Int) -> Shape? {
+    private mutating func collection(_ depth: Int) -> ValueType? {
         guard let first = type(depth: depth + 1) else { return nil }
         guard take(":") else { return take("]") ? .array(first) : nil }
         guard let value = type(depth: depth + 1), take("]") else { return nil }

@@ -1,84 +1,101 @@
-/// Spelled types.
+/// Resolves a type's spelling to a system type or a declaration.
 extension SchemaMaker {
-    private static let modules: Set<String> = ["Swift", "Foundation", "ActivityKit", "CoreFoundation"]
-    /// About the bytes that a shape takes in a schema.
-    private static let shapeEffort = 8
+    private static let modules: Set<String> = ["Swift", "Foundation", "ActivityKit", "CoreFoundation", "CoreGraphics"]
+    private static let doubles: Set<String> = [
+        "Float64", "CGFloat", "Decimal", "TimeInterval", "CFTimeInterval", "CLLocationDegrees", "CLLocationDistance",
+        "CLLocationSpeed", "CLLocationDirection",
+    ]
+    /// Static properties of system types that have the type itself.
+    private static let constants: Set<String> = ["now", "distantFuture", "distantPast", "zero", "min", "max", "pi"]
 
-    /// The shape of a type as it is spelled inside `scope`; nil when it is not understood, which is noted.
-    mutating func shape(_ spelling: TypeSpelling, _ scope: Scope) -> Shape? {
-        guard spend(Self.shapeEffort + scope.count) else { return nil }
+    mutating func resolve(_ spelling: TypeSpelling, _ scope: Scope) -> ValueType {
         switch spelling {
-        case .optional(let inner):
-            guard let shape = shape(inner, scope) else { return nil }
-            return shape.isOptional ? shape : .optional(shape)
-        case .array(let element): return shape(element, scope).map { .array($0) }
+        case .optional(let inner): return shape(inner, scope).asOptional
+        case .array(let element): return .array(shape(element, scope))
         case .dictionary(let key, let value): return dictionary(key, value, scope)
-        case .other(let what, let place): return refuse("\(what) is not understood", place)
-        case .named(let path, let arguments, let place): return named(path, arguments, place, scope)
+        case .other(let what, _): return unchecked("\(what) is not supported").asOptional
+        case .named(let path, let arguments, _): return named(path, arguments, scope)
+        case .call(let type, let hasArguments):
+            // A failable initializer makes the property optional.
+            let target = unaliased(type, scope)
+            let declared = target.match?.type
+            let isTotal = declared.map(\.cases.isEmpty) ?? (!hasArguments || target.name == "Date")
+            let isType = type.name.first?.isUppercase == true
+            return isType && isTotal && declared?.hasFailableInitializer != true
+                ? shape(type, scope) : needsAnnotation()
+        case .member(let name, let type):
+            let isCase = unaliased(type, scope).match?.type.cases.contains { $0.name == name }
+            return isCase ?? Self.constants.contains(name) ? shape(type, scope) : needsAnnotation()
         }
     }
 
-    private mutating func dictionary(_ key: TypeSpelling, _ value: TypeSpelling, _ scope: Scope) -> Shape? {
-        guard let keyShape = shape(key, scope), let valueShape = shape(value, scope) else { return nil }
-        if case .named(let path, _, let place) = key, let (type, _) = lookUp(path, scope),
-            type.parents.contains("CodingKeyRepresentable")
-        {
-            return refuse("\(type.name) is a CodingKeyRepresentable, which is not understood", place)
+    /// Follows type aliases to a declaration, or to a name that the files do not declare.
+    func unaliased(_ spelling: TypeSpelling, _ scope: Scope) -> (name: String, match: SourceModule.Match?) {
+        var (spelling, scope) = (spelling, scope)
+        for _ in 0..<SourceParser.depthMax {
+            guard case .named(let path, _, _) = spelling else { break }
+            let match = module.lookUp(path, scope).first
+            guard let match, case .alias(let target) = match.type.kind else { return (spelling.name, match) }
+            (spelling, scope) = (target, match.around)
         }
-        return .dictionary(from: keyShape, to: valueShape)
+        return ("", nil)
     }
 
-    private mutating func named(
-        _ path: [String], _ arguments: [TypeSpelling], _ place: SourcePlace, _ scope: Scope
-    ) -> Shape? {
-        guard mayGrow(place) else { return nil }
-        if let (type, around) = lookUp(path, scope) { return declared(type, around, place) }
-        if path.count == 2, Self.modules.contains(path[0]) { return builtIn(path[1], arguments, place, scope) }
-        guard path.count == 1 else { return unknown(path, place) }
-        return builtIn(path[0], arguments, place, scope)
-    }
-
-    private mutating func unknown(_ path: [String], _ place: SourcePlace) -> Shape? {
-        refuse("\(path.joined(separator: ".")) is not declared in the files given", place)
-    }
-
-    private mutating func builtIn(
-        _ name: String, _ arguments: [TypeSpelling], _ place: SourcePlace, _ scope: Scope
-    ) -> Shape? {
-        switch (name, arguments.count) {
-        case ("Double", 0), ("Float", 0), ("CGFloat", 0), ("TimeInterval", 0), ("Decimal", 0): return .double
-        case ("Bool", 0): return .boolean
-        case ("String", 0): return .string
-        case ("Date", 0): return .date
-        case ("URL", 0): return .url
-        case ("UUID", 0): return .uuid
-        case ("Data", 0): return .data
-        case ("Duration", 0): return .duration
-        case ("Optional", 1): return shape(.optional(arguments[0]), scope)
-        case ("Array", 1), ("Set", 1), ("ContiguousArray", 1): return shape(.array(arguments[0]), scope)
-        case ("Dictionary", 2): return dictionary(arguments[0], arguments[1], scope)
-        case ("ClosedRange", 1):
-            guard let bound = shape(arguments[0], scope) else { return nil }
-            return bound.isOrdered ? .range(bound) : refuse("a range of this type is not understood", place)
-        default:
-            if arguments.isEmpty, let integer = Shape.IntegerType(named: name) { return .integer(integer) }
-            return unknown([name], place)
+    /// A dictionary is an object only if its key is exactly `String` or `Int`, or is `CodingKeyRepresentable`.
+    private mutating func dictionary(_ key: TypeSpelling, _ value: TypeSpelling, _ scope: Scope) -> ValueType {
+        let (name, match) = unaliased(key, scope)
+        let values = shape(value, scope)
+        if match == nil, name == "String" || name == "Int" {
+            return .dictionary(keysAreIntegers: name == "Int", values)
         }
+        if case .parameter? = match?.type.kind { return unchecked("its key type is generic") }
+        var conformances = module.foreign.filter { $0.name == name }.flatMap(\.parents)
+        if let match { conformances += ancestry(of: match.type, match.around).names }
+        if conformances.contains("CodingKeyRepresentable") {
+            return partly(.dictionary(keysAreIntegers: false, values), "any key is accepted for \(name)")
+        }
+        let keys = shape(key, scope)
+        if keys.isUnchecked { return .unchecked }
+        return .pairs(key: keys, values)
     }
 
-    /// The declaration that a path means inside `scope`, with the types around it.
-    private func lookUp(_ path: [String], _ scope: Scope) -> (type: SourceType, around: Scope)? {
-        for depth in stride(from: scope.count, to: 0, by: -1) {
-            var around = Array(scope.prefix(depth))
-            guard var type = around[depth - 1].type(path[0]) else { continue }
-            around[depth - 1] = scope[depth - 1]
-            for name in path.dropFirst() {
-                guard let inner = type.type(name) else { return nil }
-                around.append(type)
-                type = inner
+    private mutating func named(_ path: [String], _ arguments: [TypeSpelling], _ scope: Scope) -> ValueType {
+        let path = path[0] == "Self" ? [scope[scope.count - 1].name] + path.dropFirst() : path
+        if let owner = scope.last(where: { $0.genericParameters.contains(path[0]) }), owner.type(path[0]) == nil {
+            return unchecked("\(path[0]) is a generic parameter").asOptional
+        }
+        let matches = module.lookUp(path, scope)
+        guard matches.isEmpty else {
+            let bound = arguments.map { argument($0, scope) }
+            let shapes = matches.map { (match: SourceModule.Match) -> ValueType in
+                var type = match.type
+                type.types += zip(type.genericParameters, bound.suffix(type.genericParameters.count)).map {
+                    SourceType(kind: $1, name: $0, place: match.type.place)
+                }
+                return expand(type, match.around)
             }
-            return (type, around)
+            return common(shapes)
         }
-        return nil
+        let isSystem = path.count == 1 || (path.count == 2 && Self.modules.contains(path[0]))
+        if isSystem, let shape = builtIn(path[path.count - 1], arguments, scope) { return shape }
+        // It could be an alias of an optional, so even its key may be absent.
+        return unchecked("\(path.joined(separator: ".")) is not declared in these files").asOptional
+    }
+
+    private mutating func builtIn(_ name: String, _ arguments: [TypeSpelling], _ scope: Scope) -> ValueType? {
+        switch (name, arguments.count) {
+        case ("Any", 0): return nil
+        case ("Float32", 0): return .float
+        case ("DateInterval", 0): return .structure([.init("start", .date), .init("duration", .double)])
+        case (_, 0): return Self.doubles.contains(name) ? .double : ValueType(named: name)
+        case ("Optional", 1): return shape(arguments[0], scope).asOptional
+        case ("Array", 1), ("Set", 1), ("ContiguousArray", 1): return .array(shape(arguments[0], scope))
+        case ("Dictionary", 2): return dictionary(arguments[0], arguments[1], scope)
+        case ("ClosedRange", 1), ("Range", 1):
+            let bound = shape(arguments[0], scope)
+            if bound.isOrdered, unaliased(arguments[0], scope).match == nil { return .range(bound) }
+            return partly(.array(.unchecked), "the bounds of the range are not numbers or dates")
+        default: return nil
+        }
     }
 }

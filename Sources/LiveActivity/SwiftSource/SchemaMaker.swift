@@ -1,210 +1,170 @@
-/// Turns declarations into shapes, as `Codable` would be synthesised for them.
+/// Derives schemas from declarations. Whatever it cannot derive is left unchecked, with a warning.
 struct SchemaMaker {
-    /// Most shapes of one type, so that structs that repeat structs stay finite.
-    static let shapesMax = 4096
-    static let depthMax = 12
+    typealias Scope = SourceModule.Scope
 
-    /// The types around a place, the outermost first.
-    typealias Scope = [SourceType]
+    /// Limits for one activity type, so that structs that repeat structs stay finite.
+    private static let shapesMax: Int = 4096
+    private static let depthMax: Int = 24
+    private static let argumentShapesMax: Int = 128
+    private static let warningsMax: Int = 256
+    /// About the bytes that a shape takes in a schema.
+    private static let shapeEffort: Int = 8
 
-    let root: SourceType
-    private(set) var troubles: [SourceTrouble] = []
-    private var shapes = 0
+    let module: SourceModule
+    private(set) var warnings: [SourceTrouble] = []
+    /// How many properties enclose the value being described; 0 for the content state and the attributes.
+    private(set) var propertyDepth: Int = 0
+    private var shapes: Int = 0
+    private var depth: Int = 0
     private var effortLeft: Int
-    /// Places of the types that are being expanded, against types that contain themselves.
+    /// The declarations being expanded, to detect recursion.
     private var expanding: [SourcePlace] = []
+    /// The property being described, which warnings name.
+    private var subject: (name: String, place: SourcePlace)
 
-    init(root: SourceType, effortMax: Int) {
+    init(_ module: SourceModule, effortMax: Int) {
+        self.module = module
         effortLeft = effortMax
-        self.root = root
+        subject = ("", module.root.place)
     }
 
-    /// Every type that conforms to `ActivityAttributes` and is wholly understood.
+    /// Whether `effortMax` was exceeded.
+    var isExhausted: Bool { effortLeft < 0 }
+
+    /// A schema for every type that conforms to `ActivityAttributes`; none if `effortMax` is exceeded.
     mutating func schemas() -> [ActivitySchema] {
         var schemas: [ActivitySchema] = []
-        collect(root, [root], &schemas)
-        return schemas
+        collect(module.root.types + module.foreign.filter { module.root.type($0.name) == nil }, [module.root], &schemas)
+        return isExhausted ? [] : schemas
     }
 
-    private mutating func collect(_ scope: SourceType, _ around: Scope, _ schemas: inout [ActivitySchema]) {
-        for type in scope.types {
-            if type.parents.contains("ActivityAttributes"), case .structure = type.kind {
-                let before = troubles.count
-                let schema = schema(type, around)
-                if let schema, troubles.count == before { schemas.append(schema) }
-            }
-            collect(type, around + [type], &schemas)
+    private mutating func collect(_ types: [SourceType], _ around: Scope, _ schemas: inout [ActivitySchema]) {
+        for type in types where !isExhausted {
+            if isActivity(type, around) { add(schema(type, around), to: &schemas) }
+            collect(type.types, around + [type], &schemas)
         }
     }
 
-    private mutating func schema(_ type: SourceType, _ around: Scope) -> ActivitySchema? {
-        shapes = 0
-        guard type.type("ContentState") != nil else {
-            note("\(type.name) has no ContentState", type.place)
-            return nil
-        }
-        let state = shape(.named(["ContentState"], arguments: [], type.place), around + [type])
-        guard case .structure(let members)? = structure(type, around) else { return nil }
-        switch state {
-        case .structure(let contentState):
-            return ActivitySchema(name: type.name, attributes: members, contentState: contentState)
-        case nil: return nil
+    private mutating func isActivity(_ type: SourceType, _ around: Scope) -> Bool {
+        switch type.kind {
+        case .protocol, .alias: return false
         default:
-            note("the ContentState of \(type.name) is no struct", type.place)
-            return nil
+            let ancestry = ancestry(of: type, around)
+            // Push SDKs declare their own protocols that refine ActivityAttributes.
+            return ancestry.names.contains("ActivityAttributes")
+                || (ancestry.unknown.contains { $0.hasSuffix("Attributes") } && type.type("ContentState") != nil)
         }
     }
 
-    mutating func note(_ problem: String, _ place: SourcePlace) {
-        let trouble = SourceTrouble(file: place.file, offset: place.offset, problem: problem)
-        if troubles.count < 64, !troubles.contains(trouble) { troubles.append(trouble) }
+    private mutating func schema(_ type: SourceType, _ around: Scope) -> ActivitySchema {
+        shapes = 0
+        subject = ("\(type.name).ContentState", type.type("ContentState")?.place ?? type.place)
+        let state =
+            type.type("ContentState") == nil
+            ? unchecked("it is not declared in these files")
+            : shape(.named(["ContentState"], arguments: [], type.place), around + [type])
+        subject = ("aps.attributes of \(type.name)", type.place)
+        let attributes = expand(type, around)
+        subject.name = type.name
+        return ActivitySchema(name: type.name, attributesType: attributes, contentStateType: state)
     }
 
-    // MARK: - Structs and enums
+    /// An app and its widget often each have a copy of the type.
+    private mutating func add(_ schema: ActivitySchema, to schemas: inout [ActivitySchema]) {
+        guard let index = schemas.firstIndex(where: { $0.name == schema.name }) else { return schemas.append(schema) }
+        schemas[index] = ActivitySchema(
+            name: schema.name, attributesType: common([schemas[index].attributesType, schema.attributesType]),
+            contentStateType: common([schemas[index].contentStateType, schema.contentStateType]))
+    }
 
-    /// The shape of a declared type; nil when something in it is not understood, which is noted.
-    mutating func declared(_ type: SourceType, _ around: Scope, _ use: SourcePlace) -> Shape? {
-        if type.isGeneric { return refuse("\(type.name) is generic", use) }
-        if let decoder = type.decoder { return refuse("init(from:) of \(type.name) is not understood", decoder) }
-        guard !expanding.contains(type.place) else { return refuse("\(type.name) contains itself", use) }
-        guard expanding.count < Self.depthMax else { return refuse("\(type.name) is nested too deeply", use) }
-        guard spend(type.weight) else { return nil }
+    /// The shape on which several declarations of one name agree.
+    mutating func common(_ shapes: [ValueType]) -> ValueType {
+        shapes.dropFirst().allSatisfy { $0 == shapes[0] }
+            ? shapes[0] : unchecked("the type has several declarations that differ").asOptional
+    }
+
+    // MARK: - Bounded descent
+
+    /// The shape of a type as it is spelled inside `scope`.
+    mutating func shape(_ spelling: TypeSpelling, _ scope: Scope) -> ValueType {
+        shapes += 1
+        effortLeft -= Self.shapeEffort + scope.count
+        guard shapes <= Self.shapesMax, depth < Self.depthMax, !isExhausted else {
+            return unchecked("the type is too large or nested too deeply").asOptional
+        }
+        depth += 1
+        defer { depth -= 1 }
+        return resolve(spelling, scope)
+    }
+
+    /// Resolves a generic argument. Each use copies it into the schema, so each use is charged its cost.
+    mutating func argument(_ spelling: TypeSpelling, _ scope: Scope) -> SourceType.Kind {
+        let before = (shapes: shapes, effort: effortLeft)
+        let shape = shape(spelling, scope)
+        let cost = (shapes: shapes - before.shapes, effort: before.effort - effortLeft)
+        guard cost.shapes <= Self.argumentShapesMax else {
+            return .parameter(unchecked("its generic argument is too large"), cost: (0, 0))
+        }
+        return .parameter(shape, cost: cost)
+    }
+
+    /// The shape of a declaration.
+    mutating func expand(_ type: SourceType, _ around: Scope) -> ValueType {
+        if case .parameter(let argument, let cost) = type.kind {
+            shapes += cost.shapes
+            effortLeft -= cost.effort
+            // Swift requires the key even if the argument is optional, which a schema cannot express.
+            return argument.isOptional ? partly(argument, "its generic argument is optional") : argument
+        }
+        guard !expanding.contains(type.place) else { return unchecked("\(type.name) is recursive") }
+        effortLeft -= type.types.reduce(type.weight) { $0 + $1.weight }
+        guard !isExhausted else { return .unchecked }
         expanding.append(type.place)
         defer { expanding.removeLast() }
-        switch type.kind {
-        case .structure: return structure(type, around)
-        case .enumeration: return enumeration(type, around)
-        case .alias(let spelling): return shape(spelling, around)
-        case .other(let word): return refuse("\(type.name) is a \(word)", use)
-        case .extension: return nil
+        return declared(type, around)
+    }
+
+    mutating func ancestry(of type: SourceType, _ around: Scope) -> SourceModule.Ancestry {
+        let ancestry = module.ancestry(of: type, around)
+        effortLeft -= ancestry.names.count
+        return ancestry
+    }
+
+    /// The shape of a property of the innermost type of `scope`.
+    mutating func shape(of property: SourceProperty, _ scope: Scope) -> ValueType {
+        let outer = subject
+        propertyDepth += 1
+        defer {
+            subject = outer
+            propertyDepth -= 1
         }
-    }
-
-    mutating func refuse(_ problem: String, _ place: SourcePlace) -> Shape? {
-        note(problem, place)
-        return nil
-    }
-
-    /// Counts work for all types together; false when it is too much, which is noted.
-    mutating func spend(_ effort: Int) -> Bool {
-        effortLeft -= effort
-        if effortLeft < 0 { note("the types are too large together", root.place) }
-        return effortLeft >= 0
-    }
-
-    /// Counts a shape; false when there are too many.
-    mutating func mayGrow(_ place: SourcePlace) -> Bool {
-        shapes += 1
-        if shapes > Self.shapesMax { note("the type is too large", place) }
-        return shapes <= Self.shapesMax
-    }
-
-    private mutating func structure(_ type: SourceType, _ around: Scope) -> Shape? {
-        if type.isGeneric { return refuse("\(type.name) is generic", type.place) }
-        if let decoder = type.decoder { return refuse("init(from:) of \(type.name) is not understood", decoder) }
-        guard let keys = codingKeys("CodingKeys", of: type) else { return nil }
-        var members: [Shape.Property] = []
-        var isWhole = true
-        for property in type.properties where property.isDecoded {
-            guard let key = keys.name(of: property.name) else { continue }
-            if let problem = property.problem {
-                note(problem, property.place)
-                isWhole = false
-            } else if let spelling = property.type, let shape = shape(spelling, around + [type]) {
-                members.append(Shape.Property(key, shape))
-            } else {
-                isWhole = false
-            }
+        subject = ("\(scope[scope.count - 1].name).\(property.name)", property.place)
+        if let problem = property.problem { return unchecked(problem).asOptional }
+        guard let type = property.type else { return needsAnnotation() }
+        guard !module.overloadsDecoding(of: type) else {
+            return unchecked("an extension of KeyedDecodingContainer may decode it").asOptional
         }
-        return isWhole ? .structure(members) : nil
+        return shape(type, scope)
     }
 
-    private mutating func enumeration(_ type: SourceType, _ around: Scope) -> Shape? {
-        guard !type.cases.isEmpty else { return refuse("\(type.name) has no cases", type.place) }
-        if type.parents.contains("String") { return strings(type) }
-        if type.parents.contains(where: { Shape.IntegerType(named: $0) != nil }) { return numbers(type) }
-        if let raw = type.parents.first(where: { ["Double", "Float", "Character"].contains($0) }) {
-            return refuse("\(type.name) has raw values of type \(raw)", type.place)
-        }
-        guard let keys = codingKeys("CodingKeys", of: type) else { return nil }
-        var cases: [Shape.Case] = []
-        for item in type.cases {
-            guard let values = associatedValues(item, type, around) else { return nil }
-            if let name = keys.name(of: item.name) { cases.append(Shape.Case(name, values)) }
-        }
-        return .cases(cases)
+    // MARK: - Warnings
+
+    mutating func unchecked(_ reason: String) -> ValueType {
+        warn("is not checked: \(reason)")
+        return .unchecked
     }
 
-    private mutating func associatedValues(
-        _ item: SourceCase, _ type: SourceType, _ around: Scope
-    ) -> [Shape.Property]? {
-        let capital = item.name.prefix(1).uppercased() + item.name.dropFirst()
-        guard let labels = codingKeys(capital + "CodingKeys", of: type) else { return nil }
-        var values: [Shape.Property] = []
-        for (index, value) in item.values.enumerated() {
-            guard let shape = shape(value.type, around + [type]) else { return nil }
-            if let label = labels.name(of: value.label ?? "_\(index)") { values.append(Shape.Property(label, shape)) }
-        }
-        return values
+    mutating func needsAnnotation() -> ValueType { unchecked("it needs a type annotation").asOptional }
+
+    mutating func partly(_ shape: ValueType, _ reason: String) -> ValueType {
+        warn("is only partly checked: \(reason)")
+        return shape
     }
 
-    private mutating func strings(_ type: SourceType) -> Shape? {
-        var names: [String] = []
-        for item in type.cases {
-            switch item.rawValue?.kind {
-            case nil: names.append(item.name)
-            case .string: names.append(item.rawValue?.text ?? "")
-            default: return refuse("the raw value of \(item.name) is no plain string", item.place)
-            }
-        }
-        return .enumeration(names)
-    }
-
-    private mutating func numbers(_ type: SourceType) -> Shape? {
-        var numbers: [Int64] = []
-        for item in type.cases {
-            guard let literal = item.rawValue else {
-                numbers.append((numbers.last ?? -1) &+ 1)
-                continue
-            }
-            let sign = item.isNegative ? "-" : ""
-            guard literal.kind == .number, let value = Int64(sign + literal.text.filter { $0 != "_" }) else {
-                return refuse("the raw value of \(item.name) is no plain number", item.place)
-            }
-            numbers.append(value)
-        }
-        return .numbers(numbers)
-    }
-
-    // MARK: - Coding keys
-
-    /// What properties are called in JSON.
-    private struct KeyNames {
-        /// Nil when there is no such enum: everything keeps its name.
-        var names: [String: String]?
-
-        /// Nil for what is not decoded.
-        func name(of property: String) -> String? { names.map { $0[property] } ?? property }
-    }
-
-    /// The keys that the type declares; nil when they are not understood, which is noted.
-    private mutating func codingKeys(_ name: String, of type: SourceType) -> KeyNames? {
-        guard let keys = type.type(name) else { return KeyNames() }
-        guard case .enumeration = keys.kind else {
-            note("\(name) of \(type.name) is no enum", keys.place)
-            return nil
-        }
-        guard spend(keys.weight) else { return nil }
-        var names: [String: String] = [:]
-        for item in keys.cases {
-            switch item.rawValue?.kind {
-            case nil: names[item.name] = item.name
-            case .string: names[item.name] = item.rawValue?.text
-            default:
-                note("the key of \(item.name) is no plain string", item.place)
-                return nil
-            }
-        }
-        return KeyNames(names: names)
+    mutating func warn(_ text: String) {
+        guard warnings.count < Self.warningsMax else { return }
+        let problem = String("\(subject.name) \(text)".prefix(400))
+        let warning = SourceTrouble(file: subject.place.file, offset: subject.place.offset, problem: problem)
+        if !warnings.contains(warning) { warnings.append(warning) }
     }
 }

@@ -2,6 +2,13 @@
 struct SourcePlace: Hashable {
     let file: Int
     let offset: Int
+    /// See `SourceToken.branch`.
+    var branch: Int = 0
+
+    /// Whether a build can contain `owner` but not this.
+    func isConditional(within owner: SourcePlace) -> Bool {
+        branch != 0 && (branch != owner.branch || file != owner.file)
+    }
 }
 
 /// A type as it is spelled.
@@ -13,6 +20,21 @@ indirect enum TypeSpelling {
     case dictionary(key: TypeSpelling, value: TypeSpelling)
     /// What no schema can be made of: a tuple, a function, …
     case other(String, SourcePlace)
+    /// The type of the initial value `Name(…)`.
+    case call(TypeSpelling, hasArguments: Bool)
+    /// The type of the initial value `Name.member`.
+    case member(String, of: TypeSpelling)
+
+    /// The name of the outermost type, ignoring optionals.
+    var name: String {
+        switch self {
+        case .named(let path, _, _): path.last { $0 != "Type" } ?? ""
+        case .optional(let inner), .call(let inner, _), .member(_, let inner): inner.name
+        case .array: "Array"
+        case .dictionary: "Dictionary"
+        case .other: ""
+        }
+    }
 }
 
 /// A stored property.
@@ -22,7 +44,8 @@ struct SourceProperty {
     var type: TypeSpelling?
     /// A constant with a value is never decoded.
     var isDecoded: Bool
-    /// Why no schema can be made of it.
+    var hasValue: Bool = false
+    /// Why it cannot be checked.
     var problem: String?
     let place: SourcePlace
 }
@@ -44,7 +67,11 @@ struct SourceType {
         case enumeration
         case alias(TypeSpelling)
         case `extension`
-        /// A class, an actor, a protocol.
+        case `class`
+        case `protocol`
+        /// A generic parameter with its argument.
+        case parameter(ValueType, cost: (shapes: Int, effort: Int))
+        /// An actor, a file, a module.
         case other(String)
     }
 
@@ -53,12 +80,22 @@ struct SourceType {
     var name: String
     /// Names of what it inherits from or conforms to.
     var parents: [String] = []
-    var isGeneric = false
+    /// Names in its `where` clause.
+    var constraints: [String] = []
+    var genericParameters: [String] = []
+    /// An attribute that may be a macro that generates a decoder.
+    var macro: String?
+    /// Computed properties by name.
+    var computed: [String: TypeSpelling] = [:]
+    var hasFailableInitializer: Bool = false
+    var hasRawValueInitializer: Bool = false
+    /// The types for which it declares `decode` or `decodeIfPresent`; `*` stands for a generic parameter.
+    var decodeOverloads: [String] = []
     var properties: [SourceProperty] = []
     var cases: [SourceCase] = []
     var types: [SourceType] = []
-    /// Where it declares `init(from:)`: then its JSON is its own affair.
-    var decoder: SourcePlace?
+    /// Its `init(from:)`. Branches of `#if` can declare several.
+    var decoders: [CustomDecoder] = []
     let place: SourcePlace
     /// For an extension: the path of what it extends.
     var extended: [String] = []
@@ -82,10 +119,18 @@ struct SourceType {
         guard let first = path.first else {
             parents += addition.parents
             types += addition.types
-            decoder = decoder ?? addition.decoder
+            decoders += addition.decoders
+            computed.merge(addition.computed) { first, _ in first }
+            hasFailableInitializer = hasFailableInitializer || addition.hasFailableInitializer
+            hasRawValueInitializer = hasRawValueInitializer || addition.hasRawValueInitializer
             return true
         }
-        guard let index = types.firstIndex(where: { $0.name == first }) else { return false }
-        return types[index].extend(path.dropFirst(), by: addition)
+        var target = [first]
+        if case .alias(.named(let aliased, _, _))? = type(first)?.kind, type(aliased[0]) != nil { target = aliased }
+        var found = false
+        for index in types.indices where types[index].name == target[0] {
+            if types[index].extend(target.dropFirst() + path.dropFirst(), by: addition) { found = true }
+        }
+        return found
     }
 }

@@ -1,8 +1,9 @@
 /// Stored properties and cases.
 extension SourceParser {
     /// Attributes that do not change what is decoded.
-    private static let harmless: Set<String> = [
+    static let harmless: Set<String> = [
         "available", "MainActor", "objc", "usableFromInline", "inlinable", "preconcurrency", "backDeployed",
+        "frozen", "objcMembers", "nonobjc", "dynamicMemberLookup", "propertyWrapper", "_spi", "_documentation",
     ]
 
     /// `let a, b: Int`, `var c = 5 { didSet { … } }`.
@@ -13,83 +14,94 @@ extension SourceParser {
         repeat {
             let start = place
             guard token.isName else {
-                found.append(problem("", start, "a pattern: declare each property by itself"))
-                if token.isMark("(") { try skipBalanced() }
-                try skipExpression()
+                found += try pattern()
                 continue
             }
             let name = token.text
             advance()
-            if let property = try property(name, isConstant, start) { found.append(property) }
+            if let property = try property(name, isConstant, start, &scope.computed) { found.append(property) }
         } while take(",")
-        guard prefix.modifiers.isDisjoint(with: ["static", "class"]) else { return }
+        guard prefix.modifiers.isDisjoint(with: ["static", "class", "lazy"]) else { return }
         fillTypes(&found)
-        judge(&found, prefix)
+        if let wrapper = prefix.customAttribute {
+            for index in found.indices { found[index].problem = "@\(wrapper) can change how it is decoded" }
+        }
         scope.properties += found
     }
 
-    private func problem(_ name: String, _ place: SourcePlace, _ text: String) -> SourceProperty {
-        SourceProperty(name: name, type: nil, isDecoded: true, problem: text, place: place)
+    /// `var (a, b) = (1, 2)`.
+    private mutating func pattern() throws(SourceTrouble) -> [SourceProperty] {
+        let (first, start) = (index, place)
+        if token.isMark("(") { try skipBalanced() }
+        let names = tokens[first..<index].filter(\.isName)
+        try skipExpression()
+        return names.map {
+            SourceProperty(name: $0.text, isDecoded: true, problem: "it is declared in a tuple pattern", place: start)
+        }
     }
 
-    /// Nil for a computed one.
+    /// Nil for a computed one, which is added to `computed`.
     private mutating func property(
-        _ name: String, _ isConstant: Bool, _ start: SourcePlace
+        _ name: String, _ isConstant: Bool, _ start: SourcePlace, _ computed: inout [String: TypeSpelling]
     ) throws(SourceTrouble) -> SourceProperty? {
         var property = SourceProperty(name: name, type: nil, isDecoded: true, problem: nil, place: start)
-        if take(":") { property.type = try spelling(depth: 0) }
-        var hasValue = false
+        if take(":") { property.type = try declaredType() }
         if token.isMark("="), !ahead().isMark("=") {
             advance()
-            hasValue = true
-            let literal = token.isMark("-") && ahead().kind == .number ? 1 : 0
-            let first = ahead(literal)
-            let after = ahead(literal + 1)
-            let wasAlone = after.startsLine || [";", ",", "}"].contains { after.isMark($0) }
-            if property.type == nil { property.type = wasAlone ? literalType(first) : nil }
+            property.hasValue = true
+            var value = self
             try skipExpression()
+            if property.type == nil, let type = value.inferredType(), value.index == index { property.type = type }
         }
-        property.isDecoded = !(isConstant && hasValue)
+        property.isDecoded = !(isConstant && property.hasValue)
         if token.isMark("{") {
-            let isStored = ahead().isWord("willSet") || ahead().isWord("didSet")
+            let isStored = isAccessors || property.hasValue
             try skipBalanced()
-            guard isStored || hasValue else { return nil }
+            guard isStored else {
+                computed[name] = property.type
+                return nil
+            }
         }
         return property
     }
 
-    private func literalType(_ token: SourceToken) -> TypeSpelling? {
-        let name: String? =
-            switch token.kind {
-            case .string, .complexString: "String"
-            case .number: token.text.contains(".") ? "Double" : "Int"
-            case .word where token.text == "true" || token.text == "false": "Bool"
-            default: nil
-            }
-        return name.map { .named([$0], arguments: [], SourcePlace(file: file, offset: token.offset)) }
+    /// Reads a literal, `Name(…)` or `Name.member`. The result holds only if that is the whole expression.
+    private mutating func inferredType() -> TypeSpelling? {
+        let start = place
+        _ = take("-")
+        if let name = literalType {
+            advance()
+            return .named([name], arguments: [], start)
+        }
+        guard let type = try? spelling(depth: 0) else { return nil }
+        guard token.isMark("(") else {
+            guard case .named(let path, let arguments, _) = type, path.count > 1 else { return nil }
+            return .member(path[path.count - 1], of: .named(Array(path.dropLast()), arguments: arguments, start))
+        }
+        let hasArguments = !ahead().isMark(")")
+        guard (try? skipBalanced()) != nil else { return nil }
+        if type.name == "UUID", take(sequence: [".", "uuidString"]) { return .named(["String"], arguments: [], start) }
+        return take("!") ? type : .call(type, hasArguments: hasArguments)
+    }
+
+    private var literalType: String? {
+        switch token.kind {
+        case .string, .complexString: return "String"
+        case .number:
+            let marks = token.text.hasPrefix("0x") ? "pP" : ".eE"
+            return token.text.contains { marks.contains($0) } ? "Double" : "Int"
+        default: return token.isWord("true") || token.isWord("false") ? "Bool" : nil
+        }
     }
 
     /// In `let a, b: Int` the type of `b` is that of `a` too.
     private func fillTypes(_ properties: inout [SourceProperty]) {
         var type: TypeSpelling?
         for index in properties.indices.reversed() {
-            if properties[index].type == nil, properties[index].isDecoded, properties[index].problem == nil {
+            if properties[index].type == nil, !properties[index].hasValue {
                 properties[index].type = type
             } else {
                 type = properties[index].type
-            }
-        }
-    }
-
-    private func judge(_ properties: inout [SourceProperty], _ prefix: Prefix) {
-        let wrapper = prefix.attributes.first { !Self.harmless.contains($0) }
-        for index in properties.indices where properties[index].problem == nil {
-            if let wrapper {
-                properties[index].problem = "@\(wrapper): a property wrapper may change what is decoded"
-            } else if prefix.modifiers.contains("lazy") {
-                properties[index].problem = "lazy properties are not understood"
-            } else if properties[index].type == nil, properties[index].isDecoded {
-                properties[index].problem = "write the type of \(properties[index].name): its value does not tell it"
             }
         }
     }
@@ -99,7 +111,7 @@ extension SourceParser {
         advance()
         repeat {
             let start = place
-            guard token.isName else { throw trouble("a case without name") }
+            guard token.isName else { throw trouble("expected a case name") }
             let name = token.text
             advance()
             let values = token.isMark("(") ? try associatedValues() : []
@@ -119,7 +131,7 @@ extension SourceParser {
         var values: [(label: String?, type: TypeSpelling)] = []
         advance()
         while !token.isMark(")") {
-            guard token.kind != .end else { throw trouble("a bracket that is not closed") }
+            guard token.kind != .end else { throw trouble("unclosed bracket") }
             var label: String?
             if token.isName, ahead().isMark(":") {
                 label = token.text == "_" ? nil : token.text
@@ -129,9 +141,9 @@ extension SourceParser {
                 label = token.text == "_" ? nil : token.text
                 for _ in 0..<3 { advance() }
             }
-            values.append((label, try spelling(depth: 0)))
+            values.append((label, try declaredType()))
             if take("=") { try skipExpression(inBrackets: true) }
-            guard take(",") || token.isMark(")") else { throw trouble("this associated value is not understood") }
+            guard take(",") || token.isMark(")") else { throw trouble("expected ',' or ')' after an associated value") }
         }
         advance()
         return values

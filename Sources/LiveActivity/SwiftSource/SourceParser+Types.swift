@@ -1,5 +1,16 @@
 /// Types as they are spelled.
 extension SourceParser {
+    /// Parses the type in a declaration. Unsupported syntax affects only that declaration.
+    mutating func declaredType() throws(SourceTrouble) -> TypeSpelling {
+        let (first, start) = (index, place)
+        if let type = try? spelling(depth: 0) { return type }
+        index = first
+        while token.kind != .end, index == first || !token.startsLine, !"={};)".contains(where: token.isMark) {
+            if token.isMark("(") || token.isMark("[") { try skipBalanced() } else { advance() }
+        }
+        return .other("this type syntax", start)
+    }
+
     /// Parses one type. An unknown form is skipped and returned as `other`.
     mutating func spelling(depth: Int) throws(SourceTrouble) -> TypeSpelling {
         guard depth < Self.depthMax else { throw trouble("the type is nested too deeply") }
@@ -13,6 +24,10 @@ extension SourceParser {
             // More than one mean the same, and what is nested a million deep ends the process.
             if case .optional = type {} else { type = .optional(type) }
             advance()
+        }
+        while token.isWord("async") || token.isWord("throws"), !token.startsLine {
+            advance()
+            if token.isMark("(") { try skipBalanced() }
         }
         if token.isMark("-"), ahead().isMark(">") {
             advance()
@@ -34,17 +49,17 @@ extension SourceParser {
         if take("[") {
             let first = try spelling(depth: depth + 1)
             if take("]") { return .array(first) }
-            guard take(":") else { throw trouble("this type is not understood") }
+            guard take(":") else { throw trouble("expected a type") }
             let value = try spelling(depth: depth + 1)
-            guard take("]") else { throw trouble("this type is not understood") }
+            guard take("]") else { throw trouble("expected a type") }
             return .dictionary(key: first, value: value)
         }
-        guard token.isName else { throw trouble("this type is not understood") }
+        guard token.isName else { throw trouble("expected a type") }
         if token.isWord("any") || token.isWord("some") {
             let word = token.text
             advance()
             _ = try spelling(depth: depth + 1)
-            return .other("an \(word) type", start)
+            return .other("a type with '\(word)'", start)
         }
         return try named(start, depth)
     }
@@ -53,13 +68,13 @@ extension SourceParser {
         var path: [String] = []
         var arguments: [TypeSpelling] = []
         repeat {
-            guard token.isName else { throw trouble("this type is not understood") }
+            guard token.isName else { throw trouble("expected a type") }
             path.append(token.text)
             advance()
             if token.isMark("<"), token.touches {
                 advance()
                 repeat { arguments.append(try spelling(depth: depth + 1)) } while take(",")
-                guard take(">") else { throw trouble("this type is not understood") }
+                guard take(">") else { throw trouble("expected a type") }
             }
         } while takeDot()
         return .named(path, arguments: arguments, start)

@@ -12,10 +12,13 @@ struct SourceParser {
     struct Prefix {
         var attributes: [String] = []
         var modifiers: Set<String> = []
+
+        /// The first attribute that may be a property wrapper or a macro.
+        var customAttribute: String? { attributes.first { !SourceParser.harmless.contains($0) } }
     }
 
     let file: Int
-    private let tokens: [SourceToken]
+    let tokens: [SourceToken]
     var index = 0
 
     init(tokens: [SourceToken], file: Int) {
@@ -24,7 +27,7 @@ struct SourceParser {
     }
 
     var token: SourceToken { tokens[index] }
-    var place: SourcePlace { SourcePlace(file: file, offset: token.offset) }
+    var place: SourcePlace { SourcePlace(file: file, offset: token.offset, branch: token.branch) }
 
     /// The token after; `end` for ever at the end.
     func ahead(_ count: Int = 1) -> SourceToken { tokens[min(index + count, tokens.count - 1)] }
@@ -37,16 +40,23 @@ struct SourceParser {
         return true
     }
 
+    /// Consumes these tokens if all of them come next.
+    mutating func take(sequence texts: [String]) -> Bool {
+        guard texts.indices.allSatisfy({ ahead($0).text == texts[$0] }) else { return false }
+        for _ in texts { advance() }
+        return true
+    }
+
     func trouble(_ problem: String) -> SourceTrouble {
         SourceTrouble(file: file, offset: token.offset, problem: problem)
     }
 
-    /// The whole file as the members of a type without name.
+    /// The whole file as the members of expected a type name.
     mutating func parseFile() throws(SourceTrouble) -> SourceType {
         var scope = SourceType(kind: .other("file"), name: "", place: place)
         while token.kind != .end {
             // A stray brace at the outermost level closes nothing.
-            if token.isMark("}") { throw trouble("a brace that closes nothing") }
+            if token.isMark("}") { throw trouble("unmatched '}'") }
             try declaration(&scope, depth: 0)
         }
         return scope
@@ -61,14 +71,17 @@ struct SourceParser {
             return
         }
         switch token.text {
-        case "struct": try type(.structure, &scope, depth)
-        case "enum": try type(.enumeration, &scope, depth)
-        case "class", "actor", "protocol": try type(.other(token.text), &scope, depth)
-        case "extension": try type(.extension, &scope, depth)
+        case "struct": try type(.structure, prefix, &scope, depth)
+        case "enum": try type(.enumeration, prefix, &scope, depth)
+        case "class": try type(.class, prefix, &scope, depth)
+        case "protocol": try type(.protocol, prefix, &scope, depth)
+        case "actor" where ahead().isName: try type(.other(token.text), prefix, &scope, depth)
+        // `extension [Item]` declares nothing that a schema can name; its brackets and body are skipped.
+        case "extension" where ahead().isName: try type(.extension, prefix, &scope, depth)
         case "typealias": try alias(&scope)
         case "let", "var": try properties(prefix, &scope)
-        case "case": try cases(&scope)
-        case "func", "init", "subscript", "deinit": try function(prefix, &scope)
+        case "case" where depth > 0: try cases(&scope)
+        case "func", "init", "subscript", "deinit": try function(&scope)
         case "import": skipLine()
         default: advance()
         }
@@ -86,6 +99,7 @@ struct SourceParser {
                     advance()
                     advance()
                 }
+                if token.touches { _ = genericParameters() }
                 if token.isMark("("), token.touches { try skipBalanced() }
             } else if token.kind == .word, Self.modifiers.contains(token.text) || isClassModifier {
                 prefix.modifiers.insert(token.text)
@@ -102,10 +116,12 @@ struct SourceParser {
         token.text == "class" && ["func", "var", "let"].contains(ahead().text) && ahead().kind == .word
     }
 
-    private mutating func type(_ kind: SourceType.Kind, _ scope: inout SourceType, _ depth: Int) throws(SourceTrouble) {
+    private mutating func type(_ kind: SourceType.Kind, _ prefix: Prefix, _ scope: inout SourceType, _ depth: Int)
+        throws(SourceTrouble)
+    {
         guard depth < Self.depthMax else { throw trouble("types are nested too deeply") }
         advance()
-        guard token.isName else { throw trouble("a type without name") }
+        guard token.isName else { throw trouble("expected a type name") }
         var path = [token.text]
         var type = SourceType(kind: kind, name: token.text, place: place)
         advance()
@@ -115,19 +131,48 @@ struct SourceParser {
         }
         type.name = path[path.count - 1]
         type.extended = path
-        type.isGeneric = token.isMark("<")
-        while token.kind != .end, !token.isMark("{") {
-            // Everything up to the body: generic parameters, parents, where clauses.
-            if token.isName { type.parents.append(token.text) }
-            if token.isMark("(") { try skipBalanced() } else { advance() }
-        }
+        type.macro = prefix.customAttribute
+        type.genericParameters = genericParameters()
+        try inheritance(&type)
         guard take("{") else { throw trouble("\(type.name) has no body") }
         while !token.isMark("}") {
-            guard token.kind != .end else { throw trouble("\(type.name) does not end") }
+            guard token.kind != .end else { throw trouble("\(type.name) has no closing '}'") }
             try declaration(&type, depth: depth + 1)
         }
         advance()
         scope.types.append(type)
+    }
+
+    /// Reads `<A, B: P>` and returns A and B.
+    private mutating func genericParameters() -> [String] {
+        guard token.isMark("<") else { return [] }
+        var names: [String] = []
+        var depth = 0
+        repeat {
+            if token.isMark("<") { depth += 1 }
+            if token.isMark(">") { depth -= 1 }
+            if depth == 1, token.isMark("<") || token.isMark(",") { names.append(ahead().text) }
+            advance()
+        } while depth > 0 && token.kind != .end && !token.isMark("{")
+        return names
+    }
+
+    /// Reads the inheritance list and the `where` clause.
+    private mutating func inheritance(_ type: inout SourceType) throws(SourceTrouble) {
+        var isConstraint = false
+        while token.kind != .end, !token.isMark("{") {
+            if take("@") || token.isWord("nonisolated") || ahead().isMark(".") {
+                advance()
+                continue
+            }
+            if token.isWord("where") {
+                isConstraint = true
+            } else if token.isName {
+                if isConstraint { type.constraints.append(token.text) } else { type.parents.append(token.text) }
+            }
+            if token.isMark("(") { try skipBalanced() } else { advance() }
+            _ = genericParameters()
+        }
     }
 
     private mutating func alias(_ scope: inout SourceType) throws(SourceTrouble) {
@@ -135,23 +180,50 @@ struct SourceParser {
         let start = place
         let name = token.text
         advance()
+        let parameters = genericParameters()
         guard take("=") else { return skipLine() }
-        scope.types.append(SourceType(kind: .alias(try spelling(depth: 0)), name: name, place: start))
+        let first = index
+        var alias = SourceType(kind: .alias(try declaredType()), name: name, place: start)
+        alias.genericParameters = parameters
+        // Conforming to an alias of `P & Q` conforms to both.
+        alias.parents = tokens[first..<index].filter(\.isName).map(\.text)
+        scope.types.append(alias)
     }
 
-    /// Skips a function; notes `init(from:)`.
-    private mutating func function(_ prefix: Prefix, _ scope: inout SourceType) throws(SourceTrouble) {
+    /// Skips a function, noting those that affect decoding.
+    private mutating func function(_ scope: inout SourceType) throws(SourceTrouble) {
         let start = place
-        if token.text == "init" {
-            var look = 1
-            if ahead(look).isMark("?") || ahead(look).isMark("!") { look += 1 }
-            if ahead(look).isMark("("), ahead(look + 1).isWord("from") { scope.decoder = start }
-        }
+        let isInitializer = token.isWord("init")
+        let isOverload = ahead().isWord("decode") || ahead().isWord("decodeIfPresent")
         advance()
+        if isOverload { advance() }
+        if isInitializer, take("?") || take("!") { scope.hasFailableInitializer = true }
+        let generics = isInitializer || isOverload ? genericParameters() : []
+        let parameter = firstParameter()
         while token.kind != .end, !token.isMark("{"), !token.isMark("}") {
             if token.isMark("(") || token.isMark("[") { try skipBalanced() } else { advance() }
         }
+        let body = index
         if token.isMark("{") { try skipBalanced() }
+        if case .protocol = scope.kind { return }
+        guard let parameter else { return }
+        if isOverload { scope.decodeOverloads.append(generics.contains(parameter.type) ? "*" : parameter.type) }
+        if isInitializer, parameter.label == "rawValue" { scope.hasRawValueInitializer = true }
+        if isInitializer, parameter.label == "from", parameter.type.hasSuffix("Decoder") {
+            scope.decoders.append(CustomDecoder(body: tokens[body..<index], argument: parameter.name, place: start))
+        }
+    }
+
+    private func firstParameter() -> (label: String, name: String, type: String)? {
+        var parser = self
+        guard parser.take("("), parser.token.isName else { return nil }
+        let label = parser.token.text
+        if parser.ahead().isName { parser.advance() }
+        let name = parser.token.text
+        parser.advance()
+        guard parser.take(":") else { return nil }
+        if parser.token.isWord("any") { parser.advance() }
+        return (label, name, (try? parser.spelling(depth: 0))?.name ?? "")
     }
 
     // MARK: - Skipping
@@ -162,7 +234,7 @@ struct SourceParser {
 
     /// From an opening bracket to after the one that closes it.
     mutating func skipBalanced() throws(SourceTrouble) {
-        let start = trouble("a bracket that is not closed")
+        let start = trouble("unclosed bracket")
         var open: [Character] = []
         repeat {
             guard token.kind != .end else { throw start }
@@ -172,7 +244,7 @@ struct SourceParser {
                 case "[": open.append("]")
                 case "{": open.append("}")
                 case ")", "]", "}":
-                    guard open.popLast() == character else { throw trouble("a bracket that closes another one") }
+                    guard open.popLast() == character else { throw trouble("mismatched bracket") }
                 default: break
                 }
             }

@@ -10,6 +10,7 @@ struct SourceToken: Hashable {
         case string
         /// A string literal with escapes or interpolation, whose contents are not read.
         case complexString
+        case regex
         /// One character of punctuation.
         case mark
         case end
@@ -23,6 +24,8 @@ struct SourceToken: Hashable {
     let startsLine: Bool
     /// Whether it stands right behind the token before.
     let touches: Bool
+    /// The innermost `#if` branch around it that depends on the build; 0 if there is none.
+    var branch: Int = 0
 
     func isMark(_ character: Character) -> Bool { kind == .mark && text.first == character }
 

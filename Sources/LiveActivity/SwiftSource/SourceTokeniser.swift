@@ -4,22 +4,35 @@ struct SourceTokeniser {
         "if", "elseif", "else", "endif", "sourceLocation", "warning", "error",
     ]
 
+    private static let operandMarks: Set<String> = ["=", "(", ",", ":", "[", "{"]
+
     private let bytes: [UInt8]
     private let file: Int
     private var place = 0
     private var startsLine = true
     private var touches = false
+    private var conditions: BuildConditions = BuildConditions()
+    /// Whether an expression starts here, so that a slash opens a regex literal.
+    private var expectsOperand: Bool = false
 
     private init(_ bytes: [UInt8], file: Int) {
         self.bytes = bytes
         self.file = file
     }
 
-    /// All tokens of a file, the last one `end`. Both branches of conditional compilation are read.
+    /// All tokens of a file, the last one `end`. Branches of `#if` that iOS never compiles are dropped.
     static func tokens(of bytes: [UInt8], file: Int) throws(SourceTrouble) -> [SourceToken] {
         var tokeniser = SourceTokeniser(bytes, file: file)
         var tokens: [SourceToken] = []
-        while let token = try tokeniser.next() { tokens.append(token) }
+        // Another encoding is harmless in comments, but would change a name or a string.
+        let isValid = String(validating: bytes, as: UTF8.self) != nil
+        while let token = try tokeniser.next() {
+            guard isValid || tokeniser.isUTF8(from: token.offset) else {
+                throw tokeniser.trouble(token.offset, "the text is not UTF-8; save the file as UTF-8")
+            }
+            tokeniser.expectsOperand = token.kind == .mark ? operandMarks.contains(token.text) : token.isWord("return")
+            if tokeniser.conditions.mayCompile { tokens.append(token) }
+        }
         tokens.append(
             SourceToken(kind: .end, text: "", offset: bytes.count, startsLine: true, touches: false))
         return tokens
@@ -38,9 +51,18 @@ struct SourceTokeniser {
             var hashes = 0
             while peek(hashes) == UInt8(ascii: "#") { hashes += 1 }
             if peek(hashes) == UInt8(ascii: "\"") { return try string(start, hashes: hashes) }
+            if peek(hashes) == UInt8(ascii: "/") {
+                guard skipRegex(hashes: hashes) else { throw trouble(start, "unterminated regex literal") }
+                return token(.regex, start..<place, start)
+            }
+        case UInt8(ascii: "/") where expectsOperand && peek(1) != 0x20 && peek(1) != UInt8(ascii: ")"):
+            if skipRegex(hashes: 0) { return token(.regex, start..<place, start) }
+        case 0x1B: throw trouble(start, "found a terminal color code; remove it")
+        case 0xE2 where peek(1) == 0x80 && (0x9C...0x9E).contains(peek(2) ?? 0):
+            throw trouble(start, "found a typographic quote; replace it with \"")
         case UInt8(ascii: "0")...UInt8(ascii: "9"): return number(start)
         case _ where Self.isLetter(byte):
-            while let byte = peek(), Self.isLetter(byte) || Self.isDigit(byte) { place += 1 }
+            while let byte = peek(), Self.isLetter(byte) || Self.isDigit(byte), unicodeSpaceBytes == 0 { place += 1 }
             return token(.word, start..<place, start)
         default: break
         }
@@ -51,8 +73,10 @@ struct SourceTokeniser {
     private func token(_ kind: SourceToken.Kind, _ range: Range<Int>, _ start: Int) -> SourceToken {
         SourceToken(
             kind: kind, text: String(decoding: bytes[range], as: UTF8.self), offset: start, startsLine: startsLine,
-            touches: touches)
+            touches: touches, branch: conditions.branch)
     }
+
+    private func isUTF8(from start: Int) -> Bool { String(validating: bytes[start..<place], as: UTF8.self) != nil }
 
     private func peek(_ ahead: Int = 0) -> UInt8? {
         place + ahead < bytes.count ? bytes[place + ahead] : nil
@@ -87,9 +111,24 @@ struct SourceTokeniser {
             try skipComment()
             return true
         case UInt8(ascii: "#") where startsLine && isDirective:
+            let start = place
             skipLine()
+            conditions.apply(String(decoding: bytes[start..<place], as: UTF8.self))
             return true
-        default: return false
+        default:
+            let count = unicodeSpaceBytes
+            place += count
+            return count > 0
+        }
+    }
+
+    /// The length of a no-break, typographic or zero-width space or a byte order mark; 0 for anything else.
+    private var unicodeSpaceBytes: Int {
+        guard let first = peek(), first >= 0x80 else { return 0 }
+        return switch (first, peek(1) ?? 0, peek(2) ?? 0) {
+        case (0xC2, 0xA0, _): 2
+        case (0xE2, 0x80, 0x80...0x8B), (0xE2, 0x80, 0xAF), (0xE3, 0x80, 0x80), (0xEF, 0xBB, 0xBF): 3
+        default: 0
         }
     }
 
@@ -107,7 +146,7 @@ struct SourceTokeniser {
         let start = place
         var depth = 0
         repeat {
-            guard let byte = peek() else { throw trouble(start, "the comment does not end") }
+            guard let byte = peek() else { throw trouble(start, "unterminated comment") }
             if byte == UInt8(ascii: "/"), peek(1) == UInt8(ascii: "*") {
                 depth += 1
                 place += 2
@@ -130,9 +169,22 @@ struct SourceTokeniser {
     private mutating func quoted(_ start: Int) throws(SourceTrouble) -> SourceToken {
         place += 1
         while let byte = peek(), byte != UInt8(ascii: "`"), byte != 0x0A { place += 1 }
-        guard peek() == UInt8(ascii: "`") else { throw trouble(start, "the name in backticks does not end") }
+        guard peek() == UInt8(ascii: "`") else { throw trouble(start, "missing closing backtick") }
         place += 1
         return token(.quoted, start + 1..<place - 1, start)
+    }
+
+    /// Skips `/…/` or `#/…/#`. Returns false, without moving, if it is not closed.
+    private mutating func skipRegex(hashes: Int) -> Bool {
+        var length = hashes + 1
+        while let byte = peek(length), hashes > 0 || byte != 0x0A {
+            length += byte == UInt8(ascii: "\\") ? 2 : 1
+            if byte == UInt8(ascii: "/"), (0..<hashes).allSatisfy({ peek(length + $0) == UInt8(ascii: "#") }) {
+                place += length + hashes
+                return true
+            }
+        }
+        return false
     }
 
     private mutating func number(_ start: Int) -> SourceToken {
@@ -140,7 +192,8 @@ struct SourceTokeniser {
             let isFraction =
                 byte == UInt8(ascii: ".") && peek(1).map(Self.isDigit) ?? false
                 && !bytes[start..<place].contains(UInt8(ascii: "."))
-            guard Self.isDigit(byte) || Self.isLetter(byte) || isFraction else { break }
+            let isExponentSign = (byte == 0x2B || byte == 0x2D) && bytes[place - 1] | 0x20 == UInt8(ascii: "e")
+            guard byte < 0x80, Self.isDigit(byte) || Self.isLetter(byte) || isFraction || isExponentSign else { break }
             place += 1
         }
         return token(.number, start..<place, start)
@@ -154,7 +207,7 @@ struct SourceTokeniser {
         let contents = place
         var isComplex = isLong
         while true {
-            guard let byte = peek(), isLong || byte != 0x0A else { throw trouble(start, "the string does not end") }
+            guard let byte = peek(), isLong || byte != 0x0A else { throw trouble(start, "unterminated string") }
             if byte == UInt8(ascii: "\""), endsString(quotes: quotes, hashes: hashes) { break }
             if byte == UInt8(ascii: "\\"), isEscape(hashes) {
                 isComplex = true
@@ -183,7 +236,7 @@ struct SourceTokeniser {
         var depth = 0
         var isInString = false
         repeat {
-            guard let byte = peek() else { throw trouble(start, "the string does not end") }
+            guard let byte = peek() else { throw trouble(start, "unterminated string") }
             switch byte {
             case UInt8(ascii: "\\") where isInString: place += 1
             case UInt8(ascii: "\""): isInString.toggle()

@@ -2,12 +2,11 @@ public import Codes
 
 /// Makes schemas from the `ActivityAttributes` types of an app's Swift source, as `Codable` synthesises their decoding.
 ///
-/// Understood: structs with stored properties, optionals, arrays, sets, dictionaries, `ClosedRange`, nested structs,
-/// enums of `String` or `Int` or with associated values, `CodingKeys` with string values, type aliases, extensions that
-/// add types, default values, several files. Everything else that a schema would need is named with its place.
+/// A part whose decoding cannot be derived from the source is left unchecked, with a warning. See
+/// Docs/Reference/Lint.md.
 public enum SwiftSource {
     /// Most bytes of one file.
-    public static let bytesMax = 1_048_576
+    public static let bytesMax = 16_777_216
 
     /// One file.
     public struct File: Sendable {
@@ -24,10 +23,12 @@ public enum SwiftSource {
 
     /// What was found.
     public struct Reading: Sendable {
-        /// Types without any fault, in the order of the source.
+        /// The types, in the order of the source.
         public let schemas: [ActivitySchema]
-        /// What is not understood, each with file:line:column.
+        /// Errors that make the result unusable, such as broken syntax, each with file:line:column.
         public let faults: [Fault]
+        /// The parts that the schemas do not check, each with file:line:column.
+        public let warnings: [Fault]
     }
 
     /// Reads files that belong together. Takes any bytes.
@@ -35,6 +36,7 @@ public enum SwiftSource {
     /// Types that repeat types make gigabytes of a short source. `effortMax` bounds that for all of them together; it
     /// is counted roughly in bytes of the schema.
     public static func read(_ files: [File], effortMax: Int = .max) -> Reading {
+        let files = files.map { File(name: $0.name, bytes: SavedText($0.bytes).bytes) }
         var root = SourceType(kind: .other("module"), name: "", place: SourcePlace(file: 0, offset: 0))
         var troubles: [SourceTrouble] = []
         for (index, file) in files.enumerated() {
@@ -47,43 +49,23 @@ public enum SwiftSource {
                 root.types += try parser.parseFile().types
             } catch { troubles.append(error) }
         }
-        applyExtensions(to: &root)
-        var maker = SchemaMaker(root: root, effortMax: effortMax)
+        var maker = SchemaMaker(SourceModule(root), effortMax: effortMax)
         let schemas = maker.schemas()
-        troubles += maker.troubles
-        var faults = troubles.map { fault($0, files) }
+        if maker.isExhausted {
+            troubles.append(SourceTrouble(file: 0, offset: 0, problem: "the types are too large together"))
+        }
+        var faults = troubles.map { fault(.sourceNotUnderstood, $0, files) }
         if faults.isEmpty, schemas.isEmpty {
             let names = files.map(\.name).joined(separator: ", ")
             faults.append(Fault(.sourceWithoutAttributes, at: names))
         }
-        return Reading(schemas: schemas, faults: faults)
+        return Reading(
+            schemas: schemas, faults: faults, warnings: maker.warnings.map { fault(.sourceUnchecked, $0, files) })
     }
 
-    /// Extensions of extensions' types may come in any order: as long as one finds its type, the others are tried
-    /// again. Extensions of types that are not declared here are none of ours.
-    private static func applyExtensions(to root: inout SourceType) {
-        var waiting = root.types.filter(\.isExtension)
-        root.types.removeAll(where: \.isExtension)
-        var progress = true
-        while progress {
-            progress = false
-            waiting.removeAll { addition in
-                let found = root.extend(addition.extended[...], by: addition)
-                progress = progress || found
-                return found
-            }
-        }
-    }
-
-    private static func fault(_ trouble: SourceTrouble, _ files: [File]) -> Fault {
+    private static func fault(_ code: Code, _ trouble: SourceTrouble, _ files: [File]) -> Fault {
         let file = files[trouble.file]
         let place = JSONLocation(of: trouble.offset, in: file.bytes.span)
-        return Fault(.sourceNotUnderstood, trouble.problem, at: "\(file.name):\(place)")
-    }
-}
-
-extension SourceType {
-    fileprivate var isExtension: Bool {
-        if case .extension = kind { true } else { false }
+        return Fault(code, trouble.problem, at: "\(file.name):\(place)")
     }
 }

@@ -11,13 +11,12 @@ enum LintCommand {
     private static let linesFileBytesMax = 268_435_456
 
     static let command = Command(
-        "lint", "Find what APNs refuses or the device drops.",
+        "lint", "Check payloads before you send them.",
         details: """
-            Each FILE holds one payload, JSON with `aps`; - reads standard input. A file that ends in .ndjson, or any \
-            with --ndjson, holds one payload in each line. Ends with 65 when there is any error; warnings and infos do \
-            not fail. With --schema, content-state and attributes are decoded as the device does: make a schema from \
-            the app's source with `carillon schema`. Give all headers of the request with --header, or none. Every \
-            rule: Docs/Reference/Lint.md.
+            Each FILE contains one JSON payload, or one per line with --ndjson or in a .ndjson or .jsonl file. \
+            Exits with status 65 if there are errors. With --schema, content-state and attributes are checked against \
+            the app's Swift types; generate the schema with `carillon schema`. If you use --header, pass every header \
+            of the request. Docs/Reference/Lint.md lists the rules.
             """,
         arguments: [
             CommandArgument("FILE", "Payloads, or - for standard input.", repeated: true, path: true)
@@ -25,44 +24,49 @@ enum LintCommand {
         options: [
             .word(
                 "kind", ["device", "start", "broadcast"],
-                "Where it is sent: to an update token, a push-to-start token, a channel."
+                "The destination: an update token, a push-to-start token or a channel."
             )
             .required(),
-            .path("schema", "FILE", "The app's types, as `carillon schema` prints them."),
-            .text("attributes-type", "NAME", "The type that the payloads are of, when the schema has several."),
-            .text("now", "TIME", "Judge dates as of this time: seconds since 1970, or 2026-09-21T14:13:20Z."),
-            .text("last-timestamp", "TIME", "The timestamp sent last; the payload's must be above it."),
+            .path("schema", "FILE", "The schema file, from `carillon schema`."),
+            .text("attributes-type", "NAME", "The type to check against, if the schema has several."),
+            .text("now", "TIME", "Check dates against this time: Unix seconds, or 2026-09-21T14:13:20Z."),
+            .text("last-timestamp", "TIME", "The previous timestamp; the payload's must be later."),
             .flag(
                 "sequence",
-                "All payloads are of one activity or channel, in order: each timestamp must be above the one before."),
+                "Treat the payloads as one stream, whose timestamps must increase."),
             .integer("attributes-bytes", 0...4096, "Size of the attributes that the activity was started with."),
             .flag("ndjson", "Each line of the input is a payload."),
-            .flag("publish", "Judge as a node does: aps.timestamp may be left out, Carillon puts it in."),
-            .text("header", "NAME:VALUE", "A header of the request, also :path; as often as there are.").repeatable(),
-            .word("policy", ["0", "1"], "What the channel stores: 0 nothing, 1 the most recent message."),
+            .flag("publish", "Check as a node does: ignore aps.timestamp, which the node sets."),
+            .flag("strict", "Exit with status 65 on warnings too."),
+            .text("header", "NAME:VALUE", "A request header, or :path.").repeatable(),
+            .word("policy", ["0", "1"], "The channel's storage policy: 0 for none, 1 for the most recent message."),
         ],
         examples: [
             CommandExample("carillon lint --kind broadcast --publish goal.json", "Checks a payload as a node does."),
-            CommandExample("carillon lint --kind broadcast sent.json", "Checks one as APNs gets it, with a timestamp."),
+            CommandExample("carillon lint --kind broadcast sent.json", "Checks a payload sent directly to APNs."),
             CommandExample(
                 "carillon lint --kind device --schema schema.json --attributes-type MatchAttributes match.ndjson",
                 "Checks each line against the app's type."),
             CommandExample(
                 "carillon lint --kind broadcast --header apns-priority:10 --header apns-expiration:0 -o json -",
-                "Checks standard input and headers, for a program."),
+                "Checks standard input and headers, and prints JSON."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         var run = try LintRun(invocation)
         for path in invocation.arguments("FILE") {
-            let hasLines = invocation.flag("ndjson") || path.hasSuffix(".ndjson")
+            let hasLines =
+                invocation.flag("ndjson") || [".ndjson", ".jsonl"].contains { path.lowercased().hasSuffix($0) }
             let bytesMax = hasLines ? linesFileBytesMax : payloadFileBytesMax
-            let bytes = try CommandFiles.read(path, bytesMax: bytesMax).get()
+            let saved = try CommandFiles.read(path, bytesMax: bytesMax).get()
+            // A file sent directly to APNs is checked byte for byte.
+            let bytes = hasLines || invocation.flag("publish") ? SavedText(saved).bytes : saved
             let name = path == "-" ? "standard input" : path
             if hasLines { run.lintLines(bytes, file: name) } else { run.lint(bytes, file: name, line: nil) }
         }
         run.report.show(program.console)
-        return run.report.count(.error) > 0 ? .data : .success
+        let failures = run.report.count(.error) + (invocation.flag("strict") ? run.report.count(.warning) : 0)
+        return failures > 0 ? .data : .success
     }
 }
 
@@ -79,7 +83,7 @@ struct LintRun {
     init(_ invocation: Invocation) throws(Fault) {
         kind = RequestKind(name: invocation.text("kind") ?? "") ?? .device
         guard kind == .broadcast || invocation.text("policy") == nil else {
-            throw Fault(.badOptionValue, "only channels have one: omit it, or use --kind broadcast", at: "--policy")
+            throw Fault(.badOptionValue, "this option requires --kind broadcast", at: "--policy")
         }
         linter = PayloadLinter(
             inspector: PayloadInspector(requireTimestamp: !invocation.flag("publish")),
@@ -95,7 +99,7 @@ struct LintRun {
     private static func seconds(_ invocation: Invocation, _ option: String) throws(Fault) -> Int64? {
         guard let text = invocation.text(option) else { return nil }
         guard let seconds = TimeText.seconds(text) else {
-            throw Fault(.badOptionValue, "seconds since 1970, or a time like 2026-09-21T14:13:20Z", at: "--\(option)")
+            throw Fault(.badOptionValue, "expected Unix seconds or a time like 2026-09-21T14:13:20Z", at: "--\(option)")
         }
         return seconds
     }
@@ -103,7 +107,7 @@ struct LintRun {
     private static func schemas(_ invocation: Invocation, _ kind: RequestKind) throws(Fault) -> SchemaSet? {
         guard let path = invocation.text("schema") else {
             guard invocation.text("attributes-type") == nil else {
-                throw Fault(.badOptionValue, "give the types with --schema", at: "--attributes-type")
+                throw Fault(.badOptionValue, "this option requires --schema", at: "--attributes-type")
             }
             return nil
         }
@@ -112,7 +116,7 @@ struct LintRun {
         guard schemas.types.count == 1 || kind == .start else {
             let names = schemas.types.map(\.name).prefix(8).joined(separator: ", ")
             throw Fault(
-                .schemaTypeUnknown, "only a start names its type; choose one of: \(names)", at: "--attributes-type")
+                .schemaTypeUnknown, "the schema has several types: \(names)", at: "--attributes-type")
         }
         return schemas
     }
@@ -125,7 +129,7 @@ struct LintRun {
         for text in texts {
             // `:path` begins with a colon of its own.
             guard let colon = text.dropFirst().firstIndex(of: ":") else {
-                throw Fault(.badOptionValue, "NAME:VALUE", at: "--header")
+                throw Fault(.badOptionValue, "expected NAME:VALUE", at: "--header")
             }
             headers.add(String(text[..<colon]), String(text[text.index(after: colon)...].drop { $0 == " " }))
         }

@@ -91,8 +91,8 @@ struct LintReport {
 
     private var table: Table {
         var table = Table([
-            .text("SEVERITY"), .text("CODE"), .text("RULE"), .text("PLACE"), .text("PATH"), .text("MEANS"),
-            .text("DO"), .number("BYTES", wide: true),
+            .text("SEVERITY"), .text("CODE"), .text("RULE"), .text("LOCATION"), .text("PATH"), .text("MESSAGE"),
+            .text("FIX"), .number("BYTES", wide: true),
         ])
         for payload in payloads {
             for item in payload.items { table.append(row(item, payload)) }

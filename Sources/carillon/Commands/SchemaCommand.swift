@@ -5,15 +5,17 @@ internal import Terminal
 /// `carillon schema`: the schema file of an app's types, from its Swift source.
 enum SchemaCommand {
     static let command = Command(
-        "schema", "Make a schema from Swift source.",
+        "schema", "Generate a schema from Swift source.",
         details: """
-            Reads the ActivityAttributes types that the files declare, with the types they use, and prints the schema \
-            that `carillon lint --schema` and `schema_file` take. Give all files that belong together. What is not \
-            understood is named as file:line:column; then nothing is printed and the command ends with 65.
+            Prints a schema of the ActivityAttributes types in the files, for `carillon lint --schema` and the \
+            `schema_file` setting. Also pass the files that declare the types they use. A part whose decoding cannot \
+            be derived is left unchecked, with a warning on standard error. Exits with status 65 if a file cannot be \
+            parsed or no type is found.
             """,
         arguments: [CommandArgument("FILE", "Swift source, or - for standard input.", repeated: true, path: true)],
+        options: [.flag("strict", "Exit with status 65 if there are warnings. The schema is still printed.")],
         examples: [
-            CommandExample("carillon schema MatchAttributes.swift > schema.json", "Makes a schema file."),
+            CommandExample("carillon schema MatchAttributes.swift > schema.json", "Writes a schema file."),
             CommandExample(
                 "carillon schema MatchAttributes.swift Phase.swift", "Reads types that are declared in another file."),
         ])
@@ -30,6 +32,7 @@ enum SchemaCommand {
             throw last
         }
         program.console.write(SchemaSet(reading.schemas).document.pretty + "\n")
-        return .success
+        for warning in reading.warnings { program.console.warn(warning) }
+        return invocation.flag("strict") && !reading.warnings.isEmpty ? .data : .success
     }
 }

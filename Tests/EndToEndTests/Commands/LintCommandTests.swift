@@ -44,7 +44,7 @@ extension EndToEnd {
         }
 
         @Test(.timeLimit(.minutes(1))) func linesAreNamed() throws {
-            let path = "/tmp/lint-\(UInt64.random(in: 0...UInt64.max)).ndjson"
+            let path = "/tmp/lint-\(UInt64.random(in: 0...UInt64.max)).NDJSON"
             defer { TextFile.remove(path) }
             let line = #"{"aps":{"timestamp":1790000000,"event":"update","content-state":{"percent":1}}}"#
             try TextFile.write("\(line)\n\n\(line)\r\n[]\n", to: path)
@@ -70,6 +70,18 @@ extension EndToEnd {
             #expect(try lint(["--kind", "broadcast", "--now", "1790000000000", file]).status == .usage)
             let header = try lint(["--kind", "broadcast", "--header", "apns-priority: 7", file])
             #expect(header.status == .data && header.output.contains("header-priority"))
+        }
+
+        @Test(.timeLimit(.minutes(1))) func warningsFailOnlyWhenStrict() throws {
+            let path = "/tmp/lint-\(UInt64.random(in: 0...UInt64.max))"
+            defer { TextFile.remove(path) }
+            try TextFile.write("struct A: ActivityAttributes { struct ContentState { var a: Other } }", to: path)
+            let run = try CommandRun(["schema", path], directory: "/tmp")
+            #expect(run.status == .success && run.output.contains("Any?") && run.errors.contains("source-unchecked"))
+            #expect(try CommandRun(["schema", "--strict", path], directory: "/tmp").status == .data)
+            try TextFile.write("\u{FEFF}" + #"{"aps":{"event":"update","content-state":{},"stale-date":1}}"#, to: path)
+            #expect(try lint(["--kind", "device", "--publish", path]).status == .success)
+            #expect(try lint(["--kind", "device", "--publish", "--strict", path]).status == .data)
         }
 
         @Test(.timeLimit(.minutes(1))) func aSchemaIsMadeFromSource() throws {

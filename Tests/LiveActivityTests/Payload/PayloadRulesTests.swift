@@ -49,7 +49,10 @@ import Testing
         (#""\u0074imestamp":"x""#, ["timestamp-type@aps.timestamp"]),
     ])
     func judgesMembers(members: String, expected: [String]) {
-        #expect(findings(aps(members)) == expected)
+        let inspector = PayloadInspector(requireTimestamp: members.contains("imestamp"))
+        let direct = inspector.inspect(Array(aps(members).utf8).span, as: .device, nowMilliseconds: Self.now * 1000)
+        #expect(direct.findings.map { "\($0.code.slug)@\($0.path)" } == expected)
+        #expect(findings(aps(members)) == expected.filter { !$0.hasPrefix("timestamp-") })
     }
 
     @Test(arguments: [

@@ -34,6 +34,7 @@ import Testing
         Row(state: #"{"n":1,"when":"2026-09-21T14:13:20Z"}"#, findings: ["schema-date-string when"]),
         Row(state: #"{"n":1,"when":1790000000}"#, findings: ["schema-date-epoch when"]),
         Row(state: #"{"n":1,"when":1230681600}"#, findings: []),
+        Row(state: #"{"n":1,"when":63113904000}"#, findings: []),
         Row(state: #"{"n":1,"when":[]}"#, findings: ["schema-type when"]),
         Row(state: #"{"n":1,"window":[1,1790000000]}"#, findings: ["schema-date-epoch window[1]"]),
         Row(state: #"{"n":1,"window":[2,1]}"#, findings: ["schema-type window[1]"]),
@@ -68,7 +69,8 @@ import Testing
         let (report, _) = try lint(row.state)
         let found = report.findings.map { "\($0.code.slug) \($0.path.dropFirst("aps.content-state.".count))" }
         #expect(found == row.findings)
-        #expect(report.isAcceptable == row.findings.isEmpty && (report.layout != nil) == row.findings.isEmpty)
+        let decodes = row.findings.allSatisfy { $0.hasPrefix("schema-date-epoch") }
+        #expect(report.isAcceptable == decodes && (report.layout != nil) == decodes)
     }
 
     @Test func placesAreThoseOfThePayload() throws {
@@ -112,7 +114,7 @@ import Testing
             ("{\"types\":{}}", "f", "no type"),
             (
                 "{\"types\":{\"A\":{\"contentState\":{\n\"a\":{\"struct\":{\n \"b\":\"Foo\"}}}}}}", "f:3:2",
-                "a.struct.b is no known type: Foo"
+                "a.struct.b has an unknown type: Foo"
             ),
             ("{\"types\":{\"A\":{\"contentState\":{\"a\":{\"enum\":[1,\"b\"]}}}}}", "f:1:37", "must be an array"),
             ("{\"types\":{\"A\":{\"contentState\":{\"a\":{\"dictionary\":{}}}}}}", "f:1:37", "must have key and value"),

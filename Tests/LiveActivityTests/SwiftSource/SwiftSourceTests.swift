@@ -67,19 +67,61 @@ import Testing
     }
 
     @Test(arguments: [
-        ("var a: (Int, Int)", 3, 9, "tuple"), ("var a: () -> Void", 3, 9, "function"),
-        ("var a: Thing", 3, 9, "Thing is not declared"), ("var a: any P", 3, 9, "any type"),
-        ("var a: C; class C {}", 3, 9, "C is a class"), ("@Wrapped var a: Int", 3, 15, "@Wrapped"),
-        ("lazy var a: Int = 3", 3, 11, "lazy"), ("var a = f()", 3, 6, "write the type of a"),
-        ("var (a, b) = (1, 2)", 3, 6, "pattern"), ("var a: S; struct S { var b: [S] }", 3, 31, "S contains itself"),
-        ("init(from decoder: any Decoder) throws {}", 3, 2, "init(from:)"),
-        ("var a: G<Int>; struct G<T> { var b: T }", 3, 9, "G is generic"), ("var a: Range<Int>", 3, 9, "Range"),
-        ("var a: E; enum E: Double { case b }", 3, 9 + 8, "raw values of type Double"),
-        ("var a: E; enum E: String { case b = \"\\u{41}\" }", 3, 9 + 25, "no plain string"),
-        ("var a: [", 4, 2, "not understood"), ("var a: Int = (3", 4, 2, "closes another one"),
-        ("var a: Int /* b", 3, 13, "the comment does not end"), ("var a = \"b", 3, 10, "the string does not end"),
+        ("var a: (Int, Int)", "tuple"), ("var a: (Int) async throws -> Void", "function"),
+        ("var a: Thing", "Thing is not declared"), ("var a: any P", "'any'"), ("var a: [3 of Int]", "syntax"),
+        ("@Wrapped<X> var a: Int", "@Wrapped"), ("var a = f()", "annotation"), ("var (a, b) = (1, 2)", "pattern"),
+        ("var a = 1\n + 0.5", "annotation"), ("var a: S; @Codable struct S { var b: Int }", "@Codable"),
+        ("var a: E; enum E: String, Lenient { case b }", "adopts Lenient"),
     ])
-    func namedWithItsPlace(_ state: String, _ line: Int, _ column: Int, _ text: String) {
+    func anUncheckedPartLeavesTheRestChecked(_ state: String, _ reason: String) throws {
+        let reading = read(wrapped(state + "\nvar n: Int"))
+        #expect(reading.faults == [])
+        #expect(reading.schemas.first?.contentState == [.init("n", .integer(.int))])
+        let warning = try #require(reading.warnings.first)
+        #expect(warning.detail.hasPrefix("ContentState.a is not checked: ") && warning.detail.contains(reason))
+        #expect(warning.code == .sourceUnchecked && warning.place.hasPrefix("F0.swift:3:"))
+    }
+
+    @Test func platformConditionsAreEvaluatedForIOS() throws {
+        let state = """
+            #if os(macOS) || !canImport(ActivityKit)
+            var a: String
+            #elseif os(iOS) && !targetEnvironment(macCatalyst) // phones
+            var a: Int
+            #else
+            var a: Bool
+            #endif
+            """
+        #expect(try shapes(state) == [.init("a", .integer(.int))])
+        #expect(read("#if FEATURE\n" + wrapped("var a: Int", "#endif")).warnings == [])
+    }
+
+    @Test func unrelatedCodeIsSkipped() throws {
+        let rest = ##"func f() { _ = s.split(separator: /[("]/); _ = #/\{"/#; _ = a.reduce(1, /) / 2 }"##
+        #expect(
+            try shapes("var a: Int", rest + "\nprivate extension [Int] { var b: Int { 1 } }") == [
+                .init("a", .integer(.int))
+            ])
+    }
+
+    @Test func copiesOfATypeGiveOneSchema() {
+        let same = read(wrapped("var a: Int"), wrapped("var a: Int"))
+        #expect(same.schemas == read(wrapped("var a: Int")).schemas && same.warnings == [])
+        let different = read(wrapped("var a: Int"), wrapped("var b: Int"))
+        #expect(different.schemas.map(\.contentState) == [[]] && different.warnings.count == 1)
+    }
+
+    @Test func theProtocolOfAPushSDKMarksAnActivity() {
+        let reading = read(wrapped("var a: Int").replacing("ActivityAttributes", with: "VendorLiveActivityAttributes"))
+        #expect(reading.schemas.first?.contentState == [.init("a", .integer(.int))] && reading.warnings.count == 1)
+    }
+
+    @Test(arguments: [
+        ("var a: [", 4, "mismatched bracket"), ("var a: Int = (3", 4, "mismatched bracket"),
+        ("var a: Int /* b", 3, "unterminated comment"), ("var a = \"b", 3, "unterminated string"),
+        ("enum E: String { case a = “b” }", 3, "typographic quote"),
+    ])
+    func namedWithItsPlace(_ state: String, _ line: Int, _ text: String) {
         let reading = read(wrapped(state))
         #expect(reading.schemas.isEmpty, "\(state)")
         let fault = reading.faults.first
@@ -100,7 +142,7 @@ import Testing
     @Test func sourcesWithoutTheProtocolAreSaidToBe() {
         let reading = read("struct A { var b: Int }\n#Preview { A() }\nimport X")
         #expect(reading.faults.map(\.code) == [.sourceWithoutAttributes])
-        #expect(read("struct A: ActivityAttributes { var b: Int }").faults.first?.detail == "A has no ContentState")
+        #expect(read("struct A: ActivityAttributes { var b: Int }").warnings.count == 1)
         #expect(read("}").faults.first?.place == "F0.swift:1:1")
     }
 
@@ -118,7 +160,7 @@ import Testing
             text += "}\n"
         }
         let reading = read(text + "struct S11 { var b: Int }")
-        #expect(reading.faults.contains { $0.detail.contains("too large") || $0.detail.contains("too deeply") })
+        #expect(reading.warnings.contains { $0.detail.contains("too large") })
     }
 
     @Test func schemaFilesSayTheSame() throws {

@@ -1,0 +1,57 @@
+/// What a hand-written `init(from:)` certainly requires.
+///
+/// Only statements that always run and always throw on a mismatch count: `x = try container.decode(T.self, forKey: .k)`
+/// and its `decodeIfPresent` form, outside any block and before any `return`.
+struct CustomDecoder {
+    let place: SourcePlace
+    /// The enum of its one keyed container; nil if it reads the decoder in any other way.
+    private(set) var keysName: String?
+    /// The type read for each case of that enum.
+    private(set) var reads: [String: TypeSpelling] = [:]
+
+    /// `body` includes its braces. `argument` is the name of the decoder parameter.
+    init(body: ArraySlice<SourceToken>, argument: String, place: SourcePlace) {
+        self.place = place
+        guard body.count(where: { $0.isWord(argument) }) == 1, body.allSatisfy({ $0.branch == place.branch }),
+            !body.contains(where: { $0.isWord("typealias") || $0.isWord("struct") || $0.isWord("enum") })
+        else { return }
+        let end = SourceToken(kind: .end, text: "", offset: place.offset, startsLine: true, touches: false)
+        var parser = SourceParser(
+            tokens: Array(body.dropFirst().prefix { !$0.isWord("return") }) + [end], file: place.file)
+        var container = ""
+        var isCondition = false
+        while parser.token.kind != .end {
+            let token = parser.token
+            if "{([".contains(where: token.isMark) {
+                guard (try? parser.skipBalanced()) != nil else { return }
+                if token.isMark("{") { isCondition = false }
+                continue
+            }
+            if token.isWord("if") || token.isWord("guard") || token.isWord("while") { isCondition = true }
+            parser.advance()
+            if isCondition { continue }
+            if parser.take(sequence: ["=", "try", argument, ".", "container"]) {
+                var call = parser
+                guard call.take(sequence: ["(", "keyedBy", ":"]), call.ahead(2).isWord("self") else { return }
+                (container, keysName) = (token.text, call.token.text)
+            } else if keysName != nil, parser.take(sequence: ["=", "try", container, "."]) {
+                noteRead(parser)
+            }
+        }
+    }
+
+    private mutating func noteRead(_ start: SourceParser) {
+        var parser = start
+        let isOptional = parser.take(sequence: ["decodeIfPresent", "("])
+        guard isOptional || parser.take(sequence: ["decode", "("]), var type = try? parser.spelling(depth: 0) else {
+            return
+        }
+        if case .named(let path, let arguments, let place) = type, path.count > 1, path.last == "self" {
+            type = .named(Array(path.dropLast()), arguments: arguments, place)
+        } else if !parser.take(sequence: [".", "self"]) {
+            return
+        }
+        guard parser.take(sequence: [",", "forKey", ":", "."]), parser.ahead().isMark(")") else { return }
+        reads[parser.token.text] = isOptional ? .optional(type) : type
+    }
+}
