@@ -156,6 +156,11 @@ public final class APNsService: Sendable {
             && loops.allSatisfy { $0.heartbeat.isHeard(nowMilliseconds: now) }
     }
 
+    /// A sample of the recent responses to requests with these tickets.
+    public func responses(tickets: Set<UInt64>) -> [TracedResponse] {
+        loops.flatMap { loop in loop.responses.withLock { $0.filter { tickets.contains($0.subject.ticket) } } }
+    }
+
     /// What was done so far.
     public func statistics() -> APNsStatistics {
         let snapshots = loops.map { loop in loop.figures.withLock { $0 } }

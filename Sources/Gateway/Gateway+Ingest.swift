@@ -248,7 +248,7 @@ extension Gateway {
         switch review.verdict {
         case .refused(let nack): return nack
         case .accepted(let inspection):
-            effects.append(.step(eventID: publish.id.bytes, .taken(from: session.user)))
+            trace(publish, .taken(from: session.user))
             let warnings = review.warnings { core.servesChannel(id: $0, app: app) }
             let call = Call(caller: .session(session.serial), user: session.userBytes, warnings: warnings)
             let event = review.routed

@@ -24,18 +24,26 @@ extension Gateway {
         case (.nowhere(let fault), _), (_, .nowhere(let fault)):
             refuseOrAskAnother(OutgoingRequest(publish, inspection, core), call, fault, core, now: now)
         case (.here, .here):
+            trace(publish, .ownedHere)
             let origin = rememberOwn(publish.sequence, .publish, call, receipts: publish.receipts, now: now)
             let channel = input(publish, inspection, origin, call, app: app)
             var both = channel
             both.key = activity.name
             effects.append(.input(.request(.publishToBoth(channel: channel, activity: both))))
         case (.node(let first), .node(let second)) where first.id == second.id:
+            trace(publish, .handedOn(to: first.name))
             handOn(OutgoingRequest(publish, inspection, core), call, to: first, core, now: now)
         default:
             let (channel, own) = split(publish, activity, call)
             submit(channel.publish, inspection, channel.call, app: app, core, now: now)
             submit(own.publish, inspection, own.call, app: app, core, now: now)
         }
+    }
+
+    /// Records a step in the trace of each key that the event is for.
+    mutating func trace(_ publish: Publish, _ step: EventStep) {
+        effects.append(.step(eventID: publish.id.bytes, publish.target.name, step))
+        if let activity = publish.activity { effects.append(.step(eventID: publish.id.bytes, activity.name, step)) }
     }
 
     /// One of the two events that an event for two names becomes when they go different ways.
@@ -59,11 +67,11 @@ extension Gateway {
     ) {
         switch route(publish.target.name, call, core, now: now) {
         case .here:
-            effects.append(.step(eventID: publish.id.bytes, .ownedHere))
+            trace(publish, .ownedHere)
             let origin = rememberOwn(publish.sequence, .publish, call, receipts: publish.receipts, now: now)
             effects.append(.input(.request(.publish(input(publish, inspection, origin, call, app: app)))))
         case .node(let member):
-            effects.append(.step(eventID: publish.id.bytes, .handedOn(to: member.name)))
+            trace(publish, .handedOn(to: member.name))
             handOn(OutgoingRequest(publish, inspection, core), call, to: member, core, now: now)
         case .nowhere(let fault):
             refuseOrAskAnother(OutgoingRequest(publish, inspection, core), call, fault, core, now: now)

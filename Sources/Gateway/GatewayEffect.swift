@@ -18,7 +18,7 @@ public enum GatewayEffect: Sendable {
     /// An event was answered. The value is `Gateway.nanoseconds` at its arrival, for measuring latency.
     case served(takenAtNanoseconds: Int64)
     /// Where an event is on its way, for `carillon trace`.
-    case step(eventID: [UInt8], EventStep)
+    case step(eventID: [UInt8], Key, EventStep)
     /// A caller asked for a session, and has one unless `refusal` is set.
     indirect case session(Who, client: String, refusal: Code?)
     /// A command that changes something was carried out or refused: for the audit log.

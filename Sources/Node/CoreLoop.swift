@@ -86,6 +86,8 @@ actor CoreLoop {
     /// The last logged fault of the database's housekeeping, kept so that it is logged only once.
     var housekeepingTold: Code?
     var trace = EventTrace()
+    var eventLog: EventLog = EventLog()
+    var traffic: TrafficHistory = TrafficHistory()
     var shelf = DocumentShelf()
     var sentStates = SentStates()
     var answerNanoseconds = LatencyHistogram()

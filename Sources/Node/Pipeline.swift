@@ -28,6 +28,7 @@ extension CoreLoop {
         carryOut(now: now)  // Replicate, Dispatch, Settle: what the core wants done
         maintainMesh(now: now)
         watchHealth(now: now)
+        sampleTraffic(now: now)
     }
 
     func carryOut(now: Moment) {
@@ -37,15 +38,14 @@ extension CoreLoop {
             switch effect {
             case .store(let batch, let writes, let isRetry): write(batch, writes, isRetry: isRetry)  // Replicate
             case .offer(let item, let destinations):  // Dispatch
-                if !item.isRecall { sentStates.offered(item, atMilliseconds: now.wallMilliseconds) }
-                trace.noteDispatch(mark: item.traceMark, at: now.wallMilliseconds)
+                noteOffer(item, now: now)
                 released.add(item, destinations)
             case .manage(let intent, let app, let operation): manage(intent, app, operation)  // Dispatch
             case .reply(let origin, let reply): self.reply(origin, reply, now: now)  // Settle
             case .receipt(let receipt): gateway.tell(receipt, now: now)  // Settle
             case .notice(let notice): note(notice)
             case .clusterNotice(let notice): note(notice)
-            case .stage(let mark, let stage): trace.note(mark: mark, stage, at: now.wallMilliseconds)
+            case .stage(let id, let stage): note(id, stage, now: now)
             case .sendControl(let message, let target): send(message, to: target, now: now)
             case .sendReplication(let message, let member): send(.replication(message), to: member, now: now)
             case .lease(let lease): apns.lease(lease)  // Dispatch

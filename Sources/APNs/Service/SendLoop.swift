@@ -24,6 +24,7 @@ final class SendLoop: Sendable {
     /// Apps that were added since the worker looked last, in the order of their numbers.
     let newApps = Lock<[AppContext]>([])
     let figures = Lock(LoopFigures())
+    let responses: Lock<Ring<TracedResponse>> = Lock(Ring(capacity: 8_192))
     /// Whether this loop's connections reach APNs.
     let reach = Lock(Reach.idle)
     /// Shared by all loops of the service.

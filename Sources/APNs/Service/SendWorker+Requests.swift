@@ -41,6 +41,7 @@ extension SendWorker {
 
     func answered(_ response: ClientResponse, _ origin: Origin) {
         let answer = response.status == 200 ? Answer(status: 200) : AnswerReader.answer(response)
+        trace(response, answer)
         guard let (verdict, departure) = sender.answered(FlightID(rawValue: response.tag), answer, now: now) else {
             return
         }
@@ -51,6 +52,16 @@ extension SendWorker {
             lastDateNanoseconds = nanoseconds
             origin.context.reporter.observe(date: date, wallMilliseconds: now.wallMilliseconds)
         }
+    }
+
+    private func trace(_ response: ClientResponse, _ answer: Answer) {
+        guard let subject = sender.subject(of: FlightID(rawValue: response.tag)),
+            sampler.keeps(subject, isAccepted: answer.status == 200)
+        else { return }
+        let traced = TracedResponse(
+            subject: subject, status: answer.status, reason: answer.reason?.text ?? "",
+            atMilliseconds: now.wallMilliseconds, headers: response.headers)
+        loop.responses.withLock { $0.append(traced) }
     }
 
     func failed(_ tag: UInt64, _ failure: StreamFailure, _ link: Link) {

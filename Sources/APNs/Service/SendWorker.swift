@@ -20,6 +20,7 @@ final class SendWorker {
     let resolver: Resolver
     let poller = Poller()
     var identifiers = RequestIdentifiers()
+    var sampler: ResponseSampler = ResponseSampler()
     let sender: Sender
     /// One for each route of the sender, in their order.
     var origins: [Origin] = []

@@ -329,7 +329,7 @@ extension NodeCore {
             case .withdraw where settings.mutant == .lanesKeepMovedShards: break
             case .withdraw(let tickets): effects.append(.withdraw(tickets: tickets))
             case .notice(let notice): effects.append(.notice(notice))
-            case .stage(let mark, let stage): effects.append(.stage(eventMark: mark, stage))
+            case .stage(let id, let stage): effects.append(.stage(id, stage))
             case .channelLost(let key): tellCoordinator(.channelLost(name: Array(key.nameBytes)))
             case .channelOver(let key): tellCoordinator(.channelOver(name: Array(key.nameBytes)))
             case .deviceTokenRefused(let destination, let fault):

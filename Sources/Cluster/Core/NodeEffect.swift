@@ -40,7 +40,7 @@ public enum NodeEffect: Hashable, Sendable {
     /// Something about the cluster that is worth a line in the log.
     indirect case clusterNotice(ClusterNotice)
     /// Where an event is on its way, for `carillon trace`.
-    case stage(eventMark: UInt64, TraceStage)
+    case stage(TraceID, TraceStage)
     /// The data directory is older than the one that the cluster has seen of this node. The core has stopped: move the
     /// directory's files aside and restart empty, as after a lost disk.
     case directoryIsOld
@@ -54,6 +54,8 @@ public enum NodeEffect: Hashable, Sendable {
 /// A step of an event that the core sees. The gateway tells the Ingest and Route steps, and the acknowledgement ends
 /// Replicate.
 public enum TraceStage: Hashable, Sendable {
+    /// The event became the latest record of the key that has this ticket.
+    case accepted(Record, ticket: UInt64)
     /// The event was released to the lanes.
     case admitted
     /// The event was released to the lanes after being deferred for this reason.

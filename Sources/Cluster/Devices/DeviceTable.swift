@@ -55,10 +55,8 @@ struct DeviceTable: Sendable {
         }
     }
 
-    /// The devices whose user or device name is `text`. At most `most` devices are examined.
-    func devices(called text: [UInt8], lookingAt most: Int) -> [DeviceName] {
-        devices.prefix(most).map(\.key).filter { $0.user == text || $0.device == text }
-    }
+    /// Up to `count` devices, in no order.
+    func someDevices(_ count: Int) -> [DeviceName] { devices.prefix(count).map(\.key) }
 
     /// Why the device cannot have another token; nil if it can. The limit per user does not apply to devices without a
     /// user.

@@ -89,7 +89,7 @@ struct RecentEvents: Equatable, Sendable {
     }
 
     /// Hashes eight bytes at a time, because this runs for every event.
-    private static func mix(_ seed: UInt64, _ bytes: Slice<UnsafeRawBufferPointer>) -> UInt64 {
+    static func mix(_ seed: UInt64, _ bytes: Slice<UnsafeRawBufferPointer>) -> UInt64 {
         var hash = seed ^ UInt64(bytes.count)
         let (start, whole) = (bytes.startIndex, bytes.count & ~7)
         func add(_ word: UInt64) {

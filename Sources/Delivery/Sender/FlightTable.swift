@@ -13,6 +13,7 @@ struct FlightTable {
         var departedAt: Int64
         /// Size of the payload.
         var bytes = 0
+        var subject: PushSubject?
         /// The request timed out and was cancelled, but the connection has not reported the stream's end yet.
         var isCancelled = false
     }
@@ -46,6 +47,8 @@ struct FlightTable {
         count += 1
         return id(at: Int(index))
     }
+
+    func subject(of id: FlightID) -> PushSubject? { index(of: id).flatMap { slots[$0].flight?.subject } }
 
     /// Takes out the flight; nil when it has gone already.
     mutating func remove(_ id: FlightID) -> Flight? {

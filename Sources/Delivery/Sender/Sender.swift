@@ -98,6 +98,9 @@ public final class Sender {
     /// How many requests are under way.
     public var inFlight: Int { flights.count }
 
+    /// What a request carries; nil if it is not in flight.
+    public func subject(of id: FlightID) -> PushSubject? { flights.subject(of: id) }
+
     /// When `tick` is due, in milliseconds since boot.
     public var nextDeadline: Int64? {
         var next = lanes.nextDeadline.map { max($0, laneTickedAt + Self.laneTickMilliseconds) } ?? .max
@@ -195,7 +198,8 @@ public final class Sender {
         let id = flights.insert(
             FlightTable.Flight(
                 send: send, operation: Operation(destination.kind), link: link, departure: departure,
-                departedAt: now.bootMilliseconds, bytes: body.count))
+                departedAt: now.bootMilliseconds, bytes: body.count,
+                subject: PushSubject(ticket: item.ticket, sequence: item.sequence, to: destination)))
         effects.append(.request(PushRequest(id: id, link: link, destination: destination, item: item, body: body)))
     }
 

@@ -193,7 +193,7 @@ extension Gateway {
         let request = pending(publish.sequence, .publish, call)
         guard takesEvents else { return refuse(request, Fault(.draining)) }
         guard let app = appIndex(publish.target.name.appBytes) else { return refuse(request, Fault(.unknownApp)) }
-        effects.append(.step(eventID: publish.id.bytes, .takenFromNode))
+        trace(publish, .takenFromNode)
         accept(publish, inspection, call, app: app, core, now: now)
     }
 

@@ -22,7 +22,7 @@ extension CoreLoop {
         switch subject {
         case .status: statusDocument(now: now)
         case .shards(let target): shardsDocument(of: target, now: now)
-        case .trace(let id): trace.document(of: id.bytes, node: nodeName)
+        case .trace(let id): traceDocument(of: id)
         case .keys(let name): keysDocument(of: name, asker: asker)
         case .waiting: waitingDocument(now: now)
         case .names(let text, let after): namesDocument(holding: text, after: after, now: now)

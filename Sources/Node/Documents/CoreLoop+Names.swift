@@ -24,9 +24,28 @@ extension CoreLoop {
             json.array("missed", missed.rows) { write($0, &$1) }
             json.count("tokenless_count", core.owner.tokenlessCount)
             json.array("tokenless", core.owner.tokenlessNames(atMost: 8, now: now)) { write($0, &$1) }
+            writeBusiest(&json, now: now)
+            traffic.write(&json)
             json.object("stages") { json in
                 for (stage, times) in trace.stageTimes(ofLast: 6_000) { json.counts(stage.rawValue, times.counts) }
             }
+        }
+    }
+
+    private func writeBusiest(_ json: inout JSONWriter, now: Moment) {
+        let busiest = eventLog.busiest(now: now.wallMilliseconds)
+        var rows: [(view: NameView, events: Int)] = []
+        for (ticket, events) in busiest.counts where rows.count < 8 {
+            guard let key = core.owner.key(ofTicket: ticket), let view = core.owner.view(of: key, now: now) else {
+                continue
+            }
+            rows.append((view, events))
+        }
+        json.array("busiest", rows) { row, json in
+            write(row.view.row, &json)
+            json.count("tokens", row.view.activity.tokenCount)
+            json.count("events", row.events)
+            json.member("window_ms", busiest.windowMilliseconds)
         }
     }
 
@@ -62,7 +81,7 @@ extension CoreLoop {
                 json.object("taken") { json in write(sent, &json) }
             }
             write(states: view, at: time, showsPayloads: showsPayloads, &json)
-            write(events: view, &json)
+            write(events: view, showsPayloads: showsPayloads, &json)
             write(view.activity, &json)
             let page = core.owner.followerPage(
                 of: name, holding: Array(text.utf8), from: Int(clamping: after), atMost: Self.followersShown)
@@ -82,6 +101,7 @@ extension CoreLoop {
     func phoneDocument(of text: String, now: Moment) -> [UInt8] {
         let found = core.owner.phones(text, now: now)
         return document { json in
+            json.member("time_ms", now.wallMilliseconds)
             json.member("is_whole", found.isWhole)
             // A node searches only the shards that it serves, so the reader must see whether any were left out.
             Figures.shards.write(ClusterView(core, settings, nodeName, now: now), &json)
@@ -129,8 +149,9 @@ extension CoreLoop {
     /// A name, and whether the app's type decodes its newest state.
     private func writeJudged(_ row: NameRow, _ json: inout JSONWriter) {
         writeFields(of: row, &json)
-        if let id = core.owner.newestRecord(of: row.key)?.eventID {
-            json.member("event_id", String(decoding: id, as: UTF8.self))
+        if let record = core.owner.newestRecord(of: row.key) {
+            json.member("event_id", String(decoding: record.eventID, as: UTF8.self))
+            json.count("priority", record.priority)
         }
         guard let linter = gateway.currentLinter(of: row.key), let schema = linter.onlyType,
             let record = core.owner.newestRecord(of: row.key)
@@ -159,6 +180,8 @@ extension CoreLoop {
     private func write(_ record: Record, _ showsPayloads: Bool, _ json: inout JSONWriter) {
         json.member("id", String(decoding: record.eventID, as: UTF8.self))
         json.member("producer", String(decoding: record.producer, as: UTF8.self))
+        json.member("event", record.event.name)
+        json.member("has_alert", record.layout.hasAlert)
         json.member("stamp_s", record.stampSeconds)
         json.member("important", record.important)
         json.count("priority", record.priority)
@@ -187,15 +210,18 @@ extension CoreLoop {
         json.raw(state.payload)
     }
 
-    private func write(events view: NameView, _ json: inout JSONWriter) {
-        let times = trace.times(of: Set(view.events.map(\.mark)))
+    private func write(events view: NameView, showsPayloads: Bool, _ json: inout JSONWriter) {
+        let times = trace.times(of: view.row.key)
+        let records = (view.record.map { [$0] } ?? []) + eventLog.records(of: view.row.key, atMost: view.events.count)
         json.array("events", view.events) { event, json in
             json.count("instance", event.instance)
             json.member("outcome", event.outcome.name)
             json.member("reason", event.outcome.reason)
-            guard let time = times[event.mark] else { return }
-            json.member("first_ms", time.first)
-            if let settled = time.settled { json.member("settled_ms", settled) }
+            let record = records.first { $0.instance == event.instance && EventID.mark(of: $0.eventID) == event.mark }
+            if let record { write(record, showsPayloads, &json) }
+            let time = times[event.mark]
+            if let first = record?.acceptedAtMilliseconds ?? time?.first { json.member("first_ms", first) }
+            if let settled = time?.settled { json.member("settled_ms", settled) }
         }
     }
 

@@ -11,7 +11,7 @@ extension CoreLoop {
         let admin = LogValue.string(String(decoding: user, as: UTF8.self))
         switch word {
         case .recover(let recovery):
-            let shard = recovery.shard.map { "\($0)" } ?? "all that are stuck"
+            let shard = recovery.shard.map { "\($0)" } ?? "all stuck shards"
             log.warning("an admin accepts loss", stage: .replicate, ["admin": admin, "shard": .string(shard)])
         case .remove(let removal):
             log.warning("an admin removes a member", ["admin": admin, "member": .string(removal.node)])

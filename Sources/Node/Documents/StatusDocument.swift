@@ -24,7 +24,7 @@ extension CoreLoop {
         json.member("node", nodeName)
         json.count("nodes", settings.nodes.count)
         if settings.isClusterOfOne {
-            json.member("note", "a cluster of one node: R = W = 1, its disk holds the only copy")
+            json.member("note", "single-node cluster: data is not replicated")
         }
         json.member("version", CarillonNode.version)
         json.member("phase", gateway.stage == .serving ? "running" : "draining")

@@ -91,7 +91,7 @@ extension CoreLoop {
             guard let member = core.member(of: call) else { return }
             send(.forwarded(answer), to: member, now: now)
         case .served(let taken): answerNanoseconds.record(Clock.monotonicNanoseconds() - taken)
-        case .step(let eventID, let step): trace.note(eventID, step, at: now.wallMilliseconds)
+        case .step(let eventID, let key, let step): trace.note(eventID, key, step, at: now.wallMilliseconds)
         case .session(let who, let client, let refusal): audit.session(who, client: client, refusal: refusal)
         case .command(let command, let refusal): audit.command(command, refusal: refusal)
         case .overLimit(let user, let limit): book.withLock { $0.refused(user, limit) }

@@ -329,7 +329,7 @@ import Wire
         settings.traces = true
         var driver = owner(settings: settings)
         let first = driver.publish(CoreDriver.event("a", one))
-        #expect(first.stages == [.admitted])
+        #expect(first.stages.dropFirst() == [.admitted])
         let out = driver.commitAll()
         #expect(driver.report(out.offers[0], .accepted).stages == [.settled(.apnsAccepted)])
         var quiet = owner()

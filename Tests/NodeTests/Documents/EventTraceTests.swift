@@ -1,4 +1,5 @@
 import Cluster
+import Delivery
 import LiveActivity
 import Telemetry
 import Testing
@@ -7,18 +8,46 @@ import Wire
 @testable import Node
 
 @Suite struct EventTraceTests {
-    @Test func anEventIsFollowedFromStageToStage() throws {
+    private static func key(_ name: String) -> Key { Key(app: "shop", kind: .activity, name: name)! }
+    private func id(_ number: UInt8) -> TraceID { TraceID([number], Self.key("a")) }
+
+    private func document(_ trace: EventTrace) throws -> JSONValue {
+        let bytes = TraceDocument(trace.notesByKey(of: [1]), responses: { _ in [] }, key: { _ in Self.key("adopted") })
+            .bytes(node: "n1")
+        return try JSONValue(parsing: bytes.span)
+    }
+
+    @Test func keysThatShareAnEventIDStayApart() throws {
         var trace = EventTrace()
-        trace.note([1], .ingest, at: 10, "from scores")
-        trace.note([2], .ingest, at: 11, "")
-        trace.note([1], .settle, at: 12, "apns_accepted")
-        #expect(trace.notes(of: [1]).map(\.stage) == [.ingest, .settle])
-        #expect(trace.notes(of: [3]).isEmpty)
-        let bytes = trace.document(of: [1], node: "n1")
-        let document = try JSONValue(parsing: bytes.span)
-        #expect(document["node"]?.string == "n1")
-        #expect(document["stages"]?[1]?["stage"]?.string == "Settle")
-        #expect(document["stages"]?[1]?["at_ms"]?.integer == 12)
+        trace.note([1], Self.key("a"), .taken(from: "scores"), at: 10)
+        trace.note([2], Self.key("a"), .taken(from: "scores"), at: 10)
+        trace.note([1], Self.key("b"), .taken(from: "scores"), at: 11)
+        trace.note(id(1), .settled(.apnsAccepted), at: 12)
+        trace.note(TraceID([1], Self.key("adopted")), .dispatch, at: 13, .dispatched(ticket: 1, sequence: 1))
+        let steps = try #require(document(trace)["stages"]?.array)
+        #expect(steps.map { $0["key"]?.string } == ["a", "a", "b", "adopted"].map { "shop/activity/\($0)" })
+        #expect(steps.map { $0["at_ms"]?.integer } == [10, 12, 11, 13])
+        let times = try #require(trace.times(of: Self.key("b"))[id(1).event])
+        #expect(times.first == 11 && times.settled == nil)
+    }
+
+    @Test func widelySharedIDKeepsTheLatestKeys() throws {
+        var trace = EventTrace()
+        for number in 1...1_600 { trace.note([1], Self.key("\(number)"), .takenFromNode, at: 1) }
+        let found = try document(trace)
+        #expect(found["omitted_keys"]?.integer == 100)
+        #expect(found["stages"]?.array?.last?["key"]?.string == "shop/activity/1600")
+    }
+
+    @Test func trafficKeepsFifteenMinutesOfIntervals() {
+        var history = TrafficHistory()
+        for second: Int64 in 0...1_000 {
+            history.sample(
+                at: second * 1_000, lag: { second == 997 ? 40 : 0 },
+                totals: { .init(events: UInt64(second), pushes: UInt64(second * 3), errors: 7) })
+        }
+        #expect(history.intervals.first == [100_000, 5, 15, 0, 0])
+        #expect(history.intervals.last == [995_000, 5, 15, 40, 0])
     }
 
     @Test func onlyTheFirstAcknowledgementEndsReplicate() {
@@ -29,28 +58,27 @@ import Wire
                 outcome: .accepted)
             trace.note(ack, at: 10)
         }
-        #expect(trace.notes(of: [1]).map(\.text.description) == ["on 2 disks"])
+        #expect(trace.notesByKey(of: [1]).joined().map(\.text.description) == ["stored on 2 replicas"])
     }
 
     @Test func oldNotesMakeRoom() {
         var trace = EventTrace(capacity: 3)
-        for number in 1...5 { trace.note([UInt8(number)], .route, at: Int64(number), "") }
-        #expect(trace.overwritten == 2)
-        #expect((1...5).map { trace.notes(of: [UInt8($0)]).count } == [0, 0, 1, 1, 1])
-        trace.note([4], .settle, at: 6, "")
-        #expect(trace.notes(of: [4]).map(\.stage) == [.route, .settle], "in the order of time")
+        for number in 1...5 { trace.note(id(UInt8(number)), .route, at: Int64(number), "") }
+        #expect((1...5).map { trace.notesByKey(of: [UInt8($0)]).count } == [0, 0, 1, 1, 1])
+        trace.note(id(4), .settle, at: 6, "")
+        #expect(trace.notesByKey(of: [4]).joined().map(\.stage) == [.route, .settle], "in the order of time")
     }
 
     /// A producer that lost the answer sends an event again, perhaps minutes later: it came the first time.
     @Test func anEventThatIsSentAgainCameTheFirstTime() throws {
         var trace = EventTrace()
-        trace.note([1], .ingest, at: 1_000, "from scores")
-        trace.note([1], .route, at: 1_001, "owned here")
-        trace.note([1], .settle, at: 1_050, .settled(.apnsAccepted))
-        trace.note([1], .ingest, at: 61_000, "from scores")
-        trace.note([1], .route, at: 61_001, "owned here")
-        let mark = try #require(trace.notes(of: [1]).first?.mark)
-        #expect(trace.times(of: [mark])[mark]?.first == 1_000 && trace.times(of: [mark])[mark]?.settled == 1_050)
+        trace.note(id(1), .ingest, at: 1_000, "from scores")
+        trace.note(id(1), .route, at: 1_001, "owned here")
+        trace.note(id(1), .settle, at: 1_050, .settled(.apnsAccepted))
+        trace.note(id(1), .ingest, at: 61_000, "from scores")
+        trace.note(id(1), .route, at: 61_001, "owned here")
+        let known = try #require(trace.times(of: Self.key("a"))[id(1).event])
+        #expect(known.first == 1_000 && known.settled == 1_050)
         let times = trace.stageTimes(ofLast: 100)
         #expect(times.map(\.stage) == [.ingest, .route, .settle])
         #expect(times.allSatisfy { ($0.times.counts.last?.upTo ?? 0) < 1_000_000_000 })
@@ -83,13 +111,5 @@ import Wire
         #expect(document["stuck"]?[0]?["missing"]?[0]?.string == "n2 (removed)")
         #expect(document["stuck"]?[1]?["shards"]?.array?.map(\.integer) == [5])
         #expect(document["stuck"]?[1]?["missing"]?.array?.count == 2)
-    }
-
-    @Test func dispatchHasAMomentOfItsOwn() throws {
-        var trace = EventTrace()
-        trace.note(mark: EventID.mark(of: [1]), TraceStage.admitted, at: 10)
-        let mark = try #require(trace.notes(of: [1]).first?.mark)
-        trace.noteDispatch(mark: mark, at: 40)
-        #expect(trace.notes(of: [1]).map(\.atMilliseconds) == [10, 40])
     }
 }

@@ -164,9 +164,15 @@ extension OwnerCore {
         if mutant != .eventIsNoUse { noteUse(name, notBefore: event.notBeforeMilliseconds) }
         noteUnsent(name, since: now.bootMilliseconds)
         requestTurn(name)
-        return Acknowledgement(
+        var answer = Acknowledgement(
             eventID: event.eventID, version: sending.record.version, instance: instance, copies: copies,
             isRepeated: false, outcome: .accepted)
+        if settings.traces {
+            let id = TraceID(sending, of: name)
+            answer.keyHash = id.key
+            effects.append(.stage(id, .accepted(sending.record, ticket: name.tickets.first)))
+        }
+        return answer
     }
 
     private func ifUrgent(_ sending: Sending) -> Sending? { sending.passesOnPriority(now: now) ? sending : nil }

@@ -167,10 +167,10 @@ extension OwnerCore {
     /// the gate.
     private func traceRelease(_ sending: Sending, of name: Name) -> UInt64 {
         let cause = admission.lastDeferral(of: name.tickets.first)
-        let mark = sending.record.eventMark
-        effects.append(.stage(eventMark: mark, cause.map { TraceStage.admittedAfter($0) } ?? TraceStage.admitted))
-        if sending.sequence != sending.born { effects.append(.stage(eventMark: mark, .restamped)) }
-        return mark
+        let id = TraceID(sending, of: name)
+        effects.append(.stage(id, cause.map { TraceStage.admittedAfter($0) } ?? TraceStage.admitted))
+        if sending.sequence != sending.born { effects.append(.stage(id, .restamped)) }
+        return id.event
     }
 
     func item(_ sending: Sending, of name: Name, payload: [UInt8], layout: PayloadLayout) -> PushItem {

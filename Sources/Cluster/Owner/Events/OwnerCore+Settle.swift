@@ -68,7 +68,7 @@ extension OwnerCore {
         sending.deferral = reason
         // Only the first is noted: thousands of tokens would push all other events out of the trace.
         guard !isKnown else { return }
-        if settings.traces { effects.append(.stage(eventMark: sending.record.eventMark, .retried(reason: reason))) }
+        if settings.traces { effects.append(.stage(TraceID(sending, of: name), .retried(reason: reason))) }
         if sending.wantsReceipts { effects.append(.receipt(name.receipt(for: sending, .deferred))) }
     }
 
@@ -168,7 +168,7 @@ extension OwnerCore {
                 effects.append(receipt)
             }
         }
-        if settings.traces { effects.append(.stage(eventMark: sending.record.eventMark, .settled(outcome))) }
+        if settings.traces { effects.append(.stage(TraceID(sending, of: name), .settled(outcome))) }
         // The devices go on waiting for the event that replaces this one, whatever its producer is told.
         switch name.clearUnsent(after: sending, found == .superseded ? found : outcome) {
         case .unchanged: break

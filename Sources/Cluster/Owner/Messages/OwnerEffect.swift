@@ -25,5 +25,5 @@ public enum OwnerEffect: Hashable, Sendable {
     /// Worth a line in the log.
     indirect case notice(Notice)
     /// Where an event is on its way; only with `OwnerSettings.traces`.
-    case stage(eventMark: UInt64, TraceStage)
+    case stage(TraceID, TraceStage)
 }

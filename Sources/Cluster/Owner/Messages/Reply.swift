@@ -40,6 +40,8 @@ public struct Acknowledgement: Hashable, Sendable {
     public var eventID: [UInt8]
     /// The version that the event has now.
     public var version: Version
+    /// `TraceID.key` of a new event; 0 if it is not traced.
+    public var keyHash: UInt64 = 0
     /// The instance it belongs to.
     public var instance: UInt32
     /// How many copies are durable.

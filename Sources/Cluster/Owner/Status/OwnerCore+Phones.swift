@@ -16,58 +16,62 @@ public struct PhoneRow: Hashable, Sendable {
 /// Looks up a token, user or device, for an operator who asks why a phone shows the wrong state.
 extension OwnerCore {
     /// Most rows of an answer.
-    private static let phonesMax = 50
+    private static let phonesMax = 256
     /// Most tokens, devices and names that a search by user or device scans. There is no index for such a search.
     private static let phoneLookMax = 50_000
 
-    /// Looks up a token in hexadecimal, or a user or device by its registered name. `isWhole` is false if the tables
-    /// were too large to scan completely.
+    /// Looks up a token in hexadecimal, or a user or device by its registered name, and follows it to its devices,
+    /// starts and update tokens. `isWhole` is false if the search or its result was cut short.
     public func phones(_ text: String, now: Moment) -> (rows: [PhoneRow], isWhole: Bool) {
-        if let token = PushToken(text), token.digits.count >= 32 {
-            return (settings.apps.indices.flatMap { phone(token, UInt16(truncatingIfNeeded: $0), now) }, true)
-        }
-        let wanted = Array(text.utf8)
-        // Quarantined tokens come first, since they are the likely reason for the query.
-        var rows = quarantine.tokens.last(Self.phoneLookMax).filter {
-            $0.value.row.user == wanted || $0.value.row.device == wanted
-        }.map { row($0.key, $0.value, now) }
-        if owns(Shard.registry) {
-            for device in deviceTable.devices(called: wanted, lookingAt: Self.phoneLookMax) {
-                rows += tokens(of: device)
+        var rows: [PhoneRow] = []
+        var devices: [DeviceName] = []
+        for app in settings.apps.indices.map({ UInt16(truncatingIfNeeded: $0) }) {
+            // A hashed user ID looks like a token, so the text is tried as both.
+            devices += deviceTable.devices(of: StartAudience(user: Array(text.utf8), attributesType: []), app: app)
+            guard let token = PushToken(text), token.digits.count >= 32 else { continue }
+            let update = Destination(kind: .token, app: app, address: token.digits)
+            if let entry = tokens[update] { rows.append(row(entry, now)) }
+            if let held = quarantine[update] { rows.append(row(update, held, now)) }
+            devices += [Destination.Kind.startToken, .ordinaryToken].compactMap {
+                deviceTable.owner(of: Destination(kind: $0, app: app, address: token.digits))
             }
         }
-        let inUse = tokens.some(lookingAt: Self.phoneLookMax)
-        for entry in inUse.entries {
-            let owner = entry.owner
-            guard owner.user == wanted || owner.device == wanted else { continue }
-            rows.append(row(entry, now))
-            if rows.count >= Self.phonesMax { break }
-        }
-        var startsSeen = 0
-        for (name, list) in starts.lists.last(Self.phoneLookMax + 1) {
-            startsSeen += max(1, min(list.all.count, ActivityAnswer.entriesMax))
-            guard startsSeen <= Self.phoneLookMax, rows.count < Self.phonesMax else { break }
-            rows += list.all.suffix(ActivityAnswer.entriesMax).filter {
-                $0.name.user == wanted || $0.name.device == wanted
-            }
-            .map {
-                PhoneRow(app: $0.name.app, name: nameRow(name, now), token: nil, start: ActivityStart($0))
-            }
-        }
-        let isWhole = inUse.isWhole && max(quarantine.count, startsSeen, deviceTable.count) <= Self.phoneLookMax
-        return (Array(rows.prefix(Self.phonesMax)), isWhole)
+        return rows.isEmpty ? scan(for: Array(text.utf8), devices, now) : (rows, true)
     }
 
-    private func phone(_ token: PushToken, _ app: UInt16, _ now: Moment) -> [PhoneRow] {
-        let update = Destination(kind: .token, app: app, address: token.digits)
-        var rows = tokens[update].map { [row($0, now)] } ?? []
-        if let held = quarantine[update] { rows.append(row(update, held, now)) }
-        guard owns(Shard.registry) else { return rows }
-        for kind in [Destination.Kind.startToken, .ordinaryToken] {
-            let destination = Destination(kind: kind, app: app, address: token.digits)
-            if let device = deviceTable.owner(of: destination) { rows += tokens(of: device) }
+    private func scan(for text: [UInt8], _ devices: [DeviceName], _ now: Moment) -> ([PhoneRow], Bool) {
+        let held = quarantine.tokens.last(Self.phoneLookMax)
+        let heldOwners: [DeviceName] = held.map { ActivityToken($0.key, $0.value.row).name }
+        let inUse = tokens.some(lookingAt: Self.phoneLookMax)
+        let owners: [DeviceName] = inUse.entries.map { entry in
+            let owner = entry.owner
+            return DeviceName(app: entry.destination.app, user: owner.user, device: owner.device)
         }
-        return rows
+        var started: [(name: Name, start: DeviceStart)] = []
+        for (name, list) in starts.lists.last(Self.phoneLookMax + 1) where started.count <= Self.phoneLookMax {
+            started += list.all.suffix(Self.phoneLookMax + 1 - started.count).map { (name, $0) }
+        }
+        var search = PhoneSearch(text: text)
+        let registered: [DeviceName] = deviceTable.someDevices(Self.phoneLookMax)
+        search.follow(devices, among: Array([registered, heldOwners, owners, started.map(\.start.name)].joined()))
+
+        // Quarantined tokens come first, since they are the likely reason for the query.
+        var rows: [PhoneRow] = []
+        for (token, owner) in zip(held, heldOwners) where rows.count <= Self.phonesMax {
+            guard search.matches(token: owner, starts: starts[token.value.name]) else { continue }
+            rows.append(row(token.key, token.value, now))
+        }
+        for (entry, owner) in zip(inUse.entries, owners) where rows.count <= Self.phonesMax {
+            if search.matches(token: owner, starts: starts[entry.name]) { rows.append(row(entry, now)) }
+        }
+        for (name, start) in started where rows.count <= Self.phonesMax && search.matches(start.name) {
+            rows.append(PhoneRow(app: start.name.app, name: nameRow(name, now), start: ActivityStart(start)))
+        }
+        if owns(Shard.registry) {
+            for device in search.sortedDevices where rows.count <= Self.phonesMax { rows += tokens(of: device) }
+        }
+        let isWhole = inUse.isWhole && max(quarantine.count, started.count, deviceTable.count) <= Self.phoneLookMax
+        return (Array(rows.prefix(Self.phonesMax)), isWhole && rows.count <= Self.phonesMax)
     }
 
     private func tokens(of device: DeviceName) -> [PhoneRow] {

@@ -1,0 +1,41 @@
+public import Delivery
+internal import HTTP2
+
+/// An APNs response that is kept for traces. Its headers are parsed only when a trace is requested.
+public struct TracedResponse: Sendable {
+    /// What the request carried.
+    public let subject: PushSubject
+    /// The HTTP status.
+    public let status: UInt16
+    /// Apple's reason for a rejection; empty if there is none.
+    public let reason: String
+    /// When the response arrived, in milliseconds since 1970.
+    public let atMilliseconds: Int64
+    let headers: HeaderBlock
+
+    /// The identifying headers that the response has. Broadcasts have `apns-request-id` in place of `apns-id`.
+    public var identifiers: [(header: String, value: String)] {
+        let names: [StaticString] = ["apns-id", "apns-request-id", "apns-unique-id"]
+        return names.compactMap { name in
+            headers[name].map { (name.description, String(decoding: $0.prefix(64), as: UTF8.self)) }
+        }
+    }
+}
+
+/// Chooses the responses to keep: the first few acceptances and the first few rejections of each version. The rest of
+/// a large fan-out costs one comparison each, and cannot evict the responses of other events.
+struct ResponseSampler {
+    static let limit: Int = 16
+
+    /// A direct-mapped table. A collision restarts a count, which only keeps more responses.
+    private var counts: [(hash: UInt64, count: Int)] = Array(repeating: (0, 0), count: 1_024)
+
+    mutating func keeps(_ subject: PushSubject, isAccepted: Bool) -> Bool {
+        let version: UInt64 = subject.sequence << 1 | (isAccepted ? 1 : 0)
+        let hash: UInt64 = subject.ticket &* 0xD6E8_FEB8_6659_FD93 &+ version &* 0x9E37_79B9_7F4A_7C15
+        let slot = Int(hash >> 54)
+        if counts[slot].hash != hash { counts[slot] = (hash, 0) }
+        counts[slot].count += 1
+        return counts[slot].count <= Self.limit
+    }
+}

@@ -1,0 +1,14 @@
+/// Which version of which key a request carries, and to where.
+public struct PushSubject: Sendable {
+    /// `PushItem.ticket`.
+    public let ticket: UInt64
+    /// `PushItem.sequence`.
+    public let sequence: UInt64
+    /// The token or channel.
+    public let destination: Destination
+
+    /// Describes a request.
+    public init(ticket: UInt64, sequence: UInt64, to destination: Destination) {
+        (self.ticket, self.sequence, self.destination) = (ticket, sequence, destination)
+    }
+}

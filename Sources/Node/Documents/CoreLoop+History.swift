@@ -1,0 +1,45 @@
+internal import APNs
+internal import Cluster
+internal import Delivery
+internal import Telemetry
+internal import Wire
+
+/// Feeds the in-memory histories behind traces, timelines and charts.
+extension CoreLoop {
+    func note(_ id: TraceID, _ stage: TraceStage, now: Moment) {
+        if case .accepted(let record, let ticket) = stage {
+            eventLog.add(record, id: id, ticket: ticket, at: now.wallMilliseconds)
+        } else {
+            trace.note(id, stage, at: now.wallMilliseconds)
+        }
+    }
+
+    func noteOffer(_ item: PushItem, now: Moment) {
+        if !item.isRecall { sentStates.offered(item, atMilliseconds: now.wallMilliseconds) }
+        guard item.traceMark != 0, let id = core.owner.traceID(eventMark: item.traceMark, ticket: item.ticket) else {
+            return
+        }
+        trace.note(id, .dispatch, at: now.wallMilliseconds, .dispatched(ticket: item.ticket, sequence: item.sequence))
+    }
+
+    func sampleTraffic(now: Moment) {
+        traffic.sample(at: now.wallMilliseconds, lag: { core.ageOfNewestUnsent(now: now) }, totals: { trafficTotals() })
+    }
+
+    private func trafficTotals() -> TrafficHistory.Totals {
+        var totals = TrafficHistory.Totals(events: core.owner.counters.accepted)
+        for app in apns.statistics().apps {
+            totals.pushes += app.accepted
+            totals.errors += app.answersLost + UInt64(app.failedConnects)
+            for refusal in app.refused { totals.errors += refusal.count }
+        }
+        return totals
+    }
+
+    func traceDocument(of id: EventID) -> [UInt8] {
+        TraceDocument(
+            trace.notesByKey(of: id.bytes), responses: { apns.responses(tickets: $0) },
+            key: { core.owner.key(ofTicket: $0) }
+        ).bytes(node: nodeName)
+    }
+}

@@ -1,0 +1,89 @@
+internal import APNs
+internal import Cluster
+internal import Delivery
+internal import LiveActivity
+internal import Telemetry
+internal import Wire
+
+/// Writes one node's part of a trace as JSON: the stages and APNs responses of an event ID, labeled by key.
+struct TraceDocument {
+    /// Bounds the document when many keys share an ID such as `start`. The most recent keys are kept.
+    private static let stepsMax: Int = 1_500
+
+    private struct Group {
+        let notes: [EventTrace.Note]
+        let responses: [TracedResponse]
+        let key: Key?
+    }
+
+    private var groups: [Group] = []
+    private let keyCount: Int
+
+    init(_ notesByKey: [[EventTrace.Note]], responses: (Set<UInt64>) -> [TracedResponse], key: (UInt64) -> Key?) {
+        keyCount = notesByKey.count
+        let tickets: Set<UInt64> = Set(notesByKey.flatMap { Self.sequencesByTicket($0).keys })
+        let byTicket = Dictionary(grouping: responses(tickets), by: \.subject.ticket)
+        var room = Self.stepsMax
+        for all in notesByKey.reversed() {
+            let notes = Array(all.prefix(Self.stepsMax / 2))
+            let sent = Self.sequencesByTicket(notes)
+            let own = sent.flatMap { ticket, sequences in
+                (byTicket[ticket] ?? []).filter { sequences.contains($0.subject.sequence) }
+            }.suffix(Self.stepsMax / 2)
+            room -= notes.count + own.count
+            guard room >= 0 else { break }
+            // After a failover the new owner has no Ingest note, but knows the ticket.
+            let known: Key? = notes.compactMap(\.key).first ?? sent.keys.compactMap(key).first
+            groups.append(Group(notes: notes, responses: Array(own), key: known))
+        }
+    }
+
+    private static func sequencesByTicket(_ notes: [EventTrace.Note]) -> [UInt64: Set<UInt64>] {
+        var found: [UInt64: Set<UInt64>] = [:]
+        for case .dispatched(let ticket, let sequence) in notes.map(\.text) {
+            found[ticket, default: []].insert(sequence)
+        }
+        return found
+    }
+
+    func bytes(node: String) -> [UInt8] {
+        var json = JSONWriter()
+        json.beginObject()
+        json.member("node", node)
+        json.name("stages")
+        json.beginArray()
+        for group in groups.reversed() { write(group, &json) }
+        json.endArray()
+        json.count("omitted_keys", keyCount - groups.count)
+        json.endObject()
+        return json.bytes
+    }
+
+    private func write(_ group: Group, _ json: inout JSONWriter) {
+        typealias Step = (stage: Stage, at: Int64, text: String, fields: [(header: String, value: String)])
+        var steps: [Step] = group.notes.map { ($0.stage, $0.atMilliseconds, $0.text.description, []) }
+        for response in group.responses {
+            // Within one millisecond, a response comes before the outcome.
+            let later = steps.firstIndex { $0.at + ($0.stage == .settle ? 1 : 0) > response.atMilliseconds }
+            let step: Step = (.dispatch, response.atMilliseconds, Self.text(response), response.identifiers)
+            steps.insert(step, at: later ?? steps.count)
+        }
+        for step in steps {
+            json.beginObject()
+            json.member("stage", step.stage.title)
+            json.member("at_ms", step.at)
+            json.member("text", step.text)
+            json.member("key_hash", String(group.notes[0].id.key, radix: 16))
+            if let key = group.key { json.member("key", "\(key.app)/\(key.kind.name)/\(key.name)") }
+            for (header, value) in step.fields { json.member(String(header.map { $0 == "-" ? "_" : $0 }), value) }
+            json.endObject()
+        }
+    }
+
+    private static func text(_ response: TracedResponse) -> String {
+        let destination = response.subject.destination
+        let target: String =
+            destination.kind == .channel ? "the channel" : "token \(PushToken(destination.address)?.description ?? "…")"
+        return "APNs returned \(response.status)\(response.reason.isEmpty ? "" : " " + response.reason) for \(target)"
+    }
+}

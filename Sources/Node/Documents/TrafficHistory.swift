@@ -1,0 +1,49 @@
+internal import Delivery
+internal import LiveActivity
+
+/// The last 15 minutes of this node's traffic, for the console's charts. Intervals are aligned to the wall clock, so
+/// that those of different nodes can be added.
+struct TrafficHistory {
+    /// Counts since the node started.
+    struct Totals {
+        var events: UInt64 = 0
+        var pushes: UInt64 = 0
+        var errors: UInt64 = 0
+    }
+
+    private static let intervalMilliseconds: Int64 = 5_000
+    private static let lagEveryMilliseconds: Int64 = 200
+
+    /// Each is start time, events, pushes, highest lag in milliseconds, errors.
+    private(set) var intervals: Ring<[Int64]> = Ring(capacity: 180)
+    private var sampledAt: Int64?
+    private var before: Totals = Totals()
+    private var highestLag: Int64 = 0
+
+    /// Call this in every turn. The closures run only when a sample is due.
+    mutating func sample(at now: Int64, lag: () -> Int64, totals: () -> Totals) {
+        if let sampledAt, sampledAt / Self.lagEveryMilliseconds == now / Self.lagEveryMilliseconds { return }
+        let start = (sampledAt ?? now) / Self.intervalMilliseconds * Self.intervalMilliseconds
+        sampledAt = now
+        highestLag = max(highestLag, lag())
+        guard !(start..<start + Self.intervalMilliseconds).contains(now) else { return }
+        let after = totals()
+        func growth(_ old: UInt64, _ new: UInt64) -> Int64 { Int64(clamping: new - min(old, new)) }
+        intervals.append([
+            start, growth(before.events, after.events), growth(before.pushes, after.pushes), highestLag,
+            growth(before.errors, after.errors),
+        ])
+        (before, highestLag) = (after, 0)
+    }
+
+    func write(_ json: inout JSONWriter) {
+        json.name("traffic")
+        json.beginArray()
+        for interval in intervals {
+            json.beginArray()
+            for value in interval { json.integer(value) }
+            json.endArray()
+        }
+        json.endArray()
+    }
+}
