@@ -2,6 +2,9 @@ public import LiveActivity
 
 /// One stage that an event has passed.
 public struct TraceStep: Equatable, Sendable {
+    private static let headers: [(name: String, field: String)] = [
+        ("apns-id", "apns_id"), ("apns-request-id", "apns_request_id"), ("apns-unique-id", "apns_unique_id"),
+    ]
     private static let order = ["Ingest", "Route", "Replicate", "Admit", "Dispatch", "Settle"]
 
     /// The stage, as `Ingest`.
@@ -13,6 +16,12 @@ public struct TraceStep: Equatable, Sendable {
     /// What happened there, in a few words.
     public let text: String
 
+    /// `APP/KIND/NAME`; empty if no node knows it. Nodes of release 0.2 do not report keys.
+    public private(set) var key: String = ""
+    /// The identifying headers of an APNs response, by header name.
+    public private(set) var identifiers: [String: String] = [:]
+    private var keyHash: String = ""
+
     /// Makes a step.
     public init(stage: String, node: String, atMilliseconds: Int64, text: String) {
         (self.stage, self.node, self.atMilliseconds, self.text) = (stage, node, atMilliseconds, text)
@@ -23,9 +32,12 @@ public struct TraceStep: Equatable, Sendable {
         let steps = answers.flatMap { answer -> [TraceStep] in
             let node = answer.document?["node"]?.string ?? answer.name
             return (answer.document?["stages"]?.array ?? []).map { step in
-                TraceStep(
+                var found = TraceStep(
                     stage: step["stage"]?.string ?? "", node: node, atMilliseconds: step["at_ms"]?.integer ?? 0,
                     text: step["text"]?.string ?? "")
+                (found.key, found.keyHash) = (step["key"]?.string ?? "", step["key_hash"]?.string ?? "")
+                for header in headers { found.identifiers[header.name] = step[header.field]?.string }
+                return found
             }
         }
         return steps.enumerated().sorted { left, right in
@@ -34,10 +46,39 @@ public struct TraceStep: Equatable, Sendable {
         }.map(\.element)
     }
 
+    /// One trace for each key that used the event ID, oldest first; only that of `key` if it is not empty.
+    public static func byKey(_ answers: [NodeAnswer], key: String = "") -> [[TraceStep]] {
+        let steps = all(answers)
+        var groups: [String: [TraceStep]] = Dictionary(grouping: steps, by: \.keyHash)
+        return steps.compactMap { step in
+            guard var group = groups.removeValue(forKey: step.keyHash) else { return nil }
+            let known: String = group.first { !$0.key.isEmpty }?.key ?? ""
+            for index in group.indices { group[index].key = known }
+            return key.isEmpty || known == key ? group : nil
+        }
+    }
+
+    /// A warning if a node left out keys because too many share the event ID.
+    public static func omission(_ answers: [NodeAnswer]) -> String? {
+        guard answers.contains(where: { ($0.document?["omitted_keys"]?.integer ?? 0) > 0 }) else { return nil }
+        return "Too many keys share this event ID, so only the most recent are traced. Use unique event IDs."
+    }
+
+    /// The identifiers as `name: value` lines.
+    public var identifierLines: [String] { identifiers.map { "\($0.key): \($0.value)" }.sorted() }
+
     private var rank: Int { Self.order.firstIndex(of: stage) ?? Self.order.count }
 
     /// The step as JSON.
     public var json: JSONValue {
-        ["stage": .string(stage), "node": .string(node), "at_ms": .integer(atMilliseconds), "text": .string(text)]
+        let fields: JSONValue = [
+            "stage": .string(stage), "node": .string(node), "at_ms": .integer(atMilliseconds), "text": .string(text),
+        ]
+        var all = fields.object ?? []
+        if !key.isEmpty { all.append(JSONValue.Member("key", .string(key))) }
+        for (name, field) in Self.headers {
+            if let value = identifiers[name] { all.append(JSONValue.Member(field, .string(value))) }
+        }
+        return .object(all)
     }
 }

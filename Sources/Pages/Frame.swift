@@ -9,7 +9,7 @@ struct Frame {
 
         var title: HTML {
             switch self {
-            case .now: "Now"
+            case .now: "Overview"
             case .names: "Names"
             case .why: "Why?"
             case .apns: "APNs"
@@ -53,7 +53,7 @@ struct Frame {
             \(isLive ? "<noscript><meta http-equiv=\"refresh\" content=\"10\"></noscript>" : "" as HTML)
             </head>
             <body>
-            <a class="skip" href="#main">To the content</a>
+            <a class="skip" href="#main">Skip to content</a>
             \(header)
             <main id="main">
             \(body)
@@ -84,8 +84,8 @@ struct Frame {
     private var footer: HTML {
         let name = known?.documents.first?["cluster"]?.text("name") ?? ""
         let seen: HTML =
-            known.map { "<p>\(name), seen by \($0.own) at \(Figure.time($0.now))<span id=\"live\"></span></p>" } ?? ""
-        let terminal: HTML = command.isEmpty ? "" : "<p>The same in a terminal: <code>\(command)</code></p>"
+            known.map { "<p>\(name), from \($0.own) at \(Figure.time($0.now))<span id=\"live\"></span></p>" } ?? ""
+        let terminal: HTML = command.isEmpty ? "" : "<p>Command line: <code>\(command)</code></p>"
         return "<footer>\(terminal)\(seen)</footer>"
     }
 
@@ -106,15 +106,15 @@ extension HTTPAnswer {
     public init(page fault: Fault) {
         let status = fault.code.httpStatus
         let text = fault.detail.isEmpty ? "" : fault.detail
-        let detail: HTML = text.isEmpty ? "" : "<p class=\"lead\">\(text)</p>"
+        let detail: HTML = text.isEmpty ? "" : "<p class=\"lead\">\(.prose(text))</p>"
         let body: HTML = """
             <section class="answer">
             <p class="question">\(fault.code.id)</p>
-            <h1>\(fault.code.meaning)</h1>
-            \(detail)<p>\(fault.code.action)</p>
+            <h1>\(.prose(fault.code.meaning))</h1>
+            \(detail)<p>\(.prose(fault.code.action))</p>
             </section>
             """
-        self = Frame(nil, nil, title: "Not shown", command: "carillon errors \(fault.code.slug)", isLive: false)
+        self = Frame(nil, nil, title: "Error", command: "carillon errors \(fault.code.slug)", isLive: false)
             .answer(body, status: status)
         // This makes the browser ask for a name and a password; the token is the password.
         if status == 401 { header.append(.init("WWW-Authenticate", "Basic realm=\"Carillon\", charset=\"UTF-8\"")) }

@@ -11,7 +11,7 @@ public struct Page: Sendable {
         /// `at`: what its phones showed then. `text` and `after` choose a page of its followers.
         case name(Target, at: Int64?, text: String = "", after: Int64 = 0)
         case why(String)
-        case event(EventID)
+        case event(EventID, key: String)
         case apns
         case cluster
         case publish
@@ -52,7 +52,7 @@ public struct Page: Sendable {
         case "why": view = .why(value("phone"))
         case "event":
             guard let id = EventID(value("id")) else { return nil }
-            view = .event(id)
+            view = .event(id, key: value("key"))
         case "apns": view = .apns
         case "cluster": view = .cluster
         case "publish": view = .publish
@@ -85,7 +85,7 @@ public struct Page: Sendable {
             [Question(.name(target, at: time, holding: text, after: after))]
         case .why(let text):
             text.isEmpty ? [] : nodes.map { Question(.phone(text), of: $0) }
-        case .event(let id): nodes.map { Question(.trace(id), of: $0) }
+        case .event(let id, _): nodes.map { Question(.trace(id), of: $0) }
         case .apns, .cluster, .publish: []
         }
     }
@@ -105,11 +105,10 @@ public struct Page: Sendable {
             return NamePage(known, target, at: time, text: text, after: after).answer
         case .why(let text):
             let page = WhyPage(known, text: text)
-            return Frame(known, .why, title: "Why is this phone wrong?", command: page.command).answer(page.body)
-        case .event(let id):
+            return Frame(known, .why, title: "Why is a phone not updating?", command: page.command).answer(page.body)
+        case .event(let id, let key):
             return Frame(known, .names, title: "Event \(id)", command: "carillon trace \(ShellWord.argument("\(id)"))")
-                .answer(
-                    EventPage(known, id).body)
+                .answer(EventPage(known, id, key: key).body)
         case .apns:
             return Frame(known, .apns, title: "APNs", command: "carillon status -o json").answer(APNsPage(known).body)
         case .cluster:

@@ -201,6 +201,8 @@ def look(browser, cluster, pictures, views, looks):
             overflow = page.evaluate("document.documentElement.scrollWidth - document.documentElement.clientWidth")
             if overflow > 0:
                 problems.append(f"{place}: {overflow} px too wide")
+            if "`" in page.inner_text("main"):
+                problems.append(f"{place}: raw backtick")
             page.screenshot(path=pictures / f"{place}.png", full_page=True)
             for found in Axe().run(page).response["violations"]:
                 targets = [node["target"] for node in found["nodes"]][:3]
@@ -219,6 +221,14 @@ def look_at_all(browser, cluster, pictures):
     problems = []
     page = open_page(browser, cluster, problems)
     until(lambda: page.goto(ADDRESS + views["starts"]).ok and page.locator(".funnel").count())
+    page.wait_for_selector(".timeline tr:has-text('priority 10') .alert:has-text('Kick-off')")
+    page.goto(ADDRESS + views["name"])
+    page.wait_for_selector(".timeline .superseded .content:has-text('home')")
+    page.locator(".timeline .apns_accepted a").first.click()
+    page.wait_for_selector(".waterfall code:has-text('apns-unique-id')")
+    page.goto(ADDRESS + "/")
+    page.wait_for_selector(".busiest tbody tr:first-child:has-text('match/7')")
+    page.wait_for_selector(".chart:has-text('Pushes') small:text-matches('peak .*[1-9]')")
     page.goto(ADDRESS + "/console/why")
     page.fill("#phone", "ab" * 32)
     page.keyboard.press("Enter")
@@ -238,8 +248,8 @@ def look_at_trouble(browser, cluster, pictures):
     page = open_page(browser, cluster, problems, size="narrow")
     page.goto(ADDRESS + "/")
     # It renews itself: nobody presses a button.
-    page.wait_for_selector("h1:text-is('No.')", timeout=60_000)
     page.wait_for_selector(".troubles li:has-text('n1 is not responding')", timeout=60_000)
+    page.wait_for_selector("h1:text-is('Updates are stuck')", timeout=60_000)
     height = WIDTHS["narrow"][1]
     if page.locator(".troubles li").first.bounding_box()["y"] > height:
         problems.append("what to do is not on the first screen")
@@ -284,16 +294,16 @@ def use(browser, cluster, _):
     page.wait_for_selector(".phone dd:has-text('17')", timeout=15_000)  # without a reload
     page.focus("#at")
     page.keyboard.press("Home")  # the oldest state that is remembered
-    page.wait_for_selector(".phone:has-text('On the phones then') dd:has-text('11')")
+    page.wait_for_selector(".phone:has-text('Earlier state') dd:has-text('11')")
     page.reload()
-    page.wait_for_selector(".phone:has-text('On the phones then') dd:has-text('11')")
+    page.wait_for_selector(".phone:has-text('Earlier state') dd:has-text('11')")
 
     cluster.publish_many(MANY)
     page.goto(ADDRESS + f"/console/names?text=ride/{MANY - 1}")
     if page.locator("tbody tr").count() != 1:
         problems.append(f"one of {MANY} names is not found")
     page.goto(ADDRESS + "/console/names")
-    page.click("text=Look further")
+    page.click("text=Next page")
     page.wait_for_selector("tbody tr")
 
     page.goto(ADDRESS + "/console/publish")
@@ -304,11 +314,14 @@ def use(browser, cluster, _):
     page.fill("#payload", '{"aps":{"event":"update","content-state":{"home":9}}}')
     page.wait_for_selector("#findings p")
     page.wait_for_selector("#preview dd:text-is('9')")
+    page.select_option("#priority", "10")
     page.click("#send")
     page.wait_for_selector("#result:not(:empty)")
     if page.locator("#result a").count():
         page.click("#result a")
         page.wait_for_selector(".waterfall")
+        page.click("h2 a")
+        page.wait_for_selector(".timeline tbody tr:first-child:has-text('priority 10')")
     else:
         problems.append("not published: " + page.inner_text("#result"))
     if page.context.cookies() or page.evaluate("localStorage.length + sessionStorage.length"):
@@ -328,13 +341,13 @@ def keep_out(browser, cluster, _):
         problems.append("without scripts there are no tables")
     page.goto(ADDRESS + name_page("match/7"))
     page.click("text=Earlier")
-    page.wait_for_selector(".phone:has-text('On the phones then')")
+    page.wait_for_selector(".phone:has-text('Earlier state')")
     plain.close()
 
     wall = browser.new_context(http_credentials={"username": "", "password": cluster.tokens["wall"]})
     page = wall.new_page()
     page.goto(ADDRESS + name_page("match/8"))
-    if page.locator(".phone").count():
+    if page.locator(".phone, .timeline .content").count():
         problems.append("a reader without the right sees a payload")
     wall.close()
 

@@ -104,44 +104,45 @@ import Wire
     @Test func theFirstScreenNamesTheWorstNameAndWhyItWaits() throws {
         let text = try page("/", [Question(.waiting, of: "n1"): ["node": "n1", "names": .array(Self.names)]])
         #expect(
-            text.contains("<h1>No.</h1>") && text.contains("21 s")
-                && text.contains("the channel&#39;s budget is used up"))
+            text.contains("<h1>Updates are stuck</h1>") && text.contains("21 s")
+                && text.contains("the channel has reached its rate limit"))
     }
 
     @Test func theFirstScreenSaysYesWhenNothingWaits() throws {
         let text = try page("/", [Question(.waiting, of: "n1"): ["node": "n1", "names": []]])
-        #expect(text.contains("<h1>Yes.</h1>") && text.contains("each of 3 names"))
+        #expect(
+            text.contains("<h1>APNs has accepted the latest state</h1>") && text.contains("does not confirm delivery"))
     }
 
     /// A node that does not answer may own the very name that is waiting.
     @Test func silenceIsNoYes() throws {
-        #expect(try page("/").contains("<h1>Not known.</h1>"))
-        #expect(try page("/console/why?phone=ann").contains("n1 did not answer"))
+        #expect(try page("/").contains("<h1>n1 is not responding</h1>"))
+        #expect(try page("/console/why?phone=ann").contains("n1 is not responding"))
     }
 
     @Test func aPhoneThatNobodyKnowsIsAnsweredInWords() throws {
         let question = Question(.phone("ann"), of: "n1")
         #expect(
             try page("/console/why?phone=ann", [question: ["found": [], "is_whole": true]]).contains(
-                "Nobody here knows it."))
+                "No match was found."))
         let token: JSONValue = ["kind": "update", "user": "ann", "quarantine": "wrong-environment"]
         let found: JSONValue = ["found": [["app": "shop", "token": token]], "is_whole": true]
         let text = try page("/console/why?phone=ann", [question: found])
-        #expect(text.contains("Apple does not know this token in the app's environment."))
+        #expect(text.contains("invalid in this environment"))
     }
 
     @Test(arguments: [0, 4097] as [Int64])
     func aNameIsUnknownOnlyIfEveryShardWasSearched(active: Int64) {
         let document: JSONValue = ["is_whole": true, "shards": ["total": 4097, "active": .integer(active)]]
         let why = PlainAnswer.why("match/7", [NodeAnswer(name: "n1", result: .success(document))])
-        #expect(why.text.contains("Nobody here knows it.") == (active == 4097))
+        #expect(why.text.contains("No match was found.") == (active == 4097))
         #expect(why.text.contains("carillon shards") == (active == 0))
     }
 
     @Test func anUnknownUserMayLackAStartToken() {
         let document: JSONValue = ["found": [], "is_whole": true]
         let why = PlainAnswer.why("carl", [NodeAnswer(name: "n1", result: .success(document))])
-        #expect(why.text.contains("pushToStartTokenUpdates") && why.text.contains("ask for the activity's name"))
+        #expect(why.text.contains("pushToStartTokenUpdates") && why.text.contains("search for the activity's name"))
     }
 
     /// A short wait is no trouble, and showing it would make the page jump with every refresh.
@@ -151,7 +152,9 @@ import Wire
             "waits_for": "key-interval",
         ]
         let text = try page("/", [Question(.waiting, of: "n1"): ["node": "n1", "names": [row]]])
-        #expect(text.contains("<h1>Yes.</h1>") && text.contains("<title>Yes.") && !text.contains("match/7"))
+        #expect(
+            text.contains("<h1>APNs has accepted the latest state</h1>")
+                && text.contains("<title>APNs has accepted the latest state") && !text.contains("match/7"))
     }
 
     @Test func whatPhonesShowedStandsBesideWhatIsNewest() throws {
@@ -166,7 +169,7 @@ import Wire
         ]
         let question = Question(.name(try name("match/7"), at: 2_500))
         let text = try page("/console/name?app=shop&channel=match%2F7&at=2500", [question: document])
-        #expect(text.contains("On the phones then") && text.contains("<mark>3</mark>"))
+        #expect(text.contains("Earlier state") && text.contains("<mark>3</mark>"))
         #expect(text.contains("at=1000\">Earlier") && text.contains("at=3000\">Later"))
     }
 
@@ -178,7 +181,7 @@ import Wire
         ]
         let text = try page(
             "/console/name?app=shop&channel=match%2F7", [Question(.name(try name("match/7"))): document])
-        #expect(text.contains("2 events: replaced") && text.contains("<td colspan=\"2\">replaced"))
+        #expect(text.contains("2 events, details no longer available</small></td><td>superseded"))
     }
 
     // MARK: Addresses and answers
@@ -232,7 +235,7 @@ import Wire
 
     @Test func aRefusedStateIsNotOnThePhones() throws {
         let now = try page("/", [Question(.waiting, of: "n1"): ["missed": [Self.refused], "missed_count": 3]])
-        #expect(now.contains("<h1>Not all of them.</h1>") && now.contains("2 other names"))
+        #expect(now.contains("<h1>Some updates failed</h1>") && now.contains("2 other keys"))
         let one: JSONValue = ["name": Self.refused, "shows_payloads": true, "newest": ["payload": ["aps": 1]]]
         let text = try page("/console/name?app=shop&channel=a", [Question(.name(try name("a"))): one])
         #expect(text.contains("Not delivered") && text.contains("BadTopic"))
@@ -244,7 +247,7 @@ import Wire
         let lost: JSONValue = ["unsent_ms": 9_000, "waits_for": "no-channel"]
         let text = try page(
             "/console/why?phone=a", [Question(.phone("a"), of: "n1"): ["names": [replaced, late, lost]]])
-        for part in ["follow bmV3", "goal-3", "TooManyRequests", "less often", "waits for a channel"] {
+        for part in ["subscribe to bmV3", "goal-3", "TooManyRequests", "less often", "does not exist at APNs"] {
             #expect(text.contains(part))
         }
     }
@@ -278,7 +281,9 @@ import Wire
 
     @Test func noTokenIsAReason() throws {
         let row: JSONValue = ["name": "a", "is_tokenless": true]
-        #expect(try page("/", [Question(.waiting, of: "n1"): ["tokenless": [row]]]).contains("there is no token"))
+        #expect(
+            try page("/", [Question(.waiting, of: "n1"): ["tokenless": [row]]]).contains(
+                "there is no active update token"))
     }
 
     @Test func theMatrixShowsRoundTrips() {
@@ -291,7 +296,7 @@ import Wire
     @Test func whyKnowsTypesAndRepeatsNoToken() throws {
         let row: JSONValue = ["name": "a", "type": "Match", "undecodable": "aps.content-state.home"]
         let text = try page("/console/why?phone=a", [Question(.phone("a"), of: "n1"): ["names": [row]]])
-        #expect(text.contains("Match does not decode"))
+        #expect(text.contains("Match cannot decode"))
         let token = String(repeating: "ab", count: 32)
         let asked = try page("/console/why?phone=" + token)
         #expect(!asked.contains(token))
@@ -315,7 +320,8 @@ import Wire
     @Test func theTerminalGetsTheSameWords() {
         let document: JSONValue = ["names": [Self.refused], "is_whole": true]
         let why = PlainAnswer.why("a", [NodeAnswer(name: "n1", result: .success(document))])
-        #expect(!why.isWell && why.text.hasPrefix("The last state of a reached no phone: it was refused (BadTopic)."))
+        #expect(
+            !why.isWell && why.text.hasPrefix("The latest update of a was not delivered: it was rejected (BadTopic)."))
         #expect(PlainAnswer.cells(ofName: Self.names[0])[2] == "match/<script>alert(1)</script>")
     }
 }

@@ -68,11 +68,7 @@ extension CoreLoop {
             guard let view = core.owner.view(of: name, now: now) else { return }
             json.object("name") { json in writeJudged(view.row, &json) }
             writeMembers(of: name, &json)
-            json.object("start_counts") { json in
-                for (word, count) in core.owner.startCounts(of: name).sorted(by: { $0.key < $1.key }) {
-                    json.count(word, count)
-                }
-            }
+            write(startCounts: core.owner.startCounts(of: name), &json)
             if let record = view.record {
                 json.object("newest") { json in write(record, showsPayloads, &json) }
             }
@@ -153,6 +149,7 @@ extension CoreLoop {
             json.member("event_id", String(decoding: record.eventID, as: UTF8.self))
             json.count("priority", record.priority)
         }
+        writeAudience(of: row, &json)
         guard let linter = gateway.currentLinter(of: row.key), let schema = linter.onlyType,
             let record = core.owner.newestRecord(of: row.key)
         else { return }
@@ -165,6 +162,26 @@ extension CoreLoop {
         let path: String = found.path.split(separator: ".").prefix(3).joined(separator: ".")
         let words: String = "\(path): \(found.code.meaning)"
         json.member("undecodable", words)
+    }
+
+    private func write(startCounts: [String: Int], _ json: inout JSONWriter) {
+        json.object("start_counts") { json in
+            for (state, count) in startCounts.sorted(by: { $0.key < $1.key }) { json.count(state, count) }
+        }
+    }
+
+    /// The reasons why an activity's devices can lack a state although no event has failed.
+    private func writeAudience(of row: NameRow, _ json: inout JSONWriter) {
+        let starts = core.owner.startCounts(of: row.key)
+        write(startCounts: starts, &json)
+        if let fault = core.owner.tokenFault(of: row.key) { json.member("quarantine", fault.name) }
+        if core.owner.startsOnUnknownChannel(row.key) { json.member("is_input_channel_unknown", true) }
+        guard row.isTokenless, starts.isEmpty, let view = core.owner.view(of: row.key, now: moment()) else { return }
+        let superseded = view.events.filter { $0.outcome == .superseded && $0.instance == row.key.instance }.map(\.mark)
+        let isLost: Bool = eventLog.records(of: row.key, atMost: view.events.count).contains {
+            $0.event == .start && superseded.contains(EventID.mark(of: $0.eventID))
+        }
+        if isLost { json.member("is_start_superseded", true) }
     }
 
     /// The members of a state as the app's type declares them.

@@ -78,7 +78,7 @@ async function renew() {
     become(document.querySelector('footer'), page.querySelector('footer'));
     say(', live', false);
   } catch {
-    say('. The node does not answer: this is what was known then.', true);
+    say('. The node is not responding, so this page is out of date.', true);
   }
 }
 
@@ -111,6 +111,13 @@ function element(name, text, className) {
   const made = document.createElement(name);
   if (text !== undefined) made.textContent = text;
   if (className) made.className = className;
+  return made;
+}
+
+/** An element whose backtick spans are shown as code. */
+function prose(name, text, className) {
+  const made = element(name, undefined, className);
+  made.append(...text.split(/`([^`]*)`/).map((part, index) => (index % 2 ? element('code', part) : part)));
   return made;
 }
 
@@ -169,28 +176,31 @@ function publishing(form) {
     const rows = element('ul');
     for (const finding of list) {
       const row = element('li', undefined, finding.severity);
-      row.append(element('strong', `${finding.line}:${finding.column} ${finding.severity}: `), finding.text);
-      if (finding.action) row.append(element('small', finding.action));
+      row.append(element('strong', `${finding.line}:${finding.column} ${finding.severity}: `), prose('span', finding.text));
+      if (finding.action) row.append(prose('small', finding.action));
       rows.append(row);
     }
-    findings.replaceChildren(list.length ? rows : element('p', 'The linter finds nothing.', 'none'));
+    findings.replaceChildren(list.length ? rows : element('p', 'No problems found.', 'none'));
   }
 
   /** Where things are sent for the name that is typed in. */
   const place = () => `/v1/apps/${['app', 'kind', 'name'].map(id => encodeURIComponent(field(id).value)).join('/')}`;
 
+  const options = () =>
+    new URLSearchParams(['user', 'priority'].map(id => [id, field(id).value]).filter(([, value]) => value));
+
   async function lint() {
     eventID = undefined;
-    if (!field('token').value) return findings.replaceChildren(element('p', 'The linter needs a token.', 'none'));
+    if (!field('token').value) return findings.replaceChildren(element('p', 'Enter a producer token to check the payload.', 'none'));
     const kind = field('kind').value === 'channels' ? 'broadcast' : 'device';
     try {
       // The types that a phone decodes are known by the name; without one there are Apple's rules.
       const answer = await ask(field('name').value ? `${place()}/lint` : `/v1/lint?kind=${kind}`);
       const body = await answer.json();
       if (answer.ok) show(body.findings);
-      else findings.replaceChildren(element('p', body.detail || body.title, 'none'));
+      else findings.replaceChildren(prose('p', body.detail || body.title, 'none'));
     } catch {
-      findings.replaceChildren(element('p', 'The node does not answer.', 'none'));
+      findings.replaceChildren(element('p', 'The node is not responding.', 'none'));
     }
   }
 
@@ -209,20 +219,20 @@ function publishing(form) {
     eventID ??= `console-${Date.now().toString(36)}-${crypto.getRandomValues(new Uint32Array(1))[0].toString(36)}`;
     result.className = '';
     try {
-      const [answer, body] = await publish(`${place()}/events`, { 'Idempotency-Key': eventID });
+      const [answer, body] = await publish(`${place()}/events?${options()}`, { 'Idempotency-Key': eventID });
       if (answer.ok) {
-        const link = element('a', 'See its way');
+        const link = element('a', 'View trace');
         link.href = `/console/event?id=${encodeURIComponent(eventID)}`;
         result.replaceChildren('Published. ', link);
         eventID = undefined;
       } else {
         result.className = 'bad';
-        result.textContent = `${body.title} ${body.detail || ''}`;
+        result.replaceChildren(prose('span', `${body.title} ${body.detail || ''}`));
         if (body.findings) show(body.findings);
       }
     } catch {
       result.className = 'bad';
-      result.textContent = 'The node does not answer. Send it again: phones get it once.';
+      result.textContent = 'The node is not responding. It is safe to publish again: the event ID stays the same.';
     }
     send.disabled = false;
   });
@@ -232,7 +242,7 @@ function publishing(form) {
 async function makeSchema(event) {
   event.preventDefault();
   const field = id => document.getElementById(id);
-  const tell = text => field('schema-result').replaceChildren(...text.split('\n').map(line => element('p', line)));
+  const tell = text => field('schema-result').replaceChildren(...text.split('\n').map(line => prose('p', line)));
   field('schema-file').value = '';
   if (!field('token').reportValidity()) return;
   try {
@@ -245,9 +255,10 @@ async function makeSchema(event) {
     const text = await answer.text();
     // Parsed and written again, large raw values of enums would lose digits.
     if (answer.ok) field('schema-file').value = text;
-    tell(answer.ok ? 'The schema is made.' : JSON.parse(text).detail);
+    const { warnings = [], detail } = JSON.parse(text);
+    tell(answer.ok ? ['Schema generated.', ...warnings].join('\n') : detail);
   } catch {
-    tell('The node does not answer.');
+    tell('The node is not responding.');
   }
 }
 

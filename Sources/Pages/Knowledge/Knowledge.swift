@@ -1,6 +1,7 @@
 public import Codes
 public import LiveActivity
 public import Overview
+internal import Wire
 
 /// The data from which a page is rendered.
 public struct Knowledge: Sendable {
@@ -17,6 +18,7 @@ public struct Knowledge: Sendable {
     let earlier: [String: JSONValue]
     /// In milliseconds since 1970.
     let now: Int64
+    private(set) var traffic: Traffic = Traffic()
 
     /// Collects the nodes' answers.
     public init(own: String, nodes: [NodeAnswer], answers: [Question: Answer], earlier: [String: JSONValue], now: Int64)
@@ -26,6 +28,15 @@ public struct Knowledge: Sendable {
         self.answers = answers
         self.earlier = earlier
         self.now = now
+    }
+
+    /// Adds the nodes' traffic reports to `history` and uses it for the charts. A visitor who was refused these
+    /// reports does not see the history either.
+    public mutating func mergeTraffic(with history: inout Traffic) {
+        let reports = answers { $0.subject == .waiting }
+        guard !reports.isEmpty else { return }
+        history.add(reports, now: now)
+        traffic = history
     }
 
     /// The documents of the nodes that have answered.

@@ -16,7 +16,7 @@ enum Column {
         case .number(let title): "<th scope=\"col\" class=\"number\">\(title)</th>"
         case .wide(let title): "<th scope=\"col\" class=\"wide\">\(title)</th>"
         case .wideNumber(let title): "<th scope=\"col\" class=\"number wide\">\(title)</th>"
-        case .picture: "<th scope=\"col\" class=\"bar\"><span class=\"hidden\">Picture</span></th>"
+        case .picture: "<th scope=\"col\" class=\"bar\"><span class=\"hidden\">Chart</span></th>"
         }
     }
 }
@@ -39,13 +39,27 @@ extension HTML {
             let isName = isLate || (!trouble.about.isEmpty && trouble.text.hasPrefix(trouble.about))
             return """
                 <li class="\(trouble.code.isUnhealthy ? "bad" : "warning")">
-                <strong>\(isName ? trouble.text : trouble.text.capitalisedFirst)</strong>
-                <span>\(trouble.code.action)</span></li>
+                <strong>\(.prose(isName ? trouble.text : trouble.text.capitalisedFirst))</strong>
+                <span>\(.prose(trouble.code.action))</span></li>
                 """
         }
         let rest = troubles.count - rows.count
-        let more: HTML = rest > 0 ? "<p class=\"after\">\(Int64(rest)) more: carillon status</p>" : ""
+        let more: HTML = rest > 0 ? "<p class=\"after\">\(Int64(rest)) more: run <code>carillon status</code>.</p>" : ""
         return "<section class=\"troubles\"><h2>\(title)</h2><ul>\(rows)</ul>\(more)</section>"
+    }
+
+    /// Escapes a message and renders its backtick spans as code. An unpaired backtick stays as it is.
+    static func prose(_ text: String) -> HTML {
+        let parts: [String] = text.split(separator: "`", omittingEmptySubsequences: false).map(String.init)
+        var html = HTML()
+        for (index, part) in parts.enumerated() {
+            if index % 2 == 0 {
+                html += "\(part)"
+            } else {
+                html += index + 1 < parts.count ? "<code>\(part)</code>" : "`\(part)"
+            }
+        }
+        return html
     }
 
     static func section(_ title: HTML, _ body: HTML) -> HTML { "<section><h2>\(title)</h2>\(body)</section>" }

@@ -13,8 +13,12 @@ struct APNsAnswers {
 
     private var rows: [Row] = []
     private var milliseconds: Int64 = 0
+    private let scope: HTML
 
     init(_ known: Knowledge) {
+        let silent: String = known.nodes.filter { $0.document == nil }.map(\.name).joined(separator: ", ")
+        let missing: String = silent.isEmpty ? "" : " Requests sent by \(silent) are not included (not responding)."
+        scope = "<p class=\"after\">Each node's counters reset when it restarts.\(missing)</p>"
         for node in known.nodes {
             guard let document = node.document else { continue }
             let before = known.earlier[node.name]
@@ -52,7 +56,7 @@ struct APNsAnswers {
                 < (right.app, right.status == 200 ? 0 : 1, -right.count, right.reason)
         }
         guard sorted.contains(where: { $0.count > 0 }) else {
-            return "<p class=\"none\">Nothing was sent since the nodes started.</p>"
+            return "<p class=\"none\">The responding nodes have not counted an APNs response yet.</p>\(scope)"
         }
         let lines = sorted.filter { $0.count > 0 || $0.status == 200 }.prefix(40).map { row -> HTML in
             let rate = row.before.map { Double(max(0, row.count - $0)) * 1000 / Double(max(1, milliseconds)) }
@@ -60,13 +64,13 @@ struct APNsAnswers {
             let answer: HTML =
                 row.status == 200
                 ? "Accepted<small>\(row.app)</small>"
-                : "<code>\(reason)</code><small>\(Words.reason(row.reason))</small>"
+                : "<code>\(reason)</code><small>\(.prose(Words.reason(row.reason)))</small>"
             return """
                 <tr><th scope="row">\(answer)</th>
                 <td class="number">\(rate.map { Figure.rate($0) } ?? "…")</td>
                 <td class="number">\(Figure.count(row.count))</td></tr>
                 """
         }
-        return .table([.text("Answer"), .number("A second"), .number("Since the start")], lines)
+        return "\(.table([.text("Response"), .number("Per second"), .number("Total")], lines))\(scope)"
     }
 }

@@ -17,25 +17,25 @@ struct APNsPage {
 
     var body: HTML {
         let failing = apps.filter { $0.app.figure("failing_ms") > 0 }
-        let about: HTML = "Apple's push service"
+        let about: HTML = "Apple Push Notification service"
         let verdict: HTML
         if let (node, app) = failing.first {
             let words: HTML = """
-                \(node) has had no request of \(app.text("app")) served for \
+                Requests from \(node) for the app \(app.text("app")) have been failing for \
                 \(Figure.duration(app.figure("failing_ms"))): \
-                \(app.text("failing_reason")).
+                \(.prose(app.text("failing_reason"))).
                 """
-            verdict = .answer("bad", about: about, "Sending fails.", words)
+            verdict = .answer("bad", about: about, "Requests are failing", words)
         } else {
             let streams = apps.reduce(0) { $0 + $1.app.figure("streams") }
-            let words: HTML = "\(Figure.count(streams, "request")) on the way at this moment."
-            verdict = .answer("good", about: about, "APNs answers.", words)
+            let words: HTML = "\(Figure.count(streams, "request")) in flight."
+            verdict = .answer("good", about: about, "No ongoing failures", words)
         }
         return """
             \(verdict)
             \(connections)
             <div class="pair">
-            <section><h2>What it answered</h2>\(APNsAnswers(known).table)</section>
+            <section><h2>Responses</h2>\(APNsAnswers(known).table)</section>
             <div>\(channels)\(starts)</div>
             </div>
             """
@@ -54,7 +54,7 @@ struct APNsPage {
                 """
         }
         let columns: [Column] = [
-            .text("App"), .number("Open"), .number("Streams"), .wideNumber("Age of the provider token"),
+            .text("App"), .number("Open"), .number("Streams"), .wideNumber("Provider token age"),
             .wide("Replaced"),
         ]
         return .section("Connections", .table(columns, rows))
@@ -68,11 +68,11 @@ struct APNsPage {
         let overdue = known.sum("stages", "settle", "starts_overdue")
         let words: HTML =
             overdue == 0
-            ? "No phone has failed to report its update token in time."
+            ? "No update token is overdue."
             : """
-            <mark>After \(Figure.count(overdue)) no update token came in time.</mark> \(Words.start("overdue").advice)
+            <mark>Update tokens overdue: \(Figure.count(overdue)).</mark> \(.prose(Words.start("overdue").advice))
             """
-        let count: HTML = "<strong>\(Figure.count(sent))</strong> sent to Apple, including any that it refused."
+        let count: HTML = "<strong>\(Figure.count(sent))</strong> sent to APNs, including rejected starts."
         return .section("Starts", "<p>\(count) \(words)</p>\(startsByType)")
     }
 
@@ -90,7 +90,7 @@ struct APNsPage {
         guard !counts.isEmpty else { return "" }
         let rows = counts.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { key, count -> HTML in
             """
-            <tr><th scope="row">\(key[1].isEmpty ? "not known" : key[1])<small>\(key[0])</small></th>
+            <tr><th scope="row">\(key[1].isEmpty ? "unknown" : key[1])<small>\(key[0])</small></th>
             <td class="number">\(Figure.count(count.sent))</td>
             <td class="number">\(Figure.count(count.overdue))</td></tr>
             """
@@ -107,8 +107,8 @@ struct APNsPage {
         }
         let gauges = counts.sorted { $0.key < $1.key }.map { app, count -> HTML in
             """
-            <p>\(app) has <strong>\(Figure.count(count))</strong> of the \(Figure.count(Self.channelsMax)) that Apple \
-            gives an app.</p><p class="gauge">\(Bar.share(count, of: Self.channelsMax))</p>
+            <p>\(app) uses <strong>\(Figure.count(count))</strong> of the \(Figure.count(Self.channelsMax)) that Apple \
+            allows per app.</p><p class="gauge">\(Bar.share(count, of: Self.channelsMax))</p>
             """
         }
         return "<section><h2>Channels</h2>\(gauges)</section>"

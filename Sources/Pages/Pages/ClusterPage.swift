@@ -17,16 +17,16 @@ struct ClusterPage {
     var body: HTML {
         let cluster = known.documents.first { $0["cluster"]?["coordinator"]?.string != nil }?["cluster"]
         let coordinator = cluster?.text("coordinator") ?? ""
-        let word: HTML = health.isHealthy ? "The cluster is well." : "The cluster is not well."
+        let word: HTML = health.isHealthy ? "The cluster is healthy" : "The cluster is unhealthy"
         let single = cluster?["is_single"]?.bool == true
         let lead: HTML =
             single
-            ? "One node alone: its disk holds the only copy."
-            : coordinator.isEmpty ? "Nobody coordinates it." : "\(coordinator) coordinates it. \(stops)"
+            ? "This is a single node. Data is not replicated."
+            : coordinator.isEmpty ? "There is no coordinator." : "\(coordinator) is the coordinator. \(stops)"
         let name: HTML = "\(cluster?.text("name") ?? "")"
         return """
             \(.answer(health.isHealthy ? "good" : "bad", about: name, word, lead))
-            \(.troubles("What to do", health.troubles, atMost: 50))
+            \(.troubles(health.isHealthy ? "Warnings" : "Problems", health.troubles, atMost: 50))
             \(table)
             \(matrix)
             """
@@ -34,9 +34,9 @@ struct ClusterPage {
 
     private var stops: HTML {
         let safe = health.stops.safe.sorted()
-        guard !safe.isEmpty else { return "No node may be stopped now." }
+        guard !safe.isEmpty else { return "No node is safe to stop." }
         return safe.count == 1
-            ? "\(safe[0]) may be stopped now." : "Any one of \(safe.joined(separator: ", ")) may be stopped now."
+            ? "\(safe[0]) is safe to stop." : "Any one of \(safe.joined(separator: ", ")) is safe to stop."
     }
 
     private var table: HTML {
@@ -45,10 +45,11 @@ struct ClusterPage {
             guard let document = node.document else {
                 return """
                     <tr><th scope="row"><bdi>\(node.name)</bdi></th>
-                    <td colspan="5"><mark>does not answer</mark></td></tr>
+                    <td colspan="5"><mark>not responding</mark></td></tr>
                     """
             }
             let active = document.figure("shards", "active")
+            let disk: String = document["store"]?.text("disk") ?? ""
             let pings = document.figure("mesh", "pings", "p99_us")
             return """
                 <tr><th scope="row"><bdi>\(node.name)</bdi><small>\(document.text("phase")), up \
@@ -58,11 +59,11 @@ struct ClusterPage {
                 <td class="number">\(Figure.count(document.figure("copies", "short")))</td>
                 <td class="number wide">\(Figure.duration(microseconds: pings))</td>
                 <td class="number wide">\(document.figure("process", "resident_bytes") / 1_048_576) MiB</td>
-                <td class="wide">\(document["store"]?.text("disk") ?? "")</td></tr>
+                <td class="wide">\(disk == "well" ? "healthy" : disk)</td></tr>
                 """
         }
         let columns: [Column] = [
-            .text("Node"), .number("Shards served"), .number("Lacking copies"), .wideNumber("Pings, 99 %"),
+            .text("Node"), .number("Shards served"), .number("Under-replicated"), .wideNumber("Ping p99"),
             .wideNumber("Memory"), .wide("Disk"),
         ]
         return .section("Nodes", .table(columns, rows))
@@ -71,7 +72,7 @@ struct ClusterPage {
     /// A phrase about the shards that the node is taking over; empty when there are none.
     private static func moving(_ document: JSONValue) -> String {
         let count = document.figure("shards", "opening")
-        return count > 0 ? ", takes over \(Figure.count(count, "shard"))" : ""
+        return count > 0 ? ", opening \(Figure.count(count, "shard"))" : ""
     }
 
     /// What each node thinks of each other one.
@@ -90,7 +91,7 @@ struct ClusterPage {
                     clock.map {
                         "<small>clock \($0 > 0 ? "+" : "")\($0)&nbsp;ms</small>" as HTML
                     } ?? ""
-                var heard: HTML = "hears it"
+                var heard: HTML = "reachable"
                 if let trip = member?["round_trip_ms"]?.integer {
                     let time: String = trip < 1 ? "< 1 ms" : Figure.duration(trip)
                     heard = "ping <span class=\"time\">\(time)</span>"
@@ -100,7 +101,7 @@ struct ClusterPage {
             return "<tr><th scope=\"row\"><bdi>\(node.name)</bdi></th>\(cells)</tr>"
         }
         return """
-            <section><h2>Who hears whom</h2><div class="scroll" tabindex="0" role="region" aria-label="Who hears whom">
+            <section><h2>Connectivity</h2><div class="scroll" tabindex="0" role="region" aria-label="Connectivity">
             <table><thead><tr><td></td>\(heads)</tr></thead><tbody>\(rows)</tbody></table></div></section>
             """
     }

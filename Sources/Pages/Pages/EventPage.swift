@@ -1,47 +1,67 @@
 internal import Overview
 internal import Wire
 
-/// The way of one event over all nodes, as a waterfall.
+/// The trace of an event ID as one waterfall for each key that used it.
 struct EventPage {
-    private let id: EventID
-    private let steps: [TraceStep]
+    private static let tracesMax: Int = 20
 
-    init(_ known: Knowledge, _ id: EventID) {
+    private let id: EventID
+    private let traces: [[TraceStep]]
+    private let warnings: [String]
+
+    init(_ known: Knowledge, _ id: EventID, key: String) {
         self.id = id
         let answers = known.answers { $0.subject == .trace(id) }
-        steps = TraceStep.all(answers.map { NodeAnswer(name: $0.node, result: .success($0.document)) })
+            .map { NodeAnswer(name: $0.node, result: .success($0.document)) }
+        traces = TraceStep.byKey(answers, key: key)
+        let silent = known.silent { $0.subject == .trace(id) }.map {
+            "\($0) is not responding, so steps may be missing."
+        }
+        warnings = silent + [TraceStep.omission(answers)].compactMap(\.self)
     }
 
     var body: HTML {
-        guard let first = steps.first, let last = steps.last else {
-            let words: HTML = """
-                Nobody remembers it. The memory is bounded and ends with a node; what became of an event \
-                stays with its name.
-                """
-            return .answer("name", about: "Event", "<bdi>\(id.description)</bdi>", words)
-        }
-        let whole = max(1, last.atMilliseconds - first.atMilliseconds)
-        let rows = steps.enumerated().map { index, step -> HTML in
-            let start = step.atMilliseconds - first.atMilliseconds
-            let end = index + 1 < steps.count ? steps[index + 1].atMilliseconds - first.atMilliseconds : start
-            return """
-                <tr><th scope="row">\(step.stage)<small>\(step.node)</small></th><td>\(Words.step(step.text))</td>
-                <td class="number">+\(Figure.duration(start))</td>
-                <td class="bar">\(Bar.piece(start, end, of: whole))</td></tr>
-                """
-        }
-        let about: HTML = "Event, \(Figure.time(first.atMilliseconds))"
-        // Prefer the last Settle step: any later steps come from the producer sending the event again.
-        let end = steps.last { $0.stage == "Settle" } ?? last
-        let time: String = Figure.duration(end.atMilliseconds - first.atMilliseconds)
-        let lead: HTML =
-            end.stage == "Settle"
-            ? "\(Words.step(end.text)) after \(time)."
-            : "Not known to be delivered yet. Its last step, after \(time): \(end.text)."
-        let columns: [Column] = [.text("Stage"), .text("What happened"), .number("After"), .picture]
+        var lead: String =
+            switch traces.count {
+            case 0: "No trace was found. Nodes keep only recent traces. For the outcome, run `carillon event show`."
+            case 1: Self.summary(traces[0])
+            default: "\(traces.count) channels or activities used this event ID."
+            }
+        if traces.count > Self.tracesMax { lead += " These are the latest \(Self.tracesMax)." }
+        let notes: [HTML] = warnings.map { "<p class=\"none\">\($0)</p>" }
         return """
-            \(.answer("name", about: about, "<bdi>\(id.description)</bdi>", lead))
-            <section>\(.table(columns, rows, kind: "waterfall"))</section>
+            \(.answer("name", about: "Event", "<bdi>\(id.description)</bdi>", .prose(lead)))
+            \(traces.suffix(Self.tracesMax).map(waterfall))\(notes)
             """
+    }
+
+    private static func summary(_ steps: [TraceStep]) -> String {
+        guard let end = steps.last(where: { $0.stage == "Settle" }) else { return "No outcome has been recorded yet." }
+        return "\(Words.step(end.text)) after \(Figure.duration(end.atMilliseconds - steps[0].atMilliseconds))."
+    }
+
+    private func waterfall(_ steps: [TraceStep]) -> HTML {
+        let times: [Int64] = steps.map { $0.atMilliseconds - steps[0].atMilliseconds }
+        let rows = steps.enumerated().map { index, step -> HTML in
+            // A step is recorded when its stage ends, so its bar begins at the step before.
+            let start = times[max(0, index - 1)]
+            let identifiers: [HTML] = step.identifierLines.map { "<small><code>\($0)</code></small>" }
+            return """
+                <tr><th scope="row">\(step.stage)<small>\(step.node)</small></th>
+                <td>\(Words.step(step.text))\(identifiers)</td><td class="number">+\(Figure.duration(times[index]))</td>
+                <td class="bar">\(Bar.piece(start, times[index], of: times.last ?? 0))</td></tr>
+                """
+        }
+        let columns: [Column] = [.text("Stage"), .text("Detail"), .number("Elapsed"), .picture]
+        let summary: String = traces.count > 1 ? Self.summary(steps) : ""
+        let start: HTML = "<p>Started at \(Figure.time(steps[0].atMilliseconds)). \(summary)</p>"
+        return .section(Self.title(steps[0].key), "\(start)\(.table(columns, rows, kind: "waterfall"))")
+    }
+
+    private static func title(_ key: String) -> HTML {
+        let parts: [String] = key.split(separator: "/", maxSplits: 2, omittingEmptySubsequences: false).map(String.init)
+        guard parts.count == 3 else { return "Unknown key" }
+        let address = Link("/console/name", ("app", parts[0]), (parts[1], parts[2]))
+        return "<a href=\"\(address.text)\"><bdi>\(parts[2])</bdi></a><small>\(parts[0]), \(parts[1])</small>"
     }
 }

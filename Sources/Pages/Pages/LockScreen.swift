@@ -2,7 +2,7 @@ internal import LiveActivity
 
 /// Renders a payload as a plain lock-screen card that lists the members of `content-state`.
 struct LockScreen {
-    /// Most members that are shown.
+    /// The most fields on a card.
     private static let membersMax = 12
 
     private let members: [(name: String, value: String)]
@@ -12,10 +12,11 @@ struct LockScreen {
     /// `declared` holds the members of the app's type, if that is known.
     init(_ payload: JSONValue, declared: [JSONValue]? = nil) {
         let aps = payload["aps"]
-        members = Array(Self.decoded(aps?["content-state"], declared).prefix(Self.membersMax))
+        members = Self.decoded(aps?["content-state"], declared)
         event = aps?.text("event") ?? ""
         let words = aps?["alert"]
-        alert = words?.string ?? [words?["title"], words?["body"]].compactMap { $0?.string }.joined(separator: ": ")
+        let parts: [JSONValue?] = [words?["title"], words?["title-loc-key"], words?["body"], words]
+        alert = parts.compactMap { $0?.string ?? $0?["loc-key"]?.string }.joined(separator: ": ")
     }
 
     /// An app sees only the members that its type declares, and reads dates as seconds since 2001.
@@ -55,6 +56,17 @@ struct LockScreen {
         Self.figure(title, note, "<div class=\"card\">\(inside(changedFrom: other))</div>")
     }
 
+    /// The content and the alert as running text. Values that differ from `other` are emphasized.
+    func summary(changedFrom other: LockScreen?) -> HTML {
+        let fields = members.filter { !$0.value.isEmpty }.map { field -> HTML in
+            let isNew: Bool = other?.members.contains { $0 == field } == false
+            let value: HTML = isNew ? "<strong>\(field.value)</strong>" : "\(field.value)"
+            return "<span>\(field.name): <bdi>\(value)</bdi></span> "
+        }
+        let line: HTML = alert.isEmpty ? "" : "<p class=\"alert\">Alert: <bdi>\(alert)</bdi></p>"
+        return "<p class=\"content\">\(fields)</p>\(line)"
+    }
+
     /// A placeholder as large as this card, so that the layout does not shift when a state arrives.
     func empty(_ title: String, _ note: HTML, _ words: HTML) -> HTML {
         let ghost: HTML = "<div class=\"ghost\" aria-hidden=\"true\">\(inside(changedFrom: nil))</div>"
@@ -66,7 +78,7 @@ struct LockScreen {
     }
 
     private func inside(changedFrom other: LockScreen?) -> HTML {
-        let rows = members.filter { !$0.value.isEmpty }.map { name, value -> HTML in
+        let rows = members.prefix(Self.membersMax).filter { !$0.value.isEmpty }.map { name, value -> HTML in
             let isNew = other.map { other in !other.members.contains { $0.name == name && $0.value == value } } ?? false
             let text: HTML = isNew ? "<mark>\(value)</mark>" : "\(value)"
             return """
@@ -77,7 +89,7 @@ struct LockScreen {
         let state: HTML = rows.isEmpty ? "<p>No content state.</p>" : "<dl>\(rows)</dl>"
         let ring: HTML =
             alert.isEmpty ? "" : "<p class=\"alert\"><span class=\"hidden\">Alert: </span><bdi>\(alert)</bdi></p>"
-        let end: HTML = event == "end" ? "<p class=\"ended\">The activity ends with this.</p>" : ""
+        let end: HTML = event == "end" ? "<p class=\"ended\">This event ends the activity.</p>" : ""
         return "\(state)\(ring)\(end)"
     }
 

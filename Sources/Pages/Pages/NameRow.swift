@@ -25,6 +25,8 @@ struct NameRow {
     /// The name's attributes type, and why it cannot decode the newest state; empty when the node reports none.
     let typeName: String
     let undecodable: String
+    /// The fields that only `why` and the page of a key get.
+    let details: JSONValue
     /// The node that owns it.
     let node: String
 
@@ -52,13 +54,18 @@ struct NameRow {
         undecodable = document.text("undecodable")
         isTokenless = document["is_tokenless"]?.bool == true
         isPartial = document["is_partial"]?.bool == true
+        details = document
         self.node = node
     }
 
     /// Why it waits, to be read after a colon.
     var wait: String {
         guard delay == "apns-trouble", !deferral.isEmpty else { return Words.delay(delay) }
-        return "APNs has not taken it (\(deferral)), and it is tried again"
+        return "the request to APNs failed (\(deferral)) and is being retried"
+    }
+
+    var delaySentence: HTML {
+        "The latest update of \(link) has been pending for \(Figure.duration(unsent ?? 0)): \(wait)."
     }
 
     /// `wait` as a sentence, with what to do.
@@ -67,25 +74,25 @@ struct NameRow {
         guard delay == "apns-trouble" else { return "\(fact)." }
         if let advice = Words.settingsAdvice(deferral) { return "\(fact). \(advice)" }
         return deferral.hasSuffix("TooManyRequests")
-            ? "\(fact). If it lasts, publish to this name less often."
-            : "\(fact). If it lasts, look at the way to APNs and at Apple's system status."
+            ? "\(fact). If this continues, publish to this key less often."
+            : "\(fact). If this continues, run `carillon doctor` and check Apple's system status."
     }
 
     /// What to do about a channel that was replaced.
     var channelAdvice: String {
-        "Phones that follow the former ID get nothing. Let the app follow \(newChannelID)."
+        "Devices on the old ID get no updates. The app must subscribe to \(newChannelID)."
     }
 
     /// Why the last state was not delivered and is no longer pending; a phrase to follow a colon.
     var miss: String? {
-        if outcome == "failed" { return reason.isEmpty ? "it was refused" : "it was refused (\(reason))" }
+        if outcome == "failed" { return reason.isEmpty ? "it was rejected" : "it was rejected (\(reason))" }
         if isTokenless { return Words.delay("no-token") }
-        return outcome == "expired" ? "it expired before APNs took it" : nil
+        return outcome == "expired" ? "it expired before APNs accepted it" : nil
     }
 
     /// Whether the undelivered state reached some phones or none, as a phrase and as a label.
-    var reach: String { isPartial ? "reached only some phones" : "reached no phone" }
-    var missLabel: String { isPartial ? "not delivered to all" : "not delivered" }
+    var reach: String { isPartial ? "failed for some devices" : "was not delivered" }
+    var missLabel: String { isPartial ? "partly failed" : "not delivered" }
 
     /// What to do about `miss`.
     var remedy: String {
@@ -93,9 +100,10 @@ struct NameRow {
             // Carillon's own reasons for a failed start are in lower case; those of APNs are capitalised.
             return reason.first?.isLowercase == true ? Words.start(reason).advice : Words.reason(reason)
         }
-        return isTokenless
-            ? "Let the app observe pushTokenUpdates and register what comes."
-            : "Publish the state again, and let it expire later."
+        guard isTokenless else { return "Publish the state again with a later `expires_at_ms`." }
+        let register = "If the activity is running, the app must register the tokens from `pushTokenUpdates`."
+        guard details["start_counts"]?.figure("known") == 0 else { return register }
+        return "No push-to-start is on record: an update can supersede a start that has not been sent. " + register
     }
 
     var address: Link { Link("/console/name", ("app", app), (kind == "activity" ? "activity" : "channel", name)) }

@@ -25,8 +25,8 @@ struct NamesPage {
     var body: HTML {
         """
         <section class="head"><h1>Names</h1>
-        <p class="lead">\(Figure.count(count)) channels and activities.</p>
-        <form action="/console/names" role="search"><label for="text">Part of a name</label>
+        <p class="lead">\(Figure.count(count)) \(count == 1 ? "channel or activity" : "channels and activities").</p>
+        <form action="/console/names" role="search"><label for="text">Name contains</label>
         <div class="row"><input id="text" name="text" type="search" value="\(text)" maxlength="200" autocomplete="off">
         <button>Search</button></div></form></section>
         \(table)
@@ -36,8 +36,8 @@ struct NamesPage {
 
     private var table: HTML {
         guard !rows.isEmpty else {
-            let isOver = next.isEmpty ? "No name holds this text." : "None so far."
-            return "<p class=\"none\">\(text.isEmpty ? "No name is known yet." : isOver)</p>"
+            let isOver = next.isEmpty ? "No matches." : "No matches on this page."
+            return "<p class=\"none\">\(text.isEmpty ? "No channels or activities yet." : isOver)</p>"
         }
         let lines = rows.map { row -> HTML in
             let state = Self.state(of: row)
@@ -46,23 +46,26 @@ struct NamesPage {
                 <td class="number wide">\(Figure.time(row.acceptedAt))</td><td class="wide">\(row.node)</td></tr>
                 """
         }
-        let columns: [Column] = [.text("Name"), .text("Newest state"), .wideNumber("Published"), .wide("Owner")]
+        let columns: [Column] = [.text("Name"), .text("Status"), .wideNumber("Published"), .wide("Owner")]
         return "<section>\(.table(columns, lines))</section>"
     }
 
     static func state(of row: NameRow) -> HTML {
         if row.isLate {
-            return "<mark>waits \(Figure.duration(row.unsent ?? 0))</mark><small>\(row.wait)</small>"
+            return "<mark>pending for \(Figure.duration(row.unsent ?? 0))</mark><small>\(row.wait)</small>"
         }
         if let miss = row.miss { return "<mark>\(row.missLabel)</mark><small>\(miss)</small>" }
         if !row.newChannelID.isEmpty, row.miss == nil { return "<mark>has a new channel ID</mark>" }
-        if row.delay == "not-before" { return "waits, as its producer asked" }
-        return row.event == "end" ? "ended" : row.event.isEmpty ? "no event yet" : "nothing waits"
+        if row.delay == "not-before" { return "scheduled" }
+        if row.event.isEmpty { return "no events yet" }
+        let outcome: String = row.unsent != nil ? "pending" : Words.outcome(row.outcome)
+        if row.event == "end" { return outcome.isEmpty ? "ended" : "ended, \(outcome)" }
+        return outcome.isEmpty ? "no pending update" : "\(outcome)"
     }
 
     private var more: HTML {
         guard !next.isEmpty else { return "" }
         let address = Link("/console/names", ("text", text), ("after", next))
-        return "<p class=\"after\"><a href=\"\(address.text)\">Look further</a></p>"
+        return "<p class=\"after\"><a href=\"\(address.text)\">Next page</a></p>"
     }
 }

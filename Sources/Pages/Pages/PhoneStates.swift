@@ -17,7 +17,7 @@ struct PhoneStates {
         guard let newest = document["newest"] else { return "" }
         guard document["shows_payloads"]?.bool == true, let payload = newest["payload"] else {
             return """
-                <p class="none">What the phones show is for those who may see payloads: \
+                <p class="none">Payloads are hidden for this token. To show them, set \
                 <code>payloads = true</code> in <code>[reader.NAME]</code>.</p>
                 """
         }
@@ -34,34 +34,34 @@ struct PhoneStates {
     private func now(_ newest: LockScreen) -> HTML {
         let taken = document["taken"]
         if row.kind == "activity", document.figure("tokens") == 0, taken == nil {
-            return newest.card("Newest state", "\(published), and no phone has it")
+            return newest.card("Latest state", "\(published); no active token")
         }
         let waits = row.isLate || row.delay == "not-before"
-        if row.isPartial, !waits { return newest.card("Newest state", "\(published); not all phones are up to date") }
-        let title = waits ? "Waiting" : row.miss == nil ? "Not confirmed" : "Not delivered"
+        if row.isPartial, !waits { return newest.card("Latest state", "\(published); failed for some devices") }
+        let title = waits ? "Pending" : row.miss == nil ? "Not confirmed" : "Not delivered"
         guard waits || row.miss != nil || row.outcome == "unknown" else {
             let shown = taken?["payload"].map { screen($0) } ?? newest
-            let note: HTML = taken.map { "taken by APNs at \(Figure.time($0["at_ms"]?.integer))" } ?? published
-            let nothing = shown.empty("Waiting", "", "Nothing waits longer than a moment.")
-            return "\(shown.card("On the phones", note))\(nothing)"
+            let note: HTML = taken.map { "sent at \(Figure.time($0["at_ms"]?.integer))" } ?? published
+            let nothing = shown.empty("Pending", "", "No delayed update.")
+            return "\(shown.card(taken == nil ? "Latest state" : "Accepted by APNs", note))\(nothing)"
         }
         guard let taken, let payload = taken["payload"] else {
-            let words: HTML = "APNs has taken nothing since this node owns the name, or it was too long ago."
-            return "\(newest.empty("On the phones", "not remembered", words))\(newest.card(title, published))"
+            let words: HTML = "The owner has no accepted state in memory."
+            return "\(newest.empty("Accepted by APNs", "not available", words))\(newest.card(title, published))"
         }
         let shown = screen(payload)
-        let card = shown.card("On the phones", "taken by APNs at \(Figure.time(taken["at_ms"]?.integer))")
+        let card = shown.card("Accepted by APNs", "sent at \(Figure.time(taken["at_ms"]?.integer))")
         return "\(card)\(newest.card(title, published, changedFrom: shown))"
     }
 
     private func then(_ time: Int64, _ newest: LockScreen) -> HTML {
         guard let showed = document["showed"], let payload = showed["payload"] else {
-            let words: HTML = "Nobody remembers what they showed then."
-            return "\(newest.empty("On the phones then", Figure.time(time), words))\(newest.card("Newest", published))"
+            let words: HTML = "The history does not reach back to this time."
+            return "\(newest.empty("Earlier state", Figure.time(time), words))\(newest.card("Latest state", published))"
         }
         let shown = screen(payload)
-        let note: HTML = "at \(Figure.time(time)), taken by APNs at \(Figure.time(showed["at_ms"]?.integer))"
-        return "\(shown.card("On the phones then", note))\(newest.card("Newest", published, changedFrom: shown))"
+        let note: HTML = "at \(Figure.time(time)), sent at \(Figure.time(showed["at_ms"]?.integer))"
+        return "\(shown.card("Earlier state", note))\(newest.card("Latest state", published, changedFrom: shown))"
     }
 
     /// "What did they show at 21:47?": a slider, and a step back or on for those without scripts.
@@ -82,10 +82,10 @@ struct PhoneStates {
         return """
             <form class="past" action="/console/name"><input type="hidden" name="app" value="\(row.app)">
             <input type="hidden" name="\(kind)" value="\(row.name)">
-            <label for="at">What did they show at <output for="at">\(Figure.time(time ?? last))</output>?</label>
+            <label for="at">State accepted by APNs as of <output for="at">\(Figure.time(time ?? last))</output></label>
             <div class="row"><input id="at" name="at" type="range" min="\(first)" max="\(last)" value="\(time ?? last)">
             <button>Show</button></div></form>
-            <p class="after steps">\(links)\(now)<span>Remembered since \(Figure.time(first)).</span></p>
+            <p class="after steps">\(links)\(now)<span>History starts at \(Figure.time(first)).</span></p>
             """
     }
 }

@@ -21,38 +21,42 @@ struct PublishPage {
         let options = apps.map { "<option>\($0)</option>" as HTML }
         return """
             <section class="head"><h1>Publish</h1>
-            <p class="lead">To a channel or an activity. The linter reads along.</p></section>
-            <noscript><p class="none">This page needs a script. Without one:
+            <p class="lead">Send a test event. The payload is checked as you type.</p></section>
+            <noscript><p class="none">This page needs JavaScript. On the command line, run
             <code>carillon publish --app APP --channel NAME FILE</code></p></noscript>
             <form id="publish" class="publish" autocomplete="off">
             <div class="fields">
-            <p><label for="token">Token of a producer</label>
+            <p><label for="token">Producer token</label>
             <input id="token" type="password" required autocomplete="off" aria-describedby="token-note">
-            <small id="token-note">Stays on this page until it is closed.</small></p>
+            <small id="token-note">Not stored. Create one with
+            <code>carillon keys new --role producer --http NAME</code>.</small></p>
             <p><label for="app">App</label><select id="app">\(options)</select></p>
             <p><label for="kind">Kind</label><select id="kind"><option value="channels">channel</option>
             <option value="activities">activity</option></select></p>
             <p><label for="name">Name</label><input id="name" required maxlength="200" placeholder="match/7"></p>
+            <p><label for="user">User (for a start)</label><input id="user" maxlength="128"></p>
+            <p><label for="priority">Priority</label><select id="priority"><option value="">default</option>
+            <option>5</option><option>10</option></select></p>
             </div>
             <div class="pair">
             <div><p><label for="payload">Payload</label>
             <textarea id="payload" rows="14" spellcheck="false" required>\(Self.sample)</textarea></p>
             <div class="row"><button id="send">Publish</button>
             <div id="result" role="status" aria-live="polite"></div></div></div>
-            <div><figure class="phone"><figcaption><h2>On the phones</h2></figcaption>
+            <div><figure class="phone"><figcaption><h2>Preview</h2></figcaption>
             <div class="card" id="preview"></div></figure>
             <div id="findings" role="status" aria-live="polite"></div></div>
             </div>
             </form>
             <form id="schema" class="publish" autocomplete="off">
-            <h2>A schema from Swift source</h2>
+            <h2>Generate a schema from Swift source</h2>
             <div class="pair">
             <p><label for="source">The app's ActivityAttributes, with the types they use</label>
             <textarea id="source" rows="6" spellcheck="false" required></textarea></p>
-            <p><label for="schema-file">For <code>schema_file</code>, as by <code>carillon schema</code></label>
+            <p><label for="schema-file">Schema to save as the app's <code>schema_file</code></label>
             <textarea id="schema-file" rows="6" readonly></textarea></p>
             </div>
-            <div class="row"><button>Make the schema</button>
+            <div class="row"><button>Generate</button>
             <div id="schema-result" role="status" aria-live="polite"></div></div>
             </form>
             """

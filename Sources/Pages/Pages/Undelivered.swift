@@ -27,11 +27,11 @@ struct Undelivered {
         guard let first = rows.first, let miss = first.miss else { return nil }
         var list: HTML = ""
         for (index, row) in rows.dropFirst().prefix(4).enumerated() {
-            let before: String = index > 0 ? ", " : count > 5 ? ", among them " : ": "
+            let before: String = index > 0 ? ", " : count > 5 ? ", including " : ": "
             list += "\(before)\(row.link)"
         }
-        let others: HTML = count > 1 ? " Phones also lack that of \(Figure.count(count - 1, "other name"))\(list)." : ""
-        let words: HTML = "The last state of \(first.link) \(first.reach): \(miss).\(others)"
+        let others: HTML = count > 1 ? " Also affected: \(Figure.count(count - 1, "other key"))\(list)." : ""
+        let words: HTML = "The latest update of \(first.link) \(first.reach): \(miss).\(others)"
         return words
     }
 
@@ -39,8 +39,8 @@ struct Undelivered {
         guard !rows.isEmpty else { return "" }
         let lines = rows.prefix(8).map { row -> HTML in
             let why: String = row.miss ?? ""
-            return "<tr><th scope=\"row\">\(row.link)</th><td>\(why.capitalisedFirst). \(row.remedy)</td></tr>"
+            return "<tr><th scope=\"row\">\(row.link)</th><td>\(why.capitalisedFirst). \(.prose(row.remedy))</td></tr>"
         }
-        return .section("What was not delivered", .table([.text("Name"), .text("Why")], lines))
+        return .section("Failed updates", .table([.text("Name"), .text("Reason")], lines))
     }
 }

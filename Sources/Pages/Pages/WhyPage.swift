@@ -2,21 +2,12 @@ internal import Codes
 internal import LiveActivity
 internal import Wire
 
-/// "Why is this phone wrong?": takes a token, a user, a device or an activity, and answers in words.
+/// Explains why a phone is not updating: takes a token, a user, a device or an activity, and answers in words.
 struct WhyPage {
-    /// One thing that was found, with what to do.
-    struct Finding {
-        /// Whether it explains a phone that shows something wrong.
-        let isCause: Bool
-        let fact: HTML
-        let advice: String
-        let about: HTML
-    }
-
     private let text: String
     let findings: [Finding]
-    /// Whether every state that was found was compared with the app's type.
-    private let isTyped: Bool
+    /// The channels and activities that the search led to.
+    private let keys: [NameRow]
     let isWhole: Bool
     /// Nodes that did not answer and might know the phone.
     private let silent: [String]
@@ -32,14 +23,22 @@ struct WhyPage {
         let shards = answers.compactMap { $0.document["shards"] }
         let total = shards.count == answers.count ? shards.map { $0.figure("total") }.max() ?? 0 : 0
         unserved = shards.reduce(max(0, total)) { max(0, $0 - max(0, $1.figure("active"))) }
-        isWhole = answers.allSatisfy { $0.document["is_whole"]?.bool == true }
         let names: [NameRow] = answers.flatMap { node, document in
             (document["names"]?.array ?? []).map { NameRow($0, node: node) }
         }
-        let followed: [NameRow] = rows.compactMap { $0["name"] }.map { NameRow($0, node: "") }
-        let all = names + followed
-        isTyped = !all.isEmpty && all.allSatisfy { !$0.typeName.isEmpty }
-        let found = rows.map { Self.finding($0) } + names.map { Self.finding(of: $0) }
+        // Keys and update tokens are found by index, however large the tables are.
+        let isUpdateToken: Bool =
+            rows.count == 1 && rows[0]["name"] != nil
+            && rows[0]["token"]?.text("token") == (PushToken(text)?.description ?? "-")
+        let isScanned: Bool = answers.allSatisfy { $0.document["is_whole"]?.bool == true }
+        isWhole = isScanned || isUpdateToken || !names.isEmpty
+        keys = names + rows.compactMap { $0["name"] }.map { NameRow($0, node: "") }
+        let now: Int64 = answers.map { $0.document.figure("time_ms") }.max() ?? 0
+        // The most recent activity comes first, and tokens without an activity last.
+        let sorted = rows.sorted { $0.figure("name", "accepted_at_ms") > $1.figure("name", "accepted_at_ms") }
+        let found: [Finding] =
+            names.map { Self.finding(of: $0, now: now) }
+            + sorted.compactMap { Self.finding($0, among: isScanned ? rows : nil, now: now) }
         findings = found.filter(\.isCause) + found.filter { !$0.isCause }
     }
 
@@ -50,188 +49,122 @@ struct WhyPage {
 
     var body: HTML {
         """
-        <section class="head"><h1>Why is this phone wrong?</h1>
+        <section class="head"><h1>Why is a phone not updating?</h1>
         <form action="/console/why" role="search">
-        <label for="phone">A token, or the name of a user, a device or an activity</label>
+        <label for="phone">Push token, user, device, activity or channel</label>
         <div class="row">
         <input id="phone" name="phone" type="search" value="\(shown)" maxlength="512" autocomplete="off"
         spellcheck="false">
-        <button>Find out</button></div></form></section>
+        <button>Check</button></div></form></section>
         \(text.isEmpty ? Self.opening : answer)
         """
     }
 
     private static let opening: HTML = """
-        <p class="none">The answer says what was sent to the phone, what Apple said to it, and what to do.</p>
+        <p class="none">Shows what Carillon sent, how APNs responded, and what to do next.</p>
         """
 
     // MARK: The answer
 
     var verdict: (mood: String, fact: HTML, advice: String) {
-        guard let first = findings.first else {
-            if !silent.isEmpty || unserved > 0 { return ("late", "Not known.", unsearched) }
-            return ("bad", "Nobody here knows it.", Self.unknown)
-        }
-        if first.isCause { return ("bad", first.fact, first.advice) }
-        let types = isTyped ? "The app's type decodes the newest state." : Self.untyped
-        return ("good", "Here all is well with it.", "\(Self.well) \(types)")
+        if let first = findings.first, first.isCause { return ("bad", first.fact, first.advice) }
+        if !silent.isEmpty || unserved > 0 || !isWhole { return ("late", "The search is incomplete.", unsearched) }
+        guard let first = findings.first else { return ("bad", "No match was found.", Self.unknown) }
+        guard !keys.isEmpty else { return ("late", "The device is registered, but has no activity.", Self.idle) }
+        return ("good", first.fact, deviceCauses)
     }
 
-    /// Why finding nothing proves nothing, and what to do.
+    /// Why finding no problem proves nothing, and what to do.
     private var unsearched: String {
-        let silence = silent.first.map { "\($0) did not answer. " } ?? ""
-        guard unserved > 0 else { return silence + "It is in no shard that the others serve. Try again soon." }
-        return """
-            \(silence)Its shard may not be served: \(unserved) of the shards could not be searched, because no node \
-            that answered serves them. See why, and what to do: carillon shards
-            """
+        let silence: String = silent.map { "\($0) is not responding. " }.joined()
+        if unserved > 0 {
+            return "\(silence)\(Figure.count(unserved, "shard")) could not be searched. Run `carillon shards`."
+        }
+        return silence + (silent.isEmpty ? "No problem was found in the part that was searched." : "Try again shortly.")
     }
 
-    private static let unknown = """
-        Either the app never registered it, or Apple said that its token is dead and it was removed. Let the app \
-        observe pushTokenUpdates, and pushToStartTokenUpdates for starts, and register what comes: a dead token \
-        comes back only from the app itself. If a start was published for this user, ask for the activity's name. \
-        A name is also unknown when no event of it was accepted: see what its producer was answered, or try the \
-        event with carillon lint.
+    /// What can go wrong after APNs has accepted a push.
+    private var deviceCauses: String {
+        var text = """
+            APNs does not confirm delivery to the phone. The phone may be offline or have Live Activities turned off. \
+            iOS also throttles frequent updates and ends an activity after 8 hours.
+            """
+        if keys.contains(where: { $0.details.figure("priority") == 5 }) {
+            text += " The latest update has priority 5, which iOS may delay; use priority 10 for urgent updates."
+        }
+        if keys.contains(where: \.typeName.isEmpty) {
+            text += " Decoding was not checked: that needs exactly one matching type in the app's `schema_file`."
+        }
+        return text
+    }
+
+    private static let unknown: String = """
+        The app may not have registered its tokens from `pushTokenUpdates` and `pushToStartTokenUpdates`, or APNs \
+        reported them as invalid and they were removed. If you published a start for this user, search for the \
+        activity's name. If an activity is missing, check the response that its producer received.
         """
-    private static let well = """
-        If the phone shows something else, it is off or offline, or Live Activities are switched off there.
-        """
-    private static let untyped = """
-        Or its app cannot decode the state: that is checked here only for names that have one type in the app's schema.
+    private static let idle: String = """
+        No start or update token is linked to it. A start that was published before the device registered does not \
+        reach it. Search for the activity's name, and register update tokens with `user` and `device`.
         """
 
     private var answer: HTML {
         let (mood, fact, lead) = verdict
         let head: HTML = """
-            <section class="answer \(mood)"><h2 class="verdict">\(fact)</h2><p class="lead">\(lead)</p></section>
+            <section class="answer \(mood)"><h2 class="verdict">\(fact)</h2><p class="lead">\(.prose(lead))</p>
+            </section>
             """
         guard !findings.isEmpty else { return isWhole ? head : "\(head)<p class=\"after\">\(Self.partly)</p>" }
-        let rows = findings.prefix(40).enumerated().map { index, finding -> HTML in
+        let rows = findings.enumerated().map { index, finding -> HTML in
             // The advice for the first cause is already in the headline.
             let advice = index == 0 && finding.isCause ? "" : finding.advice
             return """
                 <tr><th scope="row">\(finding.about)</th>
                 <td>\(finding.isCause ? "<mark>\(finding.fact)</mark>" : finding.fact)\
-                \(advice.isEmpty ? "" : "<small>\(advice)</small>" as HTML)</td></tr>
+                \(advice.isEmpty ? "" : "<small>\(.prose(advice))</small>" as HTML)</td></tr>
                 """
         }
         return """
             \(head)
-            <section><h2>What is known</h2>\(.table([.text("Of"), .text("It is so")], rows))
+            <section><h2>Findings</h2>\(.table([.text("Subject"), .text("Status")], rows))
             <p class="after">\(isWhole ? "" : Self.partly)</p></section>
             """
     }
 
-    static let partly: HTML = "There are more tokens than are looked at for a name: ask by the token itself."
+    static let partly: HTML = "There are too many tokens for a complete search. Search by update token or activity."
 
     // MARK: Findings
 
-    private static func finding(_ row: JSONValue) -> Finding {
-        if let token = row["token"] { return finding(ofToken: token, row) }
-        if let start = row["start"] { return finding(ofStart: start, row) }
-        return Finding(isCause: false, fact: "Nothing more is known.", advice: "", about: "\(row.text("app"))")
+    /// `all` has every row of a complete search, and is nil after an incomplete one.
+    private static func finding(_ row: JSONValue, among all: [JSONValue]?, now: Int64) -> Finding? {
+        let key = row["name"].map { NameRow($0, node: "") }
+        if let token = row["token"] {
+            var found = Finding(token: token, key: key, app: row.text("app"), now: now)
+            found.about = about(token, row, "token \(token.text("token"))" + (key.map { " of \($0.name)" } ?? ""))
+            return found
+        }
+        guard let start = row["start"], let key else { return nil }
+        let hasToken: Bool? = all?.contains { other in
+            other["name"] == row["name"] && ["", start.text("device")].contains(other["token"]?.text("device"))
+        }
+        // A node of release 0.2, which sends no start counts, does not follow a start to its token.
+        var found = Finding(start: start, key: key, lacksToken: hasToken == false && key.details["start_counts"] != nil)
+        found.about = about(start, row, "start of \(key.name)")
+        return found
     }
 
-    private static func finding(ofToken token: JSONValue, _ row: JSONValue) -> Finding {
-        let about = about(token, row, "token \(token.text("token"))")
-        switch token.text("quarantine") {
-        case "wrong-environment":
-            return Finding(
-                isCause: true, fact: "Apple does not know this token in the app's environment.",
-                advice: """
-                    Debug builds bring sandbox tokens, TestFlight and the App Store production ones. Let the build \
-                    register with the app of its environment. The token is tried again when the app's settings change.
-                    """, about: about)
-        case "wrong-topic":
-            return Finding(
-                isCause: true, fact: "The token belongs to another app.",
-                advice: "Compare bundle_id in [app.\(row.text("app"))] with the app on the phone.", about: about)
-        case "dead":
-            return Finding(
-                isCause: true, fact: "Apple says that the token is dead.",
-                advice: "It is tried again only if most others died at the same time.", about: about)
-        default: break
-        }
-        if let name = row["name"].map({ NameRow($0, node: "") }) {
-            if let found = cause(in: name, about) { return found }
-            if token["is_behind"]?.bool == true {
-                return Finding(
-                    isCause: true, fact: "It has not had a state since it was registered.",
-                    advice: "The newest state is on its way to it.", about: about)
-            }
-            return Finding(
-                isCause: false, fact: "It follows \(name.link), of which no state is late or refused.", advice: "",
-                about: about)
-        }
-        let type = token.text("attributes_type")
-        let kind: HTML =
-            token.text("kind") == "start"
-            ? "It can start activities of \(type.isEmpty ? "any type" : "the type " + type)."
-            : "It gets ordinary notifications."
-        return Finding(isCause: false, fact: kind, advice: "", about: about)
+    private static func finding(of key: NameRow, now: Int64) -> Finding {
+        let event: String = key.eventID.isEmpty ? "" : ", last event \(key.eventID)"
+        var found = Finding(key: key, now: now)
+        found.about = "\(key.link)<small>\(key.app), \(key.kind)\(event)</small>"
+        return found
     }
-
-    private static func finding(ofStart start: JSONValue, _ row: JSONValue) -> Finding {
-        let state = start.text("state")
-        let words = Words.start(state)
-        let name = row["name"].map { NameRow($0, node: "") }
-        let reason = start.text("reason")
-        let isCause = !["joined", "channel", "sending", "ended"].contains(state)
-        return Finding(
-            isCause: isCause, fact: "\(words.fact)\(reason.isEmpty ? "" : " <code>\(reason)</code>" as HTML)",
-            advice: words.advice, about: about(start, row, "start of \(name?.name ?? "an activity")"))
-    }
-
-    private static func finding(of name: NameRow, _ about: HTML? = nil) -> Finding {
-        let event: String = name.eventID.isEmpty ? "" : ", last event \(name.eventID)"
-        let about: HTML = about ?? "\(name.link)<small>\(name.app), \(name.kind)\(event)</small>"
-        if let found = cause(in: name, about) { return found }
-        let who: String = name.kind == "channel" ? "only Apple knows who follows it" : "its page says who follows it"
-        let fact: HTML =
-            name.event == "end"
-            ? "\(name.link) has ended: phones drop what comes later."
-            : "No state of \(name.link) waits to be sent; \(who)."
-        return Finding(
-            isCause: name.event == "end", fact: fact, advice: name.event == "end" ? Self.begin : "", about: about)
-    }
-
-    /// What is wrong for the phones of a name.
-    private static func cause(in name: NameRow, _ about: HTML) -> Finding? {
-        if let miss = name.miss, !name.isLate {
-            return Finding(
-                isCause: true, fact: "The last state of \(name.link) \(name.reach): \(miss).", advice: name.remedy,
-                about: about)
-        }
-        if !name.newChannelID.isEmpty, !name.isLate {
-            return Finding(
-                isCause: true, fact: "APNs had lost the channel of \(name.link), which has a new ID now.",
-                advice: name.channelAdvice, about: about)
-        }
-        if !name.undecodable.isEmpty {
-            return Finding(
-                isCause: true, fact: "\(name.typeName) does not decode the newest state of \(name.link).",
-                advice: name.undecodable, about: about)
-        }
-        if name.outcome == "unknown", !name.isLate {
-            return Finding(
-                isCause: true, fact: "It is not known whether APNs has taken the newest state of \(name.link).",
-                advice: "Publish the state again under a new ID if the phone lacks it.", about: about)
-        }
-        guard name.isLate else { return nil }
-        return Finding(
-            isCause: true,
-            fact: "The newest state of \(name.link) has not left for \(Figure.duration(name.unsent ?? 0)).",
-            advice: name.waitAdvice, about: about)
-    }
-
-    private static let begin = "An event with begin=true starts the name's next instance."
 
     /// A label for a finding: user and device, app and last event.
     private static func about(_ part: JSONValue, _ row: JSONValue, _ what: String) -> HTML {
         let who = [part.text("user"), part.text("device")].filter { !$0.isEmpty }.joined(separator: ", ")
         let id: String = row["name"]?.text("event_id") ?? ""
         let event: String = id.isEmpty ? "" : ", last event \(id)"
-        return "<bdi>\(who.isEmpty ? "A phone" : who)</bdi><small>\(what), \(row.text("app"))\(event)</small>"
+        return "<bdi>\(who.isEmpty ? "Unnamed device" : who)</bdi><small>\(what), \(row.text("app"))\(event)</small>"
     }
 }

@@ -3,22 +3,22 @@ enum Words {
     /// Why a name waits, to be read after a colon.
     static func delay(_ word: String) -> String {
         switch word {
-        case "key-interval": "a name is sent at most once a second"
-        case "channel-budget": "the channel's budget is used up, and comes back little by little"
-        case "app-budget": "the app's budget is used up, and others are before it"
-        case "not-before": "its producer asked for a later time"
-        case "withheld": "its producer may not publish it any more"
-        case "start-tokens": "the push-to-start tokens are still being read, or tried again after a refusal"
-        case "turn": "its turn comes at once"
-        case "no-token": "there is no token to send it to"
-        case "no-lease": "its node has no lease, and may not send"
-        case "disk": "the disk of its node takes no writes"
-        case "copies": "not enough other nodes have it yet"
-        case "shard-moves": "its shard is on its way to another node"
-        case "lanes-full": "more is on its way to APNs than there is room for"
-        case "apns-trouble": "APNs cannot be reached, or wants to be asked again later"
-        case "no-channel": "it waits for a channel, because APNs knows none for it"
-        case "apns-answer": "APNs has it, and has not answered yet"
+        case "key-interval": "updates of one key are paced"
+        case "channel-budget": "the channel has reached its rate limit"
+        case "app-budget": "the app has reached its rate limit"
+        case "not-before": "it is scheduled for later"
+        case "withheld": "its producer no longer has permission to publish it"
+        case "start-tokens": "push-to-start tokens are being loaded, or retried after a rejection"
+        case "turn": "it is next in the queue"
+        case "no-token": "there is no active update token"
+        case "no-lease": "its owner has no lease and cannot send"
+        case "disk": "its owner cannot write to disk"
+        case "copies": "too few replicas have stored it"
+        case "shard-moves": "its shard is moving to another node"
+        case "lanes-full": "the send queues are full"
+        case "apns-trouble": "APNs is unreachable or has asked for a retry"
+        case "no-channel": "its channel does not exist at APNs"
+        case "apns-answer": "it is waiting for a response from APNs"
         default: word
         }
     }
@@ -26,13 +26,10 @@ enum Words {
     /// What became of an event.
     static func outcome(_ word: String) -> String {
         switch word {
-        case "accepted": "on its way"
-        case "deferred": "waits for APNs"
-        case "apns_accepted": "taken by APNs"
-        case "superseded": "replaced by a newer one"
-        case "expired": "too old before its turn"
-        case "failed": "refused"
-        case "unknown": "sent, but the answer was lost"
+        case "accepted": "pending"
+        case "deferred": "retrying"
+        case "apns_accepted": "accepted by APNs"
+        case "unknown": "outcome unknown"
         default: word
         }
     }
@@ -48,22 +45,22 @@ enum Words {
     static func reason(_ reason: String) -> String {
         switch reason {
         case "BadDeviceToken":
-            "No token of this environment: debug builds bring sandbox tokens, others production ones."
-        case "DeviceTokenNotForTopic": "A token of another app than the configured bundle ID."
-        case "Unregistered": "The activity is over on the phone, or the app is gone. The token gets nothing more."
-        case "ExpiredToken": "The token is too old. The app brings a new one when it runs."
-        case "TooManyRequests": "Too much for one phone or channel. It is sent again later."
-        case "TooManyProviderTokenUpdates": "The provider token was made too often."
-        case "ExpiredProviderToken": "The provider token is too old: look at the clock of the node."
-        case "InvalidProviderToken": "Key, key ID or team ID are not right together."
-        case "TopicDisallowed": "The key may not send for this bundle ID."
-        case "PayloadTooLarge": "More than Apple takes: 4 KiB, or 5 KiB for a channel."
-        case "PayloadEmpty": "There was no payload."
+            "The token is not valid in the app's `environment`. Xcode debug builds use sandbox tokens."
+        case "DeviceTokenNotForTopic": "The token belongs to another app. Check `bundle_id`."
+        case "Unregistered": "The activity has ended or the app was removed. The token is no longer used."
+        case "ExpiredToken": "The token has expired. The app must register a new one."
+        case "TooManyRequests": "APNs is throttling a token or channel. Carillon retries with backoff."
+        case "TooManyProviderTokenUpdates": "The provider token was refreshed too often."
+        case "ExpiredProviderToken": "The provider token has expired. Check the node's clock."
+        case "InvalidProviderToken": "The key, `key_id` and `team_id` do not match. Run `carillon doctor`."
+        case "TopicDisallowed": "The key is not allowed to send to this `bundle_id`."
+        case "PayloadTooLarge": "The payload exceeds Apple's limit of 4 KiB, or 5 KiB for a channel."
+        case "PayloadEmpty": "The payload was empty."
         case "BadChannelId", "ChannelNotRegistered":
-            "Apple does not know the channel. Another one is made for its name."
-        case "ServiceUnavailable", "InternalServerError", "Shutdown": "Trouble at Apple's. It is sent again."
-        case "BadExpirationDate", "BadPriority", "BadTopic", "MissingTopic": "A header that Apple does not take."
-        default: "Apple's documentation has this reason."
+            "The channel does not exist at APNs. Carillon creates a replacement with a new ID."
+        case "ServiceUnavailable", "InternalServerError", "Shutdown": "APNs is unavailable. Carillon retries."
+        case "BadExpirationDate", "BadPriority", "BadTopic", "MissingTopic": "APNs rejected a request header."
+        default: settingsAdvice(reason) ?? "See Docs/APNs.md for this reason."
         }
     }
 
@@ -71,11 +68,13 @@ enum Words {
     static func settingsAdvice(_ deferral: String) -> String? {
         // A note about Retry-After may follow the reason.
         switch deferral.prefix(while: { $0 != " " }) {
-        case "TopicDisallowed", "TopicMismatch", "FeatureNotEnabled", "Forbidden":
-            "Compare the app's bundle_id and team_id with Apple's developer account, and see what the key may do there."
+        case "TopicDisallowed", "TopicMismatch", "Forbidden":
+            "Check `bundle_id`, `team_id` and the key's permissions in your Apple developer account."
         case "InvalidProviderToken", "MissingProviderToken", "BadEnvironmentKeyIdInToken", "BadCertificate",
             "BadCertificateEnvironment":
-            "Compare the app's key_file, key_id, team_id and environment with Apple's developer account."
+            "Check `key_file`, `key_id`, `team_id` and `environment` against your Apple developer account."
+        case "BroadcastFeatureNotEnabled", "FeatureNotEnabled":
+            "Enable Broadcast Capability for the App ID in your Apple developer account."
         default: nil
         }
     }
@@ -83,35 +82,39 @@ enum Words {
     /// Describes the state of a push-to-start on one phone, with advice.
     static func start(_ state: String) -> (fact: String, advice: String) {
         switch state {
-        case "sending": ("The start is on its way to APNs.", "")
-        case "pending": ("APNs took the start, and the app has not reported an update token yet.", Self.noToken)
-        case "overdue": ("APNs took the start, but no update token ever came.", Self.noToken)
+        case "sending": ("The start is being sent to APNs.", "")
+        case "pending": ("APNs accepted the start. The app has not registered an update token yet.", Self.noToken)
+        case "overdue": ("APNs accepted the start, but the app did not register an update token.", Self.noToken)
         case "unknown":
             (
-                "The answer to the start was lost. It is not sent a second time, because it would show twice.",
-                "Publish a new instance if the phone shows nothing."
+                "The response to the start was lost. Starts are not retried, to avoid a duplicate activity.",
+                "If the phone shows nothing, end the activity and start it again."
             )
-        case "joined": ("The activity was started, and its app has reported the update token.", "")
-        case "channel": ("APNs took the start. The activity follows a channel.", "")
-        case "refused": ("APNs refused the start.", "Let the app register its push-to-start token again.")
+        case "joined": ("The app registered an update token after the start.", "")
+        case "channel": ("APNs accepted the start, which subscribes the activity to a channel.", "")
+        case "refused": ("APNs rejected the start.", "The app must register its push-to-start token again.")
         case "limited":
             (
-                "The phone had as many starts as it may have in an hour, so this one was not sent.",
-                "Start less often, or raise starts_per_device_hour: Apple has a limit of its own, and tells nobody."
+                "The start was not sent because the device has reached its hourly limit.",
+                "Start less often, or raise `limits.starts_per_device_hour`. iOS also has an unpublished limit."
             )
         case "no-start-token":
             (
-                "There is no push-to-start token of this phone for the attributes type.",
-                "Let the app observe pushToStartTokenUpdates and register what comes."
+                "The device had no push-to-start token for this attributes type when the start was due.",
+                Self.noStartToken
             )
-        case "dismissed": ("The user took the activity off the screen.", "Nothing more is sent to it.")
+        case "dismissed": ("The user dismissed the activity.", "It gets no more updates.")
         case "ended": ("The activity has ended on the phone.", "")
         default: (state, "")
         }
     }
 
     private static let noToken = """
-        If this is so for many phones, look at their iOS version: after an upgrade, tokens can be dead without a word. \
-        The app has to observe pushTokenUpdates also when it is woken in the background.
+        The app must observe `pushTokenUpdates` when it is woken in the background, too. If many devices are affected, \
+        check their iOS version: an upgrade can invalidate push-to-start tokens without an error from APNs.
+        """
+    private static let noStartToken: String = """
+        Register the token from `pushToStartTokenUpdates` before the start, with the same user, device and attributes \
+        type. Then end the activity and start it again.
         """
 }

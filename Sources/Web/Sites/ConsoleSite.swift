@@ -50,6 +50,7 @@ final class ConsoleSite {
     private var lastNumber = firstNumber
     private var shared: [Asked: (document: JSONValue, at: Int64)] = [:]
     private var histories: [String: History] = [:]
+    private var traffic: Traffic = Traffic()
     private var ownName = ""
 
     init(_ node: DoorNode) { self.node = node }
@@ -192,8 +193,9 @@ final class ConsoleSite {
             }
             return NodeAnswer(name: name, result: answer)
         }
-        let known = Knowledge(
+        var known = Knowledge(
             own: ownName, nodes: nodes, answers: visit.answers, earlier: earlier, now: Clock.wallMilliseconds())
+        known.mergeTraffic(with: &traffic)
         return visit.page.answer(known)
     }
 

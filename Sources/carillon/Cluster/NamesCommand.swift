@@ -8,27 +8,27 @@ internal import Wire
 /// `carillon names`: lists channels and activities with the delivery status of their newest states.
 enum NamesCommand {
     static let command = Command(
-        "names", "List channels and activities, and how their newest states stand.",
-        details: "Asks every node for the names that it owns. Ends with 1 when a node does not answer.",
-        arguments: [CommandArgument("TEXT", "Part of a name; without it, all names.", optional: true)],
-        options: [CommandOption.integer("limit", 1...10_000, "Most names of each node.").fallback("50")]
+        "names", "List channels and activities with their delivery status.",
+        details: "Queries every node. Exits with status 1 if a node does not respond.",
+        arguments: [CommandArgument("TEXT", "List only names that contain this text.", optional: true)],
+        options: [CommandOption.integer("limit", 1...10_000, "Maximum number of names per node.").fallback("50")]
             + Program.askingOptions,
         examples: [
-            CommandExample("carillon names match/", "Lists the names that hold a text."),
-            CommandExample("carillon names --limit 1000 -o json", "Lists more, for a program."),
+            CommandExample("carillon names match/", "Lists the names that contain match/."),
+            CommandExample("carillon names --limit 1000 -o json", "Lists up to 1,000 names per node as JSON."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let text = invocation.argument("TEXT") ?? ""
         guard text.utf8.count <= Key.nameBytesMax else {
-            throw Fault(.badOptionValue, "at most \(Key.nameBytesMax) bytes", at: "TEXT")
+            throw Fault(.badOptionValue, "must be at most \(Key.nameBytesMax) bytes", at: "TEXT")
         }
         let limit: Int = invocation.integer("limit") ?? 50
         let circle = try NodeCircle(program, invocation)
         defer { circle.close() }
         let firsts = circle.ask(.names(holding: text, after: 0))
         _ = try firsts.documents()
-        var table = Table([.text("APP"), .text("KIND"), .text("NAME"), .text("NEWEST STATE"), .text("OWNER")])
+        var table = Table([.text("APP"), .text("KIND"), .text("NAME"), .text("STATUS"), .text("OWNER")])
         var nodes: [JSONValue] = []
         var status = ExitStatus.success
         for first in firsts {
@@ -43,7 +43,7 @@ enum NamesCommand {
                 rows += more.document?["names"]?.array ?? []
             }
             var isWhole = rows.count <= limit && answer.document?["next"]?.integer == nil
-            if !isWhole { program.console.say("\(first.name) may have more: raise --limit.") }
+            if !isWhole { program.console.say("\(first.name) may have more than \(limit) names. Raise --limit.") }
             if case .failure(let fault) = answer.result {
                 program.console.say("\(first.name): \(fault)")
                 isWhole = false

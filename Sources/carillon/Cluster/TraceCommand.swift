@@ -7,18 +7,20 @@ internal import Wire
 /// `carillon trace`: the way of one event over all nodes.
 enum TraceCommand {
     static let command = Command(
-        "trace", "Show the way of an event: each stage with node and time.",
+        "trace", "Show each stage of an event, and the responses of APNs.",
         details: """
-            Asks every node for what it remembers. The memory is bounded and does not survive a restart: old events \
-            have no trace; what became of them says `carillon event show`. Ends with 1 when no node knows the event.
+            Prints one trace for each channel or activity that used the event ID, with the apns-id and apns-unique-id \
+            of a sample of the responses. Nodes keep recent traces in memory only; for the outcome of an older event, \
+            run `carillon event show`. Exits with status 1 if no trace is found.
             """,
         arguments: [CommandArgument("ID", "The event ID.")],
-        options: Program.askingOptions,
+        options: [CommandOption.text("key", "APP/KIND/NAME", "Show only the trace of this channel or activity.")]
+            + Program.askingOptions,
         examples: [CommandExample("carillon trace goal-17", "Shows the stages of an event.")])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         guard let id = EventID(invocation.argument("ID") ?? "") else {
-            throw Fault(.badOptionValue, "1 to 64 printable bytes", at: "ID")
+            throw Fault(.badOptionValue, "must be 1 to 64 printable bytes", at: "ID")
         }
         let circle = try NodeCircle(program, invocation)
         defer { circle.close() }
@@ -27,10 +29,22 @@ enum TraceCommand {
         for answer in answers {
             if case .failure(let fault) = answer.result { program.console.say("\(answer.name): \(fault)") }
         }
-        let steps = TraceStep.all(answers)
-        program.console.show(TraceStep.table(steps), json: .array(steps.map(\.json)))
-        if steps.isEmpty { program.console.say("Nobody who answers remembers an event of this ID.") }
-        return steps.isEmpty ? .failed : .success
+        let key: String = invocation.text("key") ?? ""
+        let traces = TraceStep.byKey(answers, key: key)
+        if program.console.format == .json {
+            program.console.show(TraceStep.table([]), json: .array(traces.joined().map(\.json)))
+        } else {
+            for (index, steps) in traces.enumerated() {
+                let title: String = steps[0].key.isEmpty ? "Unknown key" : Printable.text(steps[0].key)
+                program.console.write("\(index > 0 ? "\n" : "")\(title)\n")
+                program.console.show(TraceStep.table(steps), json: .null)
+            }
+        }
+        if let warning = TraceStep.omission(answers) { program.console.say(warning) }
+        guard traces.isEmpty else { return .success }
+        let scope: String = key.isEmpty ? "" : " for the key \(key) (APP/KIND/NAME)"
+        program.console.say("No trace of event \(id) was found\(scope). For older events, run `carillon event show`.")
+        return .failed
     }
 }
 
@@ -43,6 +57,7 @@ extension TraceStep {
                 .init(TimeText.utc(milliseconds: step.atMilliseconds)),
                 .init("+\(step.atMilliseconds - first) ms"), .init(step.stage), .init(step.node), .init(step.text),
             ])
+            for line in step.identifierLines { table.append(["", "", "", "", "  " + line].map { Table.Cell($0) }) }
         }
         return table
     }

@@ -8,19 +8,23 @@ internal import Wire
 /// `carillon why`: why a phone shows something wrong.
 enum WhyCommand {
     static let command = Command(
-        "why", "Say why a phone shows something wrong, and what to do.",
-        details: "Asks every node. Ends with 1 when it finds a cause, or nothing at all, or a node does not answer.",
-        arguments: [CommandArgument("PHONE", "A token, or the name of a user, a device or an activity.")],
+        "why", "Find out why a phone is not updating.",
+        details: """
+            Searches every node, and follows a user to that user's devices, starts and tokens. Exits with status 1 if \
+            it finds a problem, finds no activity, or cannot complete the search. APNs does not confirm delivery, so \
+            status 0 means only that Carillon knows of no problem.
+            """,
+        arguments: [CommandArgument("PHONE", "A push token, or the name of a user, device, activity or channel.")],
         options: Program.askingOptions,
         examples: [
-            CommandExample("carillon why ann", "Looks at all phones of a user."),
-            CommandExample("carillon why order/17 -o json", "Looks at an activity, for a program."),
+            CommandExample("carillon why ann", "Checks all devices of a user."),
+            CommandExample("carillon why order/17 -o json", "Checks an activity and prints JSON."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let text = invocation.argument("PHONE") ?? ""
         guard !text.isEmpty, text.utf8.count <= ProducerProtocol.tokenDigitsMax else {
-            throw Fault(.badOptionValue, "1 to \(ProducerProtocol.tokenDigitsMax) bytes", at: "PHONE")
+            throw Fault(.badOptionValue, "must be 1 to \(ProducerProtocol.tokenDigitsMax) bytes", at: "PHONE")
         }
         let circle = try NodeCircle(program, invocation)
         defer { circle.close() }

@@ -1,7 +1,7 @@
 import Codes
 import Delivery
 import LiveActivity
-import Wire
+public import Wire
 
 /// Answers the question about an activity's tokens and starts.
 extension OwnerCore {
@@ -21,6 +21,25 @@ extension OwnerCore {
             starts: (starts[name]?.all ?? []).suffix(ActivityAnswer.entriesMax).map {
                 ActivityStart($0)
             })
+    }
+
+    /// Whether the key's latest event is a start whose `input-push-channel` gets no broadcasts from this cluster.
+    public func startsOnUnknownChannel(_ key: Key) -> Bool {
+        guard let name = names[key], let record = name.newest?.record, record.event == .start else { return false }
+        let payload = Array(record.payload)
+        guard let id = (try? JSONValue(parsing: payload.span))?["aps"]?["input-push-channel"]?.string else {
+            return false
+        }
+        return !channels.serves(id: Array(id.utf8), app: name.account.app)
+    }
+
+    /// Why APNs rejects a token of the key's latest instance. Dead tokens are normal, and do not count.
+    public func tokenFault(of key: Key) -> TokenFault? {
+        guard let name = names[key] else { return nil }
+        let rows = quarantine.destinations(of: name).prefix(ActivityAnswer.entriesMax).compactMap {
+            quarantine[$0]?.row
+        }
+        return rows.first { $0.instance == name.instance && $0.fault != .dead }?.fault
     }
 
     /// Quarantined tokens come first, since they are the likely reason for the query.

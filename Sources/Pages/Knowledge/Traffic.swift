@@ -1,0 +1,42 @@
+internal import LiveActivity
+
+/// The cluster's traffic over the last 15 minutes. It keeps what a node has reported after that node has stopped.
+public struct Traffic: Sendable {
+    /// The position of each value in an interval that a node reports. Position 0 is the start time.
+    enum Series: Int {
+        case events = 1
+        case pushes, lag, errors
+    }
+
+    static let intervalMilliseconds: Int64 = 5_000
+    private static let intervalCount: Int64 = 180
+    /// The time that nodes get to close and report an interval. Without it the last point would lack some nodes.
+    private static let graceMilliseconds: Int64 = 1_500
+
+    /// Intervals by start time and node.
+    private var intervals: [Int64: [String: [Int64]]] = [:]
+
+    /// Creates an empty history.
+    public init() {}
+
+    mutating func add(_ answers: [(node: String, document: JSONValue)], now: Int64) {
+        for (node, document) in answers {
+            for interval in document["traffic"]?.array ?? [] {
+                let values: [Int64] = (interval.array ?? []).compactMap(\.integer)
+                if values.count > Series.errors.rawValue { intervals[values[0], default: [:]][node] = values }
+            }
+        }
+        let kept: ClosedRange<Int64> = (now - (Self.intervalCount + 2) * Self.intervalMilliseconds)...now
+        intervals = intervals.filter { kept.contains($0.key) }
+    }
+
+    /// One point for each interval, oldest first: a rate per second, or the highest lag. Nil where no node has data.
+    func points(_ series: Series, now: Int64) -> [Double?] {
+        let end = (now - Self.graceMilliseconds) / Self.intervalMilliseconds
+        return (end - Self.intervalCount..<end).map { number -> Double? in
+            guard let nodes = intervals[number * Self.intervalMilliseconds] else { return nil }
+            let values: [Double] = nodes.values.map { Double(min(max(0, $0[series.rawValue]), 1 << 50)) }
+            return series == .lag ? values.max() : values.reduce(0, +) * 1000 / Double(Self.intervalMilliseconds)
+        }
+    }
+}

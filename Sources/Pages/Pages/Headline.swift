@@ -1,0 +1,77 @@
+internal import Codes
+internal import LiveActivity
+internal import Overview
+internal import Wire
+
+/// The delivery status of the whole cluster. It claims no more than that APNs has accepted a state.
+struct Headline {
+    enum Mood: String {
+        case good, late, bad
+    }
+
+    /// A longer wait is unhealthy; `carillon status` uses the same limit.
+    private static let lateMilliseconds: Int64 = 15_000
+
+    /// Warnings that mean that phones lack states. Rejected events are reported per key by `Undelivered` instead.
+    private static let lacking: [Code] = [.channelsReplaced, .tokensDied, .startsSilent, .destinationsLate]
+
+    let mood: Mood
+    let word: String
+    let sentence: HTML
+
+    init(_ known: Knowledge, _ waiting: [NameRow], _ health: ClusterHealth) {
+        let worst = waiting.first(where: \.isLate)
+        let used = known.sum("stages", "route", "tokens")
+        let refused = known.sum("stages", "route", "tokens_quarantined")
+        let silent = known.silent { $0.subject == .waiting }
+        let unserved = health.troubles.first { [.shardsUnserved, .shardsStuck, .clusterUnmade].contains($0.code) }
+        if let worst, (worst.unsent ?? 0) > Self.lateMilliseconds {
+            (mood, word, sentence) = (.bad, "Updates are stuck", worst.delaySentence)
+        } else if let unserved {
+            (mood, word, sentence) = (.bad, "Some shards are unavailable", "\(.prose(unserved.text)).")
+        } else if let missed = Undelivered(known, .missed).sentence {
+            (mood, word, sentence) = (.bad, "Some updates failed", missed)
+        } else if let worst {
+            (mood, word, sentence) = (.late, "Updates are delayed", worst.delaySentence)
+        } else if !silent.isEmpty {
+            let others: String = known.answers { $0.subject == .waiting }.map(\.node).joined(separator: ", ")
+            (mood, word) = (
+                .late, "\(silent.count == 1 ? silent[0] + " is" : "\(silent.count) nodes are") not responding"
+            )
+            sentence = others.isEmpty ? "The delivery status is unknown." : "No updates are delayed on \(others)."
+        } else if let warning = health.troubles.first(where: { Self.lacking.contains($0.code) }) {
+            (mood, word, sentence) = (.late, "Some devices may be behind", "Reason: \(.prose(warning.text)).")
+        } else if let reason = health.reasons.first {
+            (mood, word) = (.late, "The cluster needs attention")
+            sentence = "No updates are delayed, but \(.prose(reason))."
+        } else if refused > used {
+            (mood, word) = (.late, "APNs rejects most tokens")
+            sentence = """
+                APNs has rejected \(Figure.count(refused)) of \(Figure.count(refused + used, "token")). Check the app's \
+                <code>environment</code> and <code>bundle_id</code>.
+                """
+        } else if let tokenless = Undelivered(known, .tokenless).sentence {
+            (mood, word, sentence) = (.good, "No updates are delayed", tokenless)
+        } else if known.sum("stages", "route", "keys") == 0 {
+            (mood, word) = (.good, "No events yet")
+            sentence = "<a href=\"/console/publish\">Publish an event</a> to see its delivery here."
+        } else {
+            mood = .good
+            (word, sentence) = Self.upToDate(known, refused: refused)
+        }
+    }
+
+    private static func upToDate(_ known: Knowledge, refused: Int64) -> (String, HTML) {
+        let apps: [JSONValue] = known.documents.flatMap { $0["apps"]?.array ?? [] }
+        let earlier: Int64 = known.answers { $0.subject == .waiting }
+            .reduce(0) { $0 + $1.document.figure("missed_earlier_count") }
+        var words: HTML = "Only updates from the last 3 s and scheduled updates can still be pending."
+        let lost: Int64 = apps.reduce(0) { $0 + $1.figure("answers_lost") }
+        if lost > 0 { words += " \(Figure.count(lost, "request")) got no response from APNs." }
+        if refused > 0 { words += " APNs rejects \(Figure.count(refused, "token"))." }
+        if earlier > 0 { words += " \(Figure.count(earlier, "update")) failed more than 15 minutes ago." }
+        words += " APNs does not confirm delivery to the phone."
+        let isAccepted: Bool = earlier == 0 && apps.contains { $0.figure("accepted") > 0 }
+        return (isAccepted ? "APNs has accepted the latest state" : "No updates are delayed", words)
+    }
+}

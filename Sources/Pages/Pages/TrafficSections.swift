@@ -1,0 +1,48 @@
+internal import LiveActivity
+internal import Wire
+
+/// The charts and the busiest keys on the first screen.
+struct TrafficSections {
+    let known: Knowledge
+
+    var charts: HTML {
+        func points(_ series: Traffic.Series) -> [Double?] { known.traffic.points(series, now: known.now) }
+        let charts: [Chart] = [
+            Chart(title: "Events/s", points: points(.events), format: Figure.rate),
+            Chart(title: "Pushes accepted/s", points: points(.pushes), format: Figure.rate),
+            Chart(title: "Delivery lag", points: points(.lag)) { Figure.duration(Int64($0)) },
+            Chart(title: "APNs errors/s", points: points(.errors), isAlarming: true, format: Figure.rate),
+        ]
+        let reporting: [String] = answers.filter { $0.document["traffic"] != nil }.map(\.node)
+        let missing: String = known.silent { $0.subject == .waiting && reporting.contains($0.node ?? known.own) }
+            .joined(separator: ", ")
+        let note: HTML = missing.isEmpty ? "" : "<p class=\"after\">The charts may lack the traffic of \(missing).</p>"
+        return """
+            <section><h2 class="hidden">Last 15 minutes</h2><div class="figures">\(charts.map(\.body))</div>\(note)\
+            </section>
+            """
+    }
+
+    private var answers: [(node: String, document: JSONValue)] { known.answers { $0.subject == .waiting } }
+
+    var busiest: HTML {
+        func rank(_ row: JSONValue) -> (Double, Int64, String) {
+            let rate = Double(row.figure("events")) / Double(max(1, row.figure("window_ms")))
+            return (rate, row.figure("tokens"), row.text("name"))
+        }
+        let all: [JSONValue] = answers.flatMap { $0.document["busiest"]?.array ?? [] }
+        let rows = all.sorted { rank($0) > rank($1) }.prefix(6).map { document -> HTML in
+            let row = NameRow(document, node: "")
+            let audience: String =
+                row.kind == "channel" ? "broadcast" : Figure.count(document.figure("tokens"), "token")
+            return """
+                <tr><th scope="row">\(row.link)</th><td class="wide">\(row.app)</td><td class="wide">\(audience)</td>
+                <td>\(NamesPage.state(of: row))</td><td class="number">\(Figure.count(document.figure("events"))) in \
+                \(Figure.duration(document.figure("window_ms")))</td></tr>
+                """
+        }
+        let columns: [Column] = [.text("Name"), .wide("App"), .wide("Audience"), .text("Status"), .number("Events")]
+        let none: HTML = "<p class=\"none\">The responding nodes report no events in the last minute.</p>"
+        return .section("Busiest channels and activities", rows.isEmpty ? none : .table(columns, rows, kind: "busiest"))
+    }
+}

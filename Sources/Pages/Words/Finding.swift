@@ -1,0 +1,151 @@
+internal import LiveActivity
+
+/// One statement about a key, a token or a start, with the next step. It says only what the nodes have recorded.
+struct Finding {
+    /// Whether it can explain a phone that is not updating.
+    var isCause: Bool = true
+    let fact: HTML
+    var advice: String = ""
+    var about: HTML = ""
+}
+
+extension Finding {
+    /// The status of a channel or activity as a whole.
+    init(key: NameRow, now: Int64) {
+        if let problem = Self.problem(of: key) ?? Self.audienceProblem(of: key) {
+            self = problem
+        } else if key.event == "end", key.unsent == nil {
+            self.init(fact: "\(key.link) has ended.", advice: "To use the name again, publish with `begin=true`.")
+        } else {
+            self = Self.progress(of: key, now: now)
+        }
+    }
+
+    /// The status of a token. `key` is nil for a token that belongs to the device.
+    init(token: JSONValue, key: NameRow?, app: String, now: Int64) {
+        if let rejection = Self.rejection(token.text("quarantine"), app: app) {
+            self = rejection
+        } else if let key {
+            let first = Finding(fact: "The first update for this token is still pending.")
+            let isBehind: Bool = token["is_behind"]?.bool == true
+            self = Self.problem(of: key) ?? (isBehind ? first : Self.progress(of: key, now: now))
+        } else if token.text("kind") == "start" {
+            let type: String = token.text("attributes_type").isEmpty ? "all types" : token.text("attributes_type")
+            self.init(isCause: false, fact: "A push-to-start token is registered for \(type).")
+        } else {
+            self.init(isCause: false, fact: "A token for fallback notifications is registered.")
+        }
+    }
+
+    /// The status of a push-to-start. `lacksToken` means that a complete search found no update token for it.
+    init(start: JSONValue, key: NameRow, lacksToken: Bool) {
+        let state = start.text("state")
+        if state == "channel", let problem = Self.channelProblem(of: key) {
+            self = problem
+        } else if state == "joined", lacksToken, key.event != "end" {
+            self.init(
+                fact: "The device's update token for \(key.link) is no longer registered.",
+                advice: "It was unregistered, or APNs reported it as invalid. The app must register a new token.")
+        } else {
+            let words = Words.start(state)
+            let reason: HTML = start.text("reason").isEmpty ? "" : " <code>\(start.text("reason"))</code>"
+            self.init(
+                isCause: !["joined", "channel", "sending", "ended"].contains(state), fact: "\(words.fact)\(reason)",
+                advice: state == "channel" ? Self.channelHint(key) : words.advice)
+        }
+    }
+
+    private static func rejection(_ quarantine: String, app: String) -> Finding? {
+        switch quarantine {
+        case "wrong-environment":
+            Finding(
+                fact: "APNs rejected a token as invalid in this environment (BadDeviceToken).",
+                advice: """
+                    Xcode debug builds use sandbox tokens; TestFlight and App Store builds use production tokens. \
+                    Check `environment` in `[app.\(app)]`. The token is retried when the app's settings change.
+                    """)
+        case "wrong-topic":
+            Finding(
+                fact: "APNs rejected a token that belongs to another app (DeviceTokenNotForTopic).",
+                advice: "Compare `bundle_id` in `[app.\(app)]` with the app on the phone.")
+        case "dead":
+            Finding(fact: "APNs reported that a token is no longer valid.", advice: "The app must register a new one.")
+        default: nil
+        }
+    }
+
+    /// A problem with the key's latest event.
+    private static func problem(of key: NameRow) -> Finding? {
+        if key.isLate {
+            return Finding(
+                fact: "The latest update of \(key.link) has been pending for \(Figure.duration(key.unsent ?? 0)).",
+                advice: key.waitAdvice)
+        }
+        if key.details["is_start_superseded"]?.bool == true {
+            return Finding(
+                fact: "The start of \(key.link) was superseded by a later event before it was sent.",
+                advice: "End the activity and start it again. Publish updates only after the start is due.")
+        }
+        if let miss = key.miss {
+            let hint: String = key.isTokenless && key.outcome != "failed" ? channelHint(key) : ""
+            return Finding(
+                fact: "The latest update of \(key.link) \(key.reach): \(miss).",
+                advice: hint.isEmpty ? key.remedy : hint)
+        }
+        if !key.newChannelID.isEmpty {
+            return Finding(fact: "APNs lost the channel of \(key.link). It has a new ID.", advice: key.channelAdvice)
+        }
+        if !key.undecodable.isEmpty {
+            return Finding(
+                fact: "\(key.typeName) cannot decode the latest state of \(key.link).", advice: key.undecodable)
+        }
+        guard key.outcome == "unknown" else { return nil }
+        return Finding(
+            fact: "It is unknown whether APNs accepted the latest update of \(key.link).",
+            advice: "If the phone is out of date, publish the state again with a new event ID.")
+    }
+
+    /// A problem with some of the key's devices, which the outcome of its latest event does not show.
+    private static func audienceProblem(of key: NameRow) -> Finding? {
+        if let found = channelProblem(of: key) ?? rejection(key.details.text("quarantine"), app: key.app) {
+            return found
+        }
+        guard key.event != "end" else { return nil }
+        for state in ["refused", "limited", "no-start-token", "overdue", "unknown", "pending"] {
+            let count = key.details.figure("start_counts", state)
+            let words = Words.start(state)
+            if count > 0 {
+                return Finding(fact: "\(Figure.count(count, "device")): \(words.fact)", advice: words.advice)
+            }
+        }
+        return nil
+    }
+
+    private static func channelProblem(of key: NameRow) -> Finding? {
+        guard key.details["is_input_channel_unknown"]?.bool == true else { return nil }
+        return Finding(
+            fact: "The start of \(key.link) names a channel that this cluster does not know.",
+            advice: "Set `input-push-channel` to an ID from `carillon channel list --app \(key.app)`.")
+    }
+
+    private static func channelHint(_ key: NameRow) -> String {
+        guard key.details.figure("start_counts", "channel") > 0 else { return "" }
+        return "Updates for this activity must be published to its channel. Check that channel by its name, too."
+    }
+
+    private static func progress(of key: NameRow, now: Int64) -> Finding {
+        guard !key.event.isEmpty else { return Finding(isCause: false, fact: "\(key.link) has no events yet.") }
+        let event: HTML = "\(key.event == "update" ? "latest update" : key.event) of \(key.link)"
+        let age: String =
+            key.acceptedAt.flatMap { now > 0 ? ", published \(Figure.duration(now - $0)) ago" : nil } ?? ""
+        let fact: HTML =
+            if key.unsent != nil {
+                "The \(event) is pending: \(key.wait)."
+            } else if key.outcome == "apns_accepted" {
+                "APNs accepted the \(event)\(age)."
+            } else {
+                "No response from APNs is on record for the \(event)\(age)."
+            }
+        return Finding(isCause: false, fact: fact, advice: channelHint(key))
+    }
+}

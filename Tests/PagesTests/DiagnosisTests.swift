@@ -1,0 +1,89 @@
+import Codes
+import LiveActivity
+import Overview
+import Testing
+import Wire
+
+@testable import Pages
+
+/// `why`, traces, timelines and charts claim only what the nodes have reported.
+@Suite struct DiagnosisTests {
+    private static let ride: JSONValue = [
+        "name": "ride", "event": "update", "outcome": "apns_accepted", "accepted_at_ms": 1_000, "priority": 5,
+        "start_counts": ["joined": 1],
+    ]
+    private static let token: JSONValue = ["name": ride, "token": ["kind": "update", "device": "d"]]
+    private static let start: JSONValue = ["name": ride, "start": ["state": "joined", "user": "ann", "device": "d"]]
+
+    private func why(_ document: JSONValue) -> (isWell: Bool, text: String, json: JSONValue) {
+        PlainAnswer.why("ann", [NodeAnswer(name: "n1", result: .success(document))])
+    }
+
+    /// What n1 knows while n2 is down.
+    private func known(_ subject: DocumentQuery.Subject, _ document: JSONValue) -> Knowledge {
+        let nodes = [
+            NodeAnswer(name: "n1", result: .success(["node": "n1"])),
+            NodeAnswer(name: "n2", result: .failure(Fault(.noAnswer))),
+        ]
+        return Knowledge(
+            own: "n1", nodes: nodes, answers: [Question(subject, of: "n1"): .success(document)], earlier: [:], now: 0)
+    }
+
+    @Test func acceptanceIsNotCalledDelivery() {
+        let found = why(["is_whole": true, "time_ms": 5_000, "found": [Self.token, Self.start]])
+        #expect(found.isWell && found.text.hasPrefix("APNs accepted the latest update of ride, published 4.0 s ago."))
+        for part in ["does not confirm", "throttles", "8 hours", "priority 5"] { #expect(found.text.contains(part)) }
+    }
+
+    @Test func noAllClearWithoutEvidence() {
+        let cases: [(JSONValue, String)] = [
+            (["is_whole": false, "found": [Self.token]], "incomplete"),
+            (["is_whole": true, "found": [Self.start]], "no longer registered"),
+            (["is_whole": true, "found": [["token": ["kind": "start"]]]], "has no activity"),
+            (["names": [["event": "update", "quarantine": "wrong-topic"]]], "another app"),
+            (["names": [["event": "start", "start_counts": ["overdue": 2]]]], "did not register"),
+        ]
+        for (document, text) in cases { #expect(!why(document).isWell && why(document).text.contains(text)) }
+    }
+
+    @Test func pacingIsDrawnOnAdmitAndKeysStayApart() throws {
+        let id = try #require(EventID("e"))
+        let steps: JSONValue = [
+            ["stage": "Ingest", "at_ms": 0, "key_hash": "1", "key": "shop/channel/a"],
+            ["stage": "Replicate", "at_ms": 10, "key_hash": "1"], ["stage": "Admit", "at_ms": 500, "key_hash": "1"],
+            ["stage": "Ingest", "at_ms": 200, "key_hash": "2", "key": "shop/activity/b"],
+        ]
+        let known = known(.trace(id), ["stages": steps])
+        let text = EventPage(known, id, key: "").body.text
+        #expect(text.contains("2 channels or activities") && text.contains("n2 is not responding"))
+        let admit = try #require(text.split(separator: "<tr>").first { $0.contains("Admit") })
+        #expect(admit.contains(Bar.piece(10, 500, of: 500).text))
+        #expect(!EventPage(known, id, key: "shop/activity/b").body.text.contains("Admit"))
+    }
+
+    @Test func timelineShowsContentAlertAndPriority() {
+        let aps: JSONValue = ["content-state": ["eta": "<3"], "alert": ["title": "Here", "body": ["loc-key": "DOOR"]]]
+        let event: JSONValue = ["id": "e1", "outcome": "superseded", "priority": 10, "payload": ["aps": aps]]
+        let text = Timeline(document: ["events": [event]], row: NameRow(Self.ride, node: "")).body.text
+        for part in ["event?id=e1", "priority 10", "eta: <bdi>&lt;3", "Here: DOOR"] { #expect(text.contains(part)) }
+    }
+
+    @Test func chartsAddNodesAndKeepAFailedOne() {
+        var traffic = Traffic()
+        traffic.add([("n2", ["traffic": [[5_000, 10, 0, 700, 0]]])], now: 12_000)
+        for _ in 0..<2 {
+            traffic.add([("n1", ["traffic": [[5_000, 5, 0, 30, 0], [10_000, 5, 0, 0, 0]]])], now: 17_000)
+        }
+        #expect(traffic.points(.events, now: 17_000).suffix(3) == [nil, 3, 1])
+        #expect(traffic.points(.lag, now: 17_000).suffix(2) == [700, 0])
+    }
+
+    @Test func countersOfAFailedNodeAreCalledMissing() {
+        let text = NowPage(known(.waiting, ["names": []])).body.text
+        #expect(text.contains("Requests sent by n2 are not included") && !text.contains("`"))
+    }
+
+    @Test func backticksBecomeCode() {
+        #expect(HTML.prose("Run `a <b>` or `c").text == "Run <code>a &lt;b&gt;</code> or `c")
+    }
+}
