@@ -1,8 +1,10 @@
+import CarillonClient
 import Codes
 import LiveActivity
 import LocalCluster
 import Loops
 import Testing
+import Wire
 
 extension EndToEnd {
     /// `trace` and `why` against a running node.
@@ -45,18 +47,23 @@ extension EndToEnd {
             #expect(text.contains("cricket/activity/match/2\n") && text.contains("apns-id: "))
         }
 
-        @Test(.timeLimit(.minutes(1))) func whyExplainsStartsThatShowNothing() throws {
+        @Test(.timeLimit(.minutes(1))) func whyExplainsStartsThatShowNothing() async throws {
             let trial = try Trial()
             defer { trial.end() }
             let token = String(repeating: "cd", count: 32)
             try run(trial, "register \(token) --kind start --attributes-type Match --user ann --device phone")
             let start = "publish --event start --user ann --activity"
             try run(trial, "\(start) match/1", payload: Self.start(#""input-push-channel":"dHN0LXNyY2gtY2hubA==""#))
-            let later = Clock.wallMilliseconds() + 600_000
-            try run(trial, "\(start) match/2 --not-before \(later)", payload: Self.start(#""input-push-token":1"#))
+            let scheduled = Publish(
+                target: try #require(Target(app: "cricket", kind: .activity, name: "match/2")),
+                id: try #require(EventID("start")), payload: Array(Self.start(#""input-push-token":1"#).utf8),
+                event: .start, notBeforeMilliseconds: Clock.wallMilliseconds() + 600_000, user: "ann")
+            let client = try trial.client()
+            _ = try await client.publish(scheduled)
+            await client.close()
             try run(trial, "publish --activity match/2", payload: Self.update)
             for (text, cause) in [
-                ("ann", "names a channel"), ("match/1", "names a channel"), ("match/2", "superseded"),
+                ("ann", "names a channel"), ("match/1", "names a channel"), ("match/2", "was superseded"),
             ] {
                 let isExplained = try eventually {
                     let why = try trial.run(["why", text])
