@@ -114,7 +114,9 @@ extension HTTPAnswer {
             \(detail)<p>\(.prose(fault.code.action))</p>
             </section>
             """
-        self = Frame(nil, nil, title: "Error", command: "carillon errors \(fault.code.slug)", isLive: false)
+        // After an overload or a failover, the page recovers without a reload.
+        let isLive: Bool = status == 429 || status >= 500
+        self = Frame(nil, nil, title: "Error", command: "carillon errors \(fault.code.slug)", isLive: isLive)
             .answer(body, status: status)
         // This makes the browser ask for a name and a password; the token is the password.
         if status == 401 { header.append(.init("WWW-Authenticate", "Basic realm=\"Carillon\", charset=\"UTF-8\"")) }

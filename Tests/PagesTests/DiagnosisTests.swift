@@ -1,3 +1,4 @@
+import API
 import Codes
 import LiveActivity
 import Overview
@@ -81,6 +82,15 @@ import Wire
     @Test func countersOfAFailedNodeAreCalledMissing() {
         let text = NowPage(known(.waiting, ["names": []])).body.text
         #expect(text.contains("Requests sent by n2 are not included") && !text.contains("`"))
+    }
+
+    @Test func busyNodeIsReportedAndErrorPageRecovers() {
+        let known = Knowledge(
+            own: "n1", nodes: [NodeAnswer(name: "n1", result: .success(["node": "n1"]))],
+            answers: [Question(.names(holding: "", after: 0), of: "n1"): .failure(Fault(.overloaded))], earlier: [:],
+            now: 0)
+        #expect(NamesPage(known, text: "").body.text.contains("n1 is too busy"))
+        #expect(String(decoding: HTTPAnswer(page: Fault(.overloaded)).body, as: UTF8.self).contains("data-live"))
     }
 
     @Test func backticksBecomeCode() {

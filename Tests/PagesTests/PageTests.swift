@@ -116,7 +116,7 @@ import Wire
 
     /// A node that does not answer may own the very name that is waiting.
     @Test func silenceIsNoYes() throws {
-        #expect(try page("/").contains("<h1>n1 is not responding</h1>"))
+        #expect(try page("/").contains("<h1>Unknown</h1>"))
         #expect(try page("/console/why?phone=ann").contains("n1 is not responding"))
     }
 

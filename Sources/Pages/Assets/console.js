@@ -78,7 +78,7 @@ async function renew() {
     become(document.querySelector('footer'), page.querySelector('footer'));
     say(', live', false);
   } catch {
-    say('. The node is not responding, so this page is out of date.', true);
+    say('. The last refresh failed, so this page is out of date.', true);
   }
 }
 

@@ -55,6 +55,19 @@ public struct Knowledge: Sendable {
         return nodes.map(\.name).filter { !heard.contains($0) }
     }
 
+    /// Whether a node has refused a question because queries have used up their share of its time.
+    func isBusy(_ node: String) -> Bool {
+        answers.contains { question, answer in
+            guard case .failure(let fault) = answer else { return false }
+            return question.node == node && fault.code == .overloaded
+        }
+    }
+
+    /// Says why the data of these nodes is missing, with a space after each sentence.
+    func absence(of nodes: [String]) -> String {
+        nodes.sorted().map { isBusy($0) ? "\($0) is too busy for this query. " : "\($0) is not responding. " }.joined()
+    }
+
     /// The sum of a figure over all nodes.
     func sum(_ path: String...) -> Int64 { documents.reduce(0) { $0 + $1.figure(path) } }
 

@@ -49,7 +49,6 @@ struct ClusterPage {
                     """
             }
             let active = document.figure("shards", "active")
-            let disk: String = document["store"]?.text("disk") ?? ""
             let pings = document.figure("mesh", "pings", "p99_us")
             return """
                 <tr><th scope="row"><bdi>\(node.name)</bdi><small>\(document.text("phase")), up \
@@ -59,7 +58,7 @@ struct ClusterPage {
                 <td class="number">\(Figure.count(document.figure("copies", "short")))</td>
                 <td class="number wide">\(Figure.duration(microseconds: pings))</td>
                 <td class="number wide">\(document.figure("process", "resident_bytes") / 1_048_576) MiB</td>
-                <td class="wide">\(disk == "well" ? "healthy" : disk)</td></tr>
+                <td class="wide">\(document["store"]?.text("disk") ?? "")</td></tr>
                 """
         }
         let columns: [Column] = [

@@ -14,10 +14,9 @@ struct EventPage {
         let answers = known.answers { $0.subject == .trace(id) }
             .map { NodeAnswer(name: $0.node, result: .success($0.document)) }
         traces = TraceStep.byKey(answers, key: key)
-        let silent = known.silent { $0.subject == .trace(id) }.map {
-            "\($0) is not responding, so steps may be missing."
-        }
-        warnings = silent + [TraceStep.omission(answers)].compactMap(\.self)
+        let absence: String = known.absence(of: known.silent { $0.subject == .trace(id) })
+        let gap: String? = absence.isEmpty ? nil : absence + "Steps may be missing."
+        warnings = [gap, TraceStep.omission(answers)].compactMap(\.self)
     }
 
     var body: HTML {
@@ -36,7 +35,7 @@ struct EventPage {
     }
 
     private static func summary(_ steps: [TraceStep]) -> String {
-        guard let end = steps.last(where: { $0.stage == "Settle" }) else { return "No outcome has been recorded yet." }
+        guard let end = steps.last(where: { $0.stage == "Settle" }) else { return "The trace has no outcome yet." }
         return "\(Words.step(end.text)) after \(Figure.duration(end.atMilliseconds - steps[0].atMilliseconds))."
     }
 

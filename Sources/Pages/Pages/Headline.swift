@@ -35,10 +35,8 @@ struct Headline {
             (mood, word, sentence) = (.late, "Updates are delayed", worst.delaySentence)
         } else if !silent.isEmpty {
             let others: String = known.answers { $0.subject == .waiting }.map(\.node).joined(separator: ", ")
-            (mood, word) = (
-                .late, "\(silent.count == 1 ? silent[0] + " is" : "\(silent.count) nodes are") not responding"
-            )
-            sentence = others.isEmpty ? "The delivery status is unknown." : "No updates are delayed on \(others)."
+            (mood, word) = (.late, others.isEmpty ? "Unknown" : "Partly unknown")
+            sentence = "\(known.absence(of: silent))\(others.isEmpty ? "" : "No updates are delayed on \(others).")"
         } else if let warning = health.troubles.first(where: { Self.lacking.contains($0.code) }) {
             (mood, word, sentence) = (.late, "Some devices may be behind", "Reason: \(.prose(warning.text)).")
         } else if let reason = health.reasons.first {

@@ -9,6 +9,7 @@ struct NamesPage {
     private let count: Int64
     /// The nodes' cursors for the next page; empty on the last one.
     private let next: String
+    private let warning: HTML
 
     init(_ known: Knowledge, text: String) {
         self.text = text
@@ -17,6 +18,11 @@ struct NamesPage {
         }
         rows = answers.flatMap { node, document in (document["names"]?.array ?? []).map { NameRow($0, node: node) } }
             .sorted { ($0.app, $0.name, $0.kind) < ($1.app, $1.name, $1.kind) }
+        // A later page skips the nodes that have no more names, so only failures count as missing.
+        let failed: [String] = known.answers.compactMap { (try? $0.value.get()) == nil ? $0.key.node : nil }
+        let down: [String] = known.nodes.filter { $0.document == nil }.map(\.name)
+        let absence: String = known.absence(of: Array(Set(failed + down)))
+        warning = absence.isEmpty ? "" : "<p><mark>\(absence)The list may be incomplete.</mark></p>"
         count = answers.reduce(0) { $0 + $1.document.figure("known") }
         next = answers.compactMap { node, document in document["next"]?.integer.map { "\(node):\($0)" } }
             .joined(separator: ",")
@@ -29,7 +35,7 @@ struct NamesPage {
         <form action="/console/names" role="search"><label for="text">Name contains</label>
         <div class="row"><input id="text" name="text" type="search" value="\(text)" maxlength="200" autocomplete="off">
         <button>Search</button></div></form></section>
-        \(table)
+        \(warning)\(table)
         \(more)
         """
     }

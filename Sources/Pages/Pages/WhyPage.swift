@@ -9,8 +9,8 @@ struct WhyPage {
     /// The channels and activities that the search led to.
     private let keys: [NameRow]
     let isWhole: Bool
-    /// Nodes that did not answer and might know the phone.
-    private let silent: [String]
+    /// Names the nodes that did not answer; empty if all did.
+    private let silence: String
     /// How many shards none of the answering nodes serves, so that nobody has searched them.
     private let unserved: Int64
 
@@ -18,7 +18,7 @@ struct WhyPage {
         self.text = text
         let answers = known.answers { $0.subject == .phone(text) }
         let rows = answers.flatMap { $0.document["found"]?.array ?? [] }
-        silent = known.silent { $0.subject == .phone(text) }
+        silence = known.absence(of: known.silent { $0.subject == .phone(text) })
         // A node of an older version does not say what it serves.
         let shards = answers.compactMap { $0.document["shards"] }
         let total = shards.count == answers.count ? shards.map { $0.figure("total") }.max() ?? 0 : 0
@@ -68,7 +68,7 @@ struct WhyPage {
 
     var verdict: (mood: String, fact: HTML, advice: String) {
         if let first = findings.first, first.isCause { return ("bad", first.fact, first.advice) }
-        if !silent.isEmpty || unserved > 0 || !isWhole { return ("late", "The search is incomplete.", unsearched) }
+        if !silence.isEmpty || unserved > 0 || !isWhole { return ("late", "The search is incomplete.", unsearched) }
         guard let first = findings.first else { return ("bad", "No match was found.", Self.unknown) }
         guard !keys.isEmpty else { return ("late", "The device is registered, but has no activity.", Self.idle) }
         return ("good", first.fact, deviceCauses)
@@ -76,11 +76,11 @@ struct WhyPage {
 
     /// Why finding no problem proves nothing, and what to do.
     private var unsearched: String {
-        let silence: String = silent.map { "\($0) is not responding. " }.joined()
         if unserved > 0 {
             return "\(silence)\(Figure.count(unserved, "shard")) could not be searched. Run `carillon shards`."
         }
-        return silence + (silent.isEmpty ? "No problem was found in the part that was searched." : "Try again shortly.")
+        return silence
+            + (silence.isEmpty ? "No problem was found in the part that was searched." : "Try again shortly.")
     }
 
     /// What can go wrong after APNs has accepted a push.

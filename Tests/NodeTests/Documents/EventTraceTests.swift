@@ -1,5 +1,6 @@
 import Cluster
 import Delivery
+import Gateway
 import LiveActivity
 import Telemetry
 import Testing
