@@ -59,11 +59,6 @@ struct KnownChannels {
         return ([id] + entry.alsoServed).map { Destination(kind: .channel, app: app, address: $0) }
     }
 
-    /// Whether broadcasts go to this ID of Apple's. It scans all channels.
-    func serves(id: [UInt8], app: UInt16) -> Bool {
-        entries.values.contains { $0.app == app && ($0.channelID == id || $0.alsoServed.contains(id)) }
-    }
-
     /// The budgets that the events of a channel or an activity are charged to.
     func account(of key: Key, app: UInt16) -> Account {
         guard key.kind == .channel else { return Account(app: app, scope: .activity) }

@@ -30,7 +30,7 @@ extension OwnerCore {
         guard let id = (try? JSONValue(parsing: payload.span))?["aps"]?["input-push-channel"]?.string else {
             return false
         }
-        return !channels.serves(id: Array(id.utf8), app: name.account.app)
+        return !channels.serves(Destination(kind: .channel, app: name.account.app, address: Array(id.utf8)))
     }
 
     /// Why APNs rejects a token of the key's latest instance. Dead tokens are normal, and do not count.
