@@ -1,6 +1,5 @@
 internal import Codes
 internal import LiveActivity
-internal import Wire
 
 /// Copies the members of a JSON request body verbatim into a producer-protocol header.
 enum ObjectBody {
@@ -39,8 +38,7 @@ enum ObjectBody {
 extension HTTPAnswer {
     /// Refuses JSON that cannot be parsed, and names the likely cause.
     init(invalidJSON fault: JSONFault, in bytes: [UInt8]) {
-        let hint = SavedJSON.hint(for: bytes, line: JSONLocation(of: fault.offset, in: bytes.span).line)
         let problem = fault.offset == 0 ? "Expected a JSON object" : "Invalid JSON"
-        self.init(refusing: .malformed, "\(problem): \(fault.words)\(hint)")
+        self.init(refusing: .malformed, "\(problem): \(fault.explanation(in: bytes.span))")
     }
 }
