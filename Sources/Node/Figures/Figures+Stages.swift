@@ -8,77 +8,84 @@ internal import Telemetry
 /// The figures of the six stages on the way of an event.
 extension Figures {
     private static func ingested(_ result: String) -> Series {
-        Series("carillon_events_ingested_total", help: "Events by what the node said.", [MetricLabel("result", result)])
+        Series("carillon_events_ingested_total", help: "Events received, by result.", [MetricLabel("result", result)])
     }
 
     private static func deferred(_ scope: String) -> Series {
         let labels = [MetricLabel("scope", scope)]
-        return Series("carillon_budget_deferred_total", help: "Releases that waited, by budget.", labels)
+        return Series("carillon_budget_deferred_total", help: "Updates deferred by a rate limit, by scope.", labels)
     }
 
     private static func queue(_ stage: Stage) -> Series {
-        Series("carillon_stage_queue_depth", help: "What waits, by stage.", [.stage(stage)])
+        Series("carillon_stage_queue_depth", help: "Queue depth by stage.", [.stage(stage)])
     }
 
     static let ingest = FigureSection<Readings>(
         ["stages", "ingest"],
         [
-            .counter("messages", "Messages of all connections.") { $0.gateway.messages },
-            .counter("events", "Events in them, alone or in batches.") { $0.gateway.events },
-            .gauge("producers", "Open sessions.", metric: "carillon_producers") { $0.sessions },
-            .counter("batches", "Messages that were batches.") { $0.gateway.batches },
+            .counter("messages", "Messages received from clients.") { $0.gateway.messages },
+            .counter("events", "Events received, singly or in batches.") { $0.gateway.events },
+            .gauge("producers", "Open producer sessions.", metric: "carillon_producers") { $0.sessions },
+            .counter("batches", "Batches received.") { $0.gateway.batches },
             .counter(
-                "undecodable", "Messages that could not be read.", metric: "carillon_messages_undecodable_total"
+                "undecodable", "Client messages that failed to decode.", metric: "carillon_messages_undecodable_total"
             ) { $0.gateway.undecodable },
-            .counter("refused", "Events refused on inspection.", metric: ingested("refused")) { $0.gateway.refused },
-            .counter("over_credit", "Events beyond their session's credit.") { $0.gateway.overCredit },
+            .counter("refused", "Events rejected by validation.", metric: ingested("refused")) { $0.gateway.refused },
+            .counter("over_credit", "Events that exceeded their session's credit.") { $0.gateway.overCredit },
             .counters(
                 "warnings", by: "rule", "Warnings returned with accepted events, by rule.",
                 metric: "carillon_publish_warnings_total"
             ) { $0.gateway.warnings.sorted { $0.key < $1.key }.map { ($0.key, $0.value) } },
-            .counter("credit_changes", "Changes of the credit.") { $0.gateway.creditChanges },
-            .gauge("credit", "What each session may have unanswered now.") { $0.credit },
-            .counter("revoked", "Sessions ended because their certificate was withdrawn.") { $0.gateway.revoked },
-            .counter("handshakes_failed", "Handshakes that broke off.") { $0.port.handshakesFailed },
-            .counter("handshakes_refused", "Handshakes refused because of the key.") { $0.port.handshakesRefused },
-            .counter("connections_cut", "Connections that were ended here.") { $0.port.cut },
-            .counter("identity_claims", "Connections cut for the routing identity they chose.") { $0.port.claims },
+            .counter("credit_changes", "Flow-control credit adjustments.") { $0.gateway.creditChanges },
+            .gauge("credit", "Current limit on unacknowledged events per session.") { $0.credit },
+            .counter("revoked", "Sessions closed because their certificate was revoked.") { $0.gateway.revoked },
+            .counter("handshakes_failed", "Failed handshakes.") { $0.port.handshakesFailed },
+            .counter("handshakes_refused", "Handshakes rejected for an unauthorized key.") {
+                $0.port.handshakesRefused
+            },
+            .counter("connections_cut", "Connections closed by this node.") { $0.port.cut },
+            .counter("identity_claims", "Connections closed for a disallowed routing ID.") { $0.port.claims },
             .counter("too_many_frames", "Messages with too many frames.") { $0.port.tooManyFrames },
-            .counter("sends_failed", "Answers that ZeroMQ failed to send.") { $0.port.sendsFailed },
+            .counter("sends_failed", "Responses that ZeroMQ failed to send.") { $0.port.sendsFailed },
         ])
 
     static let route = FigureSection<Readings>(
         ["stages", "route"],
         [
             .counter(
-                "events", "Events taken as their owner, repeated ones too."
+                "events", "Events accepted as shard owner, including duplicates."
             ) { $0.owner.accepted + $0.owner.repeated },
-            .gauge("keys", "Keys in memory.", metric: "carillon_keys") { $0.held.keys },
+            .gauge("keys", "Channels and activities in memory.", metric: "carillon_keys") { $0.held.keys },
             .gauge("tokens", "Registered tokens.", metric: "carillon_tokens") { $0.held.tokens },
             .gauge("device_tokens", "Push-to-start and ordinary tokens of devices.") { $0.held.deviceTokens },
             .gauge(
-                "tokens_quarantined", "Tokens that APNs refuses.", metric: "carillon_tokens_quarantined"
+                "tokens_quarantined", "Tokens quarantined after APNs rejected them.",
+                metric: "carillon_tokens_quarantined"
             ) { $0.held.quarantined },
             .gauge(
-                "tokens_dead_kept", "Tokens that APNs calls dead and that may be tried again.",
+                "tokens_dead_kept", "Tokens that APNs reported invalid, kept for a possible retry.",
                 metric: "carillon_tokens_dead_kept"
             ) { $0.held.deadKept },
-            .gauge("starts_pending", "Starts whose update token is awaited.") { $0.held.startsPending },
-            .gauge("under_way", "Requests that were taken and are not answered yet.") { $0.requests },
+            .gauge("starts_pending", "Starts waiting for an update token.") { $0.held.startsPending },
+            .gauge("under_way", "Requests in progress.") { $0.requests },
         ])
 
     static let replicate = FigureSection<Readings>(
         ["stages", "replicate"],
         [
             .counter("accepted", "Events accepted.", metric: ingested("accepted")) { $0.owner.accepted },
-            .counter("repeated", "Events whose ID was known.", metric: ingested("repeated")) { $0.owner.repeated },
-            .counter("refused", "Requests of all kinds that the owner refused.") { $0.owner.refused },
-            .gauge("held_back", "What waits for disk and copies.", metric: queue(.replicate)) { $0.heldBack },
-            .counter("restamped", "Fresh stamps given to old records.") { $0.owner.restamped },
-            .gauge("ack_p50_us", "The median time to an answer.") { $0.ackNanoseconds.percentile(0.5) / 1000 },
-            .gauge("ack_p99_us", "Its 99th percentile.") { $0.ackNanoseconds.percentile(0.99) / 1000 },
+            .counter("repeated", "Duplicate events, recognized by event ID.", metric: ingested("repeated")) {
+                $0.owner.repeated
+            },
+            .counter("refused", "Requests of any kind that the shard owner rejected.") { $0.owner.refused },
+            .gauge("held_back", "Operations waiting for disk writes and replication.", metric: queue(.replicate)) {
+                $0.heldBack
+            },
+            .counter("restamped", "Stored updates given a new timestamp.") { $0.owner.restamped },
+            .gauge("ack_p50_us", "Acknowledgment latency, p50.") { $0.ackNanoseconds.percentile(0.5) / 1000 },
+            .gauge("ack_p99_us", "Acknowledgment latency, p99.") { $0.ackNanoseconds.percentile(0.99) / 1000 },
             .histogram(
-                "ack_counts", "From taking an event to its answer, which is when it is on enough disks.",
+                "ack_counts", "Acknowledgment latency: from receiving an event until it is durably replicated.",
                 metric: "carillon_ack_seconds"
             ) { $0.ackNanoseconds.counts },
         ])
@@ -86,72 +93,78 @@ extension Figures {
     static let admit = FigureSection<Readings>(
         ["stages", "admit"],
         [
-            .gauge("waiting", "Names that wait for their turn.", metric: queue(.admit)) { $0.held.waiting },
-            .counter("released", "Records released to their lanes.") { $0.owner.released },
+            .gauge("waiting", "Channels and activities waiting for pacing or a rate limit.", metric: queue(.admit)) {
+                $0.held.waiting
+            },
+            .counter("released", "Updates released for sending.") { $0.owner.released },
             .counter(
                 "conflated", "Events replaced by a newer one.", metric: "carillon_events_conflated_total"
             ) { $0.owner.conflated },
             .counter(
-                "deferred_by_key", "Releases that waited for the key's interval.", metric: deferred("key")
+                "deferred_by_key", "Updates deferred by per-key pacing.", metric: deferred("key")
             ) { $0.admission.deferredByKey },
             .counter(
-                "deferred_by_channel", "Releases that waited for a channel's budget.", metric: deferred("channel")
+                "deferred_by_channel", "Updates deferred by a channel's rate limit.", metric: deferred("channel")
             ) { $0.admission.deferredByChannel },
             .counter(
-                "deferred_by_app", "Releases that waited for an app's budget.", metric: deferred("app")
+                "deferred_by_app", "Updates deferred by an app's rate limit.", metric: deferred("app")
             ) { $0.admission.deferredByApp },
         ])
 
     static let dispatch = FigureSection<Readings>(
         ["stages", "dispatch"],
         [
-            .counter("offered", "Offers to lanes, one for each destination.") { $0.owner.offered },
-            .gauge("lanes", "Lanes in memory.") { $0.apns.loops.map(\.lanes).reduce(0, +) },
-            .counter("queue_full", "Times that a thread for APNs had no room for offers.") { $0.loop.dispatchFull },
+            .counter("offered", "Pushes queued, one per destination.") { $0.owner.offered },
+            .gauge("lanes", "Per-destination send queues in memory.") { $0.apns.loops.map(\.lanes).reduce(0, +) },
+            .counter("queue_full", "Times an APNs sender thread's queue was full.") { $0.loop.dispatchFull },
         ])
 
     static let settle = FigureSection<Readings>(
         ["stages", "settle"],
         [
-            .counter("reports", "Reports from lanes.") { $0.owner.reports },
+            .counter("reports", "Push outcomes reported by the senders.") { $0.owner.reports },
             .counter("receipts", "Receipts for producers.") { $0.loop.receipts },
             .counter(
-                "receipts_dropped", "Receipts that nobody took.", metric: "carillon_receipts_dropped_total"
+                "receipts_dropped", "Receipts that could not be delivered to a producer.",
+                metric: "carillon_receipts_dropped_total"
             ) { $0.loop.receiptsDropped + $0.gateway.receiptsLost + $0.owner.receiptsLost },
             .counter(
-                "following_dropped", "Events not followed further because their name had too many in flight."
+                "following_dropped", "Events no longer tracked because their key had too many in flight."
             ) { $0.owner.followingDropped },
-            .counter("tokens_gone", "Tokens that APNs called dead.") { $0.owner.tokensGone },
-            .counter("tokens_unregistered", "Those of them with `Unregistered`.") { $0.owner.tokensUnregistered },
-            .counter("tokens_expired", "Those of them with `ExpiredToken`.") { $0.owner.tokensExpired },
+            .counter("tokens_gone", "Tokens that APNs reported as no longer valid.") { $0.owner.tokensGone },
+            .counter("tokens_unregistered", "Tokens rejected with `Unregistered`.") { $0.owner.tokensUnregistered },
+            .counter("tokens_expired", "Tokens rejected with `ExpiredToken`.") { $0.owner.tokensExpired },
             .counter(
-                "tokens_wrong_environment", "Tokens put into quarantine as those of another environment."
+                "tokens_wrong_environment", "Tokens quarantined as belonging to another APNs environment."
             ) { $0.owner.tokensWrongEnvironment },
             .counter(
-                "tokens_wrong_topic", "Tokens put into quarantine as another app's."
+                "tokens_wrong_topic", "Tokens quarantined as belonging to another app."
             ) { $0.owner.tokensWrongTopic },
-            .counter("tokens_revived", "Tokens that APNs had refused and took again.") { $0.owner.tokensRevived },
-            .counter("tokens_replaced", "Tokens replaced by a new one of their device.") { $0.owner.tokensReplaced },
+            .counter("tokens_revived", "Rejected tokens that APNs later accepted.") { $0.owner.tokensRevived },
+            .counter("tokens_replaced", "Tokens replaced by a newer one from the same device.") {
+                $0.owner.tokensReplaced
+            },
             .counter(
                 "starts_sent", "Starts sent to APNs.", metric: "carillon_starts_sent_total"
             ) { $0.owner.startsSent },
             .counter("starts_limited", "Starts not sent because of a device's limit.") { $0.owner.startsLimited },
             .counter(
-                "starts_overdue", "Starts after which no update token came in time.",
+                "starts_overdue", "Starts that timed out waiting for an update token.",
                 metric: "carillon_starts_overdue_total"
             ) { $0.owner.startsOverdue },
             .counter("starts_dropped", "Starts and dismissals dropped at a limit.") { $0.owner.startsDropped },
-            .counter("fallbacks", "Alerts to ordinary tokens in place of a start.") { $0.owner.fallbacks },
+            .counter("fallbacks", "Ordinary notifications sent instead of a start.") { $0.owner.fallbacks },
         ])
 
     static let startsByType = FigureSection<(kind: StartTally.Kind, counts: StartTally.Counts)>(
         ["stages", "settle", FigureStep(each: "starts_by_type", by: [("app", "app"), ("type", "type")])],
         [
             .counter(
-                "sent", "Starts sent to APNs that await an update token.", metric: "carillon_starts_awaited_total"
+                "sent", "Starts sent that expect an update token.", metric: "carillon_starts_awaited_total"
             ) { $0.counts.sent },
             .counter(
-                "overdue", "Those of them after which none came in time.", metric: "carillon_starts_silent_total"
+                "overdue", "Starts that timed out waiting for an update token, by type.",
+                metric: "carillon_starts_silent_total"
             ) { $0.counts.overdue },
         ])
 }

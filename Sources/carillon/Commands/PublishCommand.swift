@@ -50,7 +50,8 @@ enum PublishCommand {
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         try checkAudience(invocation)
-        let payload = try CommandFiles.read(invocation.argument("FILE") ?? "-", bytesMax: 65_536).get()
+        let saved = try CommandFiles.read(invocation.argument("FILE") ?? "-", bytesMax: 65_536).get()
+        let payload = SavedText(saved).bytes
         let identifier = invocation.text("id") ?? "cli-\(Clock.wallMilliseconds())-\(getpid())"
         guard let id = EventID(identifier) else {
             throw Fault(.badOptionValue, "expected 1 to 64 printable bytes", at: "--id")
