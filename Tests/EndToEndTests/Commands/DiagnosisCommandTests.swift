@@ -50,7 +50,8 @@ extension EndToEnd {
         @Test(.timeLimit(.minutes(1))) func whyExplainsStartsThatShowNothing() async throws {
             let trial = try Trial()
             defer { trial.end() }
-            let token = String(repeating: "cd", count: 32)
+            let added = try trial.run(["apns-simulator", "add", "--tokens", "start", "--attributes-type", "Match"])
+            let token = try #require(added.output.split(separator: "\n").first, "\(added.errors)")
             try run(trial, "register \(token) --kind start --attributes-type Match --user ann --device phone")
             let start = "publish --event start --user ann --activity"
             try run(trial, "\(start) match/1", payload: Self.start(#""input-push-channel":"dHN0LXNyY2gtY2hubA==""#))
