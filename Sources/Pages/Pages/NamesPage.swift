@@ -1,4 +1,5 @@
 internal import LiveActivity
+internal import Overview
 internal import Wire
 
 /// One page of the names that contain a search text.
