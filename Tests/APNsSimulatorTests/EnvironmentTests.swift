@@ -50,7 +50,7 @@ import Testing
         let channel = try production.control.createChannel(app: TestSimulator.bundle, policy: .none)
         for operation: Operation in [.broadcast, .read, .delete] {
             let response = try send(operation, to: sandbox, channel: channel)
-            #expect(reason(response) == "ChannelNotRegistered")
+            #expect(reason(response) == (operation == .delete ? "BadPath" : "ChannelNotRegistered"))
         }
         #expect(try send(.delete, to: production, channel: channel).status == 204)
     }

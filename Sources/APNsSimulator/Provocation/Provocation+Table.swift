@@ -50,9 +50,9 @@ extension Provocation {
         Provocation(.missingChannelID, ofOneChannel, [.remove("apns-channel-id")]),
         Provocation(.badChannelID, ofOneChannel, [.set("apns-channel-id", "not base64!")]),
         Provocation(.badChannelID, ofOneChannel, [.long("apns-channel-id", Limits.channelIDBytes + 4)]),
-        Provocation(.channelNotRegistered, ofOneChannel, [.set("apns-channel-id", "AAAAAAAAAAAAAAAAAAAAAA==")]),
-        Provocation(.channelNotRegistered, ofOneChannel, [addOther, .bundle("com.example.other")]),
-        Provocation(.channelNotRegistered, [.delete], [.before([])]),
+        Provocation(.channelNotRegistered, [.broadcast, .read], [.set("apns-channel-id", "AAAAAAAAAAAAAAAAAAAAAA==")]),
+        Provocation(.channelNotRegistered, [.broadcast, .read], [addOther, .bundle("com.example.other")]),
+        Provocation(.badPath, [.delete], [.before([])]),
         Provocation(.badRequestPayload, [.create], [.body(.text("{"))]),
         Provocation(.badRequestPayload, [.create], [.body(.empty)]),
         Provocation(
@@ -77,7 +77,7 @@ extension Provocation {
             .topicDisallowed, pushes,
             [addOther, addKey("TOPICKEY01", topicsOf: "com.example.other"), .sign(.key("TOPICKEY01"))]),
         Provocation(
-            .featureNotEnabled, ofApps,
+            .broadcastFeatureNotEnabled, ofApps,
             [addApp("com.example.quiet", JSONValue.Member("broadcast", .bool(false))), .bundle("com.example.quiet")]),
     ]
 
@@ -143,7 +143,8 @@ extension Provocation {
     ]
 
     private static let ofServers: [Provocation] =
-        [Reason.tooManyRequests, .internalServerError, .serviceUnavailable, .shutdown, .forbidden].map { reason in
+        [Reason.tooManyRequests, .internalServerError, .serviceUnavailable, .shutdown, .forbidden, .featureNotEnabled]
+        .map { reason in
             Provocation(
                 reason, every,
                 [.control("fault", [member("burst", 1), JSONValue.Member("burst_reason", .string(reason.rawValue))])])

@@ -9,10 +9,12 @@ extension SimulatedAPNs {
     }
 
     func checkChannel(_ inquiry: Inquiry) throws(Refusal) {
-        if faults.denial == .channelNotRegistered { throw Refusal(.channelNotRegistered, isOrdered: true) }
+        // Observed in Apple's sandbox; the documentation names ChannelNotRegistered for a delete too.
+        let reason: Reason = inquiry.fields.method == "DELETE" ? .badPath : .channelNotRegistered
+        if faults.denial == .channelNotRegistered { throw Refusal(reason, isOrdered: true) }
         guard let id = inquiry.fields.channelID, let channel = channels[id],
             channel.bundleID == inquiry.app?.bundleID
-        else { throw Refusal(.channelNotRegistered) }
+        else { throw Refusal(reason) }
     }
 
     func checkExpirationForPolicy(_ inquiry: Inquiry) throws(Refusal) {

@@ -73,7 +73,7 @@ public enum Check: String, Hashable, Sendable, CaseIterable {
         case .deviceTokenPresent: [(.missingDeviceToken, "")]
         case .bundleID:
             [(.topicDisallowed, "suffix in the path"), (.topicMismatch, "app unknown or not covered")]
-        case .broadcastFeature: [(.featureNotEnabled, "")]
+        case .broadcastFeature: [(.broadcastFeatureNotEnabled, "")]
         case .operationRate: [(.tooManyRequests, "where `manage_burst` is set")]
         case .pushType:
             [(.missingPushType, "broadcast only; a device push takes it from the topic"), (.invalidPushType, "")]
@@ -98,7 +98,7 @@ public enum Check: String, Hashable, Sendable, CaseIterable {
         case .tokenTopic: [(.deviceTokenNotForTopic, "")]
         case .tokenLife: [(.unregistered, "with the time"), (.expiredToken, "with the time")]
         case .channelID: [(.missingChannelID, ""), (.badChannelID, "")]
-        case .channel: [(.channelNotRegistered, "")]
+        case .channel: [(.channelNotRegistered, ""), (.badPath, "instead, on a delete")]
         case .expirationForPolicy: [(.badExpirationDate, "not 0 on a channel that stores nothing")]
         case .channelRequest:
             [(.badRequestPayload, ""), (.badRequestParams, ""), (.missingPushType, ""), (.invalidPushType, "")]

@@ -39,7 +39,7 @@ extension SimulatedAPNs {
         case .topic: try checkTopic(&inquiry)
         case .bundleID: try checkBundleID(&inquiry)
         case .broadcastFeature:
-            if inquiry.app?.broadcastEnabled != true { throw Refusal(.featureNotEnabled) }
+            if inquiry.app?.broadcastEnabled != true { throw Refusal(.broadcastFeatureNotEnabled) }
         case .operationRate: try checkOperationRate(inquiry)
         case .priority: try checkPriority(inquiry)
         case .expiration: try checkExpiration(&inquiry)

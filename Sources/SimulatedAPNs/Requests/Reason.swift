@@ -15,6 +15,7 @@ public enum Reason: String, Hashable, Sendable, CaseIterable {
     case missingTopic = "MissingTopic"
     case payloadEmpty = "PayloadEmpty"
     case topicDisallowed = "TopicDisallowed"
+    case broadcastFeatureNotEnabled = "BroadcastFeatureNotEnabled"
     case featureNotEnabled = "FeatureNotEnabled"
     case missingChannelID = "MissingChannelId"
     case badChannelID = "BadChannelId"

@@ -64,6 +64,7 @@ import Testing
             let reasons = Check.order(of: operation).flatMap(\.reasons).map(\.reason)
             let isPush = operation == .device || operation == .start
             for reason in reasons where !(isPush && reason == .missingPushType) {
+                if operation == .delete, reason == .channelNotRegistered { continue }
                 #expect(provoked.contains(reason), "\(operation.rawValue) \(reason.rawValue)")
             }
         }

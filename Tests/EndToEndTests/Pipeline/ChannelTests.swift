@@ -31,6 +31,32 @@ extension EndToEnd {
             await admin.close()
         }
 
+        @Test(.timeLimit(.minutes(1))) func changesAtAppleAndInTheSettingsAreFollowed() async throws {
+            let trial = try Trial()
+            defer { trial.end() }
+            let admin = try trial.client(admin: true)
+            let old = try await trial.createChannel("match/1", admin)
+            try trial.control.loseChannel(try await trial.createChannel("gone", admin))
+            _ = try await admin.channel(ChannelRequest(action: .delete, app: Trial.app, channel: "gone"))
+            #expect(try await admin.channels(app: Trial.app).map(\.channel) == ["match/1"])
+
+            var other = SimulatedApp(bundleID: "com.example.other", teamID: "SIMTEAM001")
+            try trial.control.addApp(other)
+            #expect(trial.cluster.endNode() == .exited(0))
+            trial.cluster.set("CARILLON_APP_CRICKET_BUNDLE_ID", to: other.bundleID, for: LocalCluster.node)
+            try trial.cluster.startNode()
+            let new = try await trial.createChannel("match/1", admin)
+            #expect(new != old)
+            #expect(try trial.control.channel(new).app == other.bundleID)
+
+            other.broadcastEnabled = false
+            try trial.control.addApp(other)
+            let refused = try trial.run(["channel", "create", "match/2", "--app", Trial.app])
+            #expect(refused.errors.contains("Broadcast Capability"), "\(refused.errors)")
+            #expect(try await admin.channels(app: Trial.app).map(\.channel) == ["match/1"])
+            await admin.close()
+        }
+
         /// APNs has a channel then that no name has. It could be another system's, so it is shown and left alone.
         @Test(.timeLimit(.minutes(1))) func aCreationWithoutAnAnswerMakesAnother() async throws {
             let trial = try Trial(["CARILLON_DELIVERY_STREAM_TIMEOUT_MS": "500"])

@@ -165,7 +165,7 @@ import Testing
             SimulatedApp(bundleID: "com.example.off", teamID: TestWorld.team, broadcastEnabled: false),
         ])
         let off = world.send([(":method", "GET"), (":path", "/1/apps/com.example.off/all-channels")], on: 2)
-        #expect(TestWorld.reason(off) == "FeatureNotEnabled")
+        #expect(TestWorld.reason(off) == "BroadcastFeatureNotEnabled")
         #expect(!world.createChannel().isEmpty)
         #expect(!world.createChannel().isEmpty)
         let body = "{\"message-storage-policy\":0,\"push-type\":\"LiveActivity\"}"
