@@ -23,86 +23,90 @@ extension Code {
     /// OpenSSL refused to sign.
     public static let providerTokenNotSigned = Code(
         "CRL-A105", "provider-token-not-signed", "The provider token could not be signed.",
-        "Report this: the key was valid when it was loaded.", exit: .internalError)
+        "Report this as a bug: the key was valid when it was loaded.", exit: .internalError)
     /// The clock differs from that of APNs.
     public static let clockSkew = Code(
-        "CRL-A106", "clock-skew", "The clock of this node differs from that of APNs.",
-        "Set the clock: provider tokens are refused when it is an hour off, and stamps are wrong before that.",
+        "CRL-A106", "clock-skew", "This node's clock differs from the APNs clock.",
+        "Synchronize the clock with NTP. Skew makes timestamps wrong, and at one hour APNs rejects provider tokens.",
         retryable: true, exit: .temporary)
     /// The clock agrees with APNs again.
     public static let clockAgrees = Code(
-        "CRL-A107", "clock-agrees", "The clock of this node agrees with that of APNs again.", "Nothing to do.")
+        "CRL-A107", "clock-agrees", "This node's clock matches the APNs clock again.", "No action is needed.")
     /// APNs refused the provider token.
     public static let providerTokenRefused = Code(
-        "CRL-A108", "provider-token-refused", "APNs refused the provider token.",
-        "Check key ID, team ID, key file and environment of the app, and the clock of this node.",
+        "CRL-A108", "provider-token-refused", "APNs rejected the provider token.",
+        "Check the app's key, key_id, team_id and environment, and this node's clock. Run carillon doctor.",
         retryable: true, exit: .config)
     /// Nobody answers at the APNs host, or the handshake failed.
     public static let apnsUnreachable = Code(
-        "CRL-A110", "apns-unreachable", "No connection to APNs could be made.",
-        "Check network, host, port and CA file; the node goes on trying.", retryable: true, exit: .unavailable)
+        "CRL-A110", "apns-unreachable", "Cannot connect to APNs.",
+        "Run carillon doctor to check DNS, the port and TLS. The node keeps retrying.", retryable: true,
+        exit: .unavailable)
     /// APNs closed a connection with a reason.
     public static let apnsGoAway = Code(
-        "CRL-A111", "apns-goaway", "APNs closed a connection.", "Nothing to do unless it repeats; see the reason.",
+        "CRL-A111", "apns-goaway", "APNs closed a connection.",
+        "If this repeats, look up the reason in Docs/APNs.md, section 3.4.",
         retryable: true, exit: .temporary)
     /// An answer did not come in time.
     public static let apnsTimeout = Code(
-        "CRL-A112", "apns-timeout", "APNs did not answer in time.", "Try again; look at the network if it repeats.",
+        "CRL-A112", "apns-timeout", "APNs did not respond in time.", "Try again. If this repeats, check the network.",
         retryable: true, exit: .temporary)
     /// APNs refused the request for good.
     public static let apnsRefused = Code(
-        "CRL-A113", "apns-refused", "APNs refused the request.", "See the reason and Docs/APNs.md 3.4.")
+        "CRL-A113", "apns-refused", "APNs rejected the request.",
+        "Run carillon doctor, or look up the reason in Docs/APNs.md, section 3.4.")
     /// APNs asks to try later.
     public static let apnsBusy = Code(
-        "CRL-A114", "apns-busy", "APNs asks to try again later.", "Try again later.", retryable: true,
+        "CRL-A114", "apns-busy", "APNs is temporarily unavailable or is throttling requests.", "Try again later.",
+        retryable: true,
         exit: .temporary)
     /// The connection was lost after the request had left, or a server failed while it made a channel.
     public static let apnsAnswerLost = Code(
         "CRL-A115", "apns-answer-lost",
-        "No answer came, or APNs failed while it made a channel; what became of the request is unknown.",
-        "Ask for the state of the channel or list all channels before trying again.", retryable: true,
+        "The outcome is unknown: APNs did not respond, or failed while creating a channel.",
+        "Check with carillon channel reconcile --app APP before you retry.", retryable: true,
         exit: .temporary)
     /// APNs answered something that cannot be understood.
     public static let apnsAnswerUnreadable = Code(
-        "CRL-A116", "apns-answer-unreadable", "The answer of APNs cannot be read.",
-        "Check that host and port belong to APNs.", exit: .unavailable)
+        "CRL-A116", "apns-answer-unreadable", "The APNs response is malformed.",
+        "Check the hosts and ports in [environment.NAME].", exit: .unavailable)
     /// Too many channel operations wait.
     public static let apnsManagementFull = Code(
-        "CRL-A117", "apns-management-full", "Too many channel operations wait for APNs.", "Try again later.",
+        "CRL-A117", "apns-management-full", "Too many channel operations are waiting for APNs.", "Try again later.",
         retryable: true, exit: .temporary)
     /// The service is stopping or not started.
     public static let apnsStopped = Code(
-        "CRL-A118", "apns-stopped", "The APNs client of this node is not running.", "Ask another node.",
+        "CRL-A118", "apns-stopped", "This node's APNs client is not running.", "Send the request to another node.",
         retryable: true, exit: .unavailable)
     /// The settings of an app cannot work.
     public static let apnsSettingsInvalid = Code(
-        "CRL-A119", "apns-settings-invalid", "The APNs settings of the app cannot work.",
-        "Correct the setting that is named.", exit: .config)
+        "CRL-A119", "apns-settings-invalid", "The app's APNs settings are invalid.",
+        "Correct the named setting.", exit: .config)
     /// A token of the other environment, most often.
     public static let wrongEnvironment = Code(
         "CRL-A120", "wrong-environment", "APNs does not know the device token in this environment.",
-        "Debug builds have sandbox tokens, TestFlight and App Store builds have production tokens: register the "
-            + "token with the app of the right environment.")
+        "Debug builds have sandbox tokens; TestFlight and App Store builds have production tokens. Register "
+            + "the token with an app in the matching environment.")
 
     /// Connections work again.
     public static let apnsReachable = Code(
-        "CRL-A121", "apns-reachable", "Connections to APNs work again.", "Nothing to do.")
+        "CRL-A121", "apns-reachable", "APNs is reachable again.", "No action is needed.")
     /// A channel ID that cannot be one.
     public static let badChannelID = Code(
-        "CRL-A122", "bad-channel-id", "This is no channel ID: they are base64 text as APNs returned it.",
-        "Take the ID from carillon channel list --app APP.")
+        "CRL-A122", "bad-channel-id", "The channel ID is not valid base64.",
+        "Copy the ID from carillon channel list --app APP.")
 
     /// Too many connections were opened lately.
     public static let apnsConnectionsLimited = Code(
-        "CRL-A123", "apns-connections-limited", "A connection is needed, but too many were opened lately.",
-        "Find out why connections to APNs end; APNs takes constant reconnecting for an attack.", retryable: true,
+        "CRL-A123", "apns-connections-limited", "This node has reached its own rate limit for new APNs connections.",
+        "Check the log for why connections close. APNs treats frequent reconnects as an attack.", retryable: true,
         exit: .temporary)
 
     /// A connection that lived was replaced.
     public static let apnsConnectionReplaced = Code(
         "CRL-A124", "apns-connection-replaced",
-        "A connection to APNs was replaced, because its requests were not served.",
-        "Nothing to do unless it repeats; then see the reason, the way to APNs and Apple's system status.",
+        "An APNs connection was replaced because its requests were failing.",
+        "If this repeats, check the reason, the network path to APNs and Apple's system status.",
         retryable: true, exit: .temporary)
 
     /// Area A: what the APNs client may say.

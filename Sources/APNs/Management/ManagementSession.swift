@@ -95,7 +95,7 @@ final class ManagementSession {
                 carryOn(now)
             } else {
                 opening?.timeOut(now)
-                lose(Fault(.apnsUnreachable, "no connection in time", at: endpoint.authority), now)
+                lose(Fault(.apnsUnreachable, "the connection attempt timed out", at: endpoint.authority), now)
             }
         case .open:
             watch(now)
@@ -130,7 +130,7 @@ final class ManagementSession {
         guard !isIdle else { return }
         if trust.isDead(boot) {
             retryAt = trust.mayReplaceAt(boot)
-            replace("it did not answer a PING", now)
+            replace("a PING timed out", now)
             cut(now)
         } else if trust.wantsPing(boot) {
             trust.asked(boot)
@@ -195,7 +195,7 @@ final class ManagementSession {
                 context: context.tls, serverName: context.serverName(endpoint), address: address, options: options)
         }
         guard !ask(self) else { return }
-        let reason = "its address cannot be looked up: too many look-ups wait, or descriptors or threads have run out"
+        let reason = "cannot start a DNS lookup: the queue is full, or the process is out of descriptors or threads"
         lose(Fault(.apnsUnreachable, reason, at: endpoint.authority), now)
     }
 
@@ -288,7 +288,7 @@ final class ManagementSession {
             if let signer, signer !== tokens { return retire(now) }
             guard case .token(let token) = tokens.current(now) else {
                 waiting.removeFirst()
-                job.fail(Fault(.providerTokenRefused, "no new token may be signed yet", at: endpoint.authority))
+                job.fail(Fault(.providerTokenRefused, "the token cannot be renewed yet", at: endpoint.authority))
                 continue
             }
             waiting.removeFirst()
@@ -321,8 +321,8 @@ final class ManagementSession {
         for (tag, job) in underWay where job.dueMilliseconds <= now.bootMilliseconds {
             underWay[tag] = nil
             connection?.cancel(tag: tag)
-            job.fail(Fault(job.isIdempotent ? .apnsTimeout : .apnsAnswerLost, "time-out", at: endpoint.authority))
-            distrust("it did not answer a request in time", now)
+            job.fail(Fault(job.isIdempotent ? .apnsTimeout : .apnsAnswerLost, "timeout", at: endpoint.authority))
+            distrust("a request timed out", now)
         }
     }
 
@@ -392,10 +392,10 @@ final class ManagementSession {
                 // The answer to another request must not shorten a rest that has begun.
                 if end > restsUntil {
                     restsUntil = end
-                    restReason = "APNs asked for a rest: \(verdict.answer.text(now: now))"
+                    restReason = "APNs requested a backoff: \(verdict.answer.text(now: now))"
                 }
             } else {
-                distrust("it answered \(verdict.answer.text)", now)
+                distrust("APNs responded \(verdict.answer.text)", now)
                 let again = job.attempts < Self.attemptsMax && !job.mayHaveMadeChannel(despite: verdict.answer)
                 if endsAt != nil, again { return waiting.insert(job, at: 0) }
             }

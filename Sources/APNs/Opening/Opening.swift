@@ -88,7 +88,8 @@ final class Opening {
             let runner = Runner(tag: tag | started << Self.tagBits, address: address, connection: try connect(address))
             guard poller.addIfPossible(runner.connection.descriptor, tag: runner.tag, writable: true) else {
                 close(runner)
-                throw Fault(.connectFailed, "the kernel lets epoll watch no more sockets", at: endpoint.authority)
+                throw Fault(
+                    .connectFailed, "cannot watch the socket; raise fs.epoll.max_user_watches", at: endpoint.authority)
             }
             runners.append(runner)
         } catch {

@@ -67,7 +67,7 @@ final class Reporter: Sendable {
 
     /// Clears an app's refusals after APNs accepted a request, so that a later refusal is reported again.
     func served(app: UInt16) {
-        clear(.token, saying: Fault(.apnsReachable, "APNs takes requests of the app again"), app: app)
+        clear(.token, saying: Fault(.apnsReachable, "APNs accepts the app's requests again"), app: app)
         clear(.environment, saying: nil, app: app)
     }
 

@@ -27,7 +27,7 @@ final class ResolverLane: Sendable {
             case .failure(let fault):
                 guard !addresses.isEmpty else { return (outcome, nil) }
                 defer { hasWarned = true }
-                let warning = Fault(fault.code, "\(fault.detail); the last known addresses are used", at: fault.place)
+                let warning = Fault(fault.code, "\(fault.detail); using the last known addresses", at: fault.place)
                 return (.success(addresses), hasWarned ? nil : warning)
             }
         }
@@ -82,7 +82,9 @@ final class ResolverLane: Sendable {
             if let result = outcome.withLock({ $0 }) { return answer(result, isLate: isLate) }
             let left = dueAt - Clock.bootMilliseconds()
             isLate = left <= 0
-            if isLate { answer(.failure(Fault(.resolveFailed, "no answer in time", at: endpoint.host)), isLate: true) }
+            if isLate {
+                answer(.failure(Fault(.resolveFailed, "the DNS lookup timed out", at: endpoint.host)), isLate: true)
+            }
             thread.wakeup.wait(milliseconds: isLate ? .max : left)
             thread.wakeup.clear()
         }

@@ -86,7 +86,7 @@ extension SendWorker {
         openings[tag] = nil
         if reason == .connectTimeout {
             say(
-                Fault(.apnsUnreachable, "no connection in time", at: origins[id.route].endpoint.authority),
+                Fault(.apnsUnreachable, "the connection attempt timed out", at: origins[id.route].endpoint.authority),
                 origins[id.route])
             pending.opening.timeOut(now)
         } else {

@@ -78,8 +78,8 @@ extension SendWorker {
     func noteSizesLost(_ id: LinkID, _ finding: SizeLimit.Finding) {
         let origin = origins[id.route]
         let reason =
-            "payloads from \(finding.lost) bytes on get no answer, those up to \(finding.arrived) bytes do: "
-            + "large packets vanish on the way (MTU)"
+            "payloads of \(finding.lost) bytes or more time out while those up to \(finding.arrived) succeed: "
+            + "the network drops large packets (MTU)"
         origin.lastReplaced = APNsStatistics.Replacement(
             connection: id.connection.rawValue, reason: reason, atMilliseconds: now.wallMilliseconds)
         origin.context.reporter.raise(

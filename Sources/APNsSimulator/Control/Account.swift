@@ -34,7 +34,7 @@ extension ProviderKey {
     init(_ members: ControlMembers) throws(Fault) {
         let id = try members.string("key")
         guard Self.idBytes.contains(id.utf8.count), id.utf8.allSatisfy(Self.isIDByte) else {
-            throw Fault(.simulatorCommand, "letters and digits, at most 32", at: "key")
+            throw Fault(.simulatorCommand, "must be 1 to 32 letters and digits", at: "key")
         }
         self.init(id: id, teamID: try members.string("team"), scope: try Self.scope(members))
     }
@@ -47,14 +47,14 @@ extension ProviderKey {
         let kind = try members.string("scope")
         if kind == "classic" { return .classic }
         guard let environment = Environment(rawValue: try members.string("environment")) else {
-            throw Fault(.simulatorCommand, "production or sandbox", at: "environment")
+            throw Fault(.simulatorCommand, "must be production or sandbox", at: "environment")
         }
         switch kind {
         case "team": return .team(environment)
         case "topics":
             let apps = (members.value["apps"]?.array ?? []).compactMap(\.string)
             return .topics(environment, apps, related: members.value["related"]?.string)
-        default: throw Fault(.simulatorCommand, "classic, team or topics", at: "scope")
+        default: throw Fault(.simulatorCommand, "must be classic, team or topics", at: "scope")
         }
     }
 

@@ -83,7 +83,7 @@ enum ControlCommand {
                 timeoutMilliseconds: Int64(try members.count("timeout_ms", default: 10_000)))
         case "reset-counters": self = .resetCounters
         case "stop": self = .stop
-        case let other: throw Fault(.simulatorCommand, "no command '\(other.prefix(40))'", at: "command")
+        case let other: throw Fault(.simulatorCommand, "unknown command '\(other.prefix(40))'", at: "command")
         }
     }
 
@@ -103,7 +103,7 @@ enum ControlCommand {
             case "activity": way = .activityTokens(byteCount: try members.count("token_bytes", default: 32))
             case "start": way = .startTokens(attributesType: try members.string("attributes_type"))
             case "ordinary": way = .ordinaryTokens
-            default: throw Fault(.simulatorCommand, "activity, start or ordinary", at: "tokens")
+            default: throw Fault(.simulatorCommand, "must be activity, start or ordinary", at: "tokens")
             }
         }
         return DeviceOrder(
@@ -126,7 +126,8 @@ enum ControlCommand {
         case "unregistered": return .unregistered
         case "expired": return .expired
         case "other-environment": return .otherEnvironment
-        default: throw Fault(.simulatorCommand, "active, unregistered, expired or other-environment", at: "fate")
+        default:
+            throw Fault(.simulatorCommand, "must be active, unregistered, expired or other-environment", at: "fate")
         }
     }
 

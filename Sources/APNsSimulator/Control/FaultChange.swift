@@ -31,7 +31,7 @@ struct FaultChange {
             try members.value["sabotage"]?.string.map { name throws(Fault) in
                 guard name != "none" else { return nil }
                 guard let sabotage = Faults.Sabotage(rawValue: name) else {
-                    throw Fault(.simulatorCommand, "drop-last, reorder, double-ring or none", at: "sabotage")
+                    throw Fault(.simulatorCommand, "must be drop-last, reorder, double-ring or none", at: "sabotage")
                 }
                 return sabotage
             } ?? nil
@@ -44,7 +44,7 @@ struct FaultChange {
             throw Fault(.simulatorCommand, names + " or none", at: "sick")
         }
         guard let port = ListenerKind(rawValue: members.value["sick_port"]?.string ?? "send") else {
-            throw Fault(.simulatorCommand, "send or manage", at: "sick_port")
+            throw Fault(.simulatorCommand, "must be send or manage", at: "sick_port")
         }
         return SickConnections(
             illness, count: try members.count("sick_connections", default: 1),
@@ -54,7 +54,7 @@ struct FaultChange {
     private static func reason(_ members: ControlMembers, _ name: String) throws(Fault) -> Reason? {
         guard let text = members.value[name]?.string else { return nil }
         guard let reason = Reason(rawValue: text) else {
-            throw Fault(.simulatorCommand, "no reason of APNs: \(text.prefix(40))", at: name)
+            throw Fault(.simulatorCommand, "unknown APNs reason: \(text.prefix(40))", at: name)
         }
         return reason
     }

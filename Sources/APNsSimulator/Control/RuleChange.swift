@@ -17,7 +17,7 @@ struct RuleChange {
             } else if member.name == "clear" {
                 clears = try members.bool("clear")
             } else if member.name != "command" {
-                throw Fault(.simulatorCommand, "no rule of this name", at: String(member.name.prefix(40)))
+                throw Fault(.simulatorCommand, "unknown rule", at: String(member.name.prefix(40)))
             }
         }
     }

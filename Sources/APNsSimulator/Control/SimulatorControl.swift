@@ -223,7 +223,7 @@ public final class SimulatorControl {
         let line = try receiveLine(Clock.bootMilliseconds() + (timeoutMilliseconds ?? self.timeoutMilliseconds))
         let limits = JSONLimits(bytesMax: Self.answerBytesMax, keysPerObjectMax: 4096)
         guard let answer = try? JSONValue(parsing: line.span, limits: limits) else {
-            throw Fault(.simulatorUnreachable, "the answer is no JSON", at: path)
+            throw Fault(.simulatorUnreachable, "the response is not JSON", at: path)
         }
         guard answer["ok"]?.bool == true else {
             let code = Code.named(answer["code"]?.string ?? "") ?? .simulatorCommand
@@ -239,7 +239,7 @@ public final class SimulatorControl {
                 CLinux.send(descriptor, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL))
             }
             if count < 0, crl_errno() == EINTR { continue }
-            guard count > 0 else { throw Fault(.simulatorUnreachable, "it has gone", at: path) }
+            guard count > 0 else { throw Fault(.simulatorUnreachable, "the simulator closed the connection", at: path) }
             offset += count
         }
     }
@@ -255,7 +255,7 @@ public final class SimulatorControl {
             let count = recv(descriptor, &buffer, buffer.count, 0)
             if count < 0, crl_errno() == EINTR { continue }
             guard count > 0, received.count + count <= Self.answerBytesMax else {
-                throw Fault(.simulatorUnreachable, "it has gone", at: path)
+                throw Fault(.simulatorUnreachable, "the simulator closed the connection", at: path)
             }
             let end = buffer[..<count].firstIndex(of: UInt8(ascii: "\n"))
             received.append(contentsOf: buffer[..<(end ?? count)])

@@ -41,7 +41,7 @@ private func unreachable(_ path: String) -> Fault {
 func listenUnixSocket(_ path: String) throws(Fault) -> Int32 {
     if let other = try? connectUnixSocket(path) {
         close(other)
-        throw Fault(.simulatorSocket, "another simulator listens here", at: path)
+        throw Fault(.simulatorSocket, "another simulator is using this socket", at: path)
     }
     var status = stat()
     if lstat(path, &status) == 0, status.st_mode & mode_t(S_IFMT) == mode_t(S_IFSOCK) { unlink(path) }

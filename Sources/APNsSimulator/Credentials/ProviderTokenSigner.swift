@@ -45,7 +45,7 @@ public final class ProviderTokenSigner {
         var der = [UInt8](repeating: 0, count: count)
         guard EVP_DigestSignInit(context, nil, EVP_sha256(), nil, key) == 1,
             EVP_DigestSign(context, &der, &count, bytes, bytes.count) == 1
-        else { throw Fault(.simulatorCredentials, "the key does not sign") }
+        else { throw Fault(.simulatorCredentials, "cannot sign with the key") }
         return try raw(der[..<count])
     }
 
@@ -54,7 +54,7 @@ public final class ProviderTokenSigner {
             var place = buffer.baseAddress
             return d2i_ECDSA_SIG(nil, &place, buffer.count)
         }
-        guard let read else { throw Fault(.simulatorCredentials, "the key is no P-256 key") }
+        guard let read else { throw Fault(.simulatorCredentials, "the key is not a P-256 key") }
         defer { ECDSA_SIG_free(read) }
         var bytes = [UInt8](repeating: 0, count: 64)
         let isWhole = bytes.withUnsafeMutableBufferPointer { output in
@@ -63,7 +63,7 @@ public final class ProviderTokenSigner {
             return BN_bn2binpad(ECDSA_SIG_get0_r(read), output.baseAddress, 32) == 32
                 && BN_bn2binpad(ECDSA_SIG_get0_s(read), half, 32) == 32
         }
-        guard isWhole else { throw Fault(.simulatorCredentials, "the key is no P-256 key") }
+        guard isWhole else { throw Fault(.simulatorCredentials, "the key is not a P-256 key") }
         return bytes
     }
 }

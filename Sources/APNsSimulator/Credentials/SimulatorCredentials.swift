@@ -79,7 +79,7 @@ public struct SimulatorCredentials: Sendable, Hashable {
 
     /// A fresh ES256 key in the form of a `.p8` file.
     public static func makeProviderKey() throws(Fault) -> [UInt8] {
-        guard let key = crl_generate_p256_key() else { throw Fault(.simulatorCredentials, "no key could be made") }
+        guard let key = crl_generate_p256_key() else { throw Fault(.simulatorCredentials, "cannot generate a key") }
         defer { EVP_PKEY_free(key) }
         return try written { PEM_write_bio_PKCS8PrivateKey($0, key, nil, nil, 0, nil, nil) }
     }

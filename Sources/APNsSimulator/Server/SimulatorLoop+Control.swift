@@ -131,7 +131,9 @@ extension SimulatorLoop {
     /// Makes a provider key; its secret half goes into the credentials directory, never over the socket.
     private func addKey(_ key: ProviderKey) throws(Fault) -> String {
         let path = credentials.providerKeyPath(of: key.id)
-        guard !fileExists(path) else { throw Fault(.simulatorCredentials, "there is a key of this ID", at: path) }
+        guard !fileExists(path) else {
+            throw Fault(.simulatorCredentials, "a key with this ID already exists", at: path)
+        }
         let secret = try SimulatorCredentials.makeProviderKey()
         try population { () throws(PopulationFault) in try world.add(key) }
         try verifier.add(SimulatorKey(key, publicKeyPEM: SimulatorCredentials.publicKeyPEM(ofPrivate: secret)))

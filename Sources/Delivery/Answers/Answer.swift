@@ -33,7 +33,7 @@ public struct Answer: Hashable, Sendable {
         let end = now.wallMilliseconds + asked
         let second = Int(end / 1000 % 86_400)
         let time = [second / 3600, second / 60 % 60, second % 60].map { $0 < 10 ? "0\($0)" : "\($0)" }
-        return "\(text) with Retry-After, heeded until \(time.joined(separator: ":")) UTC"
+        return "\(text) with Retry-After, backing off until \(time.joined(separator: ":")) UTC"
     }
 
     /// `text(now:)`, always including the HTTP status.

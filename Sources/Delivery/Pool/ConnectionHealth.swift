@@ -12,9 +12,9 @@ public enum Sickness: UInt8, Hashable, Sendable, CaseIterable {
     /// What an operator reads.
     public var text: String {
         switch self {
-        case .serverErrors: "it answered only with errors of the server"
-        case .resets: "it reset the streams of its requests"
-        case .late: "it did not answer its requests in time"
+        case .serverErrors: "it returned only server errors"
+        case .resets: "its streams were reset"
+        case .late: "its requests timed out"
         case .noStreams: "it allowed no stream"
         }
     }
@@ -22,9 +22,9 @@ public enum Sickness: UInt8, Hashable, Sendable, CaseIterable {
     /// The text for when the whole pool has this sickness.
     var trouble: String {
         switch self {
-        case .serverErrors: "APNs answers with errors of the server"
-        case .resets: "APNs resets the streams of requests"
-        case .late: "APNs does not answer requests in time"
+        case .serverErrors: "APNs returns server errors"
+        case .resets: "APNs resets request streams"
+        case .late: "APNs requests time out"
         case .noStreams: "APNs allows no stream"
         }
     }

@@ -265,7 +265,7 @@ public final class ConnectionPool {
         // Only a connection that ends before its first answer indicates trouble at the peer.
         if connection.isLive, !connection.isProven {
             noteFailure(now, isReached: connection.isOpen)
-            let reason = connection.isConnecting ? Self.unreachable : "connections end before they serve"
+            let reason = connection.isConnecting ? Self.unreachable : "connections close before any request succeeds"
             // Use `started`, not `inUse`: the requests may already have been reported as finished.
             noteTrouble(reason, now, metRequests: connection.started > 0)
         }
@@ -555,7 +555,7 @@ public final class ConnectionPool {
         guard let deadline = connections[at].lifeDeadline(settings), deadline <= now.bootMilliseconds else { return }
         if let askedAt = connections[at].pingedAt {
             close(at, .silent)
-            noteTrouble("connections fall silent", now, metRequests: connections[at].inUse > 0)
+            noteTrouble("connections stop responding", now, metRequests: connections[at].inUse > 0)
             return noteLoss(askedAt)
         }
         ping(at, now)

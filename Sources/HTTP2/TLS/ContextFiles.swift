@@ -29,7 +29,7 @@ func use(_ credentials: Credentials, in context: OpaquePointer) throws(Fault) {
     guard let key else { throw Fault(.tlsSettings, "no private key: \(tlsErrorText())", at: credentials.key.place) }
     defer { EVP_PKEY_free(key) }
     guard SSL_CTX_use_PrivateKey(context, key) == 1, SSL_CTX_check_private_key(context) == 1 else {
-        throw Fault(.tlsSettings, "the key does not belong to the certificate", at: credentials.key.place)
+        throw Fault(.tlsSettings, "the key does not match the certificate", at: credentials.key.place)
     }
 }
 

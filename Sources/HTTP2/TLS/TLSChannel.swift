@@ -176,7 +176,7 @@ final class TLSChannel {
     private func readFault() -> Fault {
         if Int32(truncatingIfNeeded: ERR_peek_error() & 0x7f_ffff) == SSL_R_UNEXPECTED_EOF_WHILE_READING {
             ERR_clear_error()
-            return Fault(.connectionLost, "closed by the peer without notice", at: place)
+            return Fault(.connectionLost, "closed by the peer without a TLS close_notify", at: place)
         }
         let fault = handshakeFault(ssl, at: place)
         return fault.code == .tlsFailed ? Fault(.connectionLost, fault.detail, at: place) : fault

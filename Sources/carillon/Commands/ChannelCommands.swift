@@ -11,48 +11,48 @@ enum ChannelCommands {
     private static let name = CommandArgument("NAME", "Name of the channel, for example match/7.")
 
     static let create = Command(
-        "channel create", "Make a broadcast channel, or find the one of this name.",
-        details: "Repeating it gives the same channel: there is one per name.",
+        "channel create", "Create a broadcast channel, or return the existing one.",
+        details: "Safe to repeat: each name has one channel.",
         arguments: [name],
         options: [
             app,
             .word(
                 "storage", ["none", "newest"],
-                "What APNs keeps for offline devices: nothing, or the newest message for up to 8 hours. Fixed for ever."
+                "What APNs stores for offline devices: nothing, or the newest message for 8 hours. Cannot be changed."
             ).fallback("newest"),
         ] + Program.askingOptions,
         examples: [
             CommandExample(
-                "carillon channel create match/7 --app cricket", "Makes a channel that stores its newest message.")
+                "carillon channel create match/7 --app cricket", "Creates a channel that stores its newest message.")
         ])
     static let list = Command(
         "channel list", "List the channels of an app.", options: [app] + Program.askingOptions,
-        examples: [CommandExample("carillon channel list --app cricket -o json", "Prints them for a program.")])
+        examples: [CommandExample("carillon channel list --app cricket -o json", "Lists the channels as JSON.")])
     static let show = Command(
         "channel show", "Show one channel.", arguments: [name], options: [app] + Program.askingOptions,
         examples: [CommandExample("carillon channel show match/7 --app cricket", "Prints its ID and state.")])
     static let delete = Command(
-        "channel delete", "Delete a channel at APNs for ever.",
-        details: "Its ID never comes back, and devices that follow it hear nothing more: send the end first.",
+        "channel delete", "Permanently delete a channel at APNs.",
+        details: "The ID cannot be reused and subscribers get no more updates, so publish the end event first.",
         arguments: [name],
-        options: [app, .flag("yes", "Do it; without, only say what would be done.")] + Program.askingOptions,
+        options: [app, .flag("yes", "Confirm. Without it, nothing changes.")] + Program.askingOptions,
         examples: [CommandExample("carillon channel delete match/7 --app cricket --yes", "Deletes a channel.")])
     static let restore = Command(
-        "channel restore", "Give a name a channel back that it had before.",
+        "channel restore", "Restore a channel's previous ID.",
         details: """
-            When a name has got another channel although the former one lives, devices go on following that. Nodes \
-            look for it by themselves and send to both. This makes it the one that apps are told to follow; the one \
-            of now goes on getting every event. channel reconcile lists former channels.
+            After a channel is replaced, devices may still subscribe to its previous ID. Nodes detect when that ID \
+            still exists and send to both. This command makes it the ID that callers get; the replacement still \
+            receives every event. channel reconcile lists previous IDs.
             """,
         arguments: [name],
         options: [
-            app, .text("id", "ID", "Apple's ID of the channel, in base64.").required(),
-            .flag("yes", "Do it; without, only say what would be done."),
+            app, .text("id", "ID", "The APNs channel ID, in base64.").required(),
+            .flag("yes", "Confirm. Without it, nothing changes."),
         ] + Program.askingOptions,
         examples: [
             CommandExample(
                 "carillon channel restore match/7 --app cricket --id dHN0LXNyY2gtY2hubA== --yes",
-                "Gives match/7 this channel.")
+                "Assigns this ID to match/7.")
         ])
 
     static func create(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
@@ -69,13 +69,13 @@ enum ChannelCommands {
     static func delete(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let name = invocation.argument("NAME") ?? ""
         guard invocation.flag("yes") else {
-            program.console.say("Would delete channel \(Printable.text(name)) for ever. Add --yes to do it.")
+            program.console.say("Would delete channel \(Printable.text(name)) permanently. Add --yes to confirm.")
             return .usage
         }
         let deleted = try request(.delete, storage: nil, program, invocation)
         program.console.say(
             deleted.isEmpty
-                ? "There was no channel \(Printable.text(name)) of this app." : "Deleted \(Printable.text(name)).")
+                ? "The app has no channel \(Printable.text(name))." : "Deleted \(Printable.text(name)).")
         return .success
     }
 
@@ -83,7 +83,7 @@ enum ChannelCommands {
         let (name, id) = (invocation.argument("NAME") ?? "", invocation.text("id") ?? "")
         guard invocation.flag("yes") else {
             program.console.say("Would give \(Printable.text(name)) the channel \(Printable.text(id)).")
-            program.console.say("Add --yes to do it.")
+            program.console.say("Add --yes to confirm.")
             return .usage
         }
         let request = ChannelRequest(

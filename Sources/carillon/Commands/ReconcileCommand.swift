@@ -9,23 +9,22 @@ enum ReconcileCommand {
     static let command = Command(
         "channel reconcile", "Show where APNs and the cluster disagree about channels.",
         details: """
-            "missing": in use here, but APNs does not have it; the next event for the name finds that out and makes \
-            another. "unknown": APNs has it, and no name here does: it belongs to another system, or is left over from \
-            a create whose answer was lost. "former": a name here had it before, and devices may follow it; if both \
-            live, it gets every event. It goes with its name. Changes nothing unless channels are named with \
-            --delete, and never deletes one that a name here has or had. After a backup was restored, an "unknown" \
-            channel may be one that was made since and that phones follow: keep it, and see channel restore.
+            "missing": the cluster uses the channel but APNs does not have it; the next event triggers a replacement. \
+            "unknown": only APNs has it; it belongs to another system or to a create request whose response was lost. \
+            "former": a previous ID of a channel; it receives every event and is deleted with the channel. Nothing \
+            changes without --delete, which accepts only unknown channels. After you restore a backup, an unknown \
+            channel may be newer than the backup and have subscribers: keep it, and see channel restore.
             """,
         options: [
             ChannelCommands.app,
-            .text("delete", "ID", "An unknown channel to delete at APNs for ever; as often as there are.").repeatable(),
-            .flag("yes", "Do it; without, only say what would be deleted."),
+            .text("delete", "ID", "Permanently delete this unknown channel at APNs.").repeatable(),
+            .flag("yes", "Confirm. Without it, nothing is deleted."),
         ] + Program.askingOptions,
         examples: [
             CommandExample("carillon channel reconcile --app cricket", "Lists the differences."),
             CommandExample(
                 "carillon channel reconcile --app cricket --delete dHN0LXNyY2gtY2hubA== --yes",
-                "Deletes a channel that no name has."),
+                "Deletes an unknown channel."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
@@ -45,8 +44,8 @@ enum ReconcileCommand {
             ])
         if found.unansweredCreates > 0 {
             program.console.say(
-                "APNs gave no answer or a faulty one to \(found.unansweredCreates) creates since the coordinator "
-                    + "began: as many of the unknown channels may be left over from them.")
+                "\(found.unansweredCreates) create requests got no valid response since the coordinator was "
+                    + "elected. Each may have left an unknown channel.")
         }
         return .success
     }
@@ -55,15 +54,16 @@ enum ReconcileCommand {
         _ unwanted: [String], _ app: String, _ program: Program, _ invocation: Invocation
     ) throws(Fault) -> ExitStatus {
         guard invocation.flag("yes") else {
-            for id in unwanted { program.console.say("Would delete channel \(Printable.text(id)) for ever.") }
-            program.console.say("Add --yes to do it.")
+            for id in unwanted { program.console.say("Would delete channel \(Printable.text(id)) permanently.") }
+            program.console.say("Add --yes to confirm.")
             return .usage
         }
         for id in unwanted {
             let answer = try program.ask(invocation) { client throws(Refusal) in
                 try await client.channel(ChannelRequest(action: .discard, app: app, channelID: id))
             }
-            program.console.say((answer.channels.isEmpty ? "APNs has no " : "Deleted ") + Printable.text(id) + ".")
+            program.console.say(
+                (answer.channels.isEmpty ? "APNs has no channel " : "Deleted ") + Printable.text(id) + ".")
         }
         return .success
     }

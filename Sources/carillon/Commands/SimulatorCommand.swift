@@ -10,52 +10,52 @@ internal import Terminal
 /// `carillon apns-simulator`: APNs and its devices on this machine.
 enum SimulatorCommand {
     static let command = Command(
-        "apns-simulator", "Run the APNs simulator, or ask a running one.",
+        "apns-simulator", "Run the APNs simulator, or control a running one.",
         details: """
-            Without an action it runs until SIGTERM or SIGINT. At its first start it makes a certificate \
-            authority, a server certificate and a provider key in [simulator] credentials_dir. Of a running one, \
-            state prints what its phones show, with --watch a line whenever that changes; add gives it more phones, \
-            and prints their tokens where --tokens wants some; tokens prints those of activities that were started \
-            by push, and waits for the first. token and certificate print what curl or any other client needs; no \
-            simulator has to run for that.
+            Without an action, runs until SIGTERM or SIGINT. The first start creates a certificate authority, a \
+            server certificate and a provider key in simulator.credentials_dir. Three actions need a running \
+            simulator: state prints what its phones show, add adds phones and prints their tokens, and tokens waits \
+            for activities started by push and prints their tokens. The actions token and certificate print \
+            credentials for curl or another client.
             """,
         arguments: [
-            CommandArgument("ACTION", "state, add, tokens, token or certificate; none: run it.", optional: true)
+            CommandArgument(
+                "ACTION", "state, add, tokens, token or certificate. Omit it to run the simulator.", optional: true)
         ],
         options: [
-            .path("schemas", "FILE", "Attributes types by which devices decode content states (JSON)."),
+            .path("schemas", "FILE", "Schema file (JSON) that simulated phones use to decode content states."),
             .integer(
                 "devices", 0...Limits.devices,
-                "Devices of each app that follow every channel created while it runs, else [simulator] followers; "
-                    + "with add: how many, else one."),
-            .flag("watch", "Print a line whenever phones show something else."),
+                "Phones per app that subscribe to every new channel (default: simulator.followers). "
+                    + "With add: the number of phones (default: 1)."),
+            .flag("watch", "Print a line whenever the state on the phones changes."),
             .word(
                 "tokens", ["activity", "start", "ordinary"],
-                "With add: phones with such a token each, instead of phones that follow every new channel."),
-            .text("channel", "ID", "With add: phones that follow this channel, by Apple's ID."),
+                "With add: give each phone a token of this kind instead of subscribing it to channels."),
+            .text("channel", "ID", "With add: subscribe the phones to this APNs channel ID."),
             .text(
                 "attributes-type", "NAME",
-                "The type of --schemas that new phones decode by; its only one unless given, and none if it has "
-                    + "several. With add --tokens start: the type that the app starts."),
-            .duration("within", "With tokens: how long to wait for the first.").fallback("10s"),
-            .word("environment", ["sandbox", "production"], "The environment it stands for.").fallback("sandbox"),
-            .text("key-id", "ID", "Of the key that signs the token; the app's unless given."),
-            .text("team-id", "ID", "Of the token's team; the app's unless given."),
+                "The type in --schemas that new phones decode (default: the only type, if there is just "
+                    + "one). With add --tokens start: the type that the app starts."),
+            .duration("within", "With tokens: how long to wait for the first token.").fallback("10s"),
+            .word("environment", ["sandbox", "production"], "The environment to simulate.").fallback("sandbox"),
+            .text("key-id", "ID", "With token: the key ID (default: the app's)."),
+            .text("team-id", "ID", "With token: the team ID (default: the app's)."),
             .integer("age-s", -86_400...86_400, "How many seconds ago the token was issued.").fallback("0"),
-            .text("app", "NAME", "With add, token and certificate: the first app unless given; with tokens: all."),
-            .word("sick", Illness.allCases.map(\.rawValue), "What the first connection for sending suffers from."),
-            .integer("sick-connections", 0...1_000_000, "So many connections have it; 0: all.").fallback("1"),
-            .integer("sick-after", 0...1_000_000_000, "So many requests each of them serves before.").fallback("0"),
-            .integer("seed", 0...Int.max, "Gives the same channel IDs and tokens each time; else they are new."),
-            .flag("end-with-parent", "End when the parent process does; for programs that start simulators."),
+            .text("app", "NAME", "The app (default: the first; with tokens: all)."),
+            .word("sick", Illness.allCases.map(\.rawValue), "Fault to inject into sending connections."),
+            .integer("sick-connections", 0...1_000_000, "Connections that get the fault; 0 means all.").fallback("1"),
+            .integer("sick-after", 0...1_000_000_000, "Requests served before the fault starts.").fallback("0"),
+            .integer("seed", 0...Int.max, "Random seed, for repeatable channel IDs and tokens."),
+            .flag("end-with-parent", "Exit when the parent process exits."),
         ],
         examples: [
-            CommandExample("carillon apns-simulator --config cluster.toml", "Runs it."),
+            CommandExample("carillon apns-simulator --config cluster.toml", "Runs the simulator."),
             CommandExample("carillon apns-simulator state", "Prints what phones show."),
             CommandExample("carillon apns-simulator add --tokens activity", "Adds a phone, and prints its token."),
             CommandExample("carillon apns-simulator token", "Prints a provider token, for `authorization: bearer`."),
             CommandExample(
-                "carillon apns-simulator certificate > client.pem", "Makes a certificate for `curl --cert`."),
+                "carillon apns-simulator certificate > client.pem", "Creates a certificate for `curl --cert`."),
         ])
 
     /// The options that each action reads; nil stands for running the simulator.
@@ -94,7 +94,7 @@ enum SimulatorCommand {
         case let other:
             throw Fault(
                 .noSuchCommand,
-                "unknown action '\(Printable.text(other ?? ""))'; there are: state, add, tokens, token, certificate")
+                "unknown action '\(Printable.text(other ?? ""))'; use one of: state, add, tokens, token, certificate")
         }
     }
 

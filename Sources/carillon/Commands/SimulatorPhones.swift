@@ -78,10 +78,10 @@ enum SimulatorPhones {
             way = .ordinaryTokens
         case (_, nil):
             guard let type = invocation.text("attributes-type") else {
-                throw Fault(.argumentMissing, "which type the app starts", at: "--attributes-type")
+                throw Fault(.argumentMissing, "name the attributes type to start", at: "--attributes-type")
             }
             way = .startTokens(attributesType: type)
-        default: throw Fault(.badOptionValue, "a phone follows a channel or has a token", at: "--channel")
+        default: throw Fault(.badOptionValue, "use either --channel or --tokens", at: "--channel")
         }
         let app = try SimulatorCommand.app(settings, invocation)
         let control = try SimulatorControl(path: settings.simulator.controlSocket)

@@ -184,7 +184,7 @@ private struct Bench {
         }
         #expect(await bench.fault(.list)?.code == .apnsBusy)
         let detail = await bench.fault(.list)?.detail ?? ""
-        #expect(detail.contains("Retry-After, heeded until"), "\(detail)")
+        #expect(detail.contains("Retry-After, backing off until"), "\(detail)")
         bench.stop()
     }
 

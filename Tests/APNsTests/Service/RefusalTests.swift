@@ -59,7 +59,7 @@ import Testing
         try #require(times.count == 2)
         #expect(times[1] - times[0] >= 2_000_000_000)
         #expect(
-            bench.count { if case .deferred(let reason) = $0 { reason.contains("Retry-After, heeded") } else { false } }
+            bench.count { if case .deferred(let reason) = $0 { reason.contains("backing off until") } else { false } }
                 == 1)
         bench.stop()
     }

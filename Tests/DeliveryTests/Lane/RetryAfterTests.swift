@@ -16,7 +16,7 @@ import Testing
         bench.offer(item(2))
         #expect(bench.table.nextDeadline == bench.now.bootMilliseconds + 1_800_000)
         let told = bench.table.record(of: Outlet(app: 0, broadcast: true))?.streak?.reason ?? ""
-        if status == 429 { #expect(told.contains("Retry-After, heeded until ")) }
+        if status == 429 { #expect(told.contains("Retry-After, backing off until ")) }
     }
 
     /// An absurd value must not silence a destination for good, and people see until when it counts.
@@ -30,6 +30,6 @@ import Testing
         bench.effects += bench.table.takeEffects()
         #expect(bench.table.nextDeadline == bench.now.bootMilliseconds + 3_600_000)
         let reports = bench.reports()
-        #expect(reports.count == 1 && reports[0].contains("Retry-After, heeded until "), "\(reports)")
+        #expect(reports.count == 1 && reports[0].contains("Retry-After, backing off until "), "\(reports)")
     }
 }

@@ -75,7 +75,7 @@ import Testing
         bench.wait(60_000)
         bench.wait(5_000)
         #expect(bench.said().contains(.close(connection(1), .silent)))
-        #expect(bench.pool.trouble?.reason == "connections fall silent")
+        #expect(bench.pool.trouble?.reason == "connections stop responding")
         bench.closed(1)
         bench.opened(2)
         #expect(bench.pool.trouble == nil)

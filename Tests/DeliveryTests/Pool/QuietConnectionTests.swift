@@ -57,7 +57,7 @@ import Testing
         bench.begin()
         bench.wait(3_000)
         bench.wait(5_000)
-        #expect(bench.pool.trouble?.reason == "connections fall silent")
+        #expect(bench.pool.trouble?.reason == "connections stop responding")
         bench.closed(1)
         bench.opened(2)
         bench.wait(30_000)
