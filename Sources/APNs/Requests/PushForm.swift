@@ -95,6 +95,16 @@ struct PushForm {
         return connection.submit(request, tag: tag)
     }
 
+    /// A single device push that APNs does not store for an offline device.
+    func unstored(to token: [UInt8], identifier: [UInt8], body: [UInt8]) -> ClientRequest {
+        var request = request
+        request.path = Self.devicePrefix + token
+        request[expirationSlot] = Array("0".utf8)
+        request[identifierSlot] = identifier
+        request.body = body
+        return request
+    }
+
     private mutating func writePath(_ token: UnsafeRawBufferPointer) {
         let prefix = Self.devicePrefix.count
         if request.path.count != prefix + token.count {

@@ -1,0 +1,43 @@
+public import Codes
+public import LiveActivity
+
+/// The result of one check of `carillon doctor`.
+public struct Diagnosis: Sendable {
+    /// What was checked. Raw values appear in the command's JSON.
+    public enum Check: String, Sendable {
+        case configuration, keys, dns, tls, credentials, clock, broadcast, push, cluster
+    }
+
+    /// How the check ended. Raw values appear in the command's JSON.
+    public enum Status: String, Sendable {
+        case ok, warning, failed, skipped
+    }
+
+    /// What was checked.
+    public let check: Check
+    /// How it ended.
+    public let status: Status
+    /// What was found.
+    public let detail: String
+    /// What to do; empty if nothing.
+    public let remedy: String
+    /// The app, for checks that concern one.
+    public var app: String?
+    /// The APNs response that the result rests on, or null.
+    public var response: JSONValue = .null
+
+    /// Creates a result.
+    public init(_ check: Check, _ status: Status, _ detail: String, remedy: String = "") {
+        self.check = check
+        self.status = status
+        self.detail = detail.hasSuffix(".") ? detail : detail + "."
+        self.remedy = remedy
+    }
+
+    /// Describes a fault. The remedy defaults to that of its code.
+    public init(_ check: Check, _ status: Status, _ fault: Fault, remedy: String? = nil) {
+        let place = fault.place.isEmpty ? "" : fault.place + ": "
+        let detail = fault.detail.isEmpty ? String(fault.code.meaning.dropLast()) : fault.detail
+        self.init(check, status, "\(place)\(detail) (\(fault.code.id))", remedy: remedy ?? fault.code.action)
+    }
+}

@@ -1,0 +1,117 @@
+internal import APNs
+internal import Configuration
+internal import Delivery
+internal import LiveActivity
+
+/// Explains APNs responses in terms of an app's settings. Pure.
+struct ResponseDiagnoser {
+    /// Apple's limit for one app in one environment.
+    private static let channelsMax: Int = 10_000
+    private static let setClock: String = "Synchronize this machine's clock with NTP."
+
+    let app: AppSettings
+
+    /// Judges the response to a push for a token that no phone has. APNs authenticates before it looks at the token.
+    func credentials(_ response: ProbeResponse) -> Diagnosis {
+        guard isAuthenticated(response) else { return refusal(.credentials, response) }
+        let server = app.environment == .simulator ? "The simulator" : "APNs (\(app.environment.rawValue))"
+        return result(.credentials, .ok, "\(server) accepts key \(app.keyID) of team \(app.teamID)", response)
+    }
+
+    /// Judges the clock by the same response.
+    func clock(_ response: ProbeResponse) -> Diagnosis {
+        if let ahead = response.clockAheadSeconds {
+            let detail = "The clock is \(abs(ahead)) s \(ahead < 0 ? "behind" : "ahead of") APNs"
+            return abs(ahead) < ProbeResponse.skewSecondsMin
+                ? Diagnosis(.clock, .ok, detail) : Diagnosis(.clock, .failed, detail, remedy: Self.setClock)
+        }
+        if response.answer.reason?.text == "ExpiredProviderToken" {
+            return Diagnosis(.clock, .failed, "APNs considers a new provider token expired", remedy: Self.setClock)
+        }
+        guard isAuthenticated(response) else { return Diagnosis(.clock, .skipped, "APNs sent no Date header") }
+        return Diagnosis(
+            .clock, .ok, "APNs accepts the token's issue time. Without a Date header, errors under an hour go unseen")
+    }
+
+    /// Judges the response to a request for all channels.
+    func broadcast(_ response: ProbeResponse) -> Diagnosis {
+        guard response.answer.status == 200, let count = response.channelCount else {
+            return refusal(.broadcast, response)
+        }
+        let detail = "APNs lists the channels of \(app.bundleID): \(count) of \(Self.channelsMax) in use"
+        guard count >= Self.channelsMax else { return result(.broadcast, .ok, detail, response) }
+        let remedy = "Delete unused channels; see carillon channel reconcile --app \(app.name)."
+        return result(.broadcast, .warning, detail, response, remedy: remedy)
+    }
+
+    /// Judges the response to the test update.
+    func push(_ response: ProbeResponse, hasContent: Bool) -> Diagnosis {
+        guard response.answer.status == 200 else { return refusal(.push, response) }
+        let remedy = hasContent ? "" : "The content-state was empty; add --payload FILE to see a change on the phone."
+        return result(.push, .ok, summary(response) + ". This does not confirm delivery", response, remedy: remedy)
+    }
+
+    private func isAuthenticated(_ response: ProbeResponse) -> Bool {
+        switch AnswerClassifier.classify(.device, response.answer).reaction {
+        case .dropToken: response.answer.reason != nil
+        // Any web server can say 200.
+        case .accepted: response.id != nil
+        default: false
+        }
+    }
+
+    private func refusal(_ check: Diagnosis.Check, _ response: ProbeResponse) -> Diagnosis {
+        result(check, .failed, summary(response), response, remedy: remedy(response.answer))
+    }
+
+    private func summary(_ response: ProbeResponse) -> String {
+        var text = "APNs responded \(response.answer.status)"
+        if let reason = response.answer.reason { text += " \(reason.text)" }
+        if let id = response.id { text += ", apns-id \(id)" }
+        if let id = response.uniqueID { text += ", apns-unique-id \(id)" }
+        return text
+    }
+
+    private func result(
+        _ check: Diagnosis.Check, _ status: Diagnosis.Status, _ detail: String, _ response: ProbeResponse,
+        remedy: String = ""
+    ) -> Diagnosis {
+        func json(_ text: String?) -> JSONValue { text.map { .string($0) } ?? .null }
+        var result = Diagnosis(check, status, detail, remedy: remedy)
+        result.response = .object([
+            .init("status", .integer(Int64(response.answer.status))),
+            .init("reason", json(response.answer.reason?.text)),
+            .init("apns_id", json(response.id)), .init("apns_unique_id", json(response.uniqueID)),
+        ])
+        return result
+    }
+
+    private func remedy(_ answer: Answer) -> String {
+        let (section, environment) = ("[app.\(app.name)]", app.environment.rawValue)
+        return switch answer.reason?.text {
+        case _ where answer.reason?.isBroadcastDisabled == true:
+            "Enable Broadcast Capability under Push Notifications for the App ID \(app.bundleID) in your Apple "
+                + "Developer account. If the app uses no channels, add --skip broadcast."
+        case "InvalidProviderToken":
+            "Check that key_id \(app.keyID) and team_id \(app.teamID) in \(section) match the .p8, that the key is "
+                + "enabled for APNs and not revoked, and that the clock is right."
+        case "ExpiredProviderToken": Self.setClock
+        case "BadEnvironmentKeyIdInToken":
+            "Key \(app.keyID) is not valid in \(environment). Use another key, or change environment in \(section)."
+        case "TopicDisallowed", "TopicMismatch", "BadTopic", "Forbidden", "UnrelatedKeyIdInToken":
+            "Check that bundle_id \(app.bundleID) in \(section) is an App ID of team \(app.teamID) with Push "
+                + "Notifications enabled, and that key \(app.keyID) covers it."
+        case "BadDeviceToken":
+            "The token is unknown in \(environment). Debug builds have sandbox tokens; TestFlight and App Store "
+                + "builds have production tokens. Check environment in \(section)."
+        case "DeviceTokenNotForTopic":
+            "Use the token from Activity.pushTokenUpdates in \(app.bundleID), not the device's notification token."
+        case "Unregistered", "ExpiredToken": "The token is no longer valid. Start a new activity and use its token."
+        case "TooManyProviderTokenUpdates": "Each run signs a new provider token. Wait 20 minutes and try again."
+        case _ where answer.status == 429 || answer.status >= 500: "Try again later, and check Apple's system status."
+        case nil, "BadPath", "MethodNotAllowed", "MissingProviderToken":
+            "Check the hosts and ports in [environment.\(environment)], and any proxy on the route."
+        default: "Look up the reason in Docs/APNs.md, section 3.4."
+        }
+    }
+}

@@ -1,0 +1,142 @@
+internal import CLinux
+internal import Codes
+internal import Configuration
+internal import Messaging
+internal import Node
+internal import Overview
+internal import Terminal
+internal import Wire
+
+/// `carillon doctor`: checks everything that a push depends on.
+enum DoctorCommand {
+    static let command: Command = Command(
+        "doctor", "Check the setup, from the configuration to APNs.",
+        details: """
+            Checks the configuration, keys, DNS, TLS, APNs credentials, clock, Broadcast capability and cluster, and \
+            prints one line for each with the remedy. Run it on a node's machine: it reads the provider key and \
+            connects to APNs itself. Without --token, no request reaches a phone. Exits with status 0 if no check \
+            failed, 78 if the configuration is invalid, and 1 if another check failed.
+            """,
+        options: [
+            .text("app", "APP", "Check only this app.").variable("CARILLON_APP"),
+            .text("token", "HEX", "Send one test update to this Live Activity push token, and print the response."),
+            .path("payload", "FILE", "With --token: the update, or - for standard input. Default: an empty state."),
+            .word("skip", ["broadcast", "cluster"], "Leave out a check.").repeatable(),
+        ] + Program.askingOptions,
+        examples: [
+            CommandExample("carillon doctor", "Checks every app and the cluster."),
+            CommandExample("carillon doctor --skip cluster", "Checks a new setup before any node runs."),
+            CommandExample(
+                "carillon doctor --app cricket --token 80f1c2d3 --payload goal.json", "Also updates one activity."),
+        ])
+
+    static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        var report = DoctorReport(console: program.console)
+        let (valid, findings) = configuration(program)
+        guard let settings = valid else {
+            report.add(findings)
+            report.finish()
+            return .config
+        }
+        let nodes = try program.nodes(settings, invocation)
+        let apps = try apps(settings, invocation)
+        let update = try testUpdate(apps, settings, invocation)
+        let (skipped, reach) = (invocation.all("skip"), Reach(invocation))
+        report.add(findings + nodeKeys(nodes, settings))
+        for app in apps {
+            report.add(
+                AppDoctor.examine(
+                    app, in: settings, checksBroadcast: !skipped.contains("broadcast"), update: update,
+                    timeoutMilliseconds: reach.timeoutMilliseconds))
+        }
+        let excluded = Diagnosis(.cluster, .skipped, "Excluded by --skip")
+        report.add(skipped.contains("cluster") ? [excluded] : cluster(program, invocation))
+        report.finish()
+        return report.hasFailed ? .failed : .success
+    }
+
+    // MARK: Options
+
+    private static func apps(_ settings: Settings, _ invocation: Invocation) throws(Fault) -> [AppSettings] {
+        guard let name = invocation.text("app") else { return settings.apps }
+        guard let app = settings.apps.first(where: { $0.name == name }) else {
+            let known = settings.apps.map(\.name).joined(separator: ", ")
+            throw Fault(.badOptionValue, "no app '\(Printable.text(name))'; the apps are: \(known)", at: "--app")
+        }
+        return [app]
+    }
+
+    private static func testUpdate(
+        _ apps: [AppSettings], _ settings: Settings, _ invocation: Invocation
+    ) throws(Fault) -> TestUpdate? {
+        guard let text = invocation.text("token") else {
+            try invocation.refuse(["payload"], because: "this option needs --token")
+            return nil
+        }
+        // Tokens copied from a debugger have spaces and angle brackets.
+        guard let token = PushToken(text.filter { !$0.isWhitespace && $0 != "<" && $0 != ">" }) else {
+            throw Fault(.badOptionValue, "a push token is an even number of hex digits", at: "--token")
+        }
+        guard apps.count == 1 else { throw Fault(.argumentMissing, "name the app of the token", at: "--app") }
+        var payload: [UInt8]?
+        if let path = invocation.text("payload") {
+            payload = SavedText(try CommandFiles.read(path, bytesMax: 65_536).get()).bytes
+        }
+        return try TestUpdate(token: token, payload: payload, app: apps[0], settings: settings)
+    }
+
+    // MARK: Checks
+
+    /// The settings, if they are valid, and what there is to say about them.
+    private static func configuration(_ program: Program) -> (Settings?, [Diagnosis]) {
+        let (settings, faults, warnings): (Settings?, [Fault], [Fault]) =
+            switch program.load() {
+            case .success(let loaded): (loaded.settings, AppSchemas.faults(loaded.settings), loaded.warnings)
+            case .failure(let problems): (nil, problems.faults, problems.warnings)
+            }
+        var found = faults.map { Diagnosis(.configuration, .failed, $0) }
+        found += warnings.map { Diagnosis(.configuration, .warning, $0) }
+        if found.isEmpty { found = [Diagnosis(.configuration, .ok, "\(program.configPath) is valid")] }
+        return (faults.isEmpty ? settings : nil, found)
+    }
+
+    /// Reads each node's public key, and its secret key if that is on this machine.
+    private static func nodeKeys(_ nodes: [NodeSettings], _ settings: Settings) -> [Diagnosis] {
+        guard !settings.cluster.insecure else {
+            let remedy = "Create keys with carillon keys new, and remove the setting before production."
+            return [Diagnosis(.keys, .warning, "cluster.insecure turns authentication off", remedy: remedy)]
+        }
+        var failures: [Diagnosis] = []
+        var secrets: [String] = []
+        for node in nodes {
+            do throws(Fault) {
+                _ = try CertificateFiles(settings, .node, node.name).publicKeys()
+                let path = settings.secretKeyFile(of: node)
+                guard settings.nodes.count == 1 || access(path, F_OK) == 0 else { continue }
+                _ = try Certificate.readOwn(path)
+                secrets.append(node.name)
+            } catch { failures.append(Diagnosis(.keys, .failed, error)) }
+        }
+        guard failures.isEmpty else { return failures }
+        let local = secrets.isEmpty ? "none" : secrets.joined(separator: ", ")
+        return [Diagnosis(.keys, .ok, "The node keys are valid. Secret keys on this machine: \(local)")]
+    }
+
+    private static func cluster(_ program: Program, _ invocation: Invocation) -> [Diagnosis] {
+        do throws(Fault) {
+            let circle = try NodeCircle(program, invocation, asksAll: true)
+            defer { circle.close() }
+            let answers = circle.askStatus()
+            _ = try answers.documents()
+            let health = ClusterHealth(answers)
+            let names = answers.map(\.name).joined(separator: ", ")
+            let problems = health.troubles.map {
+                Diagnosis(.cluster, $0.code.isUnhealthy ? .failed : .warning, Fault($0.code, $0.text))
+            }
+            return (health.isHealthy ? [Diagnosis(.cluster, .ok, "Healthy: \(names)")] : []) + problems
+        } catch {
+            let remedy = "Start the nodes with carillon node, check their endpoints, or add --skip cluster."
+            return [Diagnosis(.cluster, .failed, error, remedy: error.code == .noAnswer ? remedy : nil)]
+        }
+    }
+}
