@@ -1,4 +1,4 @@
-/// Which minor version of the mesh protocol a node speaks (Docs/Protocol/Mesh.md 4).
+/// Which minor version of the mesh protocol a node speaks (Docs/Internals/Mesh.md 4).
 public enum MeshProtocol: String, Sendable, CaseIterable {
     /// The highest that the program knows.
     case current

@@ -83,7 +83,7 @@ extension EndToEnd {
             ]
             for (slug, change) in mistakes {
                 let client = try trial.client(admin: false, change)
-                // A client without CURVE may leave before its own greeting is out (Docs/Security.md).
+                // A client without CURVE may leave before its own greeting is out (Docs/Troubleshooting.md).
                 let mayBreakOff = slug == "encryption-differs"
                 #expect(
                     eventually(within: 5000) {
