@@ -45,8 +45,8 @@ struct Headline {
         } else if refused > used {
             (mood, word) = (.late, "APNs rejects most tokens")
             sentence = """
-                APNs has rejected \(Figure.count(refused)) of \(Figure.count(refused + used, "token")). Check the app's \
-                <code>environment</code> and <code>bundle_id</code>.
+                APNs has rejected \(Figure.count(refused)) of \(Figure.count(refused + used, "token")). Check the \
+                app's <code>environment</code> and <code>bundle_id</code>.
                 """
         } else if let tokenless = Undelivered(known, .tokenless).sentence {
             (mood, word, sentence) = (.good, "No updates are delayed", tokenless)

@@ -15,7 +15,7 @@ import Wire
     private func document(_ trace: EventTrace) throws -> JSONValue {
         let bytes = TraceDocument(trace.notesByKey(of: [1]), responses: { _ in [] }, key: { _ in Self.key("adopted") })
             .bytes(node: "n1")
-        return try JSONValue(parsing: bytes.span)
+        return try JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: ProducerProtocol.documentBytesMax))
     }
 
     @Test func keysThatShareAnEventIDStayApart() throws {
