@@ -35,8 +35,7 @@ extension HTML {
         let sorted = troubles.filter(\.code.isUnhealthy) + troubles.filter { !$0.code.isUnhealthy }
         let rows = sorted.prefix(count).map { trouble -> HTML in
             // Do not capitalise a text that begins with a name, such as that of a node or an app.
-            let isLate: Bool = [Code.statesLate, Code.destinationsLate].contains(trouble.code)
-            let isName = isLate || (!trouble.about.isEmpty && trouble.text.hasPrefix(trouble.about))
+            let isName = !trouble.about.isEmpty && trouble.text.hasPrefix(trouble.about)
             return """
                 <li class="\(trouble.code.isUnhealthy ? "bad" : "warning")">
                 <strong>\(.prose(isName ? trouble.text : trouble.text.capitalisedFirst))</strong>
