@@ -1,7 +1,7 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-// Arrows point one way: pure <- services <- shells <- node <- executable (Docs/Architecture.md).
+// Arrows point one way: pure <- services <- shells <- node <- executable (Docs/Internals/Architecture.md).
 // `--explicit-target-dependency-import-check error` and Tests/TidyTests hold every arrow drawn here.
 
 let strict: [SwiftSetting] = [
@@ -17,8 +17,12 @@ let optimised: [SwiftSetting] =
     Context.environment["CARILLON_FAST_TESTS"] == nil
     ? [] : [.unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug))]
 
+let core: [String] = ["CoreTypes", "Membership", "Consensus", "Replication", "Coordination", "Activities", "Cluster"]
+
 func module(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
-    .target(name: name, dependencies: dependencies, swiftSettings: strict + (name == "Cluster" ? optimised : []))
+    .target(
+        name: name, dependencies: dependencies, path: core.contains(name) ? "Sources/Core/" + name : nil,
+        swiftSettings: strict + (core.contains(name) ? optimised : []))
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency] = [], resources: [Resource] = []) -> Target {
@@ -46,8 +50,24 @@ let pure: [Target] = [
     module("Wire", ["Codes", "LiveActivity"]),
     module("API", ["Codes", "LiveActivity", "Wire"]),
     module("Delivery", ["Codes", "Randomness", "LiveActivity"]),
-    module("Cluster", ["Codes", "Randomness", "LiveActivity", "Wire", "Delivery"]),
-    module("Gateway", ["Codes", "LiveActivity", "Wire", "Delivery", "Cluster"]),
+    module("CoreTypes", ["Wire"]),
+    module("Membership", ["Randomness", "Wire", "Delivery", "CoreTypes"]),
+    module("Consensus", ["Codes", "Randomness", "Wire", "CoreTypes"]),
+    module("Replication", ["Wire", "Delivery", "CoreTypes"]),
+    module("Coordination", ["Codes", "Wire", "Delivery", "CoreTypes"]),
+    module("Activities", ["Codes", "LiveActivity", "Wire", "Delivery", "CoreTypes"]),
+    module(
+        "Cluster",
+        [
+            "Codes", "Randomness", "LiveActivity", "Wire", "Delivery", "CoreTypes", "Membership", "Consensus",
+            "Replication", "Coordination", "Activities",
+        ]),
+    module(
+        "Gateway",
+        [
+            "Codes", "LiveActivity", "Wire", "Delivery", "CoreTypes", "Membership", "Consensus", "Replication",
+            "Coordination", "Activities", "Cluster",
+        ]),
     module("SimulatedAPNs", ["Randomness", "LiveActivity"]),
     module("Overview", ["Codes", "LiveActivity"]),
     .target(
@@ -83,7 +103,10 @@ let shells: [Target] = [
 let doubles: [Target] = [
     module(
         "SimulatedCluster",
-        ["Codes", "Randomness", "LiveActivity", "Wire", "Delivery", "Cluster", "Gateway", "SimulatedAPNs"]),
+        [
+            "Codes", "Randomness", "LiveActivity", "Wire", "Delivery", "CoreTypes", "Membership", "Consensus",
+            "Replication", "Coordination", "Activities", "Cluster", "Gateway", "SimulatedAPNs",
+        ]),
     module(
         "LocalCluster",
         [
@@ -96,13 +119,15 @@ let composition: [Target] = [
     module(
         "Node",
         [
-            "Codes", "LiveActivity", "Wire", "API", "Cluster", "Delivery", "Gateway", "Loops", "Telemetry",
+            "Codes", "LiveActivity", "Wire", "API", "CoreTypes", "Membership", "Consensus", "Replication",
+            "Coordination", "Activities", "Cluster", "Delivery", "Gateway", "Loops", "Telemetry",
             "Configuration", "Messaging", "HTTP2", "Storage", "APNs", "Web", "CLinux",
         ]),
     .executableTarget(
         name: "carillon",
         dependencies: [
-            "Codes", "LiveActivity", "Wire", "Overview", "Cluster", "Delivery", "Loops", "Telemetry", "Configuration",
+            "Codes", "LiveActivity", "Wire", "Overview", "CoreTypes", "Membership", "Consensus", "Replication",
+            "Coordination", "Activities", "Cluster", "Delivery", "Loops", "Telemetry", "Configuration",
             "Terminal", "Messaging", "Web", "CarillonClient", "SimulatedAPNs", "APNsSimulator", "LocalCluster",
             "SimulatedCluster", "Node", "Pages", "CLinux",
         ],
@@ -113,7 +138,8 @@ let composition: [Target] = [
 
 /// What decodes bytes from outside, from disks and from peers, and what decoded values go into.
 let decoding: [Target.Dependency] = [
-    "Codes", "LiveActivity", "Wire", "Delivery", "Cluster", "SimulatedAPNs", "Configuration", "Messaging", "HTTP2",
+    "Codes", "LiveActivity", "Wire", "Delivery", "CoreTypes", "Membership", "Consensus", "Replication", "Coordination",
+    "Activities", "Cluster", "SimulatedAPNs", "Configuration", "Messaging", "HTTP2",
     "APNs", "APNsSimulator", "API", "Gateway", "Overview", "Pages", "Storage", "CLinux",
 ]
 
@@ -123,11 +149,26 @@ let suites: [Target] = [
     tests("Wire", ["Codes", "Randomness", "LiveActivity"], resources: [.copy("Golden"), .copy("Regressions")]),
     tests("API", ["Codes", "Randomness", "LiveActivity", "Wire"]),
     tests("Pages", ["Codes", "LiveActivity", "Wire", "API", "Overview"]),
-    tests("Cluster", ["Codes", "Randomness", "LiveActivity", "Wire", "Delivery"], resources: [.copy("Golden")]),
+    tests(
+        "Cluster",
+        [
+            "CoreTypes", "Membership", "Consensus", "Replication", "Coordination", "Activities", "Codes", "Randomness",
+            "LiveActivity", "Wire", "Delivery",
+        ], resources: [.copy("Golden")]),
     tests("Delivery", ["Codes", "Randomness", "LiveActivity"]),
-    tests("Gateway", ["Codes", "LiveActivity", "Wire", "Delivery", "Cluster"]),
+    tests(
+        "Gateway",
+        [
+            "Codes", "LiveActivity", "Wire", "Delivery", "CoreTypes", "Membership", "Consensus", "Replication",
+            "Coordination", "Activities", "Cluster",
+        ]),
     tests("SimulatedAPNs", ["Randomness", "LiveActivity"]),
-    tests("SimulatedCluster", ["Codes", "LiveActivity", "Wire", "Delivery", "Cluster"]),
+    tests(
+        "SimulatedCluster",
+        [
+            "Codes", "LiveActivity", "Wire", "Delivery", "CoreTypes", "Membership", "Consensus", "Replication",
+            "Coordination", "Activities", "Cluster",
+        ]),
     tests("Loops", ["CLinux"]),
     tests("Telemetry", ["Codes", "Randomness", "Loops", "CLinux"]),
     tests("Configuration", ["Codes", "Randomness", "CLinux"]),
@@ -147,7 +188,8 @@ let suites: [Target] = [
     tests(
         "Node",
         [
-            "Codes", "LiveActivity", "Wire", "Cluster", "Delivery", "Gateway", "Loops", "Telemetry", "Configuration",
+            "Codes", "LiveActivity", "Wire", "CoreTypes", "Membership", "Consensus", "Replication", "Coordination",
+            "Activities", "Cluster", "Delivery", "Gateway", "Loops", "Telemetry", "Configuration",
             "Messaging", "HTTP2", "Storage", "APNs", "Web", "SimulatedAPNs", "APNsSimulator", "CarillonClient",
             "CLinux",
         ]),
@@ -188,7 +230,8 @@ let benchmarks: [Target] =
         .executableTarget(
             name: "carillon-bench",
             dependencies: [
-                "Codes", "LiveActivity", "Wire", "Cluster", "Delivery", "Loops", "Telemetry", "Configuration",
+                "Codes", "LiveActivity", "Wire", "CoreTypes", "Membership", "Consensus", "Replication", "Coordination",
+                "Activities", "Cluster", "Delivery", "Loops", "Telemetry", "Configuration",
                 "Messaging", "HTTP2", "Storage", "APNs", "SimulatedAPNs", "APNsSimulator", "CarillonClient",
                 "LocalCluster", "Web", "CLinux", "COpenSSL", "CBaseline", "Randomness",
             ],

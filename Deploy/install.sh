@@ -98,7 +98,9 @@ build_tests() { # builds everything with its tests, and nothing for debuggers
 }
 
 check_benchmarks() { # checks their types against the modules of the debug build, which takes seconds and no rapidjson
-    local flags=() name
+    local flags=() name package
+    # SwiftPM derives the name for `package` access from the checkout's folder.
+    package=$(grep -m 1 -oP '"-package-name","\K[^"]+' .build/debug.yaml | sed -n 1p)
     for name in Sources/* .build/debug/CToml.build Tests/Benchmarks/CBaseline/include; do
         if [ -f "$name/module.modulemap" ]; then flags+=(-Xcc "-fmodule-map-file=$PWD/$name/module.modulemap"); fi
     done
@@ -106,7 +108,8 @@ check_benchmarks() { # checks their types against the modules of the debug build
         flags+=(-enable-upcoming-feature "$name")
     done
     find Tests/Benchmarks -name '*.swift' -exec swiftc -typecheck -wmo -swift-version 6 -parse-as-library \
-        -warnings-as-errors -module-name carillon_bench -I .build/debug/Modules "${flags[@]}" {} +
+        -warnings-as-errors -module-name carillon_bench -package-name "$package" \
+        -I .build/debug/Modules "${flags[@]}" {} +
     cc -fsyntax-only -Wall -Werror -I Tests/Benchmarks/CBaseline/include Tests/Benchmarks/*/*.c
 }
 

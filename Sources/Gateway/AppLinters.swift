@@ -1,14 +1,14 @@
-public import LiveActivity
+package import LiveActivity
 
 /// The linters by which the payloads of each app are judged.
-public struct AppLinters: Sendable {
+package struct AppLinters: Sendable {
     /// The linter for names with a given prefix.
-    public struct Rule: Sendable {
+    package struct Rule: Sendable {
         let prefix: [UInt8]
         let linter: PayloadLinter
 
         /// Makes a rule.
-        public init(prefix: [UInt8] = [], linter: PayloadLinter) {
+        package init(prefix: [UInt8] = [], linter: PayloadLinter) {
             self.prefix = prefix
             self.linter = linter
         }
@@ -18,10 +18,10 @@ public struct AppLinters: Sendable {
     private let apps: [[Rule]]
 
     /// `apps`: for each app its rules in order, of which the last one must fit every name.
-    public init(_ apps: [[Rule]]) { self.apps = apps }
+    package init(_ apps: [[Rule]]) { self.apps = apps }
 
     /// The linter for events of this app and name.
-    public func linter(app: UInt16, name: ArraySlice<UInt8>) -> PayloadLinter {
+    package func linter(app: UInt16, name: ArraySlice<UInt8>) -> PayloadLinter {
         let rules = apps[Int(app)]
         if rules.count == 1 { return rules[0].linter }
         return (rules.first { name.starts(with: $0.prefix) } ?? rules[rules.count - 1]).linter

@@ -1,12 +1,13 @@
-public import Cluster
-public import Codes
-public import Delivery
+package import Activities
+package import Codes
+import CoreTypes
+package import Delivery
 import Wire
 
 /// Returns answers to callers and receipts to producers.
 extension Gateway {
     /// Passes the core's reply to the caller. The reply is dropped if the session is gone.
-    public mutating func reply(_ origin: UInt64, _ reply: Reply) {
+    package mutating func reply(_ origin: UInt64, _ reply: Reply) {
         guard let request = requests.take(origin) else { return }
         if case .refused(let fault, _) = reply, fault.code == .producerLimit,
             let limit = CallerLimit(rawValue: fault.place)
@@ -17,12 +18,12 @@ extension Gateway {
     }
 
     /// Refuses the pending request with this origin.
-    public mutating func refuse(_ origin: UInt64, _ fault: Fault) {
+    package mutating func refuse(_ origin: UInt64, _ fault: Fault) {
         if let request = requests.take(origin) { refuse(request, fault) }
     }
 
     /// Answers a request with a document from the shell. `refusal` is recorded in the audit log.
-    public mutating func finish(_ origin: UInt64, document: [UInt8], refusal: String? = nil) {
+    package mutating func finish(_ origin: UInt64, document: [UInt8], refusal: String? = nil) {
         guard var request = requests.take(origin) else { return }
         if let refusal, let audited = request.audited {
             effects.append(.command(audited, refusal: refusal))
@@ -82,10 +83,10 @@ extension Gateway {
     }
 
     /// Whether the request with this origin came from no session of this node.
-    public static func isForwarded(_ origin: UInt64) -> Bool { RequestTable.session(of: origin) == 0 }
+    package static func isForwarded(_ origin: UInt64) -> Bool { RequestTable.session(of: origin) == 0 }
 
     /// Tells the producer of an event what became of it, if it asked for receipts; best effort.
-    public mutating func tell(_ receipt: Receipt, now: Moment) {
+    package mutating func tell(_ receipt: Receipt, now: Moment) {
         guard let origin = receipt.origin, RequestTable.wantsReceipts(origin), let id = EventID(bytes: receipt.eventID)
         else { return }
         var report =

@@ -1,8 +1,8 @@
-public import Cluster
+package import Cluster
 import Codes
-public import Delivery
+package import Delivery
 import LiveActivity
-public import Wire
+package import Wire
 
 /// Ingest: finds the caller's session, checks rights and limits, and lints events. Each message is then refused,
 /// answered or passed to Route.
@@ -10,7 +10,7 @@ extension Gateway {
     /// Handles a connection's message or its decoding error. `who` is called only for a `hello` or a connection without
     /// a session. It must return nil if the connection has closed, since a session opened then would never be ended.
     /// A door in which messages wait says `since` when, in milliseconds since boot.
-    public mutating func take(
+    package mutating func take(
         _ message: Result<ProducerMessage, WireFault>, from connection: Connection, _ core: NodeCore,
         since: Int64? = nil, now: Moment, who: () -> Visitor?
     ) {
@@ -68,7 +68,7 @@ extension Gateway {
 
     /// Opens a session, or updates its role and address, for a door that authenticates every request and has no
     /// `hello`. If the session table is full, refuses the request and returns false.
-    public mutating func greet(
+    package mutating func greet(
         _ visitor: Visitor, on connection: Connection, client: String, sequence: Int64, now: Moment
     ) -> Bool {
         if let session = sessions.session(of: connection.number) {

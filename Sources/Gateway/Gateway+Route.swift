@@ -1,3 +1,4 @@
+import Activities
 import Cluster
 import Codes
 import Delivery

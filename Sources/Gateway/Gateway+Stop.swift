@@ -1,10 +1,11 @@
-public import Cluster
+package import Cluster
+import Coordination
 import Wire
 
 /// What callers meet while their node stops.
 extension Gateway {
     /// The stages of an orderly stop.
-    public enum Stage: Sendable {
+    package enum Stage: Sendable {
         /// The node has not been told to stop.
         case serving
         /// The node hands its shards to others. It still takes events, and routes them to their new owners.
@@ -16,11 +17,11 @@ extension Gateway {
     var takesEvents: Bool { stage != .finishing }
 
     /// Whether a load balancer should send callers here. Requests that come before the start gate opens wait for it.
-    public func isReady(_ core: NodeCore) -> Bool { stage == .serving && core.isReadyForCallers }
+    package func isReady(_ core: NodeCore) -> Bool { stage == .serving && core.isReadyForCallers }
 
     /// Tells every session which other nodes to connect to, and has the core hand its shards over. With `isFinal` the
     /// node leaves the cluster for good. Only the first call counts.
-    public mutating func beginStop(isFinal: Bool, _ core: NodeCore) {
+    package mutating func beginStop(isFinal: Bool, _ core: NodeCore) {
         guard stage == .serving else { return }
         stage = .handingOver
         let others = core.state.present.map(\.member).filter { $0.id != core.id && !$0.producers.isEmpty }
@@ -34,5 +35,5 @@ extension Gateway {
     }
 
     /// Refuses new events from now on.
-    public mutating func refuseEvents() { stage = .finishing }
+    package mutating func refuseEvents() { stage = .finishing }
 }

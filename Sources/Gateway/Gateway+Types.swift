@@ -1,11 +1,11 @@
-public import LiveActivity
-public import Wire
+package import LiveActivity
+package import Wire
 
 /// Looks up the linter, with the app's types, that applies to a name.
 extension Gateway {
     /// The linter now configured for a name. After a reload it may differ from the one that checked the name's newest
     /// state.
-    public func currentLinter(of name: Key) -> PayloadLinter? {
+    package func currentLinter(of name: Key) -> PayloadLinter? {
         guard let app = settings.apps.firstIndex(of: name.app) else { return nil }
         return settings.linters.linter(app: UInt16(app), name: name.ownNameBytes)
     }

@@ -1,6 +1,6 @@
-public import Cluster
+package import Cluster
 import Codes
-public import Delivery
+package import Delivery
 import LiveActivity
 import Wire
 
@@ -10,7 +10,7 @@ import Wire
 ///
 /// All doors are treated alike. A door decodes its input and passes in a `ProducerMessage` for a connection; responses
 /// come out as effects. Effects accumulate in order, so `takeEffects` may follow one call or several.
-public struct Gateway {
+package struct Gateway {
     /// A longer time between two calls of `noteTime` means that the node stood still, in milliseconds. It is less
     /// than producers wait before they try another node.
     private static let standstillMilliseconds: Int64 = 2000
@@ -31,9 +31,9 @@ public struct Gateway {
     var movedEvents = MovedEvents()
     var newChannels = NewChannels()
     /// Which living members this node does not reach.
-    public var gaps = MeshGaps()
+    package var gaps = MeshGaps()
     /// When a door that can leave messages unread should do so.
-    public var gathering: Gathering
+    package var gathering: Gathering
     var backpressure: Backpressure
     /// The placement version that forwarded requests were last checked against.
     var forwardPlacement: UInt64 = 0
@@ -45,14 +45,14 @@ public struct Gateway {
     var arrivedAt: Int64 = 0
     var effects: [GatewayEffect] = []
     /// Counts since the start.
-    public internal(set) var counters = GatewayCounters()
+    package internal(set) var counters = GatewayCounters()
     /// How far the node has come with stopping.
-    public internal(set) var stage = Stage.serving
+    package internal(set) var stage = Stage.serving
     /// The shell's high-resolution clock. It is only echoed in `served`, to measure latency, and affects no decision.
-    public var nanoseconds: Int64 = 0
+    package var nanoseconds: Int64 = 0
 
     /// Begins without sessions.
-    public init(_ settings: GatewaySettings) {
+    package init(_ settings: GatewaySettings) {
         self.settings = settings
         apps = Self.indices(of: settings.apps)
         sessions = SessionTable(capacity: settings.sessionsMax)
@@ -65,7 +65,7 @@ public struct Gateway {
     }
 
     /// Gives what is to be done since the last time, and keeps the memory of `list` for the next.
-    public mutating func takeEffects(into list: inout [GatewayEffect]) {
+    package mutating func takeEffects(into list: inout [GatewayEffect]) {
         if !list.isEmpty { list.removeAll(keepingCapacity: true) }
         swap(&effects, &list)
     }
@@ -73,7 +73,7 @@ public struct Gateway {
     // MARK: Settings
 
     /// Takes apps, rights, limits and schemas of a configuration that was read again. Open sessions keep their places.
-    public mutating func use(_ settings: GatewaySettings) {
+    package mutating func use(_ settings: GatewaySettings) {
         self.settings = settings
         apps = Self.indices(of: settings.apps)
         for (user, allowance) in allowances { allowance.use(settings.limits(of: user)) }
@@ -81,7 +81,7 @@ public struct Gateway {
 
     /// Updates every session's role after the credentials have changed. `role` maps a credential to its current role,
     /// or to nil if it is revoked. A revoked caller is refused on its next request.
-    public mutating func judgeAgain(_ role: (String) -> Role?) {
+    package mutating func judgeAgain(_ role: (String) -> Role?) {
         for serial in sessions.serials {
             guard let session = sessions[serial] else { continue }
             session.role = role(session.credential)
@@ -108,16 +108,16 @@ public struct Gateway {
     // MARK: Connections
 
     /// Whether a connection has a session.
-    public func hasSession(_ connection: UInt64) -> Bool { sessions.session(of: connection) != nil }
+    package func hasSession(_ connection: UInt64) -> Bool { sessions.session(of: connection) != nil }
 
     /// A connection has ended, and its session with it.
-    public mutating func ended(_ connection: UInt64) {
+    package mutating func ended(_ connection: UInt64) {
         if let session = sessions.session(of: connection) { sessions.close(session) }
     }
 
     /// Tells every session when its credit changes; a turn that changes nothing costs a comparison. `waiting`: answers
     /// that wait for disks.
-    public mutating func adjustCredit(waiting: Int) {
+    package mutating func adjustCredit(waiting: Int) {
         guard backpressure.observe(waiting: waiting) else { return }
         counters.creditChanges += 1
         for serial in sessions.serials {
@@ -135,7 +135,7 @@ public struct Gateway {
     /// What has waited during a standstill may come from callers that have gone on at another node since, and would be
     /// taken for their newest state. So producers have to greet again, and those that are still there then send what is
     /// unanswered, in its order. Doors without `hello` take no changes until what waited in them is gone.
-    public mutating func noteTime(_ now: Moment) {
+    package mutating func noteTime(_ now: Moment) {
         defer { notedAt = now.bootMilliseconds }
         guard let notedAt, now.bootMilliseconds - notedAt > Self.standstillMilliseconds else { return }
         for serial in sessions.serials { sessions[serial]?.mustGreet = true }
@@ -159,7 +159,7 @@ public struct Gateway {
 
     /// Ends every wait that is over: for a new channel, for another node, and for the copies of this node's own
     /// changes. Call it once per turn.
-    public mutating func watch(_ core: NodeCore, now: Moment) {
+    package mutating func watch(_ core: NodeCore, now: Moment) {
         watchForwards(core, now: now)
         watchNewChannels(core, now: now)
         askAboutMovedEvents(core, now: now)
@@ -170,7 +170,7 @@ public struct Gateway {
     }
 
     /// When `watch` next has to give up a request, in milliseconds since boot.
-    public var nextDeadline: Int64? {
+    package var nextDeadline: Int64? {
         guard let own = requests.nextDeadline else { return forwards.nextDeadline }
         return min(own, forwards.nextDeadline ?? .max)
     }
@@ -178,60 +178,60 @@ public struct Gateway {
     // MARK: Figures
 
     /// Open sessions.
-    public var sessionCount: Int { sessions.count }
+    package var sessionCount: Int { sessions.count }
     /// Requests that were taken and not answered, without the gateway's own questions about moved events.
-    public var requestCount: Int { requests.count - movedEvents.askedCount }
+    package var requestCount: Int { requests.count - movedEvents.askedCount }
     /// Requests that other nodes are to answer.
-    public var forwardCount: Int { forwards.count }
+    package var forwardCount: Int { forwards.count }
     /// What each session may have unanswered now.
-    public var credit: Int { backpressure.credit }
+    package var credit: Int { backpressure.credit }
 }
 
 /// What the gateway counts.
-public struct GatewayCounters: Hashable, Sendable {
+package struct GatewayCounters: Hashable, Sendable {
     /// Messages of all connections.
-    public var messages: UInt64 = 0
+    package var messages: UInt64 = 0
     /// Events in them, alone or in batches.
-    public var events: UInt64 = 0
+    package var events: UInt64 = 0
     /// Messages and batch items that could not be decoded.
-    public var undecodable: UInt64 = 0
+    package var undecodable: UInt64 = 0
     /// Batches.
-    public var batches: UInt64 = 0
+    package var batches: UInt64 = 0
     /// Events refused during inspection.
-    public var refused: UInt64 = 0
+    package var refused: UInt64 = 0
     /// Warnings returned with accepted events, by rule.
-    public var warnings: [String: UInt64] = [:]
+    package var warnings: [String: UInt64] = [:]
     /// Events beyond their session's credit.
-    public var overCredit: UInt64 = 0
+    package var overCredit: UInt64 = 0
     /// Sessions ended because their certificate was revoked.
-    public var revoked: UInt64 = 0
+    package var revoked: UInt64 = 0
     /// Changes of the credit.
-    public var creditChanges: UInt64 = 0
+    package var creditChanges: UInt64 = 0
     /// Receipts for sessions that are gone, and for moved events that were not followed to their end.
-    public var receiptsLost: UInt64 = 0
+    package var receiptsLost: UInt64 = 0
     /// Requests for this node's own shards that were given up, because too few disks confirmed in time.
-    public var late: UInt64 = 0
+    package var late: UInt64 = 0
     /// Requests handed on to other nodes.
-    public var forwards: UInt64 = 0
+    package var forwards: UInt64 = 0
     /// Forwarded requests that were sent through a relaying node.
-    public var detours: UInt64 = 0
+    package var detours: UInt64 = 0
     /// Requests that other nodes have handed on.
-    public var forwardsTaken: UInt64 = 0
+    package var forwardsTaken: UInt64 = 0
     /// Of these, requests whose caller may not ask for that by this node's configuration.
-    public var forwardsNotAllowed: UInt64 = 0
+    package var forwardsNotAllowed: UInt64 = 0
     /// Of these, changes that were refused because a stalled link may have held them for seconds.
-    public var forwardsOutdated: UInt64 = 0
+    package var forwardsOutdated: UInt64 = 0
     /// Requests handed on and given up.
-    public var forwardsUnanswered: UInt64 = 0
+    package var forwardsUnanswered: UInt64 = 0
     /// Requests that could not be sent to their node.
-    public var forwardsUnsent: UInt64 = 0
+    package var forwardsUnsent: UInt64 = 0
     /// Answers that arrived after their forwarded request was given up.
-    public var forwardsLate: UInt64 = 0
+    package var forwardsLate: UInt64 = 0
     /// Answers that did not match the forwarded request, and unsolicited messages other than receipts.
-    public var forwardsMisanswered: UInt64 = 0
+    package var forwardsMisanswered: UInt64 = 0
     /// Requests and answers meant for an earlier run.
-    public var forwardsMisaddressed: UInt64 = 0
+    package var forwardsMisaddressed: UInt64 = 0
 
     /// All zero.
-    public init() {}
+    package init() {}
 }

@@ -1,9 +1,9 @@
-public import Cluster
-public import Codes
-public import Wire
+package import Cluster
+package import Codes
+package import Wire
 
 /// What the gateway wants done. Large cases are indirect, because copying any case costs as much as the largest.
-public enum GatewayEffect: Sendable {
+package enum GatewayEffect: Sendable {
     /// Send to a connection; dropped if the connection is gone.
     indirect case answer(Response, to: Connection)
     /// The same for a receipt, which is dropped when the connection's queue is full.
@@ -36,7 +36,7 @@ public enum GatewayEffect: Sendable {
 }
 
 /// A step of an event that the gateway sees.
-public enum EventStep: Hashable, Sendable {
+package enum EventStep: Hashable, Sendable {
     /// It came from a session of this user.
     case taken(from: String)
     /// Another node has handed it on.
@@ -48,14 +48,14 @@ public enum EventStep: Hashable, Sendable {
 }
 
 /// A message for a caller, as it was made here or as another node wrote it.
-public enum Response: Sendable {
+package enum Response: Sendable {
     /// Made here.
     case message(GatewayMessage)
     /// The frames of a message that another node wrote; most are passed on unread.
     case frames([[UInt8]])
 
     /// The encoded form, for doors that speak the producer protocol.
-    public var frames: [[UInt8]] {
+    package var frames: [[UInt8]] {
         switch self {
         case .message(let message): message.frames()
         case .frames(let frames): frames
@@ -63,7 +63,7 @@ public enum Response: Sendable {
     }
 
     /// The decoded form, for doors that translate it to another protocol.
-    public var message: GatewayMessage {
+    package var message: GatewayMessage {
         switch self {
         case .message(let message): message
         case .frames(let frames):

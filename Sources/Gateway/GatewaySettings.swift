@@ -1,39 +1,39 @@
-public import Cluster
-public import Codes
-public import LiveActivity
-public import Wire
+package import Codes
+package import CoreTypes
+package import LiveActivity
+package import Wire
 
 /// The part of the configuration that the gateway needs.
-public struct GatewaySettings: Sendable {
+package struct GatewaySettings: Sendable {
     /// The node's name.
-    public var node: String
+    package var node: String
     /// What `ready` says of the program and its version.
-    public var software: String
+    package var software: String
     /// The cluster's name.
-    public var cluster: String
+    package var cluster: String
     /// The names of the apps, by index.
-    public var apps: [String]
+    package var apps: [String]
     /// Who may use which app and name.
-    public var access: AccessControl
+    package var access: AccessControl
     /// The limits of each caller, by name.
-    public var limits: [String: CallerLimits] = [:]
+    package var limits: [String: CallerLimits] = [:]
     /// The limits of authenticated callers that are not listed in `limits`.
-    public var otherLimits = CallerLimits.unlimited
+    package var otherLimits = CallerLimits.unlimited
     /// The linters that check payloads.
-    public var linters: AppLinters
+    package var linters: AppLinters
     /// Publishes that a session may have unanswered.
-    public var credit = 1000
+    package var credit = 1000
     /// Most sessions.
-    public var sessionsMax = 1000
+    package var sessionsMax = 1000
     /// Answers that may wait for disks before events are refused; the credit shrinks earlier.
-    public var waitingMax = 65_536
+    package var waitingMax = 65_536
     /// How long messages may be left to gather under a steady load, in milliseconds; 0: not at all.
-    public var gatherMilliseconds: Int64 = 0
+    package var gatherMilliseconds: Int64 = 0
     /// A known fault, for the simulation.
-    public var mutant: Mutant?
+    package var mutant: Mutant?
 
     /// Makes settings with the defaults above.
-    public init(
+    package init(
         node: String, software: String, cluster: String, apps: [String], access: AccessControl, linters: AppLinters
     ) {
         self.node = node
@@ -45,7 +45,7 @@ public struct GatewaySettings: Sendable {
     }
 
     /// The linter for a name's payloads; fails if the app is unknown or the user may not use the name.
-    public func linter(of target: Target, user: String, role: Role?) -> Result<PayloadLinter, Fault> {
+    package func linter(of target: Target, user: String, role: Role?) -> Result<PayloadLinter, Fault> {
         let name = target.name
         guard let app = apps.firstIndex(of: name.app) else { return .failure(Fault(.unknownApp, at: "app")) }
         guard access.allows(user: user, role: role, app: name.app, name: name.ownNameBytes) else {
@@ -59,22 +59,22 @@ public struct GatewaySettings: Sendable {
 }
 
 /// The limits of one caller on a node, over all its connections.
-public struct CallerLimits: Hashable, Sendable {
+package struct CallerLimits: Hashable, Sendable {
     /// Most sessions.
-    public var sessions: Int
+    package var sessions: Int
     /// Requests in a second.
-    public var requestsPerSecond: Int
+    package var requestsPerSecond: Int
     /// Most names begun.
-    public var names: Int
+    package var names: Int
     /// Most tokens that belong to devices.
-    public var deviceTokens: Int
+    package var deviceTokens: Int
     /// Most update tokens.
-    public var updateTokens: Int
+    package var updateTokens: Int
     /// Most channels made and not deleted, on all nodes.
-    public var channels: Int
+    package var channels: Int
 
     /// Makes limits.
-    public init(
+    package init(
         sessions: Int, requestsPerSecond: Int, names: Int, deviceTokens: Int, updateTokens: Int, channels: Int
     ) {
         self.sessions = sessions
@@ -86,6 +86,6 @@ public struct CallerLimits: Hashable, Sendable {
     }
 
     /// No limits, for unauthenticated callers on an insecure node.
-    public static let unlimited = CallerLimits(
+    package static let unlimited = CallerLimits(
         sessions: .max, requestsPerSecond: .max, names: .max, deviceTokens: .max, updateTokens: .max, channels: .max)
 }

@@ -1,8 +1,11 @@
+import CoreTypes
 import Delivery
 import LiveActivity
 import Wire
 
+@testable import Activities
 @testable import Cluster
+@testable import Coordination
 @testable import Gateway
 
 /// The core of a cluster of one with its gateway. What is written is durable at once.

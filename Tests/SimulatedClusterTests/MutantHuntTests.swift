@@ -1,4 +1,4 @@
-import Cluster
+import CoreTypes
 import Testing
 
 @testable import SimulatedCluster

@@ -1,4 +1,4 @@
-import Cluster
+import CoreTypes
 import Delivery
 import LiveActivity
 import Testing

@@ -1,4 +1,4 @@
-import Cluster
+import Activities
 import Codes
 import LiveActivity
 import Wire

@@ -1,8 +1,10 @@
-public import Cluster
+package import Cluster
 import Codes
-public import Delivery
+import Coordination
+import CoreTypes
+package import Delivery
 import LiveActivity
-public import Wire
+package import Wire
 
 /// Forwards requests over the mesh to the node that answers them, and handles requests forwarded here. A read-only
 /// request may take a second hop when shards have just moved.
@@ -81,7 +83,7 @@ extension Gateway {
 
     /// Refuses requests that could not be sent to their node, so that their callers can retry without waiting for a
     /// timeout.
-    public mutating func unsent(_ origins: [UInt64]) {
+    package mutating func unsent(_ origins: [UInt64]) {
         for origin in origins where forwards.takeBack(origin) {
             counters.forwardsUnsent += 1
             if let request = requests.take(origin) {
@@ -97,7 +99,7 @@ extension Gateway {
     }
 
     /// An answer or a receipt has come back.
-    public mutating func take(_ answer: Forwarded, _ header: MeshHeader, _ core: NodeCore, now: Moment) {
+    package mutating func take(_ answer: Forwarded, _ header: MeshHeader, _ core: NodeCore, now: Moment) {
         guard isForThisRun(header, core) else { return counters.forwardsMisaddressed += 1 }
         guard answer.isAnswer else { return passReceipt(answer) }
         guard forwards.answered(answer.request, by: header.sender), let request = requests.take(answer.request) else {
@@ -138,7 +140,7 @@ extension Gateway {
     // MARK: From other nodes
 
     /// Handles a request that another node has forwarded for a caller.
-    public mutating func take(_ forward: Forward, _ header: MeshHeader, _ core: NodeCore, now: Moment) {
+    package mutating func take(_ forward: Forward, _ header: MeshHeader, _ core: NodeCore, now: Moment) {
         guard isForThisRun(header, core) else { return counters.forwardsMisaddressed += 1 }
         counters.forwardsTaken += 1
         let peer = PeerCall(
@@ -244,7 +246,7 @@ extension Gateway {
 
 extension NodeCore {
     /// The member that forwarded a request; nil if it is unknown or has restarted since.
-    public func member(of call: PeerCall) -> Member? {
+    package func member(of call: PeerCall) -> Member? {
         guard let row = member(call.node), row.member.incarnation.generation == call.generation else { return nil }
         return row.member
     }

@@ -1,5 +1,5 @@
 /// Tracks live members that this node has had no connection to for a while. A third node may still reach them.
-public struct MeshGaps {
+package struct MeshGaps {
     /// Long enough for a dead member to be declared dead, and for a broken connection to be reopened.
     static let patienceMilliseconds: Int64 = 3_000
     private static let everyMilliseconds: Int64 = 500
@@ -9,16 +9,16 @@ public struct MeshGaps {
     private var lookAt = Int64.min
 
     /// Whether it is time to look again which members are connected.
-    public func isDue(now: Int64) -> Bool { now >= lookAt }
+    package func isDue(now: Int64) -> Bool { now >= lookAt }
 
     /// Takes the names of all living members that are not connected now.
-    public mutating func look(_ names: [String], now: Int64) {
+    package mutating func look(_ names: [String], now: Int64) {
         lookAt = now + Self.everyMilliseconds
         since = Dictionary(names.map { ($0, since[$0] ?? now) }, uniquingKeysWith: min)
     }
 
     /// Whether there has been no connection to a living member for a while.
-    public func contains(_ name: String, now: Int64) -> Bool {
+    package func contains(_ name: String, now: Int64) -> Bool {
         since[name].map { now - $0 >= Self.patienceMilliseconds } ?? false
     }
 

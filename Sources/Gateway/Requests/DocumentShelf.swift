@@ -1,10 +1,10 @@
-public import Codes
-public import Wire
+package import Codes
+package import Wire
 
 /// Limits the core thread's time spent on documents, since a caller can query any node as often as it likes.
 ///
 /// A document is cached for four times as long as it took to write, and writing shares a budget of a fifth of the time.
-public struct DocumentShelf {
+package struct DocumentShelf {
     /// Writing may take one part in this many of the elapsed time.
     private static let share: Int64 = 5
     /// What may be spent at once, in nanoseconds.
@@ -16,27 +16,27 @@ public struct DocumentShelf {
     private var refilledAt = Int64.min
 
     /// Why a query is refused when the budget is used up.
-    public static let noTime = Fault(.overloaded, "Too many status queries for this node")
+    package static let noTime = Fault(.overloaded, "Too many status queries for this node")
 
     /// Makes an empty shelf with a full budget.
-    public init() {}
+    package init() {}
 
     /// The answer to a query that is not routed; `document` is nil if the budget was used up.
-    public static func answer(_ query: DocumentQuery, with document: [UInt8]?) -> GatewayMessage {
+    package static func answer(_ query: DocumentQuery, with document: [UInt8]?) -> GatewayMessage {
         if let document { return .nodeStatus(sequence: query.sequence, document: document) }
         return .nack(Nack(noTime.code, sequence: query.sequence, detail: noTime.detail, retryMilliseconds: 500))
     }
 
     /// The cached document, if it is still fresh. Documents that depend on the caller are never cached.
-    public func recent(_ subject: DocumentQuery.Subject, now nanoseconds: Int64) -> [UInt8]? {
+    package func recent(_ subject: DocumentQuery.Subject, now nanoseconds: Int64) -> [UInt8]? {
         entries[subject].flatMap { nanoseconds < $0.until ? $0.document : nil }
     }
 
     /// Drops the cached documents, so that whoever has changed something reads the result.
-    public mutating func clear() { entries = [:] }
+    package mutating func clear() { entries = [:] }
 
     /// Whether the budget allows writing a document. The status document is always allowed.
-    public mutating func claimTurn(_ subject: DocumentQuery.Subject, now nanoseconds: Int64) -> Bool {
+    package mutating func claimTurn(_ subject: DocumentQuery.Subject, now nanoseconds: Int64) -> Bool {
         if refilledAt < nanoseconds {
             let passed = refilledAt == .min ? 0 : min(nanoseconds - refilledAt, Self.reserveMax * Self.share)
             reserve = min(reserve + passed / Self.share, Self.reserveMax)
@@ -46,7 +46,7 @@ public struct DocumentShelf {
     }
 
     /// Charges the writing time to the budget, and caches the document if its subject allows.
-    public mutating func wrote(_ subject: DocumentQuery.Subject, _ document: [UInt8], from start: Int64, to end: Int64)
+    package mutating func wrote(_ subject: DocumentQuery.Subject, _ document: [UInt8], from start: Int64, to end: Int64)
     {
         let took = max(0, end - start)
         reserve = max(reserve - took, -Self.reserveMax)

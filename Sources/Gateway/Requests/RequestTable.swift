@@ -1,5 +1,5 @@
 import Delivery
-public import Wire
+package import Wire
 
 /// The source of a request, to which its answer is returned.
 enum Caller: Hashable {
@@ -21,11 +21,11 @@ enum Caller: Hashable {
 }
 
 /// Identifies a request that another node has forwarded, so that the answer can be addressed.
-public struct PeerCall: Hashable, Sendable {
+package struct PeerCall: Hashable, Sendable {
     /// The forwarding node.
-    public let node: NodeID
+    package let node: NodeID
     /// The generation of the forwarding node.
-    public let generation: UInt64
+    package let generation: UInt64
     let request: UInt64
     let session: UInt64
 }

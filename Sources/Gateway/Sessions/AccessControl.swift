@@ -1,10 +1,10 @@
-public import Cluster
-public import Wire
+import Activities
+package import Wire
 
 extension Role {
     /// Whether this role has a right. Every request is checked against this one table, with the role of its
     /// connection's certificate.
-    public func has(_ right: Right) -> Bool {
+    package func has(_ right: Right) -> Bool {
         switch (self, right) {
         case (.producer, .speak), (.producer, .publish): true
         case (.reader, .speak), (.reader, .look): true
@@ -15,9 +15,9 @@ extension Role {
 }
 
 /// Who may use which app and name: the [producer.NAME] and [admin.NAME] sections of the configuration.
-public struct AccessControl: CallerRights {
+package struct AccessControl: CallerRights {
     /// The rights that one configuration section grants.
-    public struct Grant: Sendable {
+    package struct Grant: Sendable {
         /// Apps by name; `*` for all.
         let apps: [String]
         /// Prefixes of the names that the caller may use.
@@ -31,7 +31,7 @@ public struct AccessControl: CallerRights {
         let makesChannels: Bool
 
         /// Makes a grant; an empty prefix matches everything.
-        public init(
+        package init(
             apps: [String], prefixes: [String], devices: [String], starts: [String], makesChannels: Bool = false
         ) {
             self.makesChannels = makesChannels
@@ -55,7 +55,7 @@ public struct AccessControl: CallerRights {
     private let insecure: Bool
 
     /// `insecure`: nobody is authenticated, and everybody may do everything.
-    public init(producers: [String: Grant], admins: [String: Grant], readers: [String: Grant] = [:], insecure: Bool) {
+    package init(producers: [String: Grant], admins: [String: Grant], readers: [String: Grant] = [:], insecure: Bool) {
         self.producers = producers
         self.admins = admins
         self.readers = readers
@@ -107,19 +107,19 @@ public struct AccessControl: CallerRights {
 
     /// Whether the caller of a forwarded request may use a name. The role is not forwarded, so the caller gets the
     /// rights that this node's configuration gives a producer or an admin called `user`.
-    public func allowsForwarded(user: String, app: String, name: ArraySlice<UInt8>) -> Bool {
+    package func allowsForwarded(user: String, app: String, name: ArraySlice<UInt8>) -> Bool {
         allows(user: user, role: .producer, app: app, name: name)
             || allows(user: user, role: .admin, app: app, name: name)
     }
 
     /// The same for the tokens that belong to the devices of `owner`.
-    public func allowsForwarded(user: String, app: String, devicesOf owner: [UInt8]) -> Bool {
+    package func allowsForwarded(user: String, app: String, devicesOf owner: [UInt8]) -> Bool {
         allows(user: user, role: .producer, app: app, devicesOf: owner)
             || allows(user: user, role: .admin, app: app, devicesOf: owner)
     }
 
     /// The same for activities that start on the devices of `owner`.
-    public func allowsForwarded(user: String, app: String, startsFor owner: [UInt8]) -> Bool {
+    package func allowsForwarded(user: String, app: String, startsFor owner: [UInt8]) -> Bool {
         allows(user: user, role: .producer, app: app, startsFor: owner)
             || allows(user: user, role: .admin, app: app, startsFor: owner)
     }

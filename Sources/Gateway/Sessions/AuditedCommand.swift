@@ -1,12 +1,12 @@
-public import Wire
+package import Wire
 
 /// A command to be written to the audit log once its result is known. It is a class to keep requests small, since most
 /// have none.
-public final class AuditedCommand: Sendable {
+package final class AuditedCommand: Sendable {
     /// Who gave it.
-    public let who: Who
+    package let who: Who
     /// The command.
-    public let request: ProducerMessage
+    package let request: ProducerMessage
 
     init(_ request: ProducerMessage, of session: Session) {
         who = session.who

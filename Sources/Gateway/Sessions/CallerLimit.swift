@@ -1,7 +1,7 @@
-public import Codes
+package import Codes
 
 /// A limit that a caller can exceed, named as in `[producer.NAME]` and in the metrics.
-public enum CallerLimit: String, CaseIterable, Sendable {
+package enum CallerLimit: String, CaseIterable, Sendable {
     /// Connections, and the sessions on them.
     case connections
     case connectionsPerMinute = "connections_per_minute"
@@ -26,7 +26,7 @@ public enum CallerLimit: String, CaseIterable, Sendable {
     func reached(by caller: String, value: Int) -> String { "\(caller) has reached its limit `\(rawValue)` = \(value)" }
 
     /// The limit that a refusal names; nil when it is about something else.
-    public init?(of fault: Fault) {
+    package init?(of fault: Fault) {
         guard fault.code == .producerLimit || fault.code == .nodeLimit else { return nil }
         self.init(rawValue: fault.place)
     }

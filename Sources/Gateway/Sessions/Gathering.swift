@@ -4,7 +4,7 @@
 /// work. Events that are taken together share all that, on every node. But a producer that waits for its answers
 /// before it sends more would only be slowed down. Its rate falls when it is made to wait, and an independent stream's
 /// does not: so gathering is tried, and kept only while the rate holds.
-public struct Gathering: Sendable {
+package struct Gathering: Sendable {
     private enum Phase {
         /// Messages are taken as they come, and their rate is measured.
         case measuring
@@ -27,7 +27,7 @@ public struct Gathering: Sendable {
     /// How long messages gather, in milliseconds; 0: not at all.
     private let milliseconds: Int64
     /// Until when messages are left where they are, in milliseconds since boot.
-    public private(set) var until = Int64.min
+    package private(set) var until = Int64.min
 
     private var phase = Phase.measuring
     /// When the phase began, and the messages and the turns with messages since.
@@ -45,7 +45,7 @@ public struct Gathering: Sendable {
     init(milliseconds: Int64) { self.milliseconds = milliseconds }
 
     /// Notes how many messages a turn has taken, and whether those were all. `now` is in milliseconds since boot.
-    public mutating func took(_ count: Int, isAll: Bool, now: Int64) {
+    package mutating func took(_ count: Int, isAll: Bool, now: Int64) {
         guard count > 0, milliseconds > 0 else { return }
         messages += Int64(count)
         turns += 1

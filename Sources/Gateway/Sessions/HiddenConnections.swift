@@ -3,7 +3,7 @@
 /// If the identity was taken, libzmq never frees the connection or what came over it. A limit per minute would only
 /// slow that leak, so each key has a limit for the node's whole run. The port can count hidden connections but cannot
 /// say whose they are, so each rise of the count is charged to all keys that had silent connections meanwhile.
-public struct HiddenConnections: Sendable {
+package struct HiddenConnections: Sendable {
     private struct Account {
         /// The key's connections, open or closed, that have delivered no message.
         var silent = 0
@@ -38,22 +38,22 @@ public struct HiddenConnections: Sendable {
     }
 
     /// Notes the first message of a connection.
-    public mutating func heard(_ connection: UInt64, with key: String) {
+    package mutating func heard(_ connection: UInt64, with key: String) {
         accounts[key]?.silent -= 1
         uncounted.removeAll { $0.connection == connection }
     }
 
     /// Charges a connection that spoke after it was counted. It lowers the next count, and so could otherwise cover
     /// for a hidden connection of another key again and again.
-    public mutating func noteHidden(with key: String) { accounts[key]?.proven += 1 }
+    package mutating func noteHidden(with key: String) { accounts[key]?.proven += 1 }
 
     /// Whether the port should count its hidden connections now.
-    public func isCountDue(now: Int64) -> Bool {
+    package func isCountDue(now: Int64) -> Bool {
         uncounted.count >= Self.batch && now - uncounted[Self.batch - 1].at >= Self.graceMilliseconds
     }
 
     /// Takes the port's count.
-    public mutating func counted(_ count: Int, now: Int64) {
+    package mutating func counted(_ count: Int, now: Int64) {
         let rise = max(0, count - highestCount)
         highestCount += rise
         for (key, own) in Dictionary(grouping: uncounted, by: { $0.key }) {

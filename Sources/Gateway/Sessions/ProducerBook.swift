@@ -1,18 +1,18 @@
-public import Codes
+package import Codes
 
 /// Accounts for what each producer and admin uses of this node, over all its connections and keys, and applies its
 /// limits. Callers are identified by certificate name. Uses neither sockets nor clocks. A second book covers the other
 /// nodes, with limits from `MeshBounds`.
-public struct ProducerBook: Sendable {
+package struct ProducerBook: Sendable {
     /// A connection as the port sees it.
-    public struct Connection: Sendable {
+    package struct Connection: Sendable {
         let descriptor: Int32
         let name: String?
         let acceptedAt: Int64
         let waitingBytes: Int
 
         /// Describes a connection. `name` is the certificate's name, or nil until the first message arrives.
-        public init(descriptor: Int32, name: String?, acceptedAt: Int64, waitingBytes: Int) {
+        package init(descriptor: Int32, name: String?, acceptedAt: Int64, waitingBytes: Int) {
             self.descriptor = descriptor
             self.name = name
             self.acceptedAt = acceptedAt
@@ -90,16 +90,16 @@ public struct ProducerBook: Sendable {
     private var floods: (count: Int, at: Int64, names: [String]) = (0, 0, [])
 
     /// Stays empty in the book of the other nodes, because the mesh has no routing identities.
-    public var hidden = HiddenConnections()
+    package var hidden = HiddenConnections()
 
     /// Begins without connections. `limits` has the limits by name, and `otherLimits` apply to all other names.
-    public init(limits: [String: DoorLimits], otherLimits: DoorLimits) {
+    package init(limits: [String: DoorLimits], otherLimits: DoorLimits) {
         settings = limits
         self.otherLimits = otherLimits
     }
 
     /// Takes new limits by name, also while connections are open.
-    public mutating func use(_ new: [String: DoorLimits]) {
+    package mutating func use(_ new: [String: DoorLimits]) {
         settings = new
         for name in accounts.keys {
             let limits = limits(of: name)
@@ -121,7 +121,7 @@ public struct ProducerBook: Sendable {
     /// A silent connection may stay open: libzmq reconnects by itself after a node restarts, and an idle producer sends
     /// nothing. But it may have claimed an identity that libzmq will assign later, which only its first message would
     /// reveal (Docs/Security.md). So the silent connections of each name are limited.
-    public mutating func allows(_ connection: UInt64, of name: String, as userID: String = "", now: Int64) -> Bool {
+    package mutating func allows(_ connection: UInt64, of name: String, as userID: String = "", now: Int64) -> Bool {
         let seenBefore = seenBefore
         return with(name) { account in
             guard now >= account.suspendedUntil else { return account.refuse(.hostile) }
@@ -140,7 +140,7 @@ public struct ProducerBook: Sendable {
     }
 
     /// Decides about a connection to the producers' port, where the key's hidden connections count as well.
-    public mutating func allowsCaller(_ connection: UInt64, of name: String, as userID: String, now: Int64) -> Bool {
+    package mutating func allowsCaller(_ connection: UInt64, of name: String, as userID: String, now: Int64) -> Bool {
         guard !isShutOut(userID, of: name) else { return with(name) { $0.refuse(.hostile) } }
         guard allows(connection, of: name, as: userID, now: now) else { return false }
         keyNames[userID] = name
@@ -153,7 +153,7 @@ public struct ProducerBook: Sendable {
     }
 
     /// The first message of a connection has come.
-    public mutating func heard(_ connection: UInt64, of name: String) {
+    package mutating func heard(_ connection: UInt64, of name: String) {
         with(name) { account in
             if account.silent.contains(where: { $0.connection == connection && $0.isSuspect }) { account.suspects -= 1 }
             account.silent.removeAll { $0.connection == connection }
@@ -162,18 +162,18 @@ public struct ProducerBook: Sendable {
     }
 
     /// An upper bound on the open connections with this key that have sent no message.
-    public func silentCount(of name: String, as userID: String) -> Int {
+    package func silentCount(of name: String, as userID: String) -> Int {
         guard let account = accounts[name] else { return 0 }
         let own = account.silent.filter { $0.userID == userID }
         return min(own.count, own.count { $0.at >= seenBefore } + account.open.possible)
     }
 
     /// Notes the end of a connection that had sent a message.
-    public mutating func ended(_ name: String) { with(name) { $0.connections = max(0, $0.connections - 1) } }
+    package mutating func ended(_ name: String) { with(name) { $0.connections = max(0, $0.connections - 1) } }
 
     /// Counts an HTTP request, and returns the limit that its caller exceeds with these connections and request bytes
     /// in progress, if any.
-    public mutating func countRequest(of name: String, connections: Int, bytes: Int, now: Int64) -> Fault? {
+    package mutating func countRequest(of name: String, connections: Int, bytes: Int, now: Int64) -> Fault? {
         let reached: (limit: CallerLimit, value: Int)? = with(name) { account in
             let limits = account.limits
             if connections > limits.httpRequests { return (.httpRequests, limits.httpRequests) }
@@ -186,13 +186,13 @@ public struct ProducerBook: Sendable {
     }
 
     /// Counts a refusal that was decided elsewhere, such as by the request rate limit.
-    public mutating func refused(_ name: String, _ limit: CallerLimit) { _ = with(name) { $0.refuse(limit) } }
+    package mutating func refused(_ name: String, _ limit: CallerLimit) { _ = with(name) { $0.refuse(limit) } }
 
     // MARK: What libzmq does not bound
 
     /// The descriptors of connections to cut for buffering too much. libzmq puts no bound on the parts of an unfinished
     /// message, nor on data from a connection whose identity is already in use.
-    public mutating func excess(_ connections: [Connection], now: Int64) -> [Int32] {
+    package mutating func excess(_ connections: [Connection], now: Int64) -> [Int32] {
         forgetEnded(silentSince: connections.filter { $0.name == nil }.map(\.acceptedAt), now: now)
         var cut: [Int32] = []
         var waiting: [String: [(descriptor: Int32, bytes: Int)]] = [:]
@@ -228,7 +228,7 @@ public struct ProducerBook: Sendable {
     /// Drops silent entries that match no open connection, and estimates how many remain open per name. Only bounds are
     /// known: after a restart all clients connect at once, so accept times do not tell them apart. `silentSince` holds
     /// the accept times of the open connections that have sent no message.
-    public mutating func forgetEnded(silentSince: [Int64], now: Int64) {
+    package mutating func forgetEnded(silentSince: [Int64], now: Int64) {
         guard now >= lookedAt + Self.noticeMilliseconds / 2 else { return }
         lookedAt = now
         let open = silentSince.sorted()
@@ -270,7 +270,7 @@ public struct ProducerBook: Sendable {
     }
 
     /// Refuses a name's new connections for a while. Suspensions grow until a day passes without one.
-    public mutating func suspend(_ name: String, now: Int64) {
+    package mutating func suspend(_ name: String, now: Int64) {
         with(name) { account in
             _ = account.refuse(.hostile)
             guard now >= account.suspendedUntil else { return }
@@ -285,26 +285,26 @@ public struct ProducerBook: Sendable {
     // MARK: Reports
 
     /// The number of floods and the names suspected of the last; nil if there was none in the past day.
-    public func recentFloods(now: Int64) -> (count: Int, names: [String])? {
+    package func recentFloods(now: Int64) -> (count: Int, names: [String])? {
         guard floods.count > 0, now - floods.at < Self.suspensionMillisecondsMax else { return nil }
         return (floods.count, floods.names)
     }
 
     /// The user IDs of the keys with too many hidden connections.
-    public var shutOut: [String] { keyNames.filter { isShutOut($0.key, of: $0.value) }.keys.sorted() }
+    package var shutOut: [String] { keyNames.filter { isShutOut($0.key, of: $0.value) }.keys.sorted() }
 
     /// One name's connections and its refusals by limit.
-    public struct Report: Sendable {
+    package struct Report: Sendable {
         /// The certificate's name.
-        public let name: String
+        package let name: String
         /// The open connections that have sent a message.
-        public let connections: Int
+        package let connections: Int
         /// How often each limit was exceeded. Limits that were never exceeded are left out.
-        public let refused: [(limit: CallerLimit, count: UInt64)]
+        package let refused: [(limit: CallerLimit, count: UInt64)]
     }
 
     /// A report for each name, sorted by name.
-    public var reports: [Report] {
+    package var reports: [Report] {
         accounts.sorted { $0.key < $1.key }.map { name, account in
             Report(
                 name: name, connections: account.connections,

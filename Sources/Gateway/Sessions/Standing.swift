@@ -1,5 +1,5 @@
 /// What the node's certificates say about a caller's key, and what follows from that for the caller.
-public enum Standing: Sendable {
+package enum Standing: Sendable {
     /// The node runs without certificates.
     case unchecked
     /// The key has a certificate. The role is nil if that is a node's certificate.
@@ -8,7 +8,7 @@ public enum Standing: Sendable {
     case unlisted
 
     /// The caller's role; nil if the caller is not allowed. Without certificates everybody is an admin.
-    public var role: Role? {
+    package var role: Role? {
         switch self {
         case .unchecked: .admin
         case .listed(let role): role
@@ -18,7 +18,7 @@ public enum Standing: Sendable {
 
     /// Whether an open connection with this key may stay. The handshake takes only listed keys, so an unlisted one has
     /// been withdrawn since.
-    public var keepsConnection: Bool {
+    package var keepsConnection: Bool {
         switch self {
         case .unchecked, .listed: true
         case .unlisted: false

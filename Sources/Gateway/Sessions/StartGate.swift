@@ -1,21 +1,21 @@
-public import Cluster
-public import Delivery
+package import Cluster
+package import Delivery
 
 /// Decides when a node that has started begins to read requests. It leaves them queued until it can serve, which spares
 /// callers a retry. The wait is limited, so that a node that cannot join can be asked why.
-public struct StartGate: Sendable {
+package struct StartGate: Sendable {
     /// How long after starting a node reads requests even if it cannot serve yet.
     static let waitMillisecondsMax: Int64 = 3_000
 
     private let startedAtMilliseconds: Int64
     /// Whether the node has begun to read requests. The gate never closes again.
-    public private(set) var isOpen = false
+    package private(set) var isOpen = false
 
     /// Makes a closed gate for a node that started at this time, in milliseconds since boot.
-    public init(startedAtMilliseconds: Int64) { self.startedAtMilliseconds = startedAtMilliseconds }
+    package init(startedAtMilliseconds: Int64) { self.startedAtMilliseconds = startedAtMilliseconds }
 
     /// Opens the gate if its time has come, and returns whether it is open.
-    public mutating func opens(_ core: NodeCore, now: Moment) -> Bool {
+    package mutating func opens(_ core: NodeCore, now: Moment) -> Bool {
         if isOpen { return true }
         isOpen = core.isServing(now: now) || now.bootMilliseconds - startedAtMilliseconds > Self.waitMillisecondsMax
         return isOpen

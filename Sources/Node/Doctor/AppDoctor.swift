@@ -1,11 +1,11 @@
 internal import APNs
 internal import Codes
-public import Configuration
+package import Configuration
 internal import HTTP2
 internal import Wire
 
 /// Checks the path from this machine to APNs for one app. It needs no running node and changes nothing at APNs.
-public struct AppDoctor {
+package struct AppDoctor {
     /// A well-formed device token that no phone has.
     private static let unusedToken: [UInt8] = [UInt8](repeating: UInt8(ascii: "0"), count: 64)
     private static let startSimulator: String =
@@ -18,7 +18,7 @@ public struct AppDoctor {
     private var results: [Diagnosis] = []
 
     /// Runs the checks, blocking for at most `timeoutMilliseconds` at each step.
-    public static func examine(
+    package static func examine(
         _ app: AppSettings, in settings: Settings, checksBroadcast: Bool, update: TestUpdate?,
         timeoutMilliseconds: Int64
     ) -> [Diagnosis] {

@@ -1,33 +1,33 @@
-public import Codes
-public import LiveActivity
+package import Codes
+package import LiveActivity
 
 /// The result of one check of `carillon doctor`.
-public struct Diagnosis: Sendable {
+package struct Diagnosis: Sendable {
     /// What was checked. Raw values appear in the command's JSON.
-    public enum Check: String, Sendable {
+    package enum Check: String, Sendable {
         case configuration, keys, dns, tls, credentials, clock, broadcast, push, cluster
     }
 
     /// How the check ended. Raw values appear in the command's JSON.
-    public enum Status: String, Sendable {
+    package enum Status: String, Sendable {
         case ok, warning, failed, skipped
     }
 
     /// What was checked.
-    public let check: Check
+    package let check: Check
     /// How it ended.
-    public let status: Status
+    package let status: Status
     /// What was found.
-    public let detail: String
+    package let detail: String
     /// What to do; empty if nothing.
-    public let remedy: String
+    package let remedy: String
     /// The app, for checks that concern one.
-    public var app: String?
+    package var app: String?
     /// The APNs response that the result rests on, or null.
-    public var response: JSONValue = .null
+    package var response: JSONValue = .null
 
     /// Creates a result.
-    public init(_ check: Check, _ status: Status, _ detail: String, remedy: String = "") {
+    package init(_ check: Check, _ status: Status, _ detail: String, remedy: String = "") {
         self.check = check
         self.status = status
         self.detail = detail.hasSuffix(".") ? detail : detail + "."
@@ -35,7 +35,7 @@ public struct Diagnosis: Sendable {
     }
 
     /// Describes a fault. The remedy defaults to that of its code.
-    public init(_ check: Check, _ status: Status, _ fault: Fault, remedy: String? = nil) {
+    package init(_ check: Check, _ status: Status, _ fault: Fault, remedy: String? = nil) {
         let place = fault.place.isEmpty ? "" : fault.place + ": "
         let detail = fault.detail.isEmpty ? String(fault.code.meaning.dropLast()) : fault.detail
         self.init(check, status, "\(place)\(detail) (\(fault.code.id))", remedy: remedy ?? fault.code.action)

@@ -1,12 +1,12 @@
-public import Codes
-public import Configuration
+package import Codes
+package import Configuration
 internal import Gateway
 internal import LiveActivity
 internal import Loops
-public import Wire
+package import Wire
 
 /// The one update that `carillon doctor --token` sends.
-public struct TestUpdate: Sendable {
+package struct TestUpdate: Sendable {
     let token: PushToken
     let payload: [UInt8]
     /// False if the user gave no payload, so that the content state is empty.
@@ -15,7 +15,7 @@ public struct TestUpdate: Sendable {
     let warnings: [Fault]
 
     /// Lints the payload as a node would and gives it the current timestamp. Throws the first lint error.
-    public init(token: PushToken, payload bytes: [UInt8]?, app: AppSettings, settings: Settings) throws(Fault) {
+    package init(token: PushToken, payload bytes: [UInt8]?, app: AppSettings, settings: Settings) throws(Fault) {
         self.token = token
         hasContent = bytes != nil
         guard let bytes else {

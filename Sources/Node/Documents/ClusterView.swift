@@ -1,8 +1,12 @@
 internal import Cluster
 internal import Codes
 internal import Configuration
+internal import Consensus
+internal import Coordination
+internal import CoreTypes
 internal import Delivery
 internal import LiveActivity
+internal import Replication
 internal import Wire
 
 /// The cluster as this node sees it: the sections `cluster`, `members` and `shards` of the status document.

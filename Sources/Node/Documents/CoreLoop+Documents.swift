@@ -1,7 +1,10 @@
 internal import Cluster
+internal import Coordination
+internal import CoreTypes
 internal import Delivery
 internal import Gateway
 internal import Loops
+internal import Replication
 internal import Wire
 
 /// The documents that admins may ask for.

@@ -1,4 +1,4 @@
-internal import Cluster
+internal import CoreTypes
 internal import Delivery
 internal import LiveActivity
 internal import Telemetry

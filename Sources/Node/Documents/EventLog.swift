@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Activities
 internal import Delivery
 internal import Wire
 

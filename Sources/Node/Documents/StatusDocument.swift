@@ -1,4 +1,5 @@
 internal import APNs
+internal import Activities
 internal import Cluster
 internal import Configuration
 internal import Delivery

@@ -1,7 +1,10 @@
 internal import Cluster
 internal import Codes
+internal import Consensus
 internal import Gateway
+internal import Membership
 internal import Messaging
+internal import Replication
 internal import Telemetry
 
 /// The figures of the cluster as this node sees it, and of what happens between the nodes.

@@ -1,5 +1,5 @@
 internal import APNs
-internal import Cluster
+internal import Activities
 internal import Delivery
 internal import Gateway
 internal import Messaging

@@ -1,5 +1,5 @@
 internal import Codes
-public import LiveActivity
+package import LiveActivity
 internal import Telemetry
 
 /// Renders a status document as metrics, by the table in `Figures`. It reads the document rather than the node, because
@@ -7,12 +7,12 @@ internal import Telemetry
 ///
 /// Unauthenticated callers must not learn the names of apps, producers and nodes. For them those labels are dropped,
 /// and series that differ only in them are merged.
-public enum NodeMetrics {
+package enum NodeMetrics {
     /// An object of the document, which may be missing, and the labels that tell it from others like it.
     private typealias Place = (object: JSONValue?, labels: [MetricLabel])
 
     /// The whole page.
-    public static func text(_ document: JSONValue, withNames hasNames: Bool) -> String {
+    package static func text(_ document: JSONValue, withNames hasNames: Bool) -> String {
         var page = MetricPage(hasNames: hasNames)
         for group in Figures.all {
             for place in places(group.path, in: document) {

@@ -1,8 +1,12 @@
 internal import APNs
+internal import Activities
 internal import Cluster
+internal import Consensus
 internal import Delivery
 internal import Gateway
+internal import Membership
 internal import Messaging
+internal import Replication
 internal import Storage
 internal import Telemetry
 

@@ -1,6 +1,8 @@
 internal import Cluster
 internal import Codes
 internal import Configuration
+internal import Coordination
+internal import CoreTypes
 internal import Loops
 internal import Telemetry
 internal import Wire

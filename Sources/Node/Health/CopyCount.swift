@@ -1,4 +1,4 @@
-internal import Cluster
+internal import CoreTypes
 internal import Wire
 
 /// Counts the missing copies of the shards that a node serves, and finds the nodes whose loss would stop a shard.

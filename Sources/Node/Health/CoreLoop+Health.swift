@@ -1,5 +1,6 @@
 internal import API
 internal import APNs
+internal import Activities
 internal import CLinux
 internal import Cluster
 internal import Codes
@@ -7,6 +8,7 @@ internal import Configuration
 internal import Delivery
 internal import Gateway
 internal import Loops
+internal import Membership
 internal import Messaging
 internal import Storage
 internal import Telemetry

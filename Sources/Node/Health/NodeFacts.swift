@@ -1,3 +1,4 @@
+internal import Activities
 internal import Cluster
 internal import Codes
 internal import Storage

@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Activities
 internal import Codes
 internal import Delivery
 

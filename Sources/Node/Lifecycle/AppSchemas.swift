@@ -1,10 +1,10 @@
-public import Codes
-public import Configuration
+package import Codes
+package import Configuration
 internal import Gateway
 internal import LiveActivity
 
 /// The schemas against which each app's events are checked: `schema_file` and `attributes_types` of [app.NAME].
-public struct AppSchemas: Sendable {
+package struct AppSchemas: Sendable {
     /// For each app the linters of its names.
     let linters: AppLinters
     /// For each app a hash of the bytes that its linters were made from, which nodes compare.
@@ -12,7 +12,7 @@ public struct AppSchemas: Sendable {
 
     /// Reads the schema files. Throws `configuration-unreadable`, `schema-unreadable` or `schema-type-unknown` with the
     /// place.
-    public init(_ settings: Settings) throws(Fault) {
+    package init(_ settings: Settings) throws(Fault) {
         var apps: [[AppLinters.Rule]] = []
         var marks: [(key: String, mark: String)] = []
         for app in settings.apps {
@@ -26,7 +26,7 @@ public struct AppSchemas: Sendable {
     }
 
     /// Everything that is wrong with the schema files.
-    public static func faults(_ settings: Settings) -> [Fault] {
+    package static func faults(_ settings: Settings) -> [Fault] {
         settings.apps.compactMap { app in
             do throws(Fault) {
                 _ = try rules(app, app.readSchemaFile())

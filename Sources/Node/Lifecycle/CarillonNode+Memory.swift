@@ -3,7 +3,7 @@ internal import CLinux
 extension CarillonNode {
     /// Hides this process's memory, which holds keys, tokens and payloads. The kernel then writes no core dump, not
     /// even to a collector, and only root can attach a debugger. Call this before keys are read.
-    public static func hideMemory() {
+    package static func hideMemory() {
         var none = rlimit(rlim_cur: 0, rlim_max: 0)
         setrlimit(RLIMIT_CORE, &none)
         crl_hide_memory()
@@ -13,7 +13,7 @@ extension CarillonNode {
     /// runs.
     ///
     /// jemalloc otherwise returns freed memory only while it allocates, so an idle node would keep its peak.
-    public static func trimMemory() {
+    package static func trimMemory() {
         crl_return_freed_memory()
     }
 }

@@ -1,26 +1,26 @@
 internal import APNs
 internal import CLinux
 internal import Cluster
-public import Codes
-public import Configuration
+package import Codes
+package import Configuration
 internal import Delivery
 internal import Gateway
 internal import Loops
 internal import Messaging
 internal import Storage
-public import Telemetry
+package import Telemetry
 internal import Web
 internal import Wire
 
 /// A running node. It starts and stops the threads core, store and apns-0… in the right order.
 ///
 /// Threads: `start`, `stop` and the destructor from one thread that is none of the node's.
-public final class CarillonNode: Sendable {
+package final class CarillonNode: Sendable {
     /// Version of the software.
-    public static let version = ProgramVersion.current.description
+    package static let version = ProgramVersion.current.description
 
     /// A callback for when the node must be started anew.
-    public typealias WhenOver = @Sendable (_ keepsDirectory: Bool) -> Void
+    package typealias WhenOver = @Sendable (_ keepsDirectory: Bool) -> Void
 
     /// The longest wait for a hand-over before a stop, in milliseconds.
     private static let handOverMilliseconds: Int32 = 16_000
@@ -37,9 +37,9 @@ public final class CarillonNode: Sendable {
     let authenticator: Authenticator?
     private let log: Logger
     /// Where producers connect, with the port that was chosen.
-    public let endpoint: String
+    package let endpoint: String
     /// The settings of the latest reload that was taken; nil if there was none.
-    public var reloadedSettings: Settings? { loop.reloaded.withLock { $0 } }
+    package var reloadedSettings: Settings? { loop.reloaded.withLock { $0 } }
 
     private init(
         loop: CoreLoop, store: Store, apns: APNsService, web: WebService?, context: MessagingContext,
@@ -62,7 +62,7 @@ public final class CarillonNode: Sendable {
     /// must begin anew: call `abandon` and start it again. If its directory turned out to be an old copy, call
     /// `putAside` in between and start with `hasBegunAnew`. `readSettings` is called for each reload; if it is nil, the
     /// configuration never changes.
-    public static func start(
+    package static func start(
         _ settings: Settings, name: String, log: Logger, isRestored: Bool = false, hasBegunAnew: Bool = false,
         readSettings: ReadSettings? = nil,
         whenOver: @escaping WhenOver = { _ in }
@@ -140,7 +140,7 @@ public final class CarillonNode: Sendable {
 
     /// Stops at once without a hand-over, because an outdated data directory must not be used. Returns false when a
     /// thread is stuck; no other node may then start in this process.
-    public func abandon() -> Bool {
+    package func abandon() -> Bool {
         let hasEnded = endLoop(within: 0, patience: Self.answerMilliseconds)
         apns.stop(deadlineMilliseconds: 0)
         guard hasEnded else { return giveUp("core") }
@@ -150,13 +150,13 @@ public final class CarillonNode: Sendable {
     }
 
     /// Moves a stopped node's database aside, so that the node starts without one. One such copy is kept.
-    public static func putAside(_ settings: Settings, name: String) throws(Fault) {
+    package static func putAside(_ settings: Settings, name: String) throws(Fault) {
         guard let node = settings.node(name) else { return }
         try Store.putAside(directory: node.dataDirectory)
     }
 
     /// A summary of the stored data of the shards that the node has served since its start; nil until it serves any.
-    public func recovery() -> RecoveryReport? {
+    package func recovery() -> RecoveryReport? {
         let found = Lock<RecoveryReport?>(nil)
         loop.tasks.wait(milliseconds: Self.answerMilliseconds) { [loop] in
             let report = await loop.recovery
@@ -166,11 +166,11 @@ public final class CarillonNode: Sendable {
     }
 
     /// Whether the cluster has removed this node, as it does at the end of a `stop` with `isFinal` that had the time.
-    public var hasLeft: Bool { loop.hasLeft.withLock { $0 } }
+    package var hasLeft: Bool { loop.hasLeft.withLock { $0 } }
 
     /// Reads certificates and configuration again, as on SIGHUP, and logs the result.
     @discardableResult
-    public func reload() -> ReloadReport {
+    package func reload() -> ReloadReport {
         let done = Lock(ReloadReport())
         loop.reloads.wait(milliseconds: Self.answerMilliseconds) { [loop] in
             let report = await loop.reloadBySignal()
@@ -195,7 +195,7 @@ public final class CarillonNode: Sendable {
     ///
     /// Returns false when a thread is stuck. The process must then exit to end it, which is safe.
     @discardableResult
-    public func stop(withinMilliseconds milliseconds: Int64 = 10_000, isFinal: Bool = false) -> Bool {
+    package func stop(withinMilliseconds milliseconds: Int64 = 10_000, isFinal: Bool = false) -> Bool {
         stop(withinMilliseconds: milliseconds, isFinal: isFinal, patience: Self.answerMilliseconds)
     }
 

@@ -1,32 +1,33 @@
 internal import CLinux
 internal import Cluster
-public import Codes
-public import Configuration
+package import Codes
+package import Configuration
+internal import CoreTypes
 internal import Loops
 internal import Storage
 
 /// Recovers a cluster that has lost its majority of voters, from the data directory of one stopped node.
-public enum ClusterRescue {
+package enum ClusterRescue {
     /// A summary of the data directory.
-    public struct Report: Sendable, Hashable {
+    package struct Report: Sendable, Hashable {
         /// The cluster's name.
-        public let cluster: String
+        package let cluster: String
         /// Term of the log's last entry. Of several directories, the one with the highest term, then index, is the
         /// newest.
-        public let term: UInt64
+        package let term: UInt64
         /// Index of the log's last entry.
-        public let index: UInt64
+        package let index: UInt64
         /// Names of the voters.
-        public let voters: [String]
+        package let voters: [String]
         /// Names of all members.
-        public let members: [String]
+        package let members: [String]
         /// Shards of which the directory has a copy.
-        public let copies: Int
+        package let copies: Int
     }
 
     /// Reads a node's directory and, if `isMeant`, makes that node the only voter. Fails with `nothing-to-recover`,
     /// with `storage-locked` while the node runs, or with a disk error.
-    public static func recover(_ settings: Settings, name: String, isMeant: Bool) throws(Fault) -> Report {
+    package static func recover(_ settings: Settings, name: String, isMeant: Bool) throws(Fault) -> Report {
         guard let node = settings.node(name) else {
             throw Fault(.unknownNode, "no section [node.\(name)]", at: settings.file)
         }

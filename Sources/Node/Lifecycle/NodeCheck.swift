@@ -1,27 +1,26 @@
 internal import APNs
 internal import CLinux
-internal import Cluster
-public import Codes
-public import Configuration
+package import Codes
+package import Configuration
 internal import Loops
 internal import Messaging
 internal import Storage
 internal import Web
 
 /// Finds everything that would keep a node from starting, without starting or changing anything.
-public enum NodeCheck {
+package enum NodeCheck {
     /// The result of the check.
-    public struct Findings: Sendable {
+    package struct Findings: Sendable {
         /// Faults that would keep the node from starting.
-        public var faults: [Fault] = []
+        package var faults: [Fault] = []
         /// Problems that allow a start, but that an operator should look at.
-        public var warnings: [Fault] = []
+        package var warnings: [Fault] = []
         /// The fault that names the holder of the data directory, if the node is already running.
-        public var running: Fault?
+        package var running: Fault?
     }
 
     /// Looks at files, keys, ports and disk of a node, which may be running.
-    public static func findings(_ settings: Settings, name: String, isRestored: Bool = false) -> Findings {
+    package static func findings(_ settings: Settings, name: String, isRestored: Bool = false) -> Findings {
         var findings = Findings()
         guard let node = settings.node(name) else {
             findings.faults = [Fault(.unknownNode, at: settings.file)]
@@ -104,7 +103,7 @@ public enum NodeCheck {
     }
 
     /// Throws if the node's directory has no database. The store would make an empty one, which passes for the backup.
-    public static func requireBackup(of node: NodeSettings) throws(Fault) {
+    package static func requireBackup(of node: NodeSettings) throws(Fault) {
         let path = node.dataDirectory + "/node.sqlite"
         guard access(path, F_OK) != 0, crl_errno() == ENOENT else { return }
         throw Fault(.backupMissing, "no such file, so there is nothing to restore", at: path)

@@ -1,22 +1,22 @@
-internal import Cluster
+internal import Activities
 internal import Telemetry
 
 /// A summary of what a node found on its disk, for the log.
-public struct RecoveryReport: Sendable, Hashable {
+package struct RecoveryReport: Sendable, Hashable {
     /// Names with a record.
-    public let records: Int
+    package let records: Int
     /// Records whose newest event was not settled and is sent again.
-    public let unsettled: Int
+    package let unsettled: Int
     /// Unsettled records that are sent again without their alert, because it may have rung already.
-    public let quieted: Int
+    package let quieted: Int
     /// Channels in use.
-    public let channels: Int
+    package let channels: Int
     /// Registered tokens.
-    public let tokens: Int
+    package let tokens: Int
     /// Rows that could not be read and were left out.
-    public let unreadable: Int
+    package let unreadable: Int
     /// How long reading took.
-    public let milliseconds: Int64
+    package let milliseconds: Int64
 
     init(_ summary: RecoverySummary, channels: Int, milliseconds: Int64) {
         records = summary.records

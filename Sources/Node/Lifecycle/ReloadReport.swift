@@ -1,27 +1,27 @@
-public import Codes
-public import Configuration
+package import Codes
+package import Configuration
 internal import LiveActivity
 internal import Loops
 
 /// Reads the configuration of a running node again, as its start did.
-public typealias ReadSettings = @Sendable () -> Result<LoadedSettings, SettingsProblems>
+package typealias ReadSettings = @Sendable () -> Result<LoadedSettings, SettingsProblems>
 
 /// The result of a reload, which applies either completely or not at all.
-public struct ReloadReport: Sendable, Hashable {
+package struct ReloadReport: Sendable, Hashable {
     /// Whether the files were only checked, not applied.
-    public var isTrial = false
+    package var isTrial = false
     /// The faults, as `carillon config check` and `carillon node --check` report them. If there are any, the node keeps
     /// its previous settings.
-    public var faults: [Fault] = []
+    package var faults: [Fault] = []
     /// Problems that do not prevent the reload.
-    public var warnings: [Fault] = []
+    package var warnings: [Fault] = []
     /// Settings that changed and take effect at once.
-    public var changed: [String] = []
+    package var changed: [String] = []
     /// Settings that changed and wait for the node's next start.
-    public var waiting: [String] = []
+    package var waiting: [String] = []
 
     /// Whether the configuration was applied or, in a trial, would be.
-    public var isTaken: Bool { faults.isEmpty }
+    package var isTaken: Bool { faults.isEmpty }
 
     /// The answer to `reload`.
     func document(node: String) -> [UInt8] {

@@ -1,10 +1,17 @@
 internal import APNs
+internal import Activities
 internal import Cluster
 internal import Codes
 internal import Configuration
+internal import Consensus
+import Coordination
+internal import Coordination
 internal import Delivery
 internal import Gateway
+import Membership
+internal import Membership
 internal import Messaging
+internal import Replication
 internal import Storage
 internal import Telemetry
 internal import Wire
@@ -44,12 +51,12 @@ extension NodeCoreSettings {
             core: OwnerSettings(settings), clusterName: settings.cluster.name, voters: settings.voters,
             seeds: Self.seeds(settings, besides: node))
         admission = AdmissionSettings(settings)
-        membership = Cluster.MembershipSettings(settings.membership)
+        membership = GossipSettings(settings.membership)
         let coordination = settings.coordinator
         consensus.electionMilliseconds =
             Int64(coordination.electionMilliseconds)...Int64(coordination.electionMaxMilliseconds)
         consensus.heartbeatMilliseconds = Int64(coordination.heartbeatMilliseconds)
-        coordinator = Cluster.CoordinatorSettings(
+        coordinator = Coordination.CoordinatorSettings(
             leaseMilliseconds: Int64(coordination.leaseMilliseconds),
             rebalanceAfterMilliseconds: Int64(coordination.rebalanceAfterMilliseconds))
         coordinator.movesMax = coordination.movesMax
@@ -71,7 +78,7 @@ extension NodeCoreSettings {
     }
 }
 
-extension Cluster.MembershipSettings {
+extension GossipSettings {
     init(_ settings: Configuration.MembershipSettings) {
         self.init(
             probeMilliseconds: Int64(settings.probeMilliseconds),

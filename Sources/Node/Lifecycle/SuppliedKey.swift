@@ -1,10 +1,10 @@
 internal import APNs
-public import Codes
+package import Codes
 
 /// Checks an APNs key for commands that run without a node.
-public enum SuppliedKey {
+package enum SuppliedKey {
     /// The key as standard PEM. Accepts and rejects exactly what a node does.
-    public static func pem(_ bytes: [UInt8], place: String) throws(Fault) -> [UInt8] {
+    package static func pem(_ bytes: [UInt8], place: String) throws(Fault) -> [UInt8] {
         try ProviderKey(pem: bytes, place: place).privatePEM()
     }
 }

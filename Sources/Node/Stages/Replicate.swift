@@ -1,5 +1,6 @@
 internal import Cluster
 internal import Codes
+internal import CoreTypes
 internal import Delivery
 internal import Loops
 internal import Storage

@@ -1,6 +1,5 @@
 internal import API
 internal import APNs
-internal import Cluster
 internal import Codes
 internal import Delivery
 internal import Gateway

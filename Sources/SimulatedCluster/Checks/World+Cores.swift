@@ -1,4 +1,7 @@
 internal import Cluster
+internal import Coordination
+internal import CoreTypes
+internal import Replication
 internal import Wire
 
 /// What the cores themselves must agree on when everything has come to rest.

@@ -1,4 +1,7 @@
+internal import Activities
 internal import Cluster
+internal import Coordination
+internal import CoreTypes
 internal import Wire
 
 /// Checks at the end of a run, and the check that acknowledged events are durable.

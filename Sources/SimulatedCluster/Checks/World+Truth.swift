@@ -1,6 +1,9 @@
 internal import Cluster
+internal import Coordination
+internal import CoreTypes
 internal import Delivery
 internal import Gateway
+internal import Replication
 internal import Wire
 
 /// Checks that compare the state of all nodes while the simulation runs, mostly after each turn of a core.

@@ -1,4 +1,3 @@
-internal import Cluster
 internal import Wire
 
 /// What is wrong with a machine's drive. These faults outlast restarts and the replacement of the data directory.

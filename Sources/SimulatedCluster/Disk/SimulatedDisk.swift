@@ -1,4 +1,5 @@
-internal import Cluster
+internal import Consensus
+internal import CoreTypes
 internal import Wire
 
 /// A node's disk and the thread that writes it: batches become durable in order and each as a whole, several at a time;

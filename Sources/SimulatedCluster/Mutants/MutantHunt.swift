@@ -1,21 +1,21 @@
-public import Cluster
+package import CoreTypes
 
 /// How to detect a mutant (a deliberately planted bug): the simulation to run and the invariants that should fail.
-public struct MutantHunt: Sendable {
+package struct MutantHunt: Sendable {
     /// The planted bug.
-    public let mutant: Mutant
+    package let mutant: Mutant
     /// The number of nodes.
-    public let nodes: Int
+    package let nodes: Int
     /// The fault scenario to run.
-    public let plan: NemesisPlan
+    package let plan: NemesisPlan
     /// The random faults in addition to the plan; nil lets each seed choose.
-    public let faults: FaultKinds?
+    package let faults: FaultKinds?
     /// The invariants whose violation counts as detecting the mutant. Any other violation, or a trap, does not count.
-    public let fitting: [Violation.Invariant]
+    package let fitting: [Violation.Invariant]
     /// A seed that has detected the mutant. Any code change may make a different seed necessary.
-    public let hint: UInt64
+    package let hint: UInt64
     /// Why the mutant has no observable effect; nil if it must be detected.
-    public let equivalent: String?
+    package let equivalent: String?
 
     init(
         _ mutant: Mutant, _ plan: NemesisPlan, nodes: Int = 3, faults: FaultKinds? = nil,
@@ -31,7 +31,7 @@ public struct MutantHunt: Sendable {
     }
 
     /// The simulation options for this hunt.
-    public var options: SimulationOptions {
+    package var options: SimulationOptions {
         var options = SimulationOptions()
         options.nodes = nodes
         options.plan = plan
@@ -41,22 +41,22 @@ public struct MutantHunt: Sendable {
     }
 
     /// The seeds to try, the hint first.
-    public func seeds(of range: ClosedRange<UInt64>) -> [UInt64] { [hint] + range.filter { $0 != hint } }
+    package func seeds(of range: ClosedRange<UInt64>) -> [UInt64] { [hint] + range.filter { $0 != hint } }
 
     /// The command-line arguments that run this hunt with one seed.
-    public func arguments(seed: UInt64) -> [String] {
+    package func arguments(seed: UInt64) -> [String] {
         let faults = self.faults.map { ["--faults", $0.words.joined(separator: ",")] } ?? []
         return ["simulate", "--mutant", mutant.rawValue, "--plan", plan.rawValue, "--nodes", "\(nodes)"] + faults
             + ["--seeds", "\(seed)..\(seed)"]
     }
 
     /// The command that repeats a seed.
-    public func repetition(seed: UInt64) -> String {
+    package func repetition(seed: UInt64) -> String {
         "carillon " + arguments(seed: seed).joined(separator: " ")
     }
 
     /// One hunt for every mutant, in their order.
-    public static let all: [MutantHunt] = consensus + membership + coordinator + shards + owner + gateway
+    package static let all: [MutantHunt] = consensus + membership + coordinator + shards + owner + gateway
 
     private static let consensus = [
         MutantHunt(.voteNotPersisted, .votes, [.oneVotePerTerm], hint: 3),

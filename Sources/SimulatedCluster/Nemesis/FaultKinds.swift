@@ -1,54 +1,54 @@
 /// The kinds of fault that a simulation may inject. Each seed enables a subset, so that rare combinations occur.
-public struct FaultKinds: OptionSet, Hashable, Sendable {
+package struct FaultKinds: OptionSet, Hashable, Sendable {
     /// One bit per kind.
-    public let rawValue: UInt32
+    package let rawValue: UInt32
 
     /// Makes a set.
-    public init(rawValue: UInt32) { self.rawValue = rawValue }
+    package init(rawValue: UInt32) { self.rawValue = rawValue }
 
     /// Control messages are lost, doubled and late.
-    public static let weather = FaultKinds(rawValue: 1 << 0)
+    package static let weather = FaultKinds(rawValue: 1 << 0)
     /// Data connections break.
-    public static let resets = FaultKinds(rawValue: 1 << 1)
+    package static let resets = FaultKinds(rawValue: 1 << 1)
     /// Links are cut, in one or both directions.
-    public static let cuts = FaultKinds(rawValue: 1 << 2)
+    package static let cuts = FaultKinds(rawValue: 1 << 2)
     /// A peer is slow.
-    public static let slowPeers = FaultKinds(rawValue: 1 << 3)
+    package static let slowPeers = FaultKinds(rawValue: 1 << 3)
     /// Nodes crash and come back after a while.
-    public static let crashes = FaultKinds(rawValue: 1 << 4)
+    package static let crashes = FaultKinds(rawValue: 1 << 4)
     /// Nodes crash and come back at once.
-    public static let restarts = FaultKinds(rawValue: 1 << 5)
+    package static let restarts = FaultKinds(rawValue: 1 << 5)
     /// Whole nodes are paused.
-    public static let pauses = FaultKinds(rawValue: 1 << 6)
+    package static let pauses = FaultKinds(rawValue: 1 << 6)
     /// Only the core or only the sending loop is paused.
-    public static let stalls = FaultKinds(rawValue: 1 << 7)
+    package static let stalls = FaultKinds(rawValue: 1 << 7)
     /// Disks are slow.
-    public static let slowDisks = FaultKinds(rawValue: 1 << 8)
+    package static let slowDisks = FaultKinds(rawValue: 1 << 8)
     /// Disks fail for a while.
-    public static let failingDisks = FaultKinds(rawValue: 1 << 9)
+    package static let failingDisks = FaultKinds(rawValue: 1 << 9)
     /// Disks are lost for good, each only after the cluster has recovered from the previous loss.
-    public static let lostDisks = FaultKinds(rawValue: 1 << 10)
+    package static let lostDisks = FaultKinds(rawValue: 1 << 10)
     /// Clocks are off by up to 2 s and run at the wrong rate.
-    public static let clocks = FaultKinds(rawValue: 1 << 11)
+    package static let clocks = FaultKinds(rawValue: 1 << 11)
     /// One clock is off by more than is allowed.
-    public static let wrongClock = FaultKinds(rawValue: 1 << 12)
+    package static let wrongClock = FaultKinds(rawValue: 1 << 12)
     /// APNs is slow, loses answers and connections.
-    public static let apple = FaultKinds(rawValue: 1 << 13)
+    package static let apple = FaultKinds(rawValue: 1 << 13)
     /// APNs refuses for now, resets every stream, or cannot be reached.
-    public static let outages = FaultKinds(rawValue: 1 << 14)
+    package static let outages = FaultKinds(rawValue: 1 << 14)
     /// Devices go offline.
-    public static let offline = FaultKinds(rawValue: 1 << 15)
+    package static let offline = FaultKinds(rawValue: 1 << 15)
     /// Faults hit where they hurt: coordinator, owners, right after acks and during take-overs.
-    public static let aimed = FaultKinds(rawValue: 1 << 16)
+    package static let aimed = FaultKinds(rawValue: 1 << 16)
 
     /// Data planes alone are cut, in one or both directions, or only small messages get through.
-    public static let links = FaultKinds(rawValue: 1 << 17)
+    package static let links = FaultKinds(rawValue: 1 << 17)
     /// Connections to APNs stay open and answer PING, but serve no request.
-    public static let sickConnections = FaultKinds(rawValue: 1 << 18)
+    package static let sickConnections = FaultKinds(rawValue: 1 << 18)
     /// Wall clocks are set forward or back for some seconds, and machines are paused with their boot clocks.
-    public static let steps = FaultKinds(rawValue: 1 << 19)
+    package static let steps = FaultKinds(rawValue: 1 << 19)
     /// APNs denies channels that are in use, for a while or for good.
-    public static let lostChannels = FaultKinds(rawValue: 1 << 20)
+    package static let lostChannels = FaultKinds(rawValue: 1 << 20)
 
     /// The faults that can prevent other nodes from taking over a node's shards.
     static let hindering: FaultKinds = [
@@ -66,10 +66,10 @@ public struct FaultKinds: OptionSet, Hashable, Sendable {
     ]
 
     /// All of them.
-    public static let all = FaultKinds(names.map(\.0))
+    package static let all = FaultKinds(names.map(\.0))
 
     /// Parses the names used on the command line; nil if one is unknown.
-    public init?(words: [String]) {
+    package init?(words: [String]) {
         var set: FaultKinds = []
         for word in words {
             guard let known = Self.names.first(where: { $0.1 == word }) else { return nil }
@@ -79,7 +79,7 @@ public struct FaultKinds: OptionSet, Hashable, Sendable {
     }
 
     /// The command-line names of these faults, in declaration order.
-    public var words: [String] { Self.names.filter { contains($0.0) }.map(\.1) }
+    package var words: [String] { Self.names.filter { contains($0.0) }.map(\.1) }
 
     /// Enables each kind with a chance of 50 %, except `aimed` (80 %), `wrongClock` (5 %) and `lostChannels` (12.5 %).
     static func drawn(_ dice: inout Dice, seed: UInt64) -> FaultKinds {

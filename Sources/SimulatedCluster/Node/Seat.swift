@@ -1,7 +1,13 @@
+internal import Activities
 internal import Cluster
+internal import Consensus
+internal import Coordination
+internal import CoreTypes
 internal import Delivery
 internal import Gateway
 internal import LiveActivity
+internal import Membership
+internal import Replication
 internal import Wire
 
 /// The configuration of one simulated node, from which its core and gateway are built.

@@ -1,6 +1,6 @@
 /// A scripted scenario that runs in addition to the random faults. It waits for particular moments to inject a sequence
 /// of faults that would hardly ever occur by chance. About half of the seeds have a plan.
-public enum NemesisPlan: String, CaseIterable, Sendable {
+package enum NemesisPlan: String, CaseIterable, Sendable {
     /// Random faults only.
     case none
     /// A voter crashes right after voting, the candidate is cut off, and other nodes campaign in the same term.

@@ -1,4 +1,3 @@
-internal import Cluster
 internal import Delivery
 
 /// Steps wall clocks and suspends machines: all the time in the plan `clocks`, and now and then as the fault `steps`.

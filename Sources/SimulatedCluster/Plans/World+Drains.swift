@@ -1,4 +1,6 @@
 internal import Cluster
+internal import Coordination
+internal import CoreTypes
 internal import Delivery
 internal import Gateway
 internal import Wire

@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Activities
 internal import Wire
 
 /// A device that follows one instance of a name.

@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Activities
 internal import Delivery
 
 /// A device with a push-to-start token, whose activities are all started by push.

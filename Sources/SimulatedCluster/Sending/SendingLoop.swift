@@ -1,4 +1,5 @@
-internal import Cluster
+internal import Activities
+internal import CoreTypes
 internal import Delivery
 
 /// The simulated shell around a node's `Sender`: it stands for the HTTP/2 connections, and has a view of the lease of

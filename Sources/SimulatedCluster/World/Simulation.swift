@@ -3,9 +3,9 @@
 ///
 /// The same seed and options give the same run, event by event. A run starts no threads, and separate runs may execute
 /// in parallel.
-public enum Simulation {
+package enum Simulation {
     /// Makes one run. It ends at the first promise that does not hold.
-    public static func run(seed: UInt64, options: SimulationOptions = SimulationOptions()) -> SimulationReport {
+    package static func run(seed: UInt64, options: SimulationOptions = SimulationOptions()) -> SimulationReport {
         var world = World(seed: seed, options: options)
         return world.live()
     }

@@ -1,7 +1,7 @@
 /// A promise that did not hold: where the run stopped.
-public struct Violation: Hashable, Sendable {
+package struct Violation: Hashable, Sendable {
     /// The promises that are checked, by their numbers.
-    public enum Invariant: String, Hashable, Sendable, CaseIterable {
+    package enum Invariant: String, Hashable, Sendable, CaseIterable {
         /// One leader per term.
         case oneLeaderPerTerm = "I1"
         /// Terms and votes never go back: one vote per node and term.
@@ -71,25 +71,25 @@ public struct Violation: Hashable, Sendable {
     }
 
     /// Which promise.
-    public var invariant: Invariant
+    package var invariant: Invariant
     /// The run's seed.
-    public var seed: UInt64
+    package var seed: UInt64
     /// Nodes of the run.
-    public var nodes: Int
+    package var nodes: Int
     /// The run's scripted fault scenario.
-    public var plan: NemesisPlan
+    package var plan: NemesisPlan
     /// When, in milliseconds of the world.
-    public var atMilliseconds: Int64
+    package var atMilliseconds: Int64
     /// Which node did it, from 0; nil where no single one did.
-    public var node: Int?
+    package var node: Int?
     /// What happened.
-    public var text: String
+    package var text: String
 
     /// The mutant of the run, if it had one.
     var mutant: String?
 
     /// The command that repeats the run. `--faults` and other options that were given must be added to it.
-    public var repetition: String {
+    package var repetition: String {
         "carillon simulate --seeds \(seed)..\(seed) --nodes \(nodes) --plan \(plan.rawValue)"
             + (mutant.map { " --mutant \($0)" } ?? "")
     }

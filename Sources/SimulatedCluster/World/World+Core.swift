@@ -1,4 +1,7 @@
+internal import Activities
 internal import Cluster
+internal import Coordination
+internal import CoreTypes
 internal import Delivery
 internal import Gateway
 internal import Wire

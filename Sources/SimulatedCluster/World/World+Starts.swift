@@ -1,4 +1,6 @@
+internal import Activities
 internal import Cluster
+internal import Coordination
 internal import Delivery
 internal import Wire
 

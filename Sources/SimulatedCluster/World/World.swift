@@ -1,4 +1,5 @@
 internal import Cluster
+internal import CoreTypes
 internal import Delivery
 internal import LiveActivity
 internal import Wire

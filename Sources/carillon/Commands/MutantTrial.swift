@@ -1,6 +1,6 @@
 internal import CLinux
-internal import Cluster
 internal import Codes
+internal import CoreTypes
 internal import LiveActivity
 internal import Loops
 internal import SimulatedCluster

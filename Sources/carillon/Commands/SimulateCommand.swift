@@ -1,4 +1,3 @@
-internal import Cluster
 internal import Codes
 internal import LiveActivity
 internal import Loops

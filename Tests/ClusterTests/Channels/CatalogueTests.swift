@@ -4,6 +4,7 @@ import LiveActivity
 import Testing
 import Wire
 
+@testable import Activities
 @testable import Cluster
 
 /// The catalogue by itself: a coordinator begins with the rows of the one before and ends with nothing.

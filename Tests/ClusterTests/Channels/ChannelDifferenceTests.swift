@@ -4,7 +4,10 @@ import LiveActivity
 import Testing
 import Wire
 
+@testable import Activities
 @testable import Cluster
+@testable import Consensus
+@testable import Coordination
 
 /// Channels that APNs has and no name, and channels of names that APNs has not.
 @Suite struct ChannelDifferenceTests {

@@ -2,7 +2,9 @@ import LiveActivity
 import Testing
 import Wire
 
+@testable import Activities
 @testable import Cluster
+@testable import Coordination
 
 /// Channel IDs after an app's environment or bundle ID changes.
 @Suite struct ChannelScopeTests {

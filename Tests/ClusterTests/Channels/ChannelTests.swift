@@ -4,7 +4,9 @@ import LiveActivity
 import Testing
 import Wire
 
+@testable import Activities
 @testable import Cluster
+@testable import Coordination
 
 /// One channel per name: intents, lost answers, restarts, deletes.
 @Suite struct ChannelTests {

@@ -3,7 +3,7 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Activities
 
 /// What an owner sends to a channel that APNs has denied for a while.
 @Suite struct DeniedChannelTests {

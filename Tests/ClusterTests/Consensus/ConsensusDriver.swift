@@ -1,6 +1,7 @@
 import Wire
 
-@testable import Cluster
+@testable import Consensus
+@testable import CoreTypes
 
 /// One node that is spoken to message by message.
 struct ConsensusDriver {

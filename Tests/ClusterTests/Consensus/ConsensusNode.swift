@@ -1,6 +1,7 @@
 import Wire
 
-@testable import Cluster
+@testable import Consensus
+@testable import CoreTypes
 
 /// A node of the world with its disk and what it has applied.
 struct ConsensusNode {

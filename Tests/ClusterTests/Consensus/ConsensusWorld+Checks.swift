@@ -1,6 +1,8 @@
 import Wire
 
-@testable import Cluster
+@testable import Consensus
+@testable import CoreTypes
+@testable import Membership
 
 /// What must hold at every moment.
 extension ConsensusWorld {

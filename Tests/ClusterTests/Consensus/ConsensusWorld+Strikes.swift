@@ -1,6 +1,5 @@
+import Consensus
 import Wire
-
-@testable import Cluster
 
 /// Callers, and whatever goes wrong.
 extension ConsensusWorld {

@@ -1,6 +1,8 @@
 import Wire
 
-@testable import Cluster
+@testable import Consensus
+@testable import CoreTypes
+@testable import Membership
 
 /// Some nodes with their disks on a network, in virtual milliseconds: everything that can be late, lost, doubled or
 /// out of order is, by a seed, until the world heals; then all must agree. Which faults there are is drawn too.

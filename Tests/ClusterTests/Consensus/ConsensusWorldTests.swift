@@ -2,7 +2,7 @@ import Glibc
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import CoreTypes
 
 /// The promises of consensus in a seeded world. `CARILLON_SEED=n swift test --filter ConsensusWorldTests` replays one
 /// seed, `CARILLON_SEEDS=n` runs more of them.

@@ -1,7 +1,6 @@
+import Consensus
 import Testing
 import Wire
-
-@testable import Cluster
 
 @Suite struct ElectionTests {
     @Test func aLoneVoterLeadsOnceItsVoteIsDurable() {

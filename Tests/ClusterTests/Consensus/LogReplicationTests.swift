@@ -1,7 +1,7 @@
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Consensus
 
 @Suite struct LogReplicationTests {
     @Test func theLeaderCountsItsOwnCopyOnlyWhenDurable() {

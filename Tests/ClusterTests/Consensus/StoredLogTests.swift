@@ -1,7 +1,8 @@
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Consensus
+@testable import CoreTypes
 
 @Suite struct StoredLogTests {
     private let voters = VoterSet(voters: Array(ConsensusDriver.names.prefix(3)), learners: [ConsensusDriver.names[3]])

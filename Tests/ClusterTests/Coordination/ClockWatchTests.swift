@@ -1,7 +1,7 @@
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Coordination
 
 /// Which clock is right, by what requests for leases show.
 @Suite struct ClockWatchTests {

@@ -1,7 +1,8 @@
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Coordination
+@testable import CoreTypes
 
 /// Commands of the log: the same everywhere, total, idempotent.
 @Suite struct ClusterStateTests {

@@ -3,7 +3,8 @@ import Delivery
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Coordination
+@testable import CoreTypes
 
 /// One coordinator alone, for rules that need all shards, minutes of time or a proposal that gets lost. In every step
 /// it hears a lease request of each living member and the reports of owners, and what it proposes is applied at once.

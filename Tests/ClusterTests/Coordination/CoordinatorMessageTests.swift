@@ -2,7 +2,7 @@ import Delivery
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Coordination
 
 /// What the coordinator says to messages that come at the wrong time, from the wrong node or about the wrong run.
 @Suite struct CoordinatorMessageTests {

@@ -1,8 +1,8 @@
+import Coordination
+import CoreTypes
 import Delivery
 import Testing
 import Wire
-
-@testable import Cluster
 
 /// The duties of the coordinator, one after another.
 @Suite struct CoordinatorTests {

@@ -1,8 +1,11 @@
+import Activities
+import Cluster
 import Codes
+import Coordination
+import CoreTypes
+import Replication
 import Testing
 import Wire
-
-@testable import Cluster
 
 /// An operator says that a member does not come back.
 @Suite struct RemovalTests {

@@ -2,7 +2,8 @@ import Delivery
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Coordination
+@testable import CoreTypes
 
 /// Shards whose copies are gone for ever, and the operator's word that sets them free.
 @Suite struct StuckShardTests {

@@ -1,7 +1,7 @@
+import Cluster
+import Coordination
 import Testing
 import Wire
-
-@testable import Cluster
 
 /// A cluster of one that others join: who votes from then on. The driver expects one change at a time.
 @Suite struct VoterGrowthTests {

@@ -2,6 +2,7 @@ import Delivery
 import Testing
 
 @testable import Cluster
+@testable import Coordination
 
 /// What a node does when somebody sets its wall clock.
 @Suite struct ClockTests {

@@ -1,7 +1,7 @@
+import Cluster
+import Membership
 import Testing
 import Wire
-
-@testable import Cluster
 
 /// Two processes that are one node: a clone of its disk was started.
 @Suite struct ClonedNodeTests {

@@ -4,7 +4,10 @@ import LiveActivity
 import Testing
 import Wire
 
+@testable import Activities
 @testable import Cluster
+@testable import Coordination
+@testable import CoreTypes
 
 /// Most voters' disks are lost for ever, and the cluster goes on from the disk of one that is left.
 @Suite struct ClusterRecoveryTests {

@@ -4,7 +4,9 @@ import LiveActivity
 import Testing
 import Wire
 
+@testable import Activities
 @testable import Cluster
+@testable import CoreTypes
 
 /// Data directories that come back from a backup, and rows that a disk has spoilt.
 @Suite struct DirectoryTests {

@@ -1,6 +1,7 @@
 import Testing
 import Wire
 
+@testable import Activities
 @testable import Cluster
 
 @Suite struct EarlyEventsTests {

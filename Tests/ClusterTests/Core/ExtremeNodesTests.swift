@@ -1,9 +1,9 @@
+import Activities
+import Cluster
 import Delivery
 import LiveActivity
 import Testing
 import Wire
-
-@testable import Cluster
 
 /// The extremes of every number from outside at three nodes: what one took is copied, taken over and served again.
 @Suite struct ExtremeNodesTests {

@@ -3,6 +3,8 @@ import Testing
 import Wire
 
 @testable import Cluster
+@testable import Coordination
+@testable import CoreTypes
 
 /// Who may make a cluster, and what becomes of one whose only voter has lost its disk.
 @Suite struct FoundingTests {

@@ -3,7 +3,9 @@ import LiveActivity
 import Testing
 import Wire
 
+@testable import Activities
 @testable import Cluster
+@testable import CoreTypes
 
 /// The take-over of a shard whose tokens are too many for one turn.
 @Suite struct LargeAudienceTests {

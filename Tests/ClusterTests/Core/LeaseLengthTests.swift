@@ -1,7 +1,5 @@
 import Testing
 
-@testable import Cluster
-
 /// Nodes whose `lease_ms` differs, as while an operator lowers it node by node.
 @Suite struct LeaseLengthTests {
     @Test func aSuccessorWaitsForTheLongerLeaseOfItsPredecessor() throws {

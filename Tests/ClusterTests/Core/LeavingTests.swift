@@ -2,6 +2,7 @@ import Codes
 import Testing
 
 @testable import Cluster
+@testable import Coordination
 
 /// A node that leaves for good is no voter and no member any more when it ends.
 @Suite struct LeavingTests {

@@ -2,6 +2,8 @@ import Testing
 import Wire
 
 @testable import Cluster
+@testable import Coordination
+@testable import CoreTypes
 
 /// The log belongs to the voters: no other node's key leads the cluster, nor ends it.
 @Suite struct LogSpeakerTests {

@@ -3,7 +3,11 @@ import LiveActivity
 import Testing
 import Wire
 
+@testable import Activities
 @testable import Cluster
+@testable import Consensus
+@testable import Coordination
+@testable import CoreTypes
 
 /// An attacker with one node's key can send any message. No message may end a process, or stop the cluster for longer
 /// than the attack lasts.

@@ -4,7 +4,12 @@ import LiveActivity
 import Testing
 import Wire
 
+@testable import Activities
 @testable import Cluster
+@testable import Consensus
+@testable import Coordination
+@testable import CoreTypes
+@testable import Replication
 
 @Suite struct NodeCoreTests {
     private func event(_ origin: UInt64, _ key: Key, _ id: String, _ event: EventKind = .update) -> NodeInput {

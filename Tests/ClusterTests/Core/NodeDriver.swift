@@ -3,7 +3,9 @@ import Delivery
 import LiveActivity
 import Wire
 
+@testable import Activities
 @testable import Cluster
+@testable import CoreTypes
 
 /// A cluster of one with a disk in memory, for what the catalogue of channels, the owner and the disk do together.
 /// Every input is one turn; `commit` makes what was written durable. Only effects that callers and APNs see are

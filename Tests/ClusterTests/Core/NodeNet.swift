@@ -3,7 +3,11 @@ import LiveActivity
 import Testing
 import Wire
 
+@testable import Activities
 @testable import Cluster
+@testable import Coordination
+@testable import CoreTypes
+@testable import Membership
 
 /// A few nodes on an instant, faultless network, in virtual time: for what the parts do together when nothing fails.
 struct NodeNet {

@@ -4,6 +4,8 @@ import Testing
 import Wire
 
 @testable import Cluster
+@testable import Coordination
+@testable import CoreTypes
 
 /// Nodes whose disks take no writes.
 @Suite struct SickDiskTests {

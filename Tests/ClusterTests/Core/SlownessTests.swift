@@ -1,7 +1,7 @@
+import Cluster
+import Consensus
 import Testing
 import Wire
-
-@testable import Cluster
 
 /// Disks and networks that do everything they are asked, late.
 @Suite struct SlownessTests {

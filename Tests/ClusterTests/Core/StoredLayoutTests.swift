@@ -3,7 +3,11 @@ import Delivery
 import Testing
 import Wire
 
+@testable import Activities
 @testable import Cluster
+@testable import Consensus
+@testable import CoreTypes
+@testable import Replication
 
 /// Rows that another version of the program has written.
 @Suite struct StoredLayoutTests {

@@ -3,7 +3,12 @@ import Foundation
 import LiveActivity
 import Wire
 
+@testable import Activities
 @testable import Cluster
+@testable import Consensus
+@testable import Coordination
+@testable import CoreTypes
+@testable import Replication
 
 /// One row of each kind that a node stores, with a value in every field, and the same rows as earlier layouts had them:
 /// `Golden/rows-N.txt`, a row in a line: name, kind, key and value.

@@ -3,6 +3,8 @@ import Testing
 import Wire
 
 @testable import Cluster
+@testable import Coordination
+@testable import CoreTypes
 
 /// Nodes that everybody hears and whose copies nobody takes, because data ports are not reached.
 @Suite struct StrandedTests {

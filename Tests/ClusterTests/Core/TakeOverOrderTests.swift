@@ -3,6 +3,7 @@ import Delivery
 import Testing
 import Wire
 
+@testable import Activities
 @testable import Cluster
 
 /// A node that has many rows to read serves the shards that callers ask for first.

@@ -1,5 +1,5 @@
-import Cluster
 import Delivery
+import Membership
 import Testing
 import Wire
 
@@ -12,7 +12,7 @@ struct MembershipBench {
     var now = Moment(wallMilliseconds: 1_780_000_000_000, bootMilliseconds: 1_000)
 
     init(
-        settings: MembershipSettings = MembershipSettings(), seeds: [Seed] = [], cluster: NodeID = Self.cluster
+        settings: GossipSettings = GossipSettings(), seeds: [Seed] = [], cluster: NodeID = Self.cluster
     ) {
         membership = Membership(
             settings: settings, clusterName: "test", me: Self.member(1, generation: 100), seeds: seeds, random: 5)
@@ -340,7 +340,7 @@ struct MembershipBench {
     }
 
     @Test func theTableIsBounded() {
-        var bench = MembershipBench(settings: MembershipSettings(membersMax: 4))
+        var bench = MembershipBench(settings: GossipSettings(membersMax: 4))
         for number in 2...9 { bench.join(MembershipBench.member(UInt64(number))) }
         #expect(bench.membership.rows.count == 4 && bench.membership.counters.overflow == 5)
         // A dead member whose name has a new bearer makes room.
@@ -355,7 +355,7 @@ struct MembershipBench {
     @Test func everythingIsTakenWithoutATrap() {
         var dice = Dice(seed: 3)
         for _ in 0..<40 {
-            var bench = MembershipBench(settings: MembershipSettings(membersMax: 6))
+            var bench = MembershipBench(settings: GossipSettings(membersMax: 6))
             for _ in 0..<250 {
                 bench.hear(
                     message(&dice), from: member(&dice),

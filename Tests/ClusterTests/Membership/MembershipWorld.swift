@@ -1,5 +1,6 @@
-import Cluster
+import CoreTypes
 import Delivery
+import Membership
 import Wire
 
 /// Memberships of many nodes in virtual time, from one seed: links that lose and delay, nodes that crash, restart and
@@ -49,7 +50,7 @@ struct MembershipWorld {
     /// The wall clock at the start: 2026.
     static let wallStart: Int64 = 1_780_000_000_000
 
-    var settings: MembershipSettings
+    var settings: GossipSettings
     var weather = Weather()
     var nodes: [Node] = []
     /// Microseconds since the start.
@@ -64,7 +65,7 @@ struct MembershipWorld {
     private var agenda = Agenda<Event>()
     private var dice: Dice
 
-    init(seed: UInt64, settings: MembershipSettings = MembershipSettings()) {
+    init(seed: UInt64, settings: GossipSettings = GossipSettings()) {
         dice = Dice(seed: seed)
         self.settings = settings
     }

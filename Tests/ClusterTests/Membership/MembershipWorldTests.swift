@@ -1,5 +1,5 @@
-import Cluster
 import Glibc
+import Membership
 import Testing
 import Wire
 

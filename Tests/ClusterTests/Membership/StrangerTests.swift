@@ -1,8 +1,8 @@
+import Cluster
 import Delivery
+import Membership
 import Testing
 import Wire
-
-@testable import Cluster
 
 /// Nodes that the log does not name.
 @Suite struct StrangerTests {

@@ -1,4 +1,4 @@
-import Cluster
+import Membership
 import Testing
 import Wire
 

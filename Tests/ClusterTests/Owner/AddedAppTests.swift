@@ -3,6 +3,7 @@ import LiveActivity
 import Testing
 import Wire
 
+@testable import Activities
 @testable import Cluster
 
 /// A node takes shards over before it knows an app that has rows in them.

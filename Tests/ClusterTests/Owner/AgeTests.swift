@@ -2,7 +2,7 @@ import Delivery
 import LiveActivity
 import Testing
 
-@testable import Cluster
+@testable import Activities
 
 /// How old things are, whatever is done to the wall clock.
 @Suite struct AgeTests {

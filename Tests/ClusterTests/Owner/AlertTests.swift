@@ -4,7 +4,7 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Activities
 
 /// Alerts, priorities and other things that a phone must get with default options.
 @Suite struct AlertTests {

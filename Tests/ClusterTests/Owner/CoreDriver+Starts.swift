@@ -1,4 +1,4 @@
-import Cluster
+import Activities
 import Delivery
 import LiveActivity
 import Wire

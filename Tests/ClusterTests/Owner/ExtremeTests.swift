@@ -3,7 +3,8 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Activities
+@testable import CoreTypes
 
 /// No number ends a node: not one that a producer may send, and not one that lies on a disk already.
 @Suite struct ExtremeTests {

@@ -1,8 +1,7 @@
+import Activities
 import Delivery
 import LiveActivity
 import Testing
-
-@testable import Cluster
 
 /// Each follower gets the record beside the newest first, and is not held up by other followers.
 @Suite struct FollowerTests {

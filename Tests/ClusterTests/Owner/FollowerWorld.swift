@@ -2,7 +2,7 @@ import Delivery
 import LiveActivity
 import Wire
 
-@testable import Cluster
+@testable import Activities
 
 /// One name between a producer and real lanes, with tokens that come and go and an APNs that is slow, refuses and loses
 /// answers. It sees what the simulated cluster does not: every tally, and every single request.

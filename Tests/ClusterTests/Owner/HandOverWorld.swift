@@ -2,7 +2,8 @@ import Delivery
 import LiveActivity
 import Wire
 
-@testable import Cluster
+@testable import Activities
+@testable import CoreTypes
 
 /// One activity whose shard is handed over again and again while real lanes send its alerts. Each step does one thing,
 /// so a crash can fall between any two. Every owner has a new core and new lanes.

@@ -4,7 +4,8 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Activities
+@testable import CoreTypes
 
 /// What one producer can pile up, and that it goes without a long turn.
 @Suite struct HoarderTests {

@@ -1,6 +1,7 @@
 import Testing
 
-@testable import Cluster
+@testable import Activities
+@testable import Replication
 
 /// A node holds these objects once for each name or token. The allocator rounds their sizes up to its size classes, so
 /// one byte more than these limits costs 16 to 64.

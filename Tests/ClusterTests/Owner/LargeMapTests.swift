@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Cluster
+@testable import Activities
 
 @Suite struct LargeMapTests {
     private final class CountedKey: Hashable {

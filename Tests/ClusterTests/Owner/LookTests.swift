@@ -3,7 +3,7 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Activities
 
 /// What an operator is told of names.
 @Suite struct LookTests {

@@ -3,7 +3,7 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Activities
 
 /// Receipts and `status` tell what has really become of an event.
 @Suite struct OutcomeTests {

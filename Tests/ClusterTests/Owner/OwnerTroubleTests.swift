@@ -1,9 +1,8 @@
+import Activities
 import Delivery
 import LiveActivity
 import Testing
 import Wire
-
-@testable import Cluster
 
 /// What an owner tells the status of its node.
 @Suite struct OwnerTroubleTests {

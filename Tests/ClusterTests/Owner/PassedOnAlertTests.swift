@@ -1,7 +1,8 @@
 import Delivery
 import Testing
 
-@testable import Cluster
+@testable import Activities
+@testable import CoreTypes
 
 /// A shard is handed over while an alert has reached only some tokens. A restart stands for the next owner.
 @Suite struct PassedOnAlertTests {

@@ -1,8 +1,7 @@
+import Activities
 import Delivery
 import LiveActivity
 import Testing
-
-@testable import Cluster
 
 /// A shard is handed over while APNs puts an update off. A restart of the driver stands for the next owner.
 @Suite struct PutOffHandOverTests {

@@ -2,7 +2,7 @@ import Delivery
 import LiveActivity
 import Testing
 
-@testable import Cluster
+@testable import Activities
 
 /// A token leaves while APNs is putting off what was sent to it.
 @Suite struct RecallTests {

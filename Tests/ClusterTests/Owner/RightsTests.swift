@@ -4,7 +4,7 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Activities
 
 /// What becomes of the data of a producer that is no longer configured, and what a producer may take from others.
 @Suite struct RightsTests {

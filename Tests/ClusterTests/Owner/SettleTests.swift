@@ -3,7 +3,8 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Activities
+@testable import CoreTypes
 
 /// From reports of lanes to outcomes, receipts and rows.
 @Suite struct SettleTests {

@@ -2,7 +2,8 @@ import Delivery
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Activities
+@testable import CoreTypes
 
 /// Shards that come and go in any order, with everything else going on: nothing is said or written for a shard that is
 /// not here, and nothing stays behind.

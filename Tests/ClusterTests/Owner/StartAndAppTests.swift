@@ -4,7 +4,7 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Activities
 
 /// Starts that meet what the app does itself: it begins activities, and reports their end.
 @Suite struct StartAndAppTests {

@@ -2,7 +2,7 @@ import Delivery
 import LiveActivity
 import Testing
 
-@testable import Cluster
+@testable import Activities
 
 /// A shard is handed over while APNs puts a start off. A restart of the driver stands for the next owner.
 @Suite struct StartHandOverTests {

@@ -1,7 +1,7 @@
 import Delivery
 import Testing
 
-@testable import Cluster
+@testable import Activities
 
 @Suite struct StartTallyTests {
     private func moment(_ hours: Double) -> Moment {

@@ -2,7 +2,8 @@ import Delivery
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Activities
+@testable import CoreTypes
 
 @Suite struct TokenTableTests {
     @Test func aLargeAudienceIsGoneAtOnceAndMayComeBackBeforeItIsFreed() {

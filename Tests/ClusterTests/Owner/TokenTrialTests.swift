@@ -3,7 +3,7 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Activities
 
 /// Tokens that APNs refused through no fault of theirs are served again.
 @Suite struct TokenTrialTests {

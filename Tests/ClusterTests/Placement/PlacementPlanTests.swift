@@ -1,7 +1,8 @@
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Coordination
+@testable import CoreTypes
 
 /// What the plan promises: distinct nodes and zones, even loads, no more moves than needed, the same result everywhere.
 @Suite struct PlacementPlanTests {

@@ -1,7 +1,8 @@
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Coordination
+@testable import CoreTypes
 
 /// The table itself: epochs, questions, stored form.
 @Suite struct PlacementTests {

@@ -1,7 +1,8 @@
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Activities
+@testable import CoreTypes
 
 @Suite struct RecentEventsTests {
     private func filled(_ count: Int) -> RecentEvents {

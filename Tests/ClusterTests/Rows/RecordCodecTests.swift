@@ -2,7 +2,7 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Activities
 
 /// The stored form of records: what is written comes back, whatever else is read gives nil.
 @Suite struct RecordCodecTests {

@@ -1,6 +1,7 @@
 import Wire
 
-@testable import Cluster
+@testable import Activities
+@testable import CoreTypes
 
 /// Tests speak of a row's kind, key and value, and do not mind that these are copies.
 extension ShardWrite {

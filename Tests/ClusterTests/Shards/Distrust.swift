@@ -1,4 +1,5 @@
-@testable import Cluster
+@testable import CoreTypes
+@testable import Replication
 
 extension ShardSet {
     /// As if the disk had lost all that was promised, although the node is still the same: no table counts, and this

@@ -1,4 +1,5 @@
-import Cluster
+import CoreTypes
+import Replication
 import Testing
 import Wire
 

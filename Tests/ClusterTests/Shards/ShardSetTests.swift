@@ -1,7 +1,8 @@
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import CoreTypes
+@testable import Replication
 
 /// Single rules of replication, with the messages carried by hand.
 @Suite struct ShardSetTests {

@@ -1,7 +1,8 @@
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import CoreTypes
+@testable import Replication
 
 /// What keeps tables alike and small, and what an operator may force.
 extension ShardSetTests {

@@ -1,6 +1,5 @@
+import Cluster
 import Wire
-
-@testable import Cluster
 
 /// What one node says to another: read, written again as the same bytes, and given to nodes of a cluster of three.
 extension Decoder {

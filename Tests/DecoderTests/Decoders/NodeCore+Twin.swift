@@ -1,7 +1,13 @@
 @_spi(Reflection) import Swift
 import Wire
 
+@testable import Activities
 @testable import Cluster
+@testable import Consensus
+@testable import Coordination
+@testable import CoreTypes
+@testable import Membership
+@testable import Replication
 
 extension NodeCore {
     /// A second one that stands where this one does between two turns. This one must have no names yet.

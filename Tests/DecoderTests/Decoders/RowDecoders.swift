@@ -1,7 +1,12 @@
 import Delivery
 import Wire
 
+@testable import Activities
 @testable import Cluster
+@testable import Consensus
+@testable import Coordination
+@testable import CoreTypes
+@testable import Replication
 
 /// What lies on disks and comes as copies from other nodes.
 extension Decoder {

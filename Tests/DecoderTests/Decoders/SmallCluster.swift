@@ -1,7 +1,12 @@
+import CoreTypes
 import Delivery
+import Replication
 import Wire
 
+@testable import Activities
 @testable import Cluster
+@testable import Coordination
+@testable import Membership
 
 /// One or three nodes on a faultless network in virtual time, until they serve: what decoded messages meet.
 final class SmallCluster {

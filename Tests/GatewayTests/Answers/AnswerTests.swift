@@ -4,7 +4,7 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import Activities
 @testable import Gateway
 
 /// What the core answers, in the words of the producer protocol.

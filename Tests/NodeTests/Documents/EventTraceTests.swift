@@ -1,4 +1,5 @@
-import Cluster
+import Activities
+import CoreTypes
 import Delivery
 import Gateway
 import LiveActivity

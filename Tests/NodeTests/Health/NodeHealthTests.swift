@@ -1,5 +1,6 @@
-import Cluster
+import Activities
 import Codes
+import CoreTypes
 import Storage
 import Testing
 import Wire

@@ -1,4 +1,5 @@
 import APNs
+import Activities
 import Cluster
 import Configuration
 import Delivery

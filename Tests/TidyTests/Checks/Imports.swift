@@ -3,7 +3,7 @@ struct ImportTable: Sendable {
     /// Import nothing but each other.
     static let pureTargets: Set<String> = [
         "Codes", "LiveActivity", "Wire", "API", "Cluster", "Delivery", "Gateway", "SimulatedAPNs", "Overview",
-        "Pages", "Randomness",
+        "Pages", "Randomness", "CoreTypes", "Membership", "Consensus", "Replication", "Coordination", "Activities",
     ]
 
     /// The kinds of targets, from the inside out; a target imports its own layer and those within.

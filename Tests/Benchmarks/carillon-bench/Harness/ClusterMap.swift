@@ -1,6 +1,8 @@
 import CarillonClient
 import Cluster
 import Codes
+import Coordination
+import CoreTypes
 import LocalCluster
 import Loops
 import Storage

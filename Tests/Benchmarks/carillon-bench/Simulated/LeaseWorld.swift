@@ -1,6 +1,12 @@
+import Activities
 import Cluster
+import Consensus
+import Coordination
+import CoreTypes
 import Delivery
+import Membership
 import Randomness
+import Replication
 import Wire
 
 /// The cores of some nodes in virtual time: a network of a millisecond, disks of some, and nodes that can be killed,

@@ -1,5 +1,5 @@
-import Cluster
 import Loops
+import Membership
 import Wire
 
 /// How soon members see a crash, what they say when nothing happens, and how often a node that stands still again and

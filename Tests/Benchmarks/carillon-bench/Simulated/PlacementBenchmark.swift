@@ -1,4 +1,5 @@
-import Cluster
+import Coordination
+import CoreTypes
 import Loops
 import Wire
 

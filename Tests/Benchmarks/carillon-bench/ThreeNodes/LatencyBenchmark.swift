@@ -1,6 +1,6 @@
 import CLinux
-import Cluster
 import Codes
+import Coordination
 import LocalCluster
 import Loops
 import Wire

@@ -1,9 +1,0 @@
-import Delivery
-
-/// Looks channels up by the ID that APNs gave them.
-extension NodeCore {
-    /// Whether this node knows a channel of the app whose events go to this APNs channel ID.
-    public func servesChannel(id: [UInt8], app: UInt16) -> Bool {
-        owner.channels.serves(Destination(kind: .channel, app: app, address: id))
-    }
-}

@@ -1,0 +1,324 @@
+import Codes
+import CoreTypes
+import LiveActivity
+import Wire
+
+/// Starts channel operations at APNs and handles their answers.
+extension ChannelCatalogue {
+    /// The longest pause before an operation is tried again, unless creates keep getting lost, in milliseconds.
+    private static let busyMillisecondsMax: Int64 = 5_000
+    /// How many pauses after lost creates stay that short. A channel that comes late does more harm than a few leaked.
+    private static let shortPausesMax = 5
+    /// The pause before retrying a replacement that APNs refused, in milliseconds. An operator may have deleted
+    /// channels or enabled broadcasting by then.
+    private static let refusedMilliseconds: Int64 = 60_000
+
+    /// Starts what is due in every app. `now` is in milliseconds since boot.
+    package func advance(now: Int64) {
+        for app in lines.keys.sorted() { advance(app: app, now: now) }
+    }
+
+    private func advance(app: UInt16, now: Int64) {
+        askAgain(app, now)
+        guard let line = lines[app], line.step == nil else { return }
+        let doubted = nextDoubted(line, now: now).flatMap { entries[$0]?.channelID == nil ? nil : $0 }
+        if let due = scopeChecks[app]?.dueAt, due <= now, let scope = settings.channelScopes[app] {
+            if line.underWay.isEmpty { ask(.checkingScope(scope), .list, app) }
+            return
+        }
+        guard line.underWay.isEmpty else {
+            // Start no more creates or deletes while an operation that must run alone is waiting.
+            if line.discards.isEmpty, line.comparers.isEmpty, line.restorations.isEmpty, doubted == nil {
+                startNext(app, now)
+            }
+            return
+        }
+        if let discard = nextDiscard(app: app) {
+            return ask(.discarding, .delete(channelID: discard.channelID), app)
+        }
+        if !line.comparers.isEmpty { return ask(.comparing, .list, app) }
+        if let wish = line.restorations.first {
+            lines[app]?.restorations.removeFirst()
+            return ask(.restoring(wish), .read(channelID: wish.channelID), app)
+        }
+        if let doubted, let id = entries[doubted]?.channelID {
+            return ask(.looking(doubted), .read(channelID: id), app)
+        }
+        startNext(app, now)
+        // Searches come last because no caller waits for them.
+        while let line = lines[app], line.step == nil, line.underWay.isEmpty, let key = nextSearch(line, now: now) {
+            if search(key) { return }
+            lines[app]?.searches[key] = nil
+        }
+    }
+
+    private func askAgain(_ app: UInt16, _ now: Int64) {
+        guard let line = lines[app], !line.refused.isEmpty else { return }
+        let due = line.refused.filter { $0.value <= now }.keys
+        for key in due.sorted(by: { $0.bytes.lexicographicallyPrecedes($1.bytes) }) {
+            lines[app]?.refused[key] = nil
+            if let entry = entries[key], entry.state == .replacing { lines[app]?.queue.add(key, of: entry.producer) }
+        }
+    }
+
+    /// Starts queued creates and deletes up to the concurrency limit; one producer gets at most half of the slots. The
+    /// limit is 1 after a failure, since each lost answer may leak a channel, and for exclusive apps, where the channel
+    /// of a lost answer has to be identified.
+    private func startNext(_ app: UInt16, _ now: Int64) {
+        while let line = lines[app], line.step == nil, now >= line.notBefore {
+            let places = line.failures > 0 || isExclusive(app) ? 1 : settings.channelsUnderWayMax
+            guard line.underWay.count < places else { return }
+            let busy = line.underWay.values.compactMap { entries[$0]?.producer }
+            let share = max(1, places / 2)
+            guard let key = lines[app]?.queue.next(where: { name in busy.count { $0 == name } < share }) else { return }
+            // Since it was queued, the name may have got a former channel back, or even been queued again.
+            guard let entry = entries[key], entry.state != .live, !line.underWay.values.contains(key) else { continue }
+            start(key, entry)
+        }
+    }
+
+    private func start(_ key: Key, _ entry: ChannelEntry) {
+        if entry.state != .deleting, entry.mayExist, isExclusive(entry.app) {
+            return ask(.listing(key), .list, entry.app)
+        }
+        let operation: ChannelOperation =
+            entry.state == .deleting ? .delete(channelID: entry.channelToDelete) : .create(entry.policy)
+        let intent = nextIntent()
+        lines[entry.app]?.underWay[intent] = key
+        effects.append(.manage(intent: intent, app: entry.app, operation))
+    }
+
+    /// APNs' answer; ignored unless it belongs to an operation under way.
+    func answered(intent: UInt64, _ answer: ChannelAnswer, now: Int64) {
+        if let app = lines.first(where: { $0.value.underWay[intent] != nil })?.key {
+            guard let key = lines[app]?.underWay.removeValue(forKey: intent), let entry = entries[key] else { return }
+            return entry.state == .deleting
+                ? deleted(key, entry, Self.forStoredID(answer), now) : created(key, entry, answer, now)
+        }
+        guard let app = lines.first(where: { $0.value.intent == intent && $0.value.step != nil })?.key,
+            let step = lines[app]?.step
+        else { return }
+        lines[app]?.step = nil
+        switch step {
+        case .checkingScope(let scope): checkedScope(scope, app: app, answer, now: now)
+        case .comparing: compared(app: app, answer)
+        case .discarding: discarded(app: app, answer)
+        case .looking(let key): looked(key, Self.forStoredID(answer), now: now)
+        case .searching(let key, let candidates): searched(key, candidates, Self.forStoredID(answer), now)
+        case .restoring(let wish): restored(wish, answer, now)
+        case .listing(let key):
+            if let entry = entries[key] { listed(key, entry, answer, now) }
+        case .reading(let key, let candidate):
+            if let entry = entries[key] { read(key, entry, candidate, answer, now) }
+        }
+    }
+
+    /// A stored ID that APNs calls malformed comes from another environment, so the channel does not exist in this one.
+    private static func forStoredID(_ answer: ChannelAnswer) -> ChannelAnswer {
+        if case .refused(let reason) = answer, blamesID(reason) { .missing } else { answer }
+    }
+
+    // MARK: Making
+
+    private func created(_ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64) {
+        switch answer {
+        case .created(let id) where (1...ChannelEntry.channelIDBytesMax).contains(id.count):
+            goLive(key, entry, id, .channelCreated(app: entry.app), now)
+        case .created(let id):
+            created(key, entry, .unusable(reason: "APNs returned a channel ID of \(id.count) bytes"), now)
+        case .unusable(let reason):
+            noteUnansweredCreates(app: entry.app)
+            giveUp(key, entry, reason, now)
+            // The next create would probably leak a channel too, and every event may ask for one.
+            lines[entry.app]?.notBefore = now + settings.channelRetryMilliseconds.upperBound
+        case .refused(let reason): giveUp(key, entry, reason, now)
+        case .unavailable: postpone(key, entry, answer, now)
+        default: unanswered(key, entry, answer, now)
+        }
+    }
+
+    /// Handles a create whose outcome is unknown. The first retry is immediate because the caller is still waiting.
+    /// Later ones back off, because each lost answer may leak a channel.
+    private func unanswered(_ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64) {
+        if isExclusive(entry.app) { entries[key]?.mayExist = true } else { noteUnansweredCreates(app: entry.app) }
+        guard lines[entry.app]?.failures == 0 else {
+            return postpone(key, entry, answer, now, mayHaveLeaked: true)
+        }
+        lines[entry.app]?.failures = 1
+        goOn(with: key, entry)
+    }
+
+    /// Puts the name back at the front of the queue.
+    private func goOn(with key: Key, _ entry: ChannelEntry) {
+        lines[entry.app]?.queue.add(key, of: entry.producer, isNext: true)
+    }
+
+    /// Reports APNs' refusal to the waiting callers. A new name is forgotten. A replacement is retried later, because
+    /// no caller would ask for it again and published events are waiting for it.
+    private func giveUp(_ key: Key, _ entry: ChannelEntry, _ reason: String, _ now: Int64) {
+        finish(app: entry.app)
+        refuseAll(entry, reason, retry: false)
+        guard entry.state == .replacing else { return forget(key) }
+        entries[key]?.waiters = []
+        lines[entry.app]?.refused[key] = now + Self.refusedMilliseconds
+        // The lost channel may reappear before the retry.
+        lines[entry.app]?.searches[key] = Search(dueAt: now + Self.refusedMilliseconds / 2)
+    }
+
+    private func goLive(_ key: Key, _ former: ChannelEntry, _ id: [UInt8], _ notice: Notice, _ now: Int64) {
+        if let lost = former.channelID, former.state == .replacing, lost != id {
+            remember(lost, of: key, app: former.app, now: now)
+        }
+        var entry = former
+        entry.waiters = []
+        entry.channelID = id
+        entry.state = .live
+        entry.mayExist = false
+        entry.alsoServed = formers[key]?.served ?? []
+        if former.state == .replacing {
+            entry.replacements &+= 1
+            entry.vainReplacements += 1
+            entry.lookedAt = now
+            entry.revision &+= 1
+        }
+        entries[key] = entry
+        finish(app: entry.app)
+        if former.state == .replacing {
+            writeBoth(key)
+        } else {
+            effects.append(.write(key, entry.row))
+            effects.append(.changed(key))
+        }
+        effects.append(.notice(former.state == .replacing ? .channelReplaced(key) : notice))
+        for waiter in former.waiters {
+            effects.append(.answer(origin: waiter.origin, .channel(entry.summary(of: key), isNew: true)))
+        }
+    }
+
+    // MARK: Adopting, where all channels of the app are ours
+
+    private func listed(_ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64) {
+        if case .refused = answer {
+            noteUnansweredCreates(app: entry.app)
+            return createAnother(key, entry)
+        }
+        guard case .listed(let ids) = answer else { return postpone(key, entry, answer, now) }
+        var known = Set(
+            entries.values.compactMap(\.channelID) + formers.values.flatMap { $0.channels.map(\.id) })
+        known.formUnion(unloaded.keys)
+        let unknown = ids.filter { (1...ChannelEntry.channelIDBytesMax).contains($0.count) && !known.contains($0) }
+        guard let candidate = unknown.first else { return createAnother(key, entry) }
+        // One lost answer explains one channel. Of several, any may be followed for another name, as after a restore.
+        guard unknown.count == 1 || settings.mutant == .foreignChannelAdopted else {
+            effects.append(.notice(.channelsUnknown(app: entry.app, count: unknown.count)))
+            noteUnansweredCreates(app: entry.app)
+            return createAnother(key, entry)
+        }
+        ask(.reading(key, candidate: candidate), .read(channelID: candidate), entry.app)
+    }
+
+    private func read(_ key: Key, _ entry: ChannelEntry, _ candidate: [UInt8], _ answer: ChannelAnswer, _ now: Int64) {
+        switch answer {
+        case .policy(entry.policy): goLive(key, entry, candidate, .channelAdopted(app: entry.app), now)
+        case .policy, .missing, .refused: createAnother(key, entry)
+        default: postpone(key, entry, answer, now)
+        }
+    }
+
+    /// Stops looking for the channel of an unanswered create.
+    private func createAnother(_ key: Key, _ entry: ChannelEntry) {
+        entries[key]?.mayExist = false
+        goOn(with: key, entry)
+    }
+
+    // MARK: Deleting
+
+    private func deleted(_ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64) {
+        switch answer {
+        case .deleted, .missing:
+            finish(app: entry.app)
+            deleteRest(of: key)
+        case .refused(let reason)
+        where entry.formerToDelete != nil || formers[key]?.contains(entry.channelToDelete) == true:
+            // APNs may never delete it, as when it is of another environment, and the name must become free.
+            finish(app: entry.app)
+            effects.append(
+                .notice(.channelTrouble(app: entry.app, reason: "cannot delete a former channel: \(reason)")))
+            deleteRest(of: key)
+        case .refused(let reason):
+            finish(app: entry.app)
+            refuseAll(entry, reason, retry: false)
+            restoreLive(key)
+        default:
+            postpone(key, entry, answer, now)
+        }
+    }
+
+    /// Goes on with the former channels of a name whose own is gone. The name is forgotten last, so that a failure or
+    /// a change of coordinator leaves none of them at APNs.
+    private func deleteRest(of key: Key) {
+        guard let entry = entries[key] else { return }
+        if let done = entry.formerToDelete { formers[key]?.remove(done) }
+        if let next = nextFormerToDelete(of: key) {
+            entries[key]?.formerToDelete = next
+            if entry.formerToDelete != nil { writeBoth(key) }
+            return goOn(with: key, entry)
+        }
+        forget(key)
+        for waiter in entry.waiters { effects.append(.answer(origin: waiter.origin, .channelDeleted(wasKnown: true))) }
+    }
+
+    private func restoreLive(_ key: Key) {
+        entries[key]?.state = .live
+        entries[key]?.waiters = []
+        if let entry = entries[key] { effects.append(.write(key, entry.row)) }
+        effects.append(.changed(key))
+    }
+
+    // MARK: Waiting
+
+    /// Gives the waiting callers a retryable refusal, and queues the operation again with a back-off.
+    private func postpone(
+        _ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64, mayHaveLeaked: Bool = false
+    ) {
+        refuseAll(entry, reason(answer), retry: true)
+        entries[key]?.waiters = []
+        guard var line = lines[entry.app] else { return }
+        defer { lines[entry.app] = line }
+        line.queue.add(key, of: entry.producer)
+        // When concurrent operations fail together, only the first failure lengthens the pause.
+        guard now >= line.notBefore else { return }
+        // Work should resume soon after APNs recovers, so only a long run of lost creates raises the limit.
+        var longest = Self.busyMillisecondsMax
+        if mayHaveLeaked {
+            line.lostCreates += 1
+            longest <<= min(max(line.lostCreates - Self.shortPausesMax, 0), 20)
+        }
+        line.notBefore = now + min(pause(after: line.failures), longest)
+        line.failures += 1
+    }
+
+    /// How long to wait after so many failures in a row, in milliseconds.
+    func pause(after failures: Int) -> Int64 {
+        let range = settings.channelRetryMilliseconds
+        return min(range.lowerBound << Int64(min(failures, 20)), range.upperBound)
+    }
+
+    private func finish(app: UInt16) {
+        lines[app]?.failures = 0
+        lines[app]?.lostCreates = 0
+    }
+
+    private func refuseAll(_ entry: ChannelEntry, _ reason: String, retry: Bool) {
+        effects.append(.notice(.channelTrouble(app: entry.app, reason: reason)))
+        for waiter in entry.waiters { refuse(waiter.origin, .channelFailed, reason, retry: retry) }
+    }
+
+    func reason(_ answer: ChannelAnswer) -> String {
+        switch answer {
+        case .refused(let reason), .unavailable(let reason), .unusable(let reason): reason
+        case .lost(let reason): "the outcome at APNs is unknown: \(reason)"
+        case .created, .policy, .missing, .deleted, .listed: "unexpected response from APNs"
+        }
+    }
+}

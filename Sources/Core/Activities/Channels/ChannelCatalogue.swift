@@ -1,0 +1,400 @@
+import Codes
+import CoreTypes
+package import LiveActivity
+package import Wire
+
+/// The coordinator's catalogue of the channels of all apps, and their pending operations.
+///
+/// Creating is idempotent for the caller although Apple's API is not: the intent is stored before the POST, and the
+/// result before the caller is answered. A lost answer may leave a channel without a name at APNs. An unknown channel
+/// could also belong to another system, so a new one is created and the operator is notified. Only an exclusive app
+/// (all of its channels are ours) adopts an unknown channel, if it is the only one and has the right policy. An app's
+/// creates and deletes run concurrently, up to a limit. Every other operation runs alone, because it compares APNs'
+/// state with the catalogue.
+package final class ChannelCatalogue {
+    /// What the catalogue wants done. Everything but a write waits until all writes so far are durable.
+    package enum Effect: Hashable, Sendable {
+        case write(Key, [UInt8]?)
+        /// The name's row and that of its former channels. They share a log entry, because a channel that moves between
+        /// them would be in neither if only one were committed.
+        case writeBoth(Key, [UInt8]?, formers: [UInt8]?)
+        /// The row of an app's `ChannelScope`.
+        case writeScope(app: String, [UInt8])
+        case manage(intent: UInt64, app: UInt16, ChannelOperation)
+        case answer(origin: UInt64, Reply)
+        /// The channel's ID was given or taken away.
+        case changed(Key)
+        case notice(Notice)
+    }
+
+    /// An operation that runs alone, while none of the app's channels is being created or deleted.
+    enum Step: Hashable {
+        /// Lists the app's channels to find one that an unanswered create may have made.
+        case listing(Key)
+        case reading(Key, candidate: [UInt8])
+        /// Checks whether a channel that APNs reported unknown during a send exists.
+        case looking(Key)
+        /// Lists the app's channels after its environment or bundle ID may have changed.
+        case checkingScope(ChannelScope)
+        case comparing
+        case discarding
+        /// Checks whether the former channels of a name exist.
+        case searching(Key, candidates: [[UInt8]])
+        case restoring(Restoration)
+    }
+
+    /// The operations of one app.
+    struct Line: Hashable {
+        /// Names whose channels are to be made or deleted.
+        var queue = ChannelQueue()
+        /// Names with a create or delete in flight, by intent number.
+        var underWay: [UInt64: Key] = [:]
+        /// Names whose channels APNs reported unknown during a send, and when to check them, in milliseconds since
+        /// boot.
+        var doubted: [Key: Int64] = [:]
+        /// Names whose lost channels could not be replaced, and when to retry.
+        var refused: [Key: Int64] = [:]
+        /// Names that had other channels, and when to look for these.
+        var searches: [Key: Search] = [:]
+        var restorations: [Restoration] = []
+        var comparers: [UInt64] = []
+        var discards: [Discard] = []
+        /// The last comparison, kept for callers that read it page by page.
+        var comparison: ChannelComparison?
+        var step: Step?
+        var intent: UInt64 = 0
+        var failures = 0
+        /// How many of the pauses since the last definite answer followed a create that may have leaked a channel.
+        var lostCreates = 0
+        /// In milliseconds since boot.
+        var notBefore = Int64.min
+    }
+
+    /// A channel to delete by ID.
+    struct Discard: Hashable {
+        var origin: UInt64
+        var channelID: [UInt8]
+    }
+
+    private(set) var settings: OwnerSettings
+    /// The cluster's time at the latest request, in milliseconds since 1970.
+    package var wallMilliseconds: Int64 = 0
+    var entries: [Key: ChannelEntry] = [:]
+    /// Channels that names had before.
+    var formers: [Key: FormerChannels] = [:]
+    /// The names that were left out, as when their app is not configured here, by their present and former channels.
+    /// Another app may have the same bundle ID, and must neither delete nor take these channels.
+    package var unloaded: [[UInt8]: Key] = [:]
+    var lines: [UInt16: Line] = [:]
+    /// The stored row of each app's `ChannelScope`.
+    package var storedScopes: [UInt16: [UInt8]] = [:]
+    var scopeChecks: [UInt16: ScopeCheck] = [:]
+    /// The number of creates with unknown outcome since this coordinator took over, by app.
+    package internal(set) var unansweredCreates: [UInt16: Int] = [:]
+    /// The keys of `entries`, by app.
+    private var names: [UInt16: ChannelNames] = [:]
+    /// How many names each producer has, over all apps.
+    private var made: [[UInt8]: Int] = [:]
+    package private(set) var lastIntent: UInt64
+    /// What the caller has not taken yet.
+    var effects: [Effect] = []
+
+    /// `lastIntent` is the last intent number that an earlier catalogue of this process used. Counting on from it keeps
+    /// late answers from matching new operations.
+    package init(settings: OwnerSettings, lastIntent: UInt64 = 0) {
+        self.settings = settings
+        self.lastIntent = lastIntent
+    }
+
+    /// Returns what is to be done, in order, and forgets it.
+    package func takeEffects() -> [Effect] {
+        defer { effects = [] }
+        return effects
+    }
+
+    /// Apps were added or changed. Where a wrong bundle ID was put right, APNs may know a name's former channels again.
+    package func use(_ new: OwnerSettings) {
+        let changed = settings.appsWithOtherChecksum(in: new)
+        let moved = names.keys.filter { settings.channelScopes[$0] != new.channelScopes[$0] }
+        settings = new
+        for app in moved.sorted() {
+            scopeChecks[app]?.hasChanged = true
+            scopeChecks[app]?.dueAt = .min
+            scopeChecks[app]?.failure = nil
+            reviewScope(app: app)
+        }
+        for key in formers.keys {
+            guard let app = entries[key]?.app, changed.contains(app) else { continue }
+            lines[app, default: Line()].searches[key] = Search(dueAt: .min)
+        }
+    }
+
+    /// When a postponed operation is due, in milliseconds since boot.
+    package var nextDeadline: Int64? {
+        // Apps with an operation in flight need no timer: its answer advances them.
+        lines.compactMap { app, line -> Int64? in
+            guard line.step == nil, line.underWay.isEmpty else { return nil }
+            let queued = line.queue.isEmpty ? nil : line.notBefore
+            let search = line.searches.values.lazy.map(\.dueAt).min()
+            let check = scopeChecks[app]?.dueAt
+            return [queued, line.doubted.values.min(), line.refused.values.min(), search, check].compactMap(\.self)
+                .min()
+        }.min()
+    }
+
+    // MARK: Leadership
+
+    /// Restores a stored channel. The next `advance` resumes any operation that was under way.
+    package func restore(_ key: Key, _ entry: ChannelEntry) {
+        entries[key] = entry
+        names[entry.app, default: ChannelNames()].insert(key)
+        made[entry.producer, default: 0] += 1
+    }
+
+    /// Loads the stored former channels of a name. Call it after restoring the name itself.
+    package func restore(_ key: Key, _ former: FormerChannels) {
+        guard let app = entries[key]?.app else { return }
+        formers[key] = former
+        entries[key]?.alsoServed = former.served
+        // Settings may have been put right since the row was written.
+        lines[app, default: Line()].searches[key] = Search(dueAt: .min)
+    }
+
+    /// Queues the restored pending operations in key order, whatever order they were read in. Returns their number.
+    package func finishRestore() -> Int {
+        var creates: [UInt16: Int] = [:]
+        let pending = entries.filter { $0.value.state != .live }
+        for (key, entry) in pending.sorted(by: { $0.key.bytes.lexicographicallyPrecedes($1.key.bytes) }) {
+            lines[entry.app, default: Line()].queue.add(key, of: entry.producer)
+            if entry.mayExist { creates[entry.app, default: 0] += 1 }
+        }
+        // The previous coordinator may have had some of these creates in flight, up to the concurrency limit.
+        for (app, count) in creates.sorted(by: { $0.key < $1.key }) where !isExclusive(app) {
+            noteUnansweredCreates(min(count, settings.channelsUnderWayMax), app: app)
+        }
+        for app in names.keys.sorted() { reviewScope(app: app) }
+        return pending.count
+    }
+
+    /// Clears the catalogue when leadership ends, and tells waiting callers to retry. The next leader resumes pending
+    /// operations from the stored rows.
+    package func reset() {
+        var waiting: [UInt64] = []
+        for key in entries.keys.sorted(by: { $0.bytes.lexicographicallyPrecedes($1.bytes) }) {
+            waiting += entries[key]?.waiters.map(\.origin) ?? []
+        }
+        for app in lines.keys.sorted() {
+            waiting += scopeChecks[app]?.deferred.compactMap(\.origin) ?? []
+            waiting += lines[app]?.comparers ?? []
+            waiting += lines[app]?.discards.map(\.origin) ?? []
+            waiting += lines[app]?.restorations.map(\.origin) ?? []
+            if case .restoring(let wish)? = lines[app]?.step { waiting.append(wish.origin) }
+        }
+        for origin in waiting { refuse(origin, .channelFailed, "the coordinator is changing", retry: true) }
+        entries = [:]
+        formers = [:]
+        unloaded = [:]
+        lines = [:]
+        storedScopes = [:]
+        scopeChecks = [:]
+        names = [:]
+        made = [:]
+        unansweredCreates = [:]
+    }
+
+    // MARK: Requests
+
+    /// Takes one input and starts what is due. `now` is in milliseconds since boot.
+    package func handle(_ input: ChannelInput, now: Int64) {
+        guard !holdsForScope(input) else { return advance(now: now) }
+        switch input {
+        case .create(let origin, let app, let key, let policy, let producer):
+            guard key.kind == .channel, Int(app) < settings.apps.count else {
+                return refuse(origin, .badField, "not a channel name")
+            }
+            create(origin: origin, app: app, key: key.base, policy: policy, producer)
+        case .delete(let origin, _, let key): delete(origin: origin, key: key.base)
+        case .list(let origin, let app, let after, let limit):
+            describe(names[app]?.keys(after: after, limit: limit) ?? [], to: origin)
+        case .show(let origin, let key): describe([key.base], to: origin)
+        case .compare(let origin, let app, let isNext):
+            compare(origin: origin, app: app, isNext: isNext)
+        case .discard(let origin, let app, let channelID):
+            discard(origin: origin, app: app, channelID: channelID)
+        case .restore(let origin, let app, let key, let channelID):
+            restoreChannel(Restoration(origin: origin, key: key.base, channelID: channelID), app: app)
+        case .answered(let intent, let answer): answered(intent: intent, answer, now: now)
+        case .lost(let key): doubt(key.base, now: now)
+        case .over(let key): deleteEnded(key.base)
+        }
+        advance(now: now)
+    }
+
+    private func describe(_ keys: [Key], to origin: UInt64) {
+        effects.append(.answer(origin: origin, .channels(keys.compactMap { summary(of: $0) })))
+    }
+
+    func create(origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy, _ producer: ChannelProducer) {
+        guard var entry = entries[key], entry.state != .failed else {
+            return begin(origin: origin, app: app, key: key, policy: policy, producer)
+        }
+        guard entry.policy == policy else {
+            return refuse(origin, .badField, "the channel already exists with another storage policy", at: "policy")
+        }
+        switch entry.state {
+        case .live:
+            keep(key)
+            effects.append(.answer(origin: origin, .channel(entry.summary(of: key), isNew: false)))
+        case .deleting:
+            refuse(origin, .channelFailed, "the channel is being deleted", retry: true)
+        case .intended, .failed, .replacing:
+            guard entry.waiters.count < settings.channelWaitersMax else {
+                return refuse(origin, .overloaded, "too many requests are waiting for this channel", retry: true)
+            }
+            entry.waiters.append(ChannelEntry.Waiter(origin: origin))
+            entries[key] = entry
+            keep(key)
+            if lines[app]?.refused.removeValue(forKey: key) != nil { lines[app]?.queue.add(key, of: entry.producer) }
+        }
+    }
+
+    private func begin(origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy, _ producer: ChannelProducer) {
+        let known = entries[key]
+        guard known != nil || names[app]?.count ?? 0 < settings.channelsPerAppMax else {
+            return refuse(
+                origin, .channelFailed,
+                "the app has reached the APNs limit of \(settings.channelsPerAppMax) channels; delete unused ones")
+        }
+        let isOwn = known?.producer == producer.name
+        guard isOwn || made[producer.name, default: 0] < producer.channelsMax else {
+            return refuse(
+                origin, .producerLimit,
+                "the producer has reached its limit of \(producer.channelsMax) channels; delete unused ones or raise "
+                    + "`channels` in its [producer.NAME] section", at: "channels")
+        }
+        reviewScope(app: app)
+        var entry = ChannelEntry(app: app, policy: policy, state: .intended)
+        entry.producer = producer.name
+        entry.revision = known?.revision ?? 0
+        entry.keptUntil = settings.endedChannelMilliseconds[app].map { wallMilliseconds + $0 } ?? 0
+        entry.waiters = [ChannelEntry.Waiter(origin: origin)]
+        entries[key] = entry
+        names[app, default: ChannelNames()].insert(key)
+        if let known { uncount(known) }
+        made[producer.name, default: 0] += 1
+        lines[app, default: Line()].queue.add(key, of: producer.name)
+        effects.append(.write(key, entry.row))
+    }
+
+    private func uncount(_ entry: ChannelEntry) {
+        let left = made[entry.producer, default: 1] - 1
+        made[entry.producer] = left > 0 ? left : nil
+    }
+
+    func delete(origin: UInt64, key: Key) {
+        guard var entry = entries[key] else {
+            return effects.append(.answer(origin: origin, .channelDeleted(wasKnown: false)))
+        }
+        switch entry.state {
+        case .replacing where lines[entry.app]?.refused[key] != nil:
+            lines[entry.app]?.refused[key] = nil
+            // APNs may have the lost channel after all. It is stored as a former one, so that a refusal does not keep
+            // the name, whichever coordinator gets it. A full list would evict a channel that is yet to be deleted.
+            if formers[key]?.isFull == true {
+                entry.formerToDelete = entry.channelID
+            } else if let lost = entry.channelID {
+                formers[key, default: FormerChannels()].add(lost, isServed: false)
+            }
+            entry.state = .deleting
+            entry.waiters.append(ChannelEntry.Waiter(origin: origin))
+            entries[key] = entry
+            lines[entry.app]?.queue.add(key, of: entry.producer)
+            writeBoth(key)
+        case .intended, .replacing:
+            refuse(origin, .channelFailed, "the channel is being created", retry: true)
+        case .failed:
+            forget(key)
+            effects.append(.answer(origin: origin, .channelDeleted(wasKnown: true)))
+        case .live, .deleting:
+            guard entry.waiters.count < settings.channelWaitersMax else {
+                return refuse(origin, .overloaded, "too many requests are waiting for this channel", retry: true)
+            }
+            entry.waiters.append(ChannelEntry.Waiter(origin: origin))
+            let wasLive = entry.state == .live
+            entry.state = .deleting
+            entries[key] = entry
+            guard wasLive else { return }
+            lines[entry.app]?.doubted[key] = nil
+            lines[entry.app, default: Line()].queue.add(key, of: entry.producer)
+            effects.append(.write(key, entry.row))
+            effects.append(.changed(key))
+        }
+    }
+
+    /// Deletes a channel that its owner calls over, if this node's settings agree: the owner's file may be outdated.
+    private func deleteEnded(_ key: Key) {
+        guard let entry = entries[key], settings.endedChannelMilliseconds[entry.app] != nil else { return }
+        // The last `create` was not recorded and may have been a moment ago, so the time begins now.
+        guard entry.keptUntil != 0 else { return keep(key) }
+        // Nobody waits for an answer.
+        if entry.keptUntil <= wallMilliseconds { delete(origin: 0, key: key) }
+    }
+
+    /// Puts off the deletion of an ended channel whose ID is handed out: devices may follow it for the name's next
+    /// instance, of which the owner knows nothing yet. A margin spares most calls the write.
+    private func keep(_ key: Key) {
+        guard var entry = entries[key] else { return }
+        if let time = settings.endedChannelMilliseconds[entry.app] {
+            guard entry.keptUntil < wallMilliseconds + time else { return }
+            entry.keptUntil = wallMilliseconds + time + time / 16
+        } else {
+            // A time from an earlier setting would hide this call if the setting came back.
+            guard entry.keptUntil != 0 else { return }
+            entry.keptUntil = 0
+        }
+        entries[key] = entry
+        effects.append(.write(key, entry.row))
+    }
+
+    // MARK: Shared helpers
+
+    /// The keys of an app, in name order.
+    func keys(of app: UInt16) -> [Key] { names[app]?.keys(after: [], limit: .max) ?? [] }
+
+    func isExclusive(_ app: UInt16) -> Bool {
+        settings.exclusiveApps.contains(app) || settings.mutant == .foreignChannelAdopted
+    }
+
+    func ask(_ step: Step, _ operation: ChannelOperation, _ app: UInt16) {
+        let intent = nextIntent()
+        lines[app]?.step = step
+        lines[app]?.intent = intent
+        effects.append(.manage(intent: intent, app: app, operation))
+    }
+
+    func nextIntent() -> UInt64 {
+        lastIntent += 1
+        return lastIntent
+    }
+
+    func forget(_ key: Key) {
+        guard let entry = entries.removeValue(forKey: key) else { return }
+        names[entry.app]?.remove(key)
+        uncount(entry)
+        effects.append(formers[key] == nil ? .write(key, nil) : .writeBoth(key, nil, formers: nil))
+        formers[key] = nil
+        lines[entry.app]?.searches[key] = nil
+        effects.append(.changed(key))
+    }
+
+    func noteUnansweredCreates(_ count: Int = 1, app: UInt16) {
+        unansweredCreates[app, default: 0] += count
+        effects.append(.notice(.channelMayBeLeft(app: app)))
+    }
+
+    func refuse(_ origin: UInt64, _ code: Code, _ detail: String, at place: String = "", retry: Bool = false) {
+        let milliseconds = retry ? settings.channelRetryMilliseconds.lowerBound : nil
+        effects.append(
+            .answer(origin: origin, .refused(Fault(code, detail, at: place), retryMilliseconds: milliseconds)))
+    }
+}

@@ -1,0 +1,80 @@
+import Wire
+
+/// The channels that a name had before the one it has now, the oldest first: devices may follow them.
+///
+/// They are stored in a separate row, under a key that no name can have.
+package struct FormerChannels: Hashable, Sendable {
+    package struct Channel: Hashable, Sendable {
+        /// Apple's ID.
+        package var id: [UInt8]
+        /// The channel existed at the last check, so it gets the name's events too.
+        var isServed: Bool
+    }
+
+    private static let layoutVersion: UInt8 = 1
+    /// First byte of the row's key, where a name's row has the version of its layout.
+    private static let mark: UInt8 = 255
+    /// Most former channels per name. The oldest is never evicted, because most devices started with it.
+    private static let countMax = 3
+
+    package private(set) var channels: [Channel] = []
+
+    package var served: [[UInt8]] { channels.filter(\.isServed).map(\.id) }
+
+    /// Whether `add` would evict a channel.
+    var isFull: Bool { channels.count == Self.countMax }
+
+    func contains(_ id: [UInt8]) -> Bool { channels.contains { $0.id == id } }
+
+    mutating func add(_ id: [UInt8], isServed: Bool) {
+        remove(id)
+        if isFull { channels.remove(at: 1) }
+        channels.append(Channel(id: id, isServed: isServed))
+    }
+
+    mutating func remove(_ id: [UInt8]) { channels.removeAll { $0.id == id } }
+
+    /// Records whether APNs has the channel. Returns whether that is a change.
+    mutating func note(_ id: [UInt8], isServed: Bool) -> Bool {
+        guard let place = channels.firstIndex(where: { $0.id == id }), channels[place].isServed != isServed else {
+            return false
+        }
+        channels[place].isServed = isServed
+        return true
+    }
+
+    // MARK: Rows
+
+    /// The key of the row of former channels for a name's key.
+    package static func key(beside name: [UInt8]) -> [UInt8] { [mark] + name.dropFirst() }
+
+    /// The name's key for a row of former channels; nil for any other row.
+    package static func name(besideKey key: [UInt8]) -> [UInt8]? {
+        key.first == mark ? [Key.layoutVersion] + key.dropFirst() : nil
+    }
+
+    /// The stored form; nil when there is nothing to store.
+    var row: [UInt8]? {
+        guard !channels.isEmpty else { return nil }
+        var copy = self
+        return Coder.encode { copy.code(&$0) }
+    }
+
+    init() {}
+
+    /// Reads the stored form; nil when the bytes are malformed.
+    package init?(row bytes: [UInt8]) {
+        self.init()
+        guard Coder.decode(bytes, { code(&$0) }) else { return nil }
+    }
+
+    private mutating func code(_ coder: inout Coder) {
+        coder.version(Self.layoutVersion)
+        let blank = Channel(id: [], isServed: false)
+        coder.list(&channels, limit: Self.countMax, smallest: 3, prefix: .oneByte, blank: blank) { channel, coder in
+            coder.bytes(&channel.id, limit: ChannelEntry.channelIDBytesMax)
+            coder.require(!channel.id.isEmpty)
+            coder.field(&channel.isServed)
+        }
+    }
+}

@@ -1,0 +1,33 @@
+/// A device as the caller names it. Push-to-start and ordinary tokens belong to a device, and an activity is started
+/// once per device.
+package struct DeviceName: Hashable, Sendable {
+    /// Longest name of a user or a device in bytes.
+    package static let bytesMax = 128
+
+    /// Index of the app.
+    package var app: UInt16
+    /// The caller's name for the user; empty when not told.
+    package var user: [UInt8]
+    /// The caller's name for the device.
+    package var device: [UInt8]
+
+    /// Makes a name.
+    package init(app: UInt16, user: [UInt8], device: [UInt8]) {
+        self.app = app
+        self.user = user
+        self.device = device
+    }
+
+    /// A device without a name cannot be told from others.
+    var isNamed: Bool { !device.isEmpty }
+    var isShort: Bool { user.count <= Self.bytesMax && device.count <= Self.bytesMax }
+
+    /// Whether this name, as it came with an update token, fits a device. An app may leave out the user there.
+    func mayMean(_ other: DeviceName) -> Bool { device == other.device && (user.isEmpty || user == other.user) }
+}
+
+/// A user of an app, by which a start finds its devices.
+struct UserName: Hashable, Sendable {
+    var app: UInt16
+    var user: [UInt8]
+}

@@ -1,0 +1,62 @@
+import Delivery
+
+/// The state of an activity's start on one device. Raw values are on disk: never renumber.
+package enum StartState: UInt8, Hashable, Sendable {
+    /// The intent to send is stored, and the start is on its way to APNs.
+    case sending = 1
+    /// APNs accepted the start; the app has not yet registered the activity's update token.
+    case pending = 2
+    /// The answer was lost or the node was restarted meanwhile: it may have started. Not sent again.
+    case unknown = 3
+    /// The update token has come.
+    case joined = 4
+    /// APNs took it, and the activity follows a channel.
+    case channel = 5
+    /// APNs refused it, or it expired; the reason says why.
+    case refused = 6
+    /// The device had as many starts as it may have in an hour.
+    case limited = 7
+    /// No push-to-start token of the device for this attributes type.
+    case tokenless = 8
+    /// The user took the activity off the screen.
+    case dismissed = 9
+    /// The activity ended on the device.
+    case ended = 10
+    /// No update token came in time.
+    case overdue = 11
+
+    /// The state's name in the protocol and on the command line.
+    package var name: String {
+        switch self {
+        case .sending: "sending"
+        case .pending: "pending"
+        case .unknown: "unknown"
+        case .joined: "joined"
+        case .channel: "channel"
+        case .refused: "refused"
+        case .limited: "limited"
+        case .tokenless: "no-start-token"
+        case .dismissed: "dismissed"
+        case .ended: "ended"
+        case .overdue: "overdue"
+        }
+    }
+
+    /// Whether the app's update token is still awaited.
+    var awaitsToken: Bool { self == .pending || self == .unknown }
+    /// Whether the start certainly created no activity on the device.
+    var hasFailed: Bool { self == .refused || self == .limited || self == .tokenless }
+}
+
+/// The start of one instance of an activity on one device: there is never a second.
+struct DeviceStart: Hashable, Sendable {
+    var name: DeviceName
+    var instance: UInt32
+    var state: StartState
+    var sinceMilliseconds: Int64
+    var reason = ""
+    /// The push-to-start token used; nil if the start was not sent, and after a restart.
+    var destination: Destination?
+    /// Empty if the start was not sent, and after a restart.
+    var attributesType: [UInt8] = []
+}

@@ -1,0 +1,43 @@
+package import Codes
+package import Wire
+
+/// What the core finds worth logging. Holds no token and no payload.
+package enum Notice: Hashable, Sendable {
+    /// A batch could not be written; its events were refused and it is written again later.
+    case storeFailed(batch: UInt64)
+    /// A row of an adopted shard is unusable and was skipped. The shard's other rows were loaded.
+    indirect case rowLeftOut(shard: UInt16, Fault)
+    /// A channel was created at APNs.
+    case channelCreated(app: UInt16)
+    /// An unassigned channel at APNs was adopted for a pending create, because all of the app's channels are this
+    /// cluster's.
+    case channelAdopted(app: UInt16)
+    /// The answer to a create was lost, so APNs may now have a channel that no name uses.
+    case channelMayBeLeft(app: UInt16)
+    /// A channel is gone at APNs though nobody here deleted it; another is made for its name.
+    case channelLost(app: UInt16)
+    /// The channel of this name has a new ID, which apps must follow: the former one was gone at APNs.
+    case channelReplaced(Key)
+    /// A channel that this name had before is there again, and gets every event beside the one it has now.
+    case channelFound(Key)
+    /// The name has a channel again that it had before.
+    case channelRestored(Key)
+    /// APNs has channels that this cluster does not know; they are left alone.
+    case channelsUnknown(app: UInt16, count: Int)
+    /// APNs refused or could not be asked about a channel.
+    case channelTrouble(app: UInt16, reason: String)
+    /// A token was removed because APNs said that it is dead.
+    case tokenGone(app: UInt16, status: UInt16, reason: String)
+    /// A token is kept but not sent to any more: it is not of this app's environment or topic.
+    case tokenQuarantined(app: UInt16, fault: TokenFault, reason: String)
+    /// APNs reports most previously served tokens as dead. They are kept in case APNs is wrong.
+    case tokensDied(app: UInt16)
+    /// APNs accepted a token that it had refused, so other refused tokens are tried too.
+    case tokensRevived(app: UInt16)
+    /// An activity was started on a device, and its app has not registered the update token in time.
+    case startOverdue(app: UInt16, waitedMilliseconds: Int64)
+    /// A start was not sent because the device had as many in the last hour as it may have.
+    case startLimited(app: UInt16)
+    /// APNs refused an event on at least one destination for good.
+    case refused(app: UInt16, status: UInt16, reason: String)
+}

@@ -1,0 +1,65 @@
+package import Delivery
+package import Wire
+
+/// An input to `OwnerCore`. `origin` identifies the caller's connection and request, and is returned with every reply.
+/// Large cases are indirect, because an input is handed down through several layers.
+package enum OwnerInput: Sendable {
+    /// An event that has been authenticated, allowed, decoded and inspected.
+    indirect case publish(PublishInput)
+    /// One event for a channel and an activity: both take it or neither does, and one answer names both.
+    indirect case publishToBoth(channel: PublishInput, activity: PublishInput)
+    /// The most recent message of the key's name; `instance` nil asks for the newest.
+    case get(origin: UInt64, key: Key, instance: UInt32?)
+    /// What became of an event. Without a key all names of this owner are searched, which takes milliseconds on a
+    /// large node. Without an instance the latest event with that ID is meant.
+    case status(origin: UInt64, eventID: [UInt8], key: Key?, instance: UInt32? = nil)
+    /// A token follows an activity from now on.
+    indirect case register(RegisterInput)
+    /// A token follows no activity any more; `end` is what the app says of the activity on that device.
+    indirect case unregister(RegisterInput, end: ActivityEnd?)
+    /// A push-to-start or ordinary token belongs to a device from now on. For the owner of the registry.
+    indirect case registerDevice(DeviceTokenInput)
+    /// Removes a push-to-start or ordinary token. For the owner of the registry.
+    indirect case unregisterDevice(DeviceTokenInput)
+    /// APNs refused a token of a device at another node; nil: it is dead. For the owner of the registry.
+    case deviceTokenRefused(Destination, TokenFault?)
+    /// APNs accepted another node's push for a device token. For the owner of the registry.
+    case deviceTokenUsed(Destination)
+    /// Asks for an activity's tokens and starts.
+    case showActivity(origin: UInt64, key: Key)
+    /// Deletes the record, tokens and starts of the key's name.
+    case forget(origin: UInt64, key: Key)
+    /// The catalogue's entry for this channel; nil if it was removed. Sent for every channel at start-up and on every
+    /// change.
+    indirect case channelChanged(key: Key, ChannelEntry?)
+    /// The rows of one shard are committed up to this batch.
+    case committed(shard: UInt16, upTo: UInt64)
+    /// This batch and later ones could not be written locally. Events are refused until `storeRecovered`. The caller
+    /// must write the rows again and then report their commit.
+    case storeFailed(batch: UInt64)
+    /// The disk takes writes again.
+    case storeRecovered
+    /// Reports from lanes.
+    case report([LaneReport])
+    /// Time has passed.
+    case tick
+}
+
+extension OwnerCore {
+    /// The caller of a request, and the one or two shards that it is about.
+    package func subject(of input: OwnerInput) -> (origin: UInt64, first: UInt16, second: UInt16?)? {
+        switch input {
+        case .publish(let event): (event.origin, shard(of: event.key), nil)
+        case .publishToBoth(let channel, let activity):
+            (channel.origin, shard(of: channel.key), shard(of: activity.key))
+        case .register(let input), .unregister(let input, _): (input.origin, shard(of: input.key), nil)
+        case .registerDevice(let input), .unregisterDevice(let input): (input.origin, Shard.registry, nil)
+        case .get(let origin, let key, _), .showActivity(let origin, let key), .forget(let origin, let key):
+            (origin, shard(of: key), nil)
+        case .status(let origin, _, let key, _): key.map { (origin, shard(of: $0), nil) }
+        case .deviceTokenRefused, .deviceTokenUsed, .channelChanged, .committed, .storeFailed, .storeRecovered,
+            .report, .tick:
+            nil
+        }
+    }
+}

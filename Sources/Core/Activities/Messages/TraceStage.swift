@@ -1,0 +1,18 @@
+package import Delivery
+
+/// A step of an event that the core sees. The gateway tells the Ingest and Route steps, and the acknowledgement ends
+/// Replicate.
+package enum TraceStage: Hashable, Sendable {
+    /// The event became the latest record of the key that has this ticket.
+    case accepted(Record, ticket: UInt64)
+    /// The event was released to the lanes.
+    case admitted
+    /// The event was released to the lanes after being deferred for this reason.
+    case admittedAfter(Deferral)
+    /// The event leaves with a later stamp than it was accepted with.
+    case restamped
+    /// A lane could not deliver the event and tries again.
+    case retried(reason: String)
+    /// The event has its outcome.
+    case settled(EventOutcome)
+}

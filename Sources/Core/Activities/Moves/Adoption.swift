@@ -1,0 +1,31 @@
+package import Wire
+
+/// A shard that this node begins to serve, with its stored rows.
+package struct Adoption: Sendable {
+    /// 0…4096; 4096 is the registry.
+    package var shard: UInt16
+    /// Ownership epoch: goes into the versions of its names.
+    package var epoch: UInt64
+    /// How many copies an acknowledged event of the shard has.
+    package var copies: Int
+    /// Every row of its table that has a value and was not read ahead, in any order.
+    package var rows: [RowContent]
+    /// Whether another node, or an earlier run of this one, owned the shard. Records sent within the last minute are
+    /// then resent quietly, because the former owner may have sent an older message after them.
+    package var isReassertion: Bool
+    /// Whether newer states may have been lost. Devices may show those, so the surviving records are not sent again.
+    package var isPartial: Bool
+
+    /// Makes an adoption.
+    package init(
+        shard: UInt16, epoch: UInt64, copies: Int = 1, rows: [RowContent],
+        isReassertion: Bool = false, isPartial: Bool = false
+    ) {
+        self.shard = shard
+        self.epoch = epoch
+        self.copies = copies
+        self.rows = rows
+        self.isReassertion = isReassertion
+        self.isPartial = isPartial
+    }
+}

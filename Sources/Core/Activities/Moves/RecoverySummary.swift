@@ -1,0 +1,46 @@
+/// What a node found when it started or took shards over.
+package struct RecoverySummary: Hashable, Sendable {
+    /// Shards that were adopted.
+    package var shards = 0
+    /// Names with a record.
+    package var records = 0
+    /// Records whose newest event was not settled and is sent again.
+    package var unsettled = 0
+    /// Settled records that are sent again quietly, because another owner sent them within the last minute.
+    package var reasserted = 0
+    /// Unsettled records that lose their alert, also beside the newest, because it may have rung.
+    package var quieted = 0
+    /// Important events that waited beside a newer one.
+    package var importants = 0
+    /// Push-to-start events that may have been sent and are not sent again.
+    package var startsUnknown = 0
+    /// Starts on devices that are remembered.
+    package var starts = 0
+    /// Tokens in quarantine.
+    package var tokensQuarantined = 0
+    /// Registered tokens.
+    package var tokens = 0
+    /// Tokens that were registered and had not yet been sent the state.
+    package var tokensBehind = 0
+    /// Rows that could not be read.
+    package var rowsUnreadable = 0
+
+    /// All zero.
+    package init() {}
+
+    /// Adds what another adoption found.
+    package mutating func add(_ other: RecoverySummary) {
+        shards += other.shards
+        records += other.records
+        unsettled += other.unsettled
+        reasserted += other.reasserted
+        quieted += other.quieted
+        importants += other.importants
+        startsUnknown += other.startsUnknown
+        starts += other.starts
+        tokensQuarantined += other.tokensQuarantined
+        tokens += other.tokens
+        tokensBehind += other.tokensBehind
+        rowsUnreadable += other.rowsUnreadable
+    }
+}

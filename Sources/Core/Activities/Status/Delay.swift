@@ -1,0 +1,50 @@
+package import Delivery
+
+/// Why a name's newest state has not yet reached its devices.
+package enum Delay: Hashable, Sendable {
+    /// The name waits for a budget, or for the time that its producer set.
+    case budget(Deferral)
+    /// The event is withheld, because its producer has lost the right to publish it.
+    case rights
+    /// A start waits for the registry, or for the trial of tokens that APNs had refused.
+    case devices
+    /// The name is about to be released.
+    case turn
+    /// This node has no lease, and so may not send.
+    case lease
+    /// The disk takes no writes.
+    case disk
+    /// Too few replicas have stored the record yet.
+    case copies
+    /// The name's shard is moving to another node.
+    case move
+    /// The lanes have no room for more.
+    case lanes
+    /// APNs cannot be reached, or wants to be asked again later.
+    case apns
+    /// The name waits for a channel, because APNs does not know the one that it had.
+    case channel
+    /// APNs has not answered yet.
+    case answer
+
+    /// The name of the delay in output documents.
+    package var name: String {
+        switch self {
+        case .budget(.key): "key-interval"
+        case .budget(.channel): "channel-budget"
+        case .budget(.app): "app-budget"
+        case .budget(.notBefore): "not-before"
+        case .rights: "withheld"
+        case .devices: "start-tokens"
+        case .turn: "turn"
+        case .lease: "no-lease"
+        case .disk: "disk"
+        case .copies: "copies"
+        case .move: "shard-moves"
+        case .lanes: "lanes-full"
+        case .apns: "apns-trouble"
+        case .channel: "no-channel"
+        case .answer: "apns-answer"
+        }
+    }
+}

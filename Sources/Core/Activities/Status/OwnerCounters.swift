@@ -1,0 +1,62 @@
+/// Counts since the node started, for metrics.
+package struct OwnerCounters: Hashable, Sendable {
+    /// Events accepted into memory.
+    package var accepted: UInt64 = 0
+    /// Events whose ID was seen before.
+    package var repeated: UInt64 = 0
+    /// Requests refused, of all kinds.
+    package var refused: UInt64 = 0
+    /// Requests refused because a bound was reached; part of `refused`.
+    package var overloaded: UInt64 = 0
+    /// Events replaced by a newer one before they left the core.
+    package var conflated: UInt64 = 0
+    /// Records released by Admit.
+    package var released: UInt64 = 0
+    /// Releases that had to wait for the disk.
+    package var pinned: UInt64 = 0
+    /// Destinations offered to lanes.
+    package var offered: UInt64 = 0
+    /// Fresh stamps given to old records.
+    package var restamped: UInt64 = 0
+    /// Reports from lanes.
+    package var reports: UInt64 = 0
+    /// Reports that fitted no event in flight.
+    package var reportsUnmatched: UInt64 = 0
+    /// Events no longer tracked because their name had too many in flight.
+    package var followingDropped: UInt64 = 0
+    /// Receipts that were left out because too many unsettled events moved in one turn.
+    package var receiptsLost: UInt64 = 0
+    /// Tokens removed because APNs said that they are dead.
+    package var tokensGone: UInt64 = 0
+    /// Tokens removed after 410 `Unregistered`; part of `tokensGone`.
+    package var tokensUnregistered: UInt64 = 0
+    /// Tokens removed after 410 `ExpiredToken`; part of `tokensGone`.
+    package var tokensExpired: UInt64 = 0
+    /// Tokens put into quarantine because they belong to the other environment or are no tokens.
+    package var tokensWrongEnvironment: UInt64 = 0
+    /// Tokens put into quarantine because they belong to another app.
+    package var tokensWrongTopic: UInt64 = 0
+    /// Tokens that APNs had refused and took again.
+    package var tokensRevived: UInt64 = 0
+    /// Tokens replaced by a new one of the same device.
+    package var tokensReplaced: UInt64 = 0
+    /// Push-to-starts handed to lanes.
+    package var startsSent: UInt64 = 0
+    /// Starts that were not sent because the device had as many as it may have.
+    package var startsLimited: UInt64 = 0
+    /// Starts for whose activity no update token came in time.
+    package var startsOverdue: UInt64 = 0
+    /// Starts sent and overdue by app and attributes type, counting only starts that expect an update token.
+    package var startsByType = StartTally()
+    /// Alerts sent to ordinary tokens because the activity could not be started.
+    package var fallbacks: UInt64 = 0
+    /// Starts and dismissals dropped because a limit was reached.
+    package var startsDropped: UInt64 = 0
+    /// Batches that could not be written.
+    package var storeFailures: UInt64 = 0
+    /// Ended names forgotten after their time.
+    package var forgotten: UInt64 = 0
+
+    /// All zero.
+    package init() {}
+}

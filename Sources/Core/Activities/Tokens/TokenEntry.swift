@@ -1,0 +1,104 @@
+import CoreTypes
+import Delivery
+import Wire
+
+/// A registered update token. Its destination points into its stored row, from which it also reads its user, its device
+/// and its time.
+final class TokenEntry: Follower {
+    /// What the row does not say. The tokens of a producer share one, and a token copies it to make a change.
+    final class Notes {
+        struct Fields {
+            let producer: [UInt8]
+            /// Set once the token has been registered again.
+            var followsSinceMilliseconds: Int64?
+            var disputedSequence: UInt64 = 0
+            var doubt: TokenDoubt?
+
+            var arePlain: Bool { followsSinceMilliseconds == nil && disputedSequence == 0 && doubt == nil }
+        }
+
+        let fields: Fields
+        /// The shared notes that these are a changed copy of.
+        let original: Notes?
+
+        init(_ fields: Fields, original: Notes? = nil) { (self.fields, self.original) = (fields, original) }
+    }
+
+    /// A name and its tokens hold each other until `TokenTable` parts them.
+    let name: Name
+    private var notes: Notes
+
+    /// `destination` must lie in the token's row (`Destination.moved(into:)`).
+    init(_ destination: Destination, instance: UInt32, of name: Name, notes: Notes) {
+        self.name = name
+        self.notes = notes
+        super.init(destination, instance: instance, since: name.offerCount)
+    }
+
+    /// The row as the shard's table has it.
+    var stored: RowContent {
+        RowContent(kind: StoredKind.token.rawValue, bytes: destination.storage, keyCount: destination.place.upperBound)
+    }
+
+    /// The row's fields. Each call decodes them.
+    var row: TokenRow {
+        guard var row = TokenRow(stored) else { preconditionFailure("a token is made of a row that can be read") }
+        row.producer = producer
+        return row
+    }
+
+    /// When the token was last registered, and when first.
+    var registeredAtMilliseconds: Int64 { row.registeredAtMilliseconds }
+    var followsSinceMilliseconds: Int64 { notes.fields.followsSinceMilliseconds ?? registeredAtMilliseconds }
+
+    /// The producer that registered the token; empty after a take-over.
+    var producer: [UInt8] { notes.fields.producer }
+
+    var owner: TokenOwner {
+        let row = row
+        return TokenOwner(name: name, instance: row.instance, user: row.user, device: row.device)
+    }
+
+    /// Whether APNs has accepted a push for the token.
+    var wasServed: Bool { registrant == 0 }
+
+    func setServed(_ wasServed: Bool) { registrant = wasServed ? 0 : StartTime.number(of: producer) }
+
+    /// Renews the registration, which overrides APNs reports that the token was dead at an earlier time.
+    func renew(now: Moment) {
+        var row = row
+        note { ($0.followsSinceMilliseconds, $0.disputedSequence) = (followsSinceMilliseconds, 0) }
+        row.registeredAtMilliseconds = max(row.registeredAtMilliseconds, now.wallMilliseconds)
+        destination = destination.moved(into: row.stored(key: stored.key))
+    }
+
+    // MARK: What few tokens have
+
+    /// The newest version when APNs first called the token dead as of a time before its registration; 0: it has not.
+    var disputedSequence: UInt64 {
+        get { notes.fields.disputedSequence }
+        set { note { $0.disputedSequence = newValue } }
+    }
+
+    /// The earlier refusal, while the token is on trial.
+    var doubt: TokenDoubt? {
+        get { notes.fields.doubt }
+        set { note { $0.doubt = newValue } }
+    }
+
+    private func note(_ change: (inout Notes.Fields) -> Void) {
+        var fields = notes.fields
+        change(&fields)
+        let shared = notes.original ?? notes
+        // All tokens of an app may be on trial at once, so those that pass give the memory back.
+        notes = fields.arePlain ? shared : Notes(fields, original: shared)
+    }
+}
+
+/// The device that a token of an instance belongs to: a new token of the same device replaces it.
+struct TokenOwner: Hashable {
+    var name: Name
+    var instance: UInt32
+    var user: [UInt8]
+    var device: [UInt8]
+}

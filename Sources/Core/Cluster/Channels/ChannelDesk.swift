@@ -1,0 +1,128 @@
+import Activities
+import Codes
+import Delivery
+import Wire
+
+/// Runs the channel catalogue on the coordinator. The catalogue's rows are written through the log, and the replies and
+/// APNs requests that follow a row are held until that row is applied.
+struct ChannelDesk {
+    private struct Held: Sendable {
+        var index: UInt64
+        var effect: NodeEffect
+    }
+
+    private var settings: OwnerSettings
+    private var catalogue: ChannelCatalogue?
+    private var held = FIFO<Held>()
+    private var lastIndex: UInt64 = 0
+    /// Carried from one catalogue to the next, so that a late APNs answer is not matched to a newer request.
+    private var lastIntent: UInt64 = 0
+    /// Set when the log rejected a row: the catalogue is rebuilt once this index is applied.
+    private var resumesAt: UInt64?
+
+    init(settings: OwnerSettings) { self.settings = settings }
+
+    /// Apps were added or changed.
+    mutating func use(_ new: OwnerSettings) {
+        settings = new
+        catalogue?.use(new)
+    }
+
+    @inline(__always) var nextDeadline: Int64? { catalogue?.nextDeadline }
+    /// Requests of the current catalogue to create a channel that APNs never answered.
+    var unansweredCreates: Int { catalogue?.unansweredCreates.values.reduce(0, +) ?? 0 }
+
+    /// Builds the catalogue from the log's rows and resumes their unfinished operations.
+    mutating func lead(_ rows: [[UInt8]: [UInt8]], appIndex: [String: UInt16]) {
+        let catalogue = ChannelCatalogue(settings: settings, lastIntent: lastIntent)
+        held = FIFO()
+        resumesAt = nil
+        // What an earlier term proposed is applied by now or was cut from the log, so nothing may wait for it.
+        lastIndex = 0
+        for (name, value) in rows.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
+            guard let key = Key(nameBytes: name) else { continue }
+            let former = rows[FormerChannels.key(beside: name)].flatMap { FormerChannels(row: $0) }
+            guard let app = appIndex[key.app], let entry = ChannelEntry(row: value, app: app) else {
+                if let id = ChannelEntry(row: value, app: 0)?.channelID { catalogue.unloaded[id] = key }
+                for channel in former?.channels ?? [] { catalogue.unloaded[channel.id] = key }
+                continue
+            }
+            catalogue.restore(key, entry)
+            if let former { catalogue.restore(key, former) }
+        }
+        for (name, app) in appIndex { catalogue.storedScopes[app] = rows[ChannelScope.key(app: name)] }
+        _ = catalogue.finishRestore()
+        self.catalogue = catalogue
+    }
+
+    /// Discards the catalogue and tells waiting callers to retry with the next coordinator.
+    mutating func stepDown(into effects: inout [NodeEffect]) {
+        // What the catalogue wanted before is dropped, since it may depend on rows that were never proposed.
+        _ = takeWanted()
+        catalogue?.reset()
+        lastIntent = catalogue?.lastIntent ?? lastIntent
+        for case .answer(let origin, let reply) in takeWanted() { effects.append(.reply(origin: origin, reply)) }
+        for item in held.all {
+            if case .reply(let origin, _) = item.effect { effects.append(Self.moved(origin)) }
+        }
+        catalogue = nil
+        held = FIFO()
+        resumesAt = nil
+    }
+
+    /// Stops after the log rejected a row. The held effects and `rest` are dropped, since they may depend on that row.
+    /// The catalogue is rebuilt once the log is applied up to `index`; doing so earlier would miss rows that are
+    /// proposed but not yet applied.
+    mutating func pause(
+        untilApplied index: UInt64, dropping rest: some Sequence<ChannelCatalogue.Effect>,
+        into effects: inout [NodeEffect]
+    ) {
+        stepDown(into: &effects)
+        for case .answer(let origin, _) in rest { effects.append(Self.moved(origin)) }
+        resumesAt = index
+    }
+
+    /// Whether a paused catalogue can be rebuilt now.
+    func resumes(applied: UInt64) -> Bool { resumesAt.map { $0 <= applied } ?? false }
+
+    static func moved(_ origin: UInt64) -> NodeEffect {
+        .reply(
+            origin: origin,
+            .refused(Fault(.shardMoves, "the coordinator has changed"), retryMilliseconds: 500))
+    }
+
+    /// Takes a request; false when this node does not coordinate.
+    func handle(_ input: ChannelInput, now: Moment) -> Bool {
+        guard catalogue != nil else { return false }
+        catalogue?.wallMilliseconds = now.wallMilliseconds
+        catalogue?.handle(input, now: now.bootMilliseconds)
+        return true
+    }
+
+    /// Starts what is due.
+    @inline(__always) func advance(now: Int64, isLeading: Bool) {
+        guard isLeading else { return }
+        catalogue?.advance(now: now)
+    }
+
+    func takeWanted() -> [ChannelCatalogue.Effect] { catalogue?.takeEffects() ?? [] }
+
+    /// Records the log index of a proposed row; later effects are held until it is applied.
+    mutating func proposed(_ index: UInt64) { lastIndex = max(lastIndex, index) }
+
+    /// Lets the effect out once everything proposed so far is applied.
+    mutating func after(_ effect: NodeEffect, applied: UInt64, into effects: inout [NodeEffect]) {
+        if lastIndex <= applied, held.isEmpty {
+            effects.append(effect)
+        } else {
+            held.append(Held(index: lastIndex, effect: effect))
+        }
+    }
+
+    mutating func applied(upTo index: UInt64, into effects: inout [NodeEffect]) {
+        while let first = held.first, first.index <= index {
+            effects.append(first.effect)
+            held.removeFirst()
+        }
+    }
+}

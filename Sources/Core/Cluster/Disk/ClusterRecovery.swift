@@ -1,0 +1,118 @@
+package import Codes
+import Consensus
+import Coordination
+package import CoreTypes
+import Wire
+
+/// Lets a cluster go on from the disk of one node when most voters are lost for ever: this node becomes the only voter,
+/// and the others join it again.
+///
+/// The log restarts with a snapshot whose term and index are far beyond its old end. An earlier coordinator steps down
+/// when it sees that term, and nodes with entries that this node lacks replace them with the snapshot. No shard is
+/// served until an operator has accepted its loss, so that no stale state is sent again.
+///
+/// Recovering two nodes of one cluster by mistake creates two live logs. The size of each jump depends on the node's
+/// unique member number, so one log is ahead in terms, indexes and epochs alike, and replaces the other as soon as the
+/// nodes meet.
+package struct ClusterRecovery: Sendable {
+    /// The size of one leap. The node's member number decides how many leaps it makes.
+    static let termsSkipped: UInt64 = 1_000
+    static let entriesSkipped: UInt64 = 1_000_000
+    static let epochsSkipped: UInt64 = Placement.recoveryEpochs
+    /// Keeps the skipped epochs within `Placement.epochLeapMax`.
+    private static let leapsMax: UInt64 = 1_000
+
+    /// A summary of the stored log, and the writes that recover the cluster from it.
+    package struct Plan: Hashable, Sendable {
+        /// The cluster's name.
+        package var cluster: String
+        /// The term of the last entry. Of several disks, the one with the highest term, then index, is the most up to
+        /// date.
+        package var term: UInt64
+        /// Index of the last entry.
+        package var index: UInt64
+        /// Names of the voters before the recovery.
+        package var voters: [String]
+        /// Names of all members.
+        package var members: [String]
+        /// Shards of which this node has a copy.
+        package var copies: Int
+        /// Rows that make this node the only voter.
+        package var writes: [StoreWrite]
+    }
+
+    private var record: NodeIdentity?
+    private var charter: Charter?
+    private var log = StoredLog()
+    /// Why this program must not write into the directory.
+    private var obstacle: Fault?
+
+    /// Nothing is read yet.
+    package init() {}
+
+    /// Takes one stored row; in any order.
+    package mutating func restore(kind: UInt8, key: [UInt8], value: [UInt8]) {
+        guard let known = StoredKind(rawValue: kind) else {
+            obstacle = StoredLayout.unknown("kind \(kind)")
+            return
+        }
+        var isRead = true
+        switch known {
+        case .node:
+            record = NodeIdentity(row: value)
+            isRead = record != nil
+        case .charter:
+            charter = try? Charter.decode(value).get()
+            isRead = charter != nil
+        case .consensus, .logEntry, .logSnapshot: isRead = log.restore(kind: known, key: key, value: value)
+        default: return
+        }
+        obstacle = obstacle ?? StoredLayout.obstacle(known, key: key, value: value, isRead: isRead)
+    }
+
+    /// Plans the recovery. Throws when the disk holds no usable cluster state, or data that this version cannot read.
+    package func plan() throws(Fault) -> Plan {
+        if let obstacle { throw obstacle }
+        guard var record, let charter else { throw Fault(.nothingToRecover, "the node never joined a cluster") }
+        let found = log.found()
+        var voters = found.snapshot?.voters ?? VoterSet(voters: charter.voters.map(\.id))
+        var state = ClusterState()
+        if let snapshot = found.snapshot {
+            guard let read = ClusterState(bytes: snapshot.state) else {
+                throw Fault(.nothingToRecover, "the node's Raft snapshot is unreadable")
+            }
+            state = read
+        }
+        // Apply all entries: they may have been committed without this node knowing.
+        for entry in found.log.slice(from: found.log.baseIndex + 1, countMax: .max, bytesMax: .max) {
+            if entry.kind == .command { _ = state.apply(entry.payload) }
+            if entry.kind == .voters, case .success(let set) = VoterSet.decode(entry.payload) { voters = set }
+        }
+        guard state.members[record.id]?.isRemoved == false, state.placement.version > 0 else {
+            throw Fault(.nothingToRecover, "the node's Raft log does not list it as a member")
+        }
+        func name(_ id: NodeID) -> String {
+            state.members[id]?.member.name ?? charter.voters.first { $0.id == id }?.name ?? "\(id)"
+        }
+        var writes = Self.writes(found, state, record.id)
+        // The operator has chosen this directory, although the node had been told not to trust it.
+        if record.kept.generation == 0 {
+            record.keep()
+            writes.append(record.write)
+        }
+        return Plan(
+            cluster: charter.name, term: found.log.lastTerm, index: found.log.lastIndex,
+            voters: voters.voters.map(name), members: state.present.map(\.member.name),
+            copies: state.placement.replicated(on: record.id).count, writes: writes)
+    }
+
+    private static func writes(_ found: StoredLog.Found, _ state: ClusterState, _ me: NodeID) -> [StoreWrite] {
+        var state = state
+        let leap = UInt64(state.members[me]?.number ?? 0) % leapsMax + 1
+        state.doubtCopies(skipping: leap * epochsSkipped)
+        let others = state.present.map(\.member.id).filter { $0 != me }
+        return found.replacement(
+            skippingTerms: leap * termsSkipped, entries: leap * entriesSkipped,
+            voters: VoterSet(voters: [me], learners: others), state: state.encode())
+    }
+}

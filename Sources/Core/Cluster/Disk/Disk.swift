@@ -1,0 +1,185 @@
+import CoreTypes
+import Delivery
+
+/// Orders the node's writes and holds the effects that must wait for them. The rows of a turn are one batch, batches
+/// are written in order, and a failed batch is written again before anything newer.
+///
+/// While the disk takes no writes, only the newest value of each row and a limited number of messages are kept. Further
+/// messages are dropped, since peers repeat unanswered requests.
+struct Disk: Sendable {
+    private struct Held: Sendable {
+        var batch: UInt64
+        var effect: NodeEffect
+    }
+
+    /// Most messages that are held while the disk takes no writes.
+    private static let heldMax = 1_024
+    /// Bytes of waiting rows above which the node ignores replication messages that need a write.
+    private static let waitingBytesMax = 32 << 20
+    /// How often to check for a hanging batch, in milliseconds. Each check adds at most this much to `waited`, because
+    /// a longer gap may mean that the process itself was paused.
+    private static let lookMilliseconds: Int64 = 500
+    /// How many times the delay between retries may double.
+    private static let patienceMax = 2
+
+    /// Number of the batch that takes rows now.
+    private(set) var openBatch: UInt64 = 1
+    /// All batches up to this one are durable.
+    private(set) var durableBatch: UInt64 = 0
+    private var open: [StoreWrite] = []
+    /// Whether the rows from `waiting` were moved into the open batch.
+    private var openHoldsWaiting = false
+    /// A batch has failed and its rows have not been resubmitted. Only the batch with all those rows is flagged as a
+    /// retry, which makes the store accept batches again. Rows that merely waited behind a slow batch go in an ordinary
+    /// one.
+    private var hasLost = false
+    private var underWay: [(batch: UInt64, writes: [StoreWrite])] = []
+    private var held = FIFO<Held>()
+    private var marks: [(batch: UInt64, mark: UInt64)] = []
+    private var waiting = WaitingRows()
+    /// The batch in flight that contains the rows from `waiting`.
+    private var retryBatch: UInt64?
+    private(set) var retryAt: Int64?
+    private var failures = 0
+    /// How long the oldest batch has been in flight, in milliseconds, as of `lookedAt`.
+    private(set) var waited: Int64 = 0
+    private var lookedAt = Int64.min
+    private(set) var isHanging = false
+    private let retryMilliseconds: Int64
+    private let hangMilliseconds: Int64
+    /// The fault `retryLacksRows`.
+    private let isCareless: Bool
+
+    init(retryMilliseconds: Int64, hangMilliseconds: Int64, isCareless: Bool = false) {
+        self.retryMilliseconds = retryMilliseconds
+        self.hangMilliseconds = hangMilliseconds
+        self.isCareless = isCareless
+    }
+
+    /// Whether a write hangs, or rows delayed by a failure or a hang are not durable yet.
+    var isInTrouble: Bool { isHanging || !waiting.isEmpty || openHoldsWaiting || retryBatch != nil }
+    /// Whether so many rows are waiting that the node should accept no more from peers.
+    var isCongested: Bool { waiting.byteCount > Self.waitingBytesMax }
+    /// Effects that wait.
+    var heldCount: Int { held.count }
+    /// The last batch that holds anything written so far. It is not the number before the open batch's, which may have
+    /// been skipped and would never become durable.
+    private var lastBatch: UInt64 { open.isEmpty && waiting.isEmpty ? lastSubmitted : openBatch }
+    private var lastSubmitted: UInt64 { underWay.last?.batch ?? durableBatch }
+
+    /// When `retry` or `look` is due, in milliseconds since boot.
+    var nextDeadline: Int64? {
+        if isHanging { return nil }
+        if let retryAt, mayRetry { return retryAt }
+        return underWay.isEmpty || lookedAt == .min ? nil : lookedAt + Self.lookMilliseconds
+    }
+
+    /// After a failure, the retry waits for batches in flight: they may fail too, and it must include their rows.
+    private var mayRetry: Bool { !isHanging && (!hasLost || underWay.isEmpty || isCareless) }
+
+    /// Advances the number of the open batch. Numbers may be skipped but are never reused.
+    mutating func open(batch: UInt64) { openBatch = max(openBatch, batch) }
+
+    /// Adds rows to the open batch.
+    mutating func write(_ writes: [StoreWrite]) {
+        if open.isEmpty { open = writes } else { open += writes }
+    }
+
+    /// Notes that everything consensus saved up to `mark` lies in the open batch or before it.
+    mutating func note(mark: UInt64) {
+        // All rows not yet submitted will go in one batch, so only the newest of their marks is needed.
+        while let last = marks.last, last.batch > lastSubmitted { marks.removeLast() }
+        marks.append((lastBatch, mark))
+    }
+
+    /// Lets an effect out once everything written so far is durable.
+    mutating func after(_ effect: NodeEffect, into effects: inout [NodeEffect]) {
+        let batch = lastBatch
+        if batch <= durableBatch, heldCount == 0 {
+            effects.append(effect)
+        } else if !isInTrouble || heldCount < Self.heldMax {
+            held.append(Held(batch: batch, effect: effect))
+        }
+    }
+
+    /// Closes the open batch. A batch that waits to be written again holds older values of the same rows: nothing may
+    /// overtake it.
+    mutating func close(into effects: inout [NodeEffect]) {
+        guard !open.isEmpty else { return }
+        let writes = open
+        open = []
+        defer { openBatch += 1 }
+        guard retryAt == nil, !isHanging else { return waiting.add(writes) }
+        effects.append(.store(batch: openBatch, writes: writes, isRetry: openHoldsWaiting && (hasLost || isCareless)))
+        if openHoldsWaiting {
+            retryBatch = openBatch
+            hasLost = false
+        }
+        openHoldsWaiting = false
+        underWay.append((openBatch, writes))
+    }
+
+    /// Records that all batches up to `batch` are durable and releases their effects. Returns false if that is not new.
+    mutating func stored(upTo batch: UInt64, now: Int64, into effects: inout [NodeEffect]) -> Bool {
+        guard let last = underWay.last(where: { $0.batch <= batch })?.batch, last > durableBatch else { return false }
+        underWay.removeAll { $0.batch <= last }
+        durableBatch = last
+        waited = 0
+        if isHanging {
+            isHanging = false
+            if !waiting.isEmpty { retryAt = now }
+        }
+        if let retryBatch, retryBatch <= last { self.retryBatch = nil }
+        if !isInTrouble { failures = 0 }
+        while let next = held.first, next.batch <= durableBatch {
+            effects.append(next.effect)
+            held.removeFirst()
+        }
+        return true
+    }
+
+    /// The highest consensus mark that has become durable since the last call.
+    mutating func takeMark() -> UInt64? {
+        let done = marks.prefix { $0.batch <= durableBatch }
+        guard let mark = done.last?.mark else { return nil }
+        marks.removeFirst(done.count)
+        return mark
+    }
+
+    /// Queues the rows of a failed batch, and of all later ones, for a retry. Returns false if none was in flight.
+    mutating func failed(_ batch: UInt64, now: Int64) -> Bool {
+        let given = underWay.filter { $0.batch >= batch }
+        guard !given.isEmpty else { return false }
+        underWay.removeAll { $0.batch >= batch }
+        waiting.add(earlier: given.flatMap(\.writes))
+        retryBatch = nil
+        hasLost = true
+        if underWay.isEmpty {
+            waited = 0
+            isHanging = false
+        }
+        retryAt = now + retryMilliseconds << Int64(min(failures, Self.patienceMax))
+        failures += 1
+        return true
+    }
+
+    /// When a retry is due, merges the waiting rows into the open batch, whose newer values win.
+    mutating func retry(now: Int64) {
+        guard let retryAt, retryAt <= now, mayRetry else { return }
+        waiting.add(open)
+        open = waiting.writes
+        waiting = WaitingRows()
+        self.retryAt = nil
+        openHoldsWaiting = true
+    }
+
+    /// Checks whether the oldest batch has been in flight for too long. Returns true when it first counts as hanging.
+    mutating func look(now: Int64) -> Bool {
+        defer { lookedAt = now }
+        guard !underWay.isEmpty, !isHanging, lookedAt != .min else { return false }
+        waited += min(max(0, now - lookedAt), Self.lookMilliseconds)
+        guard waited >= hangMilliseconds else { return false }
+        isHanging = true
+        return true
+    }
+}

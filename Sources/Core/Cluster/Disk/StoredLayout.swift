@@ -1,0 +1,48 @@
+import Codes
+import Consensus
+import Coordination
+import CoreTypes
+import Replication
+
+/// One version number for the format of everything that a node stores.
+///
+/// Raise `number` when you change a row's format or the store's tables, or add a kind of row; `StoredLayoutTests` says
+/// when. The store writes it into the file, and a program that knows only lower numbers refuses to start on that file.
+/// The versions inside rows let nodes read each other's rows during an upgrade.
+package enum StoredLayout {
+    /// The layout that this program writes. It adds the store's table `gaps` and `UnrungRow` to 4.
+    package static let number = 5
+    /// The lowest layout that it reads: that of the first builds of 0.2. A release must read that of the one before.
+    package static let oldest = 4
+
+    /// Kinds of rows without which a node cannot start. They bear no checksum of their own: the store checks them.
+    package static let vitalKinds = [StoredKind.node.rawValue, StoredKind.charter.rawValue]
+
+    /// The fault that stops start-up when a row is intact but this program does not understand it, since continuing
+    /// would delete or overwrite the row. Nil if the row is understood or is corrupt.
+    ///
+    /// `isRead` means that the row was decoded, except for the cluster state inside a snapshot of the coordinator's
+    /// log.
+    static func obstacle(_ kind: StoredKind, key: [UInt8], value: [UInt8], isRead: Bool) -> Fault? {
+        guard !isRead else {
+            guard kind == .logSnapshot, let snapshot = ConsensusRows.readSnapshot(key: key, value: value) else {
+                return nil
+            }
+            return isUnderstood(state: snapshot.state) ? nil : unknown("kind \(kind)")
+        }
+        switch kind {
+        // The store has already verified that these rows are intact.
+        case .node, .charter: return unknown("kind \(kind)")
+        default: return StoredShard.isWhole(value, key: key) ? unknown("kind \(kind)") : nil
+        }
+    }
+
+    static func unknown(_ row: String) -> Fault {
+        Fault(.storageNewer, "a stored row of \(row) has a format that this version cannot read")
+    }
+
+    /// Whether this program knows the form of a snapshot's state.
+    private static func isUnderstood(state: [UInt8]) -> Bool {
+        state.first.map { $0 == ClusterState.layoutVersion } ?? true
+    }
+}

@@ -1,0 +1,47 @@
+import CoreTypes
+import Membership
+
+/// Rows that wait until the disk takes writes again. Only the newest value of each is kept, to limit memory.
+struct WaitingRows: Sendable {
+    private struct Place: Hashable, Sendable {
+        var kind: StoredKind
+        var key: [UInt8]
+    }
+
+    private var places: [Place: Int] = [:]
+    /// The order is irrelevant, since the rows become durable together.
+    private(set) var writes: [StoreWrite] = []
+    /// The approximate memory used by the rows.
+    private(set) var byteCount = 0
+
+    var isEmpty: Bool { writes.isEmpty }
+
+    /// Adds rows that were written after those that wait.
+    mutating func add(_ later: [StoreWrite]) {
+        for write in later {
+            let place = Place(kind: write.kind, key: write.key)
+            if let known = places[place] {
+                byteCount += Self.size(write) - Self.size(writes[known])
+                writes[known] = write
+            } else {
+                append(write, place)
+            }
+        }
+    }
+
+    /// Adds rows that were written before those that wait, in their order.
+    mutating func add(earlier: [StoreWrite]) {
+        for write in earlier.reversed() {
+            let place = Place(kind: write.kind, key: write.key)
+            if places[place] == nil { append(write, place) }
+        }
+    }
+
+    private mutating func append(_ write: StoreWrite, _ place: Place) {
+        places[place] = writes.count
+        writes.append(write)
+        byteCount += Self.size(write)
+    }
+
+    private static func size(_ write: StoreWrite) -> Int { 2 * write.key.count + (write.value?.count ?? 0) + 128 }
+}

@@ -1,0 +1,159 @@
+package import Activities
+package import Consensus
+package import Coordination
+package import CoreTypes
+package import Delivery
+package import Membership
+package import Replication
+package import Wire
+
+/// Read-only views of the core, for operators and the shell.
+extension NodeCore {
+    /// This node's ID; nil until `finishRestore`.
+    package var id: NodeID? { identity?.id }
+
+    /// The present run of this node; 0 until `finishRestore`.
+    package var generation: UInt64 { identity?.generation ?? 0 }
+
+    /// This node's failure domain.
+    package var zone: String { description.zone }
+
+    /// The cluster's identity; nil until there is one.
+    package var cluster: NodeID? { charter?.cluster }
+
+    /// The members that the log names.
+    package var present: [EnrolledMember] { state.present }
+
+    /// Whether the log counts a node among the members.
+    package func isPresent(_ node: NodeID) -> Bool { state.members[node]?.isRemoved == false }
+
+    /// A shard's entry in the placement.
+    package func entry(of shard: UInt16) -> ShardEntry { state.placement[shard] }
+
+    /// Effects that wait for disk and copies.
+    package var heldBackCount: Int { owner.heldBackCount + disk.heldCount }
+
+    /// The longest time for which the devices of a key owned here have lacked its newest state, in milliseconds.
+    package func ageOfNewestUnsent(now: Moment) -> Int64 { owner.ageOfNewestUnsent(now: now) }
+
+    /// The names owned here that have lacked their newest state for longer than this, by app.
+    package func lateStates(longerThan milliseconds: Int64, now: Moment) -> [LateStates] {
+        owner.lateStates(longerThan: milliseconds, now: now)
+    }
+
+    /// What is wrong with the cluster's channels, by app.
+    package func channelTroubles(now: Moment) -> [ChannelTroubles] {
+        owner.channelTroubles(now: now)
+    }
+
+    /// The disk state reported to peers and when the trouble began, in milliseconds since boot; nil while the disk
+    /// counts as well.
+    package var diskTrouble: (state: DiskState, since: Int64)? {
+        guard diskWatch.state != .well, let since = diskWatch.since else { return nil }
+        return (diskWatch.state, since)
+    }
+
+    /// The fault on the link to a member's data port; nil while messages get through.
+    package func linkTrouble(with node: NodeID) -> LinkTrouble? { linkWatch.trouble(with: node) }
+
+    // MARK: Members
+
+    /// Everybody that membership knows, this node among them, by ID.
+    package var members: [MemberRow] { membership?.rows ?? [] }
+
+    /// What membership knows of a node.
+    package func member(_ id: NodeID) -> MemberRow? { membership?.row(id) }
+
+    /// The member with this name. If there are several, prefers one that is alive or suspect, then the latest run.
+    package func member(named name: String) -> Member? { membership?.member(named: name) }
+
+    /// A node's name, taken from the log or the charter if possible and otherwise from gossip.
+    package func knownName(of id: NodeID) -> String? {
+        state.members[id]?.member.name ?? charter?.voters.first { $0.id == id }?.name
+            ?? membership?.row(id)?.member.name
+    }
+
+    /// A node's clock minus this node's, in milliseconds; nil until it was measured.
+    package func clockOffset(of id: NodeID) -> Int64? { membership?.clockOffset(of: id) }
+
+    /// How long a ping to a node takes there and back, in milliseconds; nil until it was measured.
+    package func roundTrip(to id: NodeID) -> Int64? { membership?.roundTrip(to: id) }
+
+    /// Whether this node's stored vote or log is corrupt. It then neither votes nor stands for election.
+    package var isVoteDamaged: Bool { consensus?.isDamaged ?? false }
+
+    /// The nodes that do not join because they know a newer data directory of this node than the one it is using.
+    package func witnessesOfOldDirectory(now: Moment) -> [NodeID] { directory.witnesses(now: now.bootMilliseconds) }
+
+    /// What the coordinator knows of a member's clock; nil on other nodes, or if the member has not asked for a lease
+    /// lately.
+    package func memberClock(of id: NodeID, now: Moment) -> MemberClock? {
+        coordinatesTerm == nil ? nil : coordinator?.clock(of: id, now: now)
+    }
+
+    /// A jump of this machine's wall clock that the coordinator has not accepted yet, or nil. The node has no lease
+    /// meanwhile.
+    package var clockStep: ClockStep? { clock.step }
+
+    /// What membership counted.
+    package var membershipCounters: MembershipCounters { membership?.counters ?? MembershipCounters() }
+
+    // MARK: Coordinator
+
+    /// The coordinator, as far as this node knows.
+    package var coordinatorID: NodeID? { isContradicted ? nil : consensus?.leader }
+
+    /// Whether this node leads, and is certain that no other does. Without that it reads no requests for leases.
+    package func hasQuorum(now: Moment) -> Bool { consensus?.hasQuorum(now: now.bootMilliseconds) ?? false }
+
+    /// The coordinator's term; 0 before there is a cluster.
+    package var term: UInt64 { consensus?.term ?? 0 }
+
+    /// How much longer a flapping member is barred from owning shards, in milliseconds; nil if it is not barred or this
+    /// node does not coordinate.
+    package func flapPenalty(of id: NodeID, now: Moment) -> Int64? {
+        coordinatesTerm == nil ? nil : coordinator?.flapPenalty(of: id, now: now)
+    }
+
+    /// The members that vote.
+    package var voters: [NodeID] { consensus?.voters.voters ?? [] }
+
+    /// The last entry of the coordinator's log that is applied here.
+    package var stateIndex: UInt64 { consensus?.applied ?? 0 }
+
+    /// When this node's lease ends, in milliseconds since boot; a past time when there is none. A lease from the
+    /// coordinator of another history is none, because that has given the shards to others.
+    package var leaseUntil: Int64 { isContradicted ? .min : lease?.until ?? .min }
+
+    /// What consensus counted.
+    package var consensusCounters: ConsensusCounters { consensus?.counters ?? ConsensusCounters() }
+
+    // MARK: Shards
+
+    /// This node's role for a shard.
+    package func role(of shard: UInt16) -> ShardRole { shards?.role(shard) ?? .none }
+
+    /// Whether this node's copy of a shard counts towards a new owner's read quorum.
+    package func isValid(_ shard: UInt16) -> Bool { shards?.isValid(shard) ?? false }
+
+    /// Whether another member has every change of a shard that is owned here.
+    package func isInStep(_ shard: UInt16, _ node: NodeID) -> Bool { shards?.isInStep(shard, node) ?? false }
+
+    /// Count and hash of this node's rows of a shard; nil while it belongs to no cluster.
+    package func digest(of shard: UInt16) -> ShardDigest? { shards?.digest(shard) }
+
+    /// What the shards counted.
+    package var shardCounters: ShardCounters { shards?.counters ?? ShardCounters() }
+
+    /// Rows of all shards that are kept here, tombstones among them.
+    package var rowCount: Int { shards?.rowCount ?? 0 }
+}
+
+extension NodeCore {
+    /// Whether the node is ready for callers: it has its lease and all its shards. It may still be reading their
+    /// rows; a request then has its own shard read first.
+    package func isServing(now: Moment) -> Bool {
+        guard let identity, maySend(now: now), state.placement.version > 0 else { return false }
+        return shards?.activeCount ?? 0 >= state.placement.entries.count { $0.owner == identity.id }
+    }
+}

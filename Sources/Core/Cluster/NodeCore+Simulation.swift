@@ -1,0 +1,83 @@
+package import Activities
+import Consensus
+import Coordination
+import CoreTypes
+package import Delivery
+import Replication
+package import Wire
+
+/// Exposes internal state, so that the simulation can check a node without relying on its messages. Nothing else uses
+/// it.
+extension NodeCore {
+    // MARK: The coordinator's log
+
+    /// Whether this node leads the log.
+    package var isLeader: Bool { consensus?.role == .leader }
+
+    /// The entry of the log at an index, committed or not; nil outside of what is kept in memory.
+    package func logEntry(at index: UInt64) -> LogEntry? { consensus?.log.entry(at: index) }
+
+    /// The term of the entry at an index, that of the newest snapshot's last one included; nil when it is not known.
+    package func logTerm(at index: UInt64) -> UInt64? { consensus?.log.term(at: index) }
+
+    /// Index of the last entry, committed or not.
+    package var lastLogIndex: UInt64 { consensus?.lastIndex ?? 0 }
+
+    /// The newest committed set of voters and all later ones, with their log indices. Any of them may be in force after
+    /// a change of leader.
+    package var possibleVoters: [(index: UInt64, voters: [NodeID])] {
+        guard let consensus else { return [] }
+        let first = consensus.configurations.lastIndex { $0.index <= consensus.committed } ?? 0
+        return consensus.configurations[first...].map { ($0.index, $0.set.voters) }
+    }
+
+    // MARK: Lease
+
+    /// Whether this node has a lease by what its clocks show.
+    package func hasLease(now: Moment) -> Bool { maySend(now: now) }
+
+    // MARK: Placement
+
+    /// The members that this node's plan counts on for copies; empty on a node that does not coordinate.
+    package var placementCandidates: [NodeID] { coordinator?.candidates.map(\.id) ?? [] }
+
+    /// Whether this node coordinates and found nothing to do when it last looked at all shards.
+    package var isPlacementAtRest: Bool { coordinator?.isAtRest ?? false }
+
+    // MARK: Shards
+
+    /// The version up to which this node's copy of a shard is complete.
+    package func watermark(of shard: UInt16) -> ShardVersion { shards?.watermark(shard) ?? .zero }
+
+    /// The epoch that this node opened for a shard, and the last version before it; nil unless the shard is open here.
+    package func opened(_ shard: UInt16) -> (epoch: UInt64, base: ShardVersion)? { shards?.opened(shard) }
+
+    /// The epoch below which this node refuses a shard's copies.
+    package func promised(of shard: UInt16) -> UInt64 { shards?.promised(shard) ?? 0 }
+
+    /// Whether this node keeps the shard while it opens the next epoch.
+    package func isRenewing(_ shard: UInt16) -> Bool { shards?.isRenewing(shard) ?? false }
+
+    /// The version up to which this node has dropped a shard's tombstones.
+    package func purged(of shard: UInt16) -> ShardVersion { shards?.purged(shard) ?? .zero }
+
+    /// The newest version of an owned shard that this node considers committed; zero when there is none.
+    package func committed(of shard: UInt16) -> ShardVersion { shards?.committed(shard) ?? .zero }
+}
+
+extension NodeCore {
+    /// The offers that wait for a commit of the shard before they go to their lanes.
+    package func heldOffers(of shard: UInt16) -> [(item: PushItem, destinations: [Destination])] {
+        owner.heldEffects(of: shard).compactMap { if case .offer(let item, let to) = $0 { (item, to) } else { nil } }
+    }
+
+    /// The token that this node would use for a device.
+    package func deviceToken(of name: DeviceName, _ kind: Destination.Kind, attributesType: [UInt8]) -> Destination? {
+        owner.deviceToken(of: name, kind, attributesType: attributesType)
+    }
+}
+
+extension NodeCore {
+    /// How many shards have rows of a kind that this program cannot keep.
+    package var shardsTooNew: Int { shards?.tooNewCount ?? 0 }
+}

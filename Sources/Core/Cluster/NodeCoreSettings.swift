@@ -1,0 +1,113 @@
+package import Activities
+package import Consensus
+package import Coordination
+package import CoreTypes
+package import Delivery
+package import Membership
+package import Replication
+import Wire
+
+/// The settings of a node's core, fixed at startup.
+package struct NodeCoreSettings: Sendable {
+    /// How keys are served.
+    package var core: OwnerSettings
+    /// Budgets and pacing.
+    package var admission = AdmissionSettings()
+    /// The cluster's configured name. Nodes configured with another cluster name are refused.
+    package var clusterName: String
+    /// Names of the nodes that vote at bootstrap, in the configuration's order.
+    package var voters: [String]
+    /// Addresses to ask when nothing is known: the other nodes of the configuration.
+    package var seeds: [Seed]
+    /// How members watch each other.
+    package var membership = GossipSettings()
+    /// Election and heartbeat of the coordinator.
+    package var consensus = ConsensusSettings()
+    /// Leases and placement.
+    package var coordinator = CoordinatorSettings()
+    /// The node's side of leases.
+    package var lease = LeaseSettings()
+    /// Copies and catch-up.
+    package var shards = ShardSettings()
+    /// Log entries after which the log is folded into a snapshot.
+    package var logEntriesKept = 1024
+    /// Rows after which a turn takes over no further shard: some 10 ms of work, or 25 with records of 4 KB.
+    package var adoptedRowsPerTurn = 1_000
+    /// Most update tokens of one shard that a turn reads: some 10 ms of work.
+    package var adoptedTokensPerTurn = 3_000
+    /// Most shards of a node that are on their way to others at once.
+    package var handedShardsMax = 128
+    /// No further hand-over starts while this many names are in transit. A name is unavailable until all that move with
+    /// it are loaded.
+    package var handedNamesMax = 4_096
+    /// How long a node that is to stop waits for requests in flight before it lets its shards go, in milliseconds.
+    package var drainMilliseconds: Int64 = 1_500
+    /// How much longer it waits for a record that APNs has put off and whose next request is out, in milliseconds.
+    package var recallMilliseconds: Int64 = 3_000
+    /// How long it waits for the alerts that it passes on to come back and for their rows, in milliseconds.
+    package var passOnMilliseconds: Int64 = 500
+    /// How long a shard stays in service before its hand-over while it sends alerts or important events, in
+    /// milliseconds.
+    package var lingerMilliseconds: Int64 = 8_000
+    /// How long a node that leaves for good waits for its copies to be replaced before it goes anyway, in milliseconds.
+    package var leaveMilliseconds: Int64 = 50_000
+    /// How long APNs must be unreachable before the node reports that it is cut off, in milliseconds.
+    package var cutOffMilliseconds: Int64 = 2_000
+    /// How often the data directory is marked, so that older copies of it are known, in milliseconds.
+    package var markMilliseconds: Int64 = 60_000
+    /// An operator has declared all nodes' data directories to be restored from backups. Newer marks known to other
+    /// restored nodes are then ignored, and the restored records are not sent again.
+    package var isRestored = false
+    /// How long writes must fail before the node reports its disk as sick, in milliseconds.
+    package var sickMilliseconds: Int64 = 2_000
+    /// How long a write may be under way before the disk counts as one that hangs, in milliseconds.
+    package var hangMilliseconds: Int64 = 5_000
+    /// How long APNs or the disk must work again before the node reports that it can own shards, in milliseconds.
+    package var foundMilliseconds: Int64 = 5_000
+    /// A known fault, for the simulation.
+    package var mutant: Mutant?
+
+    /// Makes settings with the defaults above.
+    package init(core: OwnerSettings, clusterName: String, voters: [String], seeds: [Seed] = []) {
+        self.core = core
+        self.clusterName = clusterName
+        self.voters = voters
+        self.seeds = seeds
+    }
+}
+
+/// How a node describes itself, apart from its ID.
+package struct NodeDescription: Hashable, Sendable {
+    /// What the configuration calls it.
+    package var name: String
+    /// Failure domain.
+    package var zone: String
+    /// Share of the keys, in per cent.
+    package var weight: UInt16
+    /// Where its control plane can be reached.
+    package var control: String
+    /// Where its data plane can be reached.
+    package var data: String
+    /// Where producers reach it.
+    package var producers: String
+    /// The minor version of the mesh protocol that it speaks.
+    package var minor: UInt8 = MeshHeader.minor
+
+    /// Makes a description.
+    package init(
+        name: String, zone: String = "", weight: UInt16 = 100, control: String, data: String, producers: String
+    ) {
+        self.name = name
+        self.zone = zone
+        self.weight = weight
+        self.control = control
+        self.data = data
+        self.producers = producers
+    }
+
+    func member(_ identity: NodeIdentity) -> Member {
+        Member(
+            id: identity.id, incarnation: Incarnation(generation: identity.generation), name: name, zone: zone,
+            weight: weight, control: control, data: data, producers: producers, minor: minor)
+    }
+}

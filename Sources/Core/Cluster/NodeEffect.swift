@@ -1,0 +1,54 @@
+package import Activities
+package import CoreTypes
+package import Delivery
+package import LiveActivity
+package import Wire
+
+/// Where a control message goes.
+package enum MeshTarget: Hashable, Sendable {
+    /// A node that has described itself.
+    case member(Member)
+    /// A configured address whose node is not known yet. The configured name selects its certificate.
+    case seed(name: String, control: String)
+    /// A second process that uses a member's name, at a different address from that member.
+    case twin(Member)
+}
+
+/// What a node's core wants done. The order of effects is the order in which they are to be carried out. Large cases
+/// are indirect, because copying any case costs as much as the largest.
+package enum NodeEffect: Hashable, Sendable {
+    /// Write these rows in one transaction and report `stored` or `storeFailed`; see `OwnerEffect.store` for the rule
+    /// about retries.
+    case store(batch: UInt64, writes: [StoreWrite], isRetry: Bool)
+    /// Send on the control plane, now or not at all.
+    indirect case sendControl(ControlMessage, to: MeshTarget)
+    /// Send on the data plane, in order. A message that does not fit the queue is dropped; the receiver detects the
+    /// gap.
+    indirect case sendReplication(ReplicationMessage, to: Member)
+    /// Answer a request of this node's own callers or of one that was forwarded to it.
+    case reply(origin: UInt64, Reply)
+    /// Tell the event's producer what became of it; best effort.
+    indirect case receipt(Receipt)
+    /// Give the item to the lanes of these destinations: its record is on W copies.
+    indirect case offer(PushItem, [Destination])
+    /// The lanes forget everything of these tickets; no report is awaited.
+    case withdraw(tickets: [UInt64])
+    /// Sending to APNs is allowed while this lease holds; one that is over stops it at once.
+    case lease(SendingLease)
+    /// Ask APNs to manage channels.
+    indirect case manage(intent: UInt64, app: UInt16, ChannelOperation)
+    /// Worth a line in the log.
+    indirect case notice(Notice)
+    /// Something about the cluster that is worth a line in the log.
+    indirect case clusterNotice(ClusterNotice)
+    /// Where an event is on its way, for `carillon trace`.
+    case stage(TraceID, TraceStage)
+    /// The data directory is older than the one that the cluster has seen of this node. The core has stopped: move the
+    /// directory's files aside and restart empty, as after a lost disk.
+    case directoryIsOld
+    /// Peers ignore this run because they have seen a later generation of this node. The core has stopped: restart with
+    /// the same directory.
+    case runIsOver
+    /// Everything that the node owned is handed over, or nobody could take it: it may stop.
+    case drained
+}

@@ -1,0 +1,33 @@
+package import Activities
+package import Delivery
+package import Wire
+
+/// What happens to a node's core.
+package enum NodeInput: Sendable {
+    /// A request of a producer or admin that `route` said is to be answered here.
+    case request(OwnerInput)
+    /// A message on the control plane, whose sender has been authenticated.
+    indirect case control(ControlMessage, MeshHeader)
+    /// A message on the data plane about copies, whose sender has been authenticated.
+    indirect case replication(ReplicationMessage, MeshHeader)
+    /// All batches up to this one are durable.
+    case stored(batch: UInt64)
+    /// This batch could not be written, and why.
+    case storeFailed(batch: UInt64, DiskState = .failing)
+    /// Reports from lanes. All reports from one call of a lane table come in one input.
+    case report([LaneReport])
+    /// A request about channels that `routeCoordinator` said is to be answered here, or what APNs said to a `manage`
+    /// effect.
+    indirect case channel(ChannelInput)
+    /// An operator accepts the loss of the missing copies of these shards; nil means all stuck shards. For the
+    /// coordinator only; see `routeCoordinator`.
+    case acceptLoss(origin: UInt64, of: Set<UInt16>?)
+    /// An operator removes a member for good. For the coordinator only.
+    case remove(origin: UInt64, name: String, acceptsLoss: Bool)
+    /// The node is to stop: hand over what it owns. `isFinal`: it leaves the cluster for good.
+    case drain(isFinal: Bool)
+    /// The sending loops report a change in whether APNs is reachable.
+    case reach(Reach)
+    /// Time has passed.
+    case tick
+}

@@ -1,0 +1,134 @@
+import Wire
+
+/// A fault on the link to another node's data port, in either direction.
+package enum LinkTrouble: Hashable, Sendable {
+    /// Nothing is answered.
+    case silent
+    /// Small messages are answered but large ones are not: the network drops full-sized packets.
+    case smallOnly
+}
+
+/// Probes the data ports of the other members. A live member's data port may be unreachable, because membership, leases
+/// and the log use a different port.
+///
+/// Each live member is probed regularly, now and then with a large probe. After several unanswered probes a link is in
+/// trouble until a large one is answered. A node whose changes get no second copy for that reason is *stranded* until
+/// its links have worked for a while. That wait grows with each relapse.
+struct LinkWatch: Sendable {
+    struct Question {
+        let node: NodeID
+        let number: UInt64
+        let isLarge: Bool
+    }
+
+    private struct Link {
+        /// Probes since the last answer. They are counted rather than timed, so that a pause of this machine does not
+        /// make its peers look silent.
+        var unanswered = 0
+        /// When the next probe counts. Hurried ones in between leave a peer no time to answer.
+        var countsAt = Int64.min
+        /// The number of the large probe in flight.
+        var large: UInt64?
+        /// Consecutive large probes that went unanswered although later probes were answered.
+        var largeLost = 0
+        var largeAt = Int64.min
+        var trouble: LinkTrouble?
+    }
+
+    /// The interval between probes of a member, in milliseconds.
+    private static let askMilliseconds: Int64 = 500
+    /// Consecutive unanswered probes that make a link silent. By then membership would have noticed a dead node.
+    private static let unansweredMax = 6
+    /// The interval between large probes while they are answered.
+    private static let largeMilliseconds: Int64 = 60_000
+    /// The initial interval between large probes while they get lost. Each delays the messages behind it for seconds.
+    private static let lostMilliseconds: Int64 = 15_000
+    private static let wellMilliseconds: Int64 = 5_000
+    private static let doublingsMax = 4
+    /// After this long without trouble, the count of relapses starts over.
+    private static let forgivenMilliseconds: Int64 = 600_000
+
+    private var links: [NodeID: Link] = [:]
+    private var number: UInt64 = 0
+    private(set) var nextDeadline: Int64? = .min
+    private(set) var isStranded = false
+    /// When changes last lacked copies because of a link.
+    private var lackedAt = Int64.min
+    private var relapses = 0
+
+    func isDue(now: Int64) -> Bool { nextDeadline.map { now >= $0 } ?? false }
+
+    /// Makes the next probes due at once, because a member that was not probed is alive again.
+    mutating func hurry() { nextDeadline = .min }
+
+    func trouble(with node: NodeID) -> LinkTrouble? { links[node]?.trouble }
+
+    /// The members whose links are in trouble.
+    var troubled: Set<NodeID> { Set(links.filter { $0.value.trouble != nil }.keys) }
+
+    // MARK: Links
+
+    /// Returns the probes to send now. State is kept for all `members`, but only the `living` are probed.
+    mutating func ask(_ living: [NodeID], of members: Set<NodeID>, now: Int64) -> [Question] {
+        nextDeadline = now + Self.askMilliseconds
+        links = links.filter { members.contains($0.key) }
+        for node in links.keys where !living.contains(node) { links[node]?.unanswered = 0 }
+        number = UInt64(clamping: now)
+        return living.map { ask($0, now: now) }
+    }
+
+    private mutating func ask(_ node: NodeID, now: Int64) -> Question {
+        var link = links[node] ?? Link()
+        let isSilent = link.unanswered >= Self.unansweredMax
+        if isSilent, link.trouble == nil {
+            link.trouble = .silent
+            link.largeAt = now
+        }
+        let isLarge = !isSilent && link.large == nil && now >= link.largeAt
+        if isLarge { link.large = number }
+        if now >= link.countsAt { (link.unanswered, link.countsAt) = (link.unanswered + 1, now + Self.askMilliseconds) }
+        links[node] = link
+        return Question(node: node, number: number, isLarge: isLarge)
+    }
+
+    /// Records the answer to a probe. Answers arrive in the order of the probes.
+    mutating func answered(_ number: UInt64, isLarge: Bool, by node: NodeID, now: Int64) {
+        guard var link = links[node], number <= self.number else { return }
+        link.unanswered = 0
+        if let large = link.large, number > large || number == large && isLarge {
+            link.large = nil
+            if number == large {
+                link.largeLost = 0
+                link.trouble = nil
+                link.largeAt = now + Self.largeMilliseconds
+            } else {
+                // A single loss may be due to a broken connection, so the first retry is immediate.
+                link.largeLost += 1
+                link.largeAt = now + (link.largeLost > 1 ? Self.lostMilliseconds << min(link.largeLost - 2, 1) : 0)
+                if link.largeLost > 1 { link.trouble = .smallOnly }
+            }
+        }
+        links[node] = link
+    }
+
+    /// Records an answer to a replication message, which also shows that the link works.
+    mutating func heard(_ node: NodeID) { links[node]?.unanswered = 0 }
+
+    // MARK: The node
+
+    /// Updates `isStranded` from whether link trouble leaves changes short of copies. Returns true if it changed.
+    mutating func judge(lacksCopies: Bool, now: Int64) -> Bool {
+        guard lacksCopies else {
+            let patience = Self.wellMilliseconds << min(relapses, Self.doublingsMax)
+            guard isStranded, now - lackedAt >= patience else { return false }
+            isStranded = false
+            return true
+        }
+        defer { lackedAt = now }
+        guard !isStranded else { return false }
+        let isRelapse = lackedAt != .min && now - lackedAt < Self.forgivenMilliseconds
+        relapses = isRelapse ? relapses + 1 : 0
+        isStranded = true
+        return true
+    }
+}

@@ -1,0 +1,55 @@
+import Membership
+import Wire
+
+/// Bounds the age of the peers' data messages without trusting their clocks.
+///
+/// A probe's number is the time at which it was sent. Its answer travels in one stream with the peer's other messages,
+/// so whatever arrives after it was sent after that time. Nothing else is proof: a peer that has only just been met may
+/// have sent its messages long before. Times are in milliseconds since boot.
+struct MessageAges: Sendable {
+    private struct Peer {
+        /// The latest run that has answered a probe.
+        var generation: UInt64 = 0
+        /// What arrives now from that run or a later one was sent after this time.
+        var sentAfter: Int64
+        var probeAt = Int64.min
+    }
+
+    /// The age from which a request may be outdated. Its caller may go on elsewhere after 3 s
+    /// (Docs/Protocol/Producer.md 7).
+    private static let outdatedMilliseconds: Int64 = 2_500
+    private static let probeMilliseconds: Int64 = 20
+
+    /// When this run began. Requests are addressed to a run, so none is older.
+    private let startedAt: Int64
+    private var peers: [NodeID: Peer] = [:]
+
+    init(startedAt: Int64) { self.startedAt = startedAt }
+
+    /// Whether a message that arrives now may have been held up for seconds.
+    func mayBeOutdated(_ header: MeshHeader, now: Int64) -> Bool {
+        let peer = peers[header.sender] ?? Peer(sentAfter: startedAt)
+        return header.generation < peer.generation || now - peer.sentAfter > Self.outdatedMilliseconds
+    }
+
+    /// The time before which a node's messages have arrived or are lost; nil until it has answered.
+    func heardUntil(_ node: NodeID) -> Int64? { peers[node].flatMap { $0.generation > 0 ? $0.sentAfter : nil } }
+
+    mutating func answered(_ number: UInt64, _ header: MeshHeader, now: Int64) {
+        guard number <= now else { return }
+        let known = heardUntil(header.sender) ?? startedAt
+        peers[header.sender] = Peer(generation: header.generation, sentAfter: max(known, Int64(number)))
+    }
+
+    /// Whether to probe the sender of a message at once, so that a peer that is back has no request refused.
+    mutating func claimProbe(_ header: MeshHeader, now: Int64) -> Bool {
+        guard mayBeOutdated(header, now: now), now >= peers[header.sender]?.probeAt ?? .min else { return false }
+        peers[header.sender, default: Peer(sentAfter: startedAt)].probeAt = now + Self.probeMilliseconds
+        return true
+    }
+
+    /// Forgets the peers whose answers prove nothing any more, unless they are members.
+    mutating func keep(_ members: Set<NodeID>, now: Int64) {
+        peers = peers.filter { members.contains($0.key) || now - $0.value.sentAfter <= Self.outdatedMilliseconds }
+    }
+}

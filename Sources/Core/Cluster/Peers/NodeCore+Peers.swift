@@ -1,0 +1,89 @@
+import Membership
+package import Wire
+
+/// Where a member is dialled.
+package enum MemberDial: Hashable, Sendable {
+    /// The member is dialled at the addresses that it has given.
+    case own
+    /// The member is dialled at this configured control address. Its data address is not known.
+    case seed(control: String)
+    /// The member is not dialled, because its name now belongs to another node.
+    case namesake
+}
+
+/// The rules for connections to other nodes: whose messages are believed, and who is dialled at which address.
+extension NodeCore {
+    /// The header of this node's frames to a member; to a seed, whose identity is unknown, if `target` is nil.
+    package func header(to target: Member?, minor: UInt8 = MeshHeader.minor) -> MeshHeader {
+        MeshHeader(
+            minor: minor, cluster: charter?.cluster ?? .none, sender: identity?.id ?? .none,
+            generation: identity?.generation ?? 0, target: target?.id ?? .none,
+            targetGeneration: target?.incarnation.generation ?? 0)
+    }
+
+    /// Whether a connection's certificate belongs to the node that a message claims to be from. This keeps a stolen key
+    /// of one node from impersonating another.
+    ///
+    /// `name` is the certificate's name, or nil on a mesh without certificates. `message` is nil for a data frame.
+    package func isSender(_ name: String?, of message: ControlMessage?, _ header: MeshHeader) -> Bool {
+        guard let name else { return true }
+        let known = knownName(of: header.sender)
+        if let known, known != name { return false }
+        switch message {
+        case .membership(let message): return message.introduction(of: header.sender).map { $0.name == name } ?? true
+        case .coordination(.leaseRequest(_, let member, _, _)): return member.id == header.sender && member.name == name
+        case _ where known != nil: return true
+        // A founder may still be unknown here when its charter arrives, so check against the charter's voters.
+        case .coordination(.charter(let charter)):
+            return charter.voters.first { $0.id == header.sender }.map { $0.name == name } ?? true
+        case .coordination, .consensus, nil: return false
+        }
+    }
+
+    /// Where to dial a member to which there is no connection yet, or only one to an earlier run or address.
+    package func dial(_ peer: Member) -> MemberDial {
+        // A node is dialled even if no member has its name, because a removed node must be told that it was removed.
+        guard member(named: peer.name)?.id ?? peer.id == peer.id else { return .namesake }
+        let state = member(peer.id)?.state
+        guard state == .dead || state == .left else { return .own }
+        // A dead or departed member may restart at its configured address rather than its last known one.
+        guard let seed = settings.seeds.first(where: { $0.name == peer.name }), seed.control != peer.control else {
+            return .own
+        }
+        return .seed(control: seed.control)
+    }
+
+    /// Where to dial a seed. The result is nil if the seed is an alive or suspect member, whose own address is kept.
+    /// The data address is known only if the member was last seen at the configured address.
+    package func dial(seed name: String, control: String) -> (control: String, data: String?)? {
+        let known = member(named: name)
+        let state = known.flatMap { member($0.id)?.state }
+        guard state != .alive, state != .suspect else { return nil }
+        return (control, known?.control == control ? known?.data : nil)
+    }
+
+    /// Whether the member with this name is alive but out of this node's direct reach. `isConnected` says whether both
+    /// planes have a connection to it.
+    package func isOutOfReach(_ name: String, isConnected: () -> Bool) -> Bool {
+        guard let peer = member(named: name), member(peer.id)?.state == .alive else { return false }
+        return !isConnected() || linkTrouble(with: peer.id) != nil
+    }
+}
+
+extension MembershipMessage {
+    /// How the sender describes itself in the message, if it does.
+    fileprivate func introduction(of sender: NodeID) -> Member? {
+        func own(_ gossip: Gossip) -> Member? {
+            for case .alive(let member) in gossip.updates where member.id == sender { return member }
+            return nil
+        }
+        switch self {
+        case .ping(_, let gossip), .ack(_, let gossip), .pingRequest(_, _, let gossip), .gossip(let gossip):
+            return own(gossip)
+        case .exchange(let rows, _, let gossip):
+            return rows.first { $0.member.id == sender }?.member ?? own(gossip)
+        case .join(_, let member), .wrongGeneration(let member): return member.id == sender ? member : nil
+        case .nack, .refused, .leave: return nil
+        }
+    }
+}

@@ -1,0 +1,141 @@
+import CoreTypes
+import Wire
+
+/// The follower's side of log replication.
+extension Consensus {
+    struct Append {
+        var term: UInt64
+        var previousIndex: UInt64
+        var previousTerm: UInt64
+        var entries: [LogEntry]
+        var committed: UInt64
+        var round: UInt64
+    }
+
+    func take(_ append: Append, _ from: NodeID, _ now: Int64) {
+        guard Self.isLegal(append) else {
+            counters.illegal += 1
+            return
+        }
+        guard hear(term: append.term, from, round: append.round, now) else { return }
+        guard !contradicts(append) else {
+            counters.illegal += 1
+            isContradicted = true
+            return
+        }
+        guard agrees(append) else { return reject(append, from) }
+        let verified = append.previousIndex + UInt64(append.entries.count)
+        guard verified - min(verified, append.committed) <= 2 * UInt64(settings.logEntriesMax) else {
+            counters.entriesOverflown += UInt64(append.entries.count)
+            return
+        }
+        guard store(append.entries) else {
+            counters.illegal += 1
+            return
+        }
+        acknowledge(append, verified, from)
+    }
+
+    /// Accepts `from` as the leader of `term` if possible, and returns whether it did. A stale leader is told the
+    /// current term.
+    func hear(term: UInt64, _ from: NodeID, round: UInt64, _ now: Int64) -> Bool {
+        guard term >= ballot.term else {
+            counters.outdated += 1
+            let answer = ConsensusMessage.appended(
+                term: ballot.term, matched: 0, isRejected: true, hint: 0, round: round)
+            sendInTerm(answer, to: from)
+            return false
+        }
+        guard term > ballot.term || (role != .leader && (leader == nil || leader == from)) else {
+            counters.illegal += 1
+            return false
+        }
+        follow(term: term, leader: from, now)
+        return true
+    }
+
+    /// Whether this log has the entry that precedes the new ones. Committed entries always match the leader's.
+    private func agrees(_ append: Append) -> Bool {
+        append.previousIndex <= committed || log.term(at: append.previousIndex) == append.previousTerm
+    }
+
+    /// Whether the leader has another entry than one that this node holds as committed, or than one with the same
+    /// index and term. Two histories that began from the same backup may well count alike.
+    private func contradicts(_ append: Append) -> Bool {
+        func differs(_ index: UInt64, _ term: UInt64) -> Bool {
+            index <= committed && log.term(at: index).map { $0 != term } ?? (term > log.baseTerm)
+        }
+        return differs(append.previousIndex, append.previousTerm)
+            || append.entries.contains { entry in
+                differs(entry.index, entry.term)
+                    || log.entry(at: entry.index).map { $0.term == entry.term && $0 != entry } == true
+            }
+    }
+
+    /// Rejects an append with a hint where the logs may match: this log's end, or just before the conflicting term.
+    private func reject(_ append: Append, _ from: NodeID) {
+        counters.appendsRejected += 1
+        let hint =
+            append.previousIndex > log.lastIndex
+            ? log.lastIndex : log.firstIndex(ofTermAt: append.previousIndex, floor: committed + 1) - 1
+        let answer = ConsensusMessage.appended(
+            term: ballot.term, matched: 0, isRejected: true, hint: hint, round: append.round)
+        sendInTerm(answer, to: from)
+    }
+
+    /// Stores the new entries. Stops and returns false at one that lowers the term.
+    private func store(_ entries: [LogEntry]) -> Bool {
+        for entry in entries {
+            if let term = log.term(at: entry.index) {
+                if term == entry.term { continue }
+                cut(from: entry.index)
+            } else if entry.index <= committed {
+                continue
+            }
+            guard entry.term >= log.lastTerm else { return false }
+            store(entry)
+        }
+        return true
+    }
+
+    /// Answers a heartbeat at once with the durable index, and new entries once they are durable.
+    private func acknowledge(_ append: Append, _ verified: UInt64, _ from: NodeID) {
+        let matched = settings.mutant == .staleTailAcknowledged ? max(verified, log.lastIndex) : verified
+        commit(to: min(append.committed, matched))
+        flush()
+        let isHeartbeat = append.entries.isEmpty && settings.mutant != .ackBeforeSave
+        let answer = ConsensusMessage.appended(
+            term: ballot.term, matched: isHeartbeat ? min(matched, durable) : matched, isRejected: false, hint: 0,
+            round: append.round)
+        if isHeartbeat {
+            sendInTerm(answer, to: from)
+        } else if settings.mutant == .ackBeforeSave {
+            effects.append(.send(answer, to: from, isAfterSave: false))
+        } else {
+            sendSaved(answer, to: from)
+        }
+    }
+
+    /// Whether the entries are well-formed and consecutive, with terms that never decrease or exceed the leader's.
+    private static func isLegal(_ append: Append) -> Bool {
+        guard append.previousIndex <= indexMax, append.previousTerm <= append.term else { return false }
+        guard append.committed <= indexMax, (append.previousIndex == 0) == (append.previousTerm == 0) else {
+            return false
+        }
+        var index = append.previousIndex
+        var term = append.previousTerm
+        for entry in append.entries {
+            index += 1
+            guard entry.index == index, entry.term >= max(term, 1), entry.term <= append.term else { return false }
+            guard entry.payload.count <= LogEntry.bytesMax, isReadable(entry) else { return false }
+            term = entry.term
+        }
+        return true
+    }
+
+    private static func isReadable(_ entry: LogEntry) -> Bool {
+        guard entry.kind == .voters else { return true }
+        guard case .success(let set) = VoterSet.decode(entry.payload) else { return false }
+        return !set.voters.isEmpty
+    }
+}

@@ -1,0 +1,229 @@
+import CoreTypes
+package import Wire
+
+/// The leader's side: appends, replicates and commits entries.
+extension Consensus {
+    struct Appended {
+        var term: UInt64
+        var matched: UInt64
+        var isRejected: Bool
+        var hint: UInt64
+        var round: UInt64
+    }
+
+    // MARK: Gaining and losing leadership
+
+    func lead(_ now: Int64) {
+        counters.electionsWon += 1
+        role = .leader
+        leader = me
+        leaderSince = now
+        succession = nil
+        incoming = nil
+        votes = []
+        peers = [:]
+        findPeers()
+        termStart = log.lastIndex + 1
+        // Entries of earlier terms are committed only through one of this term (5.4.2 of the paper), so make one.
+        if settings.mutant != .commitEarlierTermWithoutNoOp { make(.nothing, []) }
+        flush()
+        heartbeat(now)
+        replicate(now)
+        advanceCommit(now)
+    }
+
+    private func resign(_ now: Int64) { follow(term: ballot.term, leader: nil, now) }
+
+    func tickLeader(_ now: Int64) {
+        let oldest = now - settings.electionMilliseconds.upperBound
+        if leaderSince < oldest, !hasHeardMajority(since: oldest, now) {
+            counters.quorumsLost += 1
+            return resign(now)
+        }
+        if let succession, now >= succession.deadline {
+            self.succession = nil
+            // The transfer request may still arrive and start an election at any time, so this leader must resign.
+            if succession.isAsked { return resign(now) }
+        }
+        guard now >= heartbeatAt else { return }
+        heartbeat(now)
+        replicate(now)
+    }
+
+    /// Whether a majority has answered a heartbeat of this term that was sent at `time` or later.
+    func hasHeardMajority(since time: Int64, _ now: Int64) -> Bool {
+        configuration.voters.count { ($0 == me ? now : peers[$0]?.heardAt).map { $0 >= time } ?? false } >= majority
+    }
+
+    // MARK: Making entries
+
+    /// Appends a command and returns its index. Nil when this node is not the leader or is transferring leadership,
+    /// when the payload exceeds `LogEntry.bytesMax`, or when too much is uncommitted.
+    package func propose(_ payload: [UInt8], now: Int64) -> UInt64? {
+        let waiting = log.lastIndex - committed
+        guard role == .leader, succession == nil, payload.count <= LogEntry.bytesMax,
+            waiting < UInt64(settings.logEntriesMax),
+            waiting == 0 || log.bytes(above: committed) + payload.count <= settings.logBytesMax
+        else {
+            counters.proposalsRefused += 1
+            return nil
+        }
+        let before = standing
+        let index = make(.command, payload)
+        counters.proposed += 1
+        flush()
+        replicate(now)
+        finish(before)
+        return index
+    }
+
+    @discardableResult
+    func make(_ kind: LogEntry.Kind, _ payload: [UInt8]) -> UInt64 {
+        let entry = LogEntry(term: ballot.term, index: log.lastIndex + 1, kind: kind, payload: payload)
+        store(entry)
+        return entry.index
+    }
+
+    // MARK: Sending
+
+    /// Updates `peers` to match the current voters and learners.
+    func findPeers() {
+        others = (configuration.voters + configuration.learners).sorted().filter { $0 != me }
+        let former = peers
+        peers = [:]
+        for member in others { peers[member] = former[member] ?? ConsensusPeer(next: log.lastIndex + 1) }
+    }
+
+    func heartbeat(_ now: Int64) {
+        heartbeatAt = now + settings.heartbeatMilliseconds
+        for member in others {
+            beat(member, now)
+            if peers[member]?.mode == .snapshot { resendPiece(to: member, now) }
+        }
+    }
+
+    /// Sends an empty append at the member's next index, so that lost entries are detected.
+    private func beat(_ member: NodeID, _ now: Int64) {
+        guard var peer = peers[member] else { return }
+        if peer.mode != .snapshot, log.term(at: peer.next - 1) == nil {
+            return beginSnapshot(to: member, now)
+        }
+        // A member that gets a snapshot is only told that there is a leader.
+        let previous = peer.mode == .snapshot ? 0 : peer.next - 1
+        let known = (previous, previous == 0 ? 0 : log.term(at: previous) ?? 0)
+        peer.committedSent = committed
+        peers[member] = peer
+        effects.append(.send(append(known, [], now), to: member, isAfterSave: false))
+    }
+
+    private func append(_ previous: (UInt64, UInt64), _ entries: [LogEntry], _ now: Int64) -> ConsensusMessage {
+        .append(
+            term: ballot.term, previousIndex: previous.0, previousTerm: previous.1, entries: entries,
+            committed: committed, round: UInt64(max(0, now)))
+    }
+
+    func replicate(_ now: Int64) {
+        for member in others { replicate(to: member, now) }
+    }
+
+    /// Sends the entries that the member lacks, up to the in-flight limit.
+    func replicate(to member: NodeID, _ now: Int64) {
+        while let peer = peers[member], peer.mode != .snapshot, peer.next <= log.lastIndex {
+            guard peer.inflight.count < settings.inflightMessagesMax, !(peer.mode == .probing && peer.isProbed) else {
+                return
+            }
+            let previous = peer.next - 1
+            guard let previousTerm = log.term(at: previous) else {
+                return beginSnapshot(to: member, now)
+            }
+            let entries = log.slice(
+                from: peer.next, countMax: settings.entriesPerMessage, bytesMax: settings.entryBytesMax)
+            noteSent(entries, to: member)
+            effects.append(.send(append((previous, previousTerm), entries, now), to: member, isAfterSave: false))
+        }
+        inform(member, now)
+    }
+
+    private func noteSent(_ entries: [LogEntry], to member: NodeID) {
+        guard var peer = peers[member] else { return }
+        peer.committedSent = committed
+        if peer.mode == .probing {
+            peer.isProbed = true
+        } else {
+            peer.next += UInt64(entries.count)
+            peer.inflight.append(peer.next - 1)
+        }
+        peers[member] = peer
+    }
+
+    /// Sends a new commit index to an up-to-date member. Other members get it with their next entries.
+    private func inform(_ member: NodeID, _ now: Int64) {
+        guard let peer = peers[member], peer.mode == .streaming, peer.inflight.isEmpty else { return }
+        if peer.committedSent < committed { beat(member, now) }
+    }
+
+    // MARK: Answers
+
+    func take(_ answer: Appended, _ from: NodeID, _ now: Int64) {
+        guard var peer = peers[from] else {
+            counters.fromStrangers += 1
+            return
+        }
+        if answer.term > ballot.term { return follow(term: answer.term, leader: nil, now) }
+        guard role == .leader, answer.term == ballot.term else { return outdated() }
+        guard answer.round <= UInt64(max(0, now)), answer.matched <= log.lastIndex, answer.hint <= Self.indexMax else {
+            counters.illegal += 1
+            return
+        }
+        peer.heard(Int64(answer.round))
+        if answer.isRejected {
+            peer.rejected(hint: answer.hint, round: Int64(answer.round))
+        } else {
+            peer.agreed(upTo: answer.matched)
+        }
+        peers[from] = peer
+        if !answer.isRejected { advanceCommit(now) }
+        guard role == .leader else { return }
+        replicate(to: from, now)
+        askTarget()
+    }
+
+    /// Commits what a majority of voters has durably, if an entry of this term is among it.
+    func advanceCommit(_ now: Int64) {
+        let copies = configuration.voters.map { $0 == me ? durable : peers[$0]?.matched ?? 0 }.sorted(by: >)
+        guard !copies.isEmpty else { return }
+        let index = copies[majority - 1]
+        guard index > committed else { return }
+        guard log.term(at: index) == ballot.term || settings.mutant == .commitEarlierTermWithoutNoOp else { return }
+        commit(to: index)
+        for member in others { inform(member, now) }
+        // A leader dropped from the voters stays until that change is committed, then announces the commit and resigns.
+        if votersAreCommitted, !configuration.voters.contains(me) {
+            heartbeat(now)
+            resign(now)
+        }
+    }
+
+    // MARK: Handing over
+
+    /// Transfers leadership to `target`, or when nil to the most up-to-date other voter. Proposals are refused until
+    /// the target takes over or the longest election time-out passes. If the target was asked but has not taken over by
+    /// then, the leader resigns.
+    package func transfer(to target: NodeID?, now: Int64) {
+        let candidates = configuration.voters.filter { $0 != me && (target == nil || $0 == target) }
+        guard role == .leader, succession == nil,
+            let best = candidates.max(by: { (peers[$0]?.matched ?? 0) < (peers[$1]?.matched ?? 0) })
+        else { return }
+        succession = Succession(target: best, deadline: now + settings.electionMilliseconds.upperBound)
+        replicate(to: best, now)
+        askTarget()
+    }
+
+    private func askTarget() {
+        guard let target = succession?.target, succession?.isAsked == false, let peer = peers[target],
+            peer.matched == log.lastIndex
+        else { return }
+        succession?.isAsked = true
+        effects.append(.send(.transfer(term: ballot.term), to: target, isAfterSave: false))
+    }
+}

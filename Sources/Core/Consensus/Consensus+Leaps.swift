@@ -1,0 +1,29 @@
+package import Wire
+
+/// Rejects implausibly high terms and indexes from other nodes. Both only grow and are stored on every disk, so one
+/// frame with a value near the maximum would prevent all future elections. See Docs/Internals/Cluster.md.
+extension Consensus {
+    /// The shortest plausible time between two elections, in milliseconds.
+    private static let electionMillisecondsMin: UInt64 = 100
+    /// A jump of this many terms is always accepted, so that a clock stuck at 1970 does not shut its node out.
+    private static let termLeapMax: UInt64 = 1_000
+    /// The same for entries of the log.
+    private static let indexLeapMax: UInt64 = 1 << 32
+
+    /// Whether back-to-back elections since 1970 could have reached this term, or it is close to the current one.
+    package func canBe(term: UInt64, wallMilliseconds: Int64) -> Bool {
+        let counted = UInt64(max(0, wallMilliseconds)) / Self.electionMillisecondsMin
+        return term <= max(counted, ballot.term + Self.termLeapMax)
+    }
+
+    /// Whether the message's term and log indexes are plausible, assuming at most one entry per millisecond since 1970.
+    package func canBe(_ message: ConsensusMessage, wallMilliseconds: Int64) -> Bool {
+        guard canBe(term: message.term, wallMilliseconds: wallMilliseconds) else { return false }
+        let highest = max(UInt64(max(0, wallMilliseconds)), log.lastIndex + Self.indexLeapMax)
+        switch message {
+        case .append(_, let previousIndex, _, _, let committed, _): return max(previousIndex, committed) <= highest
+        case .snapshot(_, let index, _, _, _, _, _): return index <= highest
+        case .voteRequest, .vote, .appended, .snapshotTaken, .transfer: return true
+        }
+    }
+}

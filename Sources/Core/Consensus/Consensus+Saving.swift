@@ -1,0 +1,126 @@
+import CoreTypes
+import Wire
+
+/// Saves the ballot and the log, and tracks how much of them is durable.
+extension Consensus {
+    /// Hands out everything that waits to be saved as one transaction.
+    func flush() {
+        guard !writes.isEmpty else { return }
+        lastMark += 1
+        effects.append(.save(writes: writes, mark: lastMark))
+        writes = []
+    }
+
+    /// Sends once everything so far is durable.
+    func sendSaved(_ message: ConsensusMessage, to target: NodeID) {
+        precondition(writes.isEmpty, "a message would be sent before its state is persisted")
+        effects.append(.send(message, to: target, isAfterSave: true))
+    }
+
+    /// Sends a message that depends only on the term, so it waits for the disk only if the ballot is unsaved.
+    func sendInTerm(_ message: ConsensusMessage, to target: NodeID) {
+        flush()
+        effects.append(.send(message, to: target, isAfterSave: isBallotUnsaved))
+    }
+
+    var isBallotUnsaved: Bool { ballotMark > savedMark }
+
+    func saveBallot() {
+        var kept = ballot
+        if settings.mutant == .voteNotPersisted { kept.vote = nil }
+        writes.append(ConsensusRows.write(kept))
+        ballotMark = lastMark + 1
+    }
+
+    /// Begins a term in which this node has not voted.
+    func enter(term: UInt64) {
+        precondition(term > ballot.term, "term \(term) does not follow \(ballot.term)")
+        ballot.term = term
+        ballot.vote = nil
+        saveBallot()
+    }
+
+    /// A generous estimate of the terms that pass between two backups taken on the same night.
+    private static var forgottenTerms: UInt64 { 64 }
+
+    /// Skips terms after a restore from backup, since this node may have voted in them. Call it before `start`.
+    package func beginAgain() {
+        guard ballot.term + Self.forgottenTerms < Self.termMax else { return }
+        enter(term: ballot.term + Self.forgottenTerms)
+    }
+
+    /// Appends an entry to the log and queues its write.
+    func store(_ entry: LogEntry) {
+        log.append(entry)
+        writes.append(ConsensusRows.write(entry))
+        note(saving: entry.index)
+        if entry.kind == .voters, case .success(let set) = VoterSet.decode(entry.payload) {
+            configurations.append((entry.index, set))
+        }
+    }
+
+    private func note(saving index: UInt64) {
+        if let last = saving.last, last.mark == lastMark + 1 {
+            saving[saving.count - 1].index = index
+        } else {
+            saving.append((lastMark + 1, index))
+        }
+    }
+
+    /// Removes the entries from `index` on, to make way for another leader's.
+    func cut(from index: UInt64) {
+        precondition(index > committed, "committed entry \(index) would be truncated")
+        counters.truncated += log.lastIndex - index + 1
+        if settings.mutant != .truncateNotSaved {
+            for gone in index...log.lastIndex { writes.append(ConsensusRows.delete(entry: gone)) }
+        }
+        log.truncate(from: index)
+        configurations.removeAll { $0.index >= index }
+        limitDurable(to: index - 1)
+    }
+
+    /// Caps the durable index, so that saves of removed entries do not count for the entries that replace them.
+    func limitDurable(to index: UInt64) {
+        durable = min(durable, index)
+        for place in saving.indices { saving[place].index = min(saving[place].index, index) }
+    }
+
+    /// Commits up to `index` and emits `apply` for each newly committed entry.
+    func commit(to index: UInt64) {
+        guard index > committed else { return }
+        flush()
+        for place in (committed + 1)...index {
+            guard let entry = log.entry(at: place) else {
+                preconditionFailure("entry \(place) is committed and missing")
+            }
+            effects.append(.apply(entry))
+        }
+        counters.committed += index - committed
+        committed = index
+        mend(with: log.term(at: index) ?? 0)
+    }
+
+    /// Marks a damaged log as repaired once an entry of a later term is committed. Every committed entry that this node
+    /// had acknowledged precedes that entry.
+    func mend(with term: UInt64) {
+        guard ballot.damagedTerm != 0, ballot.damagedTerm != Ballot.lost, term > ballot.damagedTerm else { return }
+        ballot.damagedTerm = 0
+        saveBallot()
+    }
+
+    /// Reads the sets of voters above `index` from the log.
+    func findConfigurations(above index: UInt64) {
+        var place = max(index, log.baseIndex)
+        while let entry = log.entry(at: place + 1) {
+            place += 1
+            if entry.kind == .voters, case .success(let set) = VoterSet.decode(entry.payload) {
+                configurations.append((place, set))
+            }
+        }
+    }
+
+    /// The voter set in effect at `index`.
+    func configuration(at index: UInt64) -> VoterSet {
+        (configurations.last { $0.index <= index } ?? configurations[0]).set
+    }
+}

@@ -1,0 +1,50 @@
+import CoreTypes
+package import Wire
+
+/// Changes of the members, one step at a time.
+extension Consensus {
+    /// Appends a new set of voters and learners, which takes effect at once. Returns false and does nothing when this
+    /// node is not the leader or has committed no entry in its term, when the previous set is uncommitted, when more
+    /// than one voter would change, or when the new voter is not a learner that has caught up.
+    package func changeVoters(_ set: VoterSet, now: Int64) -> Bool {
+        guard role == .leader, succession == nil, isWellFormed(set), set != configuration else { return false }
+        guard settings.mutant == .singleStepRuleDropped || isSingleStep(to: set) else { return false }
+        let before = standing
+        make(.voters, set.encoded())
+        findPeers()
+        flush()
+        heartbeat(now)
+        replicate(now)
+        advanceCommit(now)
+        finish(before)
+        return true
+    }
+
+    /// The majorities of consecutive sets are sure to overlap only if the sets differ by at most one voter and the
+    /// first is committed. The leader must also have committed an entry in its own term (Ongaro, raft-dev, 2015).
+    private func isSingleStep(to set: VoterSet) -> Bool {
+        let now = Set(configuration.voters)
+        let then = Set(set.voters)
+        let coming = then.subtracting(now)
+        guard isEstablished, votersAreCommitted, coming.count + now.subtracting(then).count <= 1 else { return false }
+        return coming.allSatisfy(isInStep)
+    }
+
+    private func isWellFormed(_ set: VoterSet) -> Bool {
+        let all = set.voters + set.learners
+        return !set.voters.isEmpty && Set(all).count == all.count && set.voters.count <= VoterSet.votersMax
+            && set.learners.count <= VoterSet.learnersMax
+    }
+}
+
+extension Consensus {
+    /// Whether a node is a voter in the newest committed configuration or a later one. Any of these may be in force
+    /// after a change of leader.
+    package func mayVote(_ node: NodeID) -> Bool {
+        let certain = configurations.lastIndex { $0.index <= committed } ?? 0
+        return configurations[certain...].contains { $0.set.voters.contains(node) }
+    }
+
+    /// Whether a leadership transfer is in progress.
+    package var isTransferring: Bool { succession != nil }
+}

@@ -1,0 +1,296 @@
+package import Codes
+import CoreTypes
+import Randomness
+package import Wire
+
+/// Agreement of the voters on one log: Raft with trial votes, a leader who resigns without a majority, single steps of
+/// membership, learners and snapshots (Ongaro, "Consensus: Bridging Theory and Practice", 2014;
+/// Docs/Internals/Cluster.md).
+///
+/// A pure state machine: messages, time and completed saves go in, effects come out. A message that must wait for a
+/// save is a `send` with `isAfterSave`. A leader counts its own copy, and a candidate its own vote, only once it is
+/// durable.
+package final class Consensus {
+    /// The highest term accepted from any node, so that terms cannot overflow. `canBe` keeps them far below it.
+    package static let termMax: UInt64 = 1 << 63
+    /// Highest index.
+    static let indexMax: UInt64 = 1 << 62
+
+    let settings: ConsensusSettings
+    /// This node.
+    package let me: NodeID
+
+    var ballot: Ballot
+    package internal(set) var log: ConsensusLog
+    var snapshot: ConsensusSnapshot?
+    /// The sets of voters by the index from which they hold: the one at the snapshot and those of later entries.
+    package internal(set) var configurations: [(index: UInt64, set: VoterSet)]
+
+    /// What part this node plays.
+    package internal(set) var role = ConsensusRole.follower
+    /// The leader of this term, as far as this node knows.
+    package internal(set) var leader: NodeID?
+    /// Index up to which this node knows the log to be committed.
+    package internal(set) var committed: UInt64
+    /// Event counts since the process started.
+    package internal(set) var counters = ConsensusCounters()
+    /// Whether a leader has sent another entry than one that is committed here. That cannot happen unless a majority
+    /// has lost entries.
+    package internal(set) var isContradicted = false
+    /// What was wrong with the stored log; a node with a damaged log gives no vote until it is whole again.
+    package let fault: Fault?
+
+    // Saving.
+    var writes: [StoreWrite] = []
+    var lastMark: UInt64 = 0
+    var savedMark: UInt64 = 0
+    /// The mark of the save that contains the newest ballot.
+    var ballotMark: UInt64 = 0
+    /// Index up to which the log as it is now is durable.
+    var durable: UInt64
+    /// For each pending save, the log index that it makes durable.
+    var saving: [(mark: UInt64, index: UInt64)] = []
+
+    // Elections.
+    private var random: SplitMix64
+    var electionDeadline: Int64
+    /// When a leader was last heard from. This node refuses votes for the shortest election time-out after that.
+    /// Start-up counts too, because the node may have heard from a leader just before it.
+    var leaderHeardAt: Int64
+    var isTrial = false
+    /// Whether this node may ask for votes. False while its disk rejects writes, since it could not save its own vote.
+    package var mayStand = true
+    /// The voters that would vote for this node in the next term.
+    var trialVotes: Set<NodeID> = []
+    /// The votes for this node in this term. Late ones from slow disks still count during the trial for the next term.
+    var votes: Set<NodeID> = []
+    var voteMark: UInt64 = 0
+    var ballotPace = BallotPace()
+
+    // Leading.
+    var peers: [NodeID: ConsensusPeer] = [:]
+    /// The members that this leader sends to, in order: the keys of `peers`.
+    var others: [NodeID] = []
+    var leaderSince: Int64 = 0
+    /// Index of the first entry of the own term.
+    var termStart: UInt64 = 0
+    var heartbeatAt: Int64 = 0
+    /// Answers to heartbeats sent up to this time do not count towards `hasQuorum`.
+    var doubtedUntil = Int64.min
+    var succession: Succession?
+
+    // Following.
+    var incoming: IncomingSnapshot?
+
+    /// A leadership transfer in progress.
+    struct Succession: Hashable, Sendable {
+        var target: NodeID
+        var deadline: Int64
+        /// The target was told to start an election, so another leader may exist at any moment.
+        var isAsked = false
+    }
+
+    /// Pieces of a snapshot that have arrived.
+    struct IncomingSnapshot: Hashable, Sendable {
+        var sender: NodeID
+        var term: UInt64
+        var index: UInt64
+        var lastTerm: UInt64
+        var bytes: [UInt8]
+    }
+    /// What the caller has not taken yet.
+    package internal(set) var effects: [ConsensusEffect] = []
+
+    /// Resumes from `stored`. `voters` are the charter's, used when the log has no voter set; `random` seeds the
+    /// election time-outs. Call `start` next.
+    package init(
+        settings: ConsensusSettings, me: NodeID, voters: VoterSet, stored: StoredLog, random: UInt64, now: Int64
+    ) {
+        let found = stored.found()
+        self.settings = settings
+        self.me = me
+        self.random = SplitMix64(seed: random)
+        ballot = found.ballot
+        log = found.log
+        snapshot = found.snapshot
+        fault = found.fault
+        configurations = [(found.snapshot?.index ?? 0, found.snapshot?.voters ?? voters)]
+        committed = found.snapshot?.index ?? 0
+        durable = found.log.lastIndex
+        electionDeadline = now
+        leaderHeardAt = now
+        if found.fault != nil { writes = found.dropped + [ConsensusRows.write(ballot)] } else { writes = found.dropped }
+        if !writes.isEmpty { ballotMark = lastMark + 1 }
+        findConfigurations(above: committed)
+        if configuration.voters != [me] { electionDeadline = now + drawElection() }
+    }
+
+    /// Returns what is to be done, in order, and forgets it.
+    package func takeEffects() -> [ConsensusEffect] {
+        defer { effects = [] }
+        return effects
+    }
+
+    /// Emits the stored snapshot and saves any repairs to the log. Call it once, before any other input.
+    package func start() {
+        if let snapshot { effects.append(.install(state: snapshot.state, index: snapshot.index)) }
+        flush()
+    }
+
+    // MARK: Inputs
+
+    /// Handles a message from an enrolled node. No message can cause a trap.
+    package func handle(_ message: ConsensusMessage, from: NodeID, now: Int64) {
+        let before = standing
+        if from == me || message.term > Self.termMax {
+            counters.illegal += 1
+        } else {
+            dispatch(message, from, now)
+        }
+        finish(before)
+    }
+
+    /// Runs the heartbeat and election timers. Call it at `nextDeadline`.
+    package func tick(now: Int64) {
+        let before = standing
+        if role == .leader {
+            tickLeader(now)
+        } else if now >= electionDeadline {
+            leader = nil
+            campaign(isTrial: true, isTransfer: false, now)
+        }
+        finish(before)
+    }
+
+    /// Everything saved up to `mark` is durable.
+    package func saved(mark: UInt64, now: Int64) {
+        precondition(mark <= lastMark, "save \(mark) was never asked for; the last one is \(lastMark)")
+        let before = standing
+        if isBallotUnsaved, ballotMark <= mark { beginToWaitForVotes(now) }
+        savedMark = max(savedMark, mark)
+        while let first = saving.first, first.mark <= savedMark {
+            durable = max(durable, first.index)
+            saving.removeFirst()
+        }
+        if role == .leader { advanceCommit(now) }
+        if role == .candidate, !isTrial, voteMark <= savedMark { count(voteOf: me, isTrial: false, now) }
+        finish(before)
+    }
+
+    private func dispatch(_ message: ConsensusMessage, _ from: NodeID, _ now: Int64) {
+        switch message {
+        case .voteRequest(let term, let lastIndex, let lastTerm, let isTrial, let isTransfer):
+            let request = VoteRequest(
+                term: term, lastIndex: lastIndex, lastTerm: lastTerm, isTrial: isTrial, isTransfer: isTransfer)
+            answer(request, from, now)
+        case .vote(let term, let isGranted, let isTrial):
+            take(Vote(term: term, isGranted: isGranted, isTrial: isTrial), from, now)
+        case .append(let term, let previousIndex, let previousTerm, let entries, let committed, let round):
+            let append = Append(
+                term: term, previousIndex: previousIndex, previousTerm: previousTerm, entries: entries,
+                committed: committed, round: round)
+            take(append, from, now)
+        case .appended(let term, let matched, let isRejected, let hint, let round):
+            let answer = Appended(term: term, matched: matched, isRejected: isRejected, hint: hint, round: round)
+            take(answer, from, now)
+        case .snapshot(let term, let index, let lastTerm, let voters, let offset, let bytes, let isLast):
+            let piece = Piece(
+                term: term, index: index, lastTerm: lastTerm, voters: voters, offset: Int(offset), bytes: bytes,
+                isLast: isLast)
+            take(piece, from, now)
+        case .snapshotTaken(let term, let index, let offset):
+            pieceTaken(term: term, index: index, offset: Int(offset), from, now)
+        case .transfer(let term):
+            takeOver(term: term, from, now)
+        }
+    }
+
+    // MARK: Queries
+
+    /// The current term.
+    package var term: UInt64 { ballot.term }
+    /// Index of the last entry that came out as `apply` or was part of `install`; always equal to `committed`.
+    package var applied: UInt64 { committed }
+    /// Index of the last entry, committed or not.
+    package var lastIndex: UInt64 { log.lastIndex }
+    /// The voters and learners. The newest set takes effect as soon as it is in the log.
+    package var voters: VoterSet { configuration }
+    /// Whether the newest set of voters is committed.
+    package var votersAreCommitted: Bool { configurations[configurations.count - 1].index <= committed }
+    /// Payload bytes of the entries that are not in the snapshot.
+    package var logBytes: Int { log.bytes(above: snapshot?.index ?? 0) }
+    /// Entries that are not in the snapshot.
+    package var logEntries: Int { Int(log.lastIndex - (snapshot?.index ?? 0)) }
+    /// Whether entries that this node had acknowledged may be missing. If so, it neither votes nor campaigns.
+    package var isDamaged: Bool { ballot.damagedTerm != 0 }
+
+    /// When `tick` is due, in milliseconds since boot.
+    package var nextDeadline: Int64 { role == .leader ? heartbeatAt : electionDeadline }
+
+    /// Whether this node is certainly the only leader: a majority answered a heartbeat sent less than the shortest
+    /// election time-out ago, and none of them votes for another node within that time.
+    package func hasQuorum(now: Int64) -> Bool {
+        guard role == .leader, succession?.isAsked != true else { return false }
+        return hasHeardMajority(since: max(doubtedUntil, now - settings.leaseMilliseconds) + 1, now)
+    }
+
+    /// Suspends `hasQuorum` until a majority answers a new heartbeat. Call it when the boot clock may have been paused,
+    /// since another leader may have been elected meanwhile.
+    package func doubtQuorum(now: Int64) {
+        guard role == .leader, configuration.voters != [me] else { return }
+        doubtedUntil = now
+        // The new heartbeat must be dated after `doubtedUntil`, even if the clock has not advanced.
+        heartbeatAt = now + 1
+    }
+
+    /// Whether this node leads and everything that was committed before its term has been applied here.
+    package var isEstablished: Bool {
+        role == .leader && (committed >= termStart || settings.mutant == .commitEarlierTermWithoutNoOp)
+    }
+
+    /// Whether `node` has caught up enough to become a voter. Always false unless this node leads.
+    package func isInStep(_ node: NodeID) -> Bool {
+        guard role == .leader, let peer = peers[node], peer.mode == .streaming else { return false }
+        return peer.matched + settings.inStepEntries >= log.lastIndex
+    }
+
+    // MARK: Turns
+
+    struct Standing: Equatable {
+        var role: ConsensusRole
+        var term: UInt64
+        var leader: NodeID?
+    }
+
+    var standing: Standing { Standing(role: role, term: ballot.term, leader: leader) }
+
+    func finish(_ before: Standing) {
+        flush()
+        if standing != before { effects.append(.roleChanged) }
+    }
+
+    var configuration: VoterSet { configurations[configurations.count - 1].set }
+
+    /// How many voters are enough.
+    var majority: Int {
+        let count = configuration.voters.count
+        return settings.mutant == .majorityTooSmall ? max(1, count / 2) : count / 2 + 1
+    }
+
+    func drawElection() -> Int64 {
+        let range = settings.electionMilliseconds
+        return range.lowerBound + random.below(range.upperBound - range.lowerBound + 1)
+    }
+}
+
+extension ConsensusMessage {
+    /// Every message belongs to a term.
+    var term: UInt64 {
+        switch self {
+        case .voteRequest(let term, _, _, _, _), .vote(let term, _, _), .append(let term, _, _, _, _, _),
+            .appended(let term, _, _, _, _), .snapshot(let term, _, _, _, _, _, _), .snapshotTaken(let term, _, _),
+            .transfer(let term):
+            term
+        }
+    }
+}

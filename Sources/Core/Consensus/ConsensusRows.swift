@@ -1,0 +1,122 @@
+import CoreTypes
+package import Wire
+
+/// The stored forms of consensus. Each row ends with a checksum over its key and everything before.
+///
+///     consensus    key 01          version, term u64, has vote u8, vote 16, damaged term u64, checksum u32
+///     log entry    key index u64   version, term u64, kind u8, payload, checksum u32
+///     snapshot     key 01          version, index u64, term u64, voters (counted), state, checksum u32
+package enum ConsensusRows {
+    static let layoutVersion: UInt8 = 1
+    static let key: [UInt8] = [1]
+
+    // MARK: Term and vote
+
+    static func write(_ ballot: Ballot) -> StoreWrite {
+        var ballot = ballot
+        let value = Coder.encode(sealedWith: key) { code(&ballot, &$0) }
+        return StoreWrite(kind: .consensus, key: key, value: value)
+    }
+
+    static func readBallot(key: [UInt8], value: [UInt8]) -> Ballot? {
+        guard key == self.key else { return nil }
+        var ballot = Ballot()
+        return Coder.decode(value, sealedWith: key) { code(&ballot, &$0) } ? ballot : nil
+    }
+
+    private static func code(_ ballot: inout Ballot, _ coder: inout Coder) {
+        coder.version(layoutVersion)
+        coder.field(&ballot.term)
+        coder.require(ballot.term <= Consensus.termMax)
+        var (hasVote, vote) = (ballot.vote != nil, ballot.vote ?? NodeID.none)
+        coder.field(&hasVote)
+        vote.code(&coder)
+        ballot.vote = hasVote ? vote : nil
+        coder.field(&ballot.damagedTerm)
+    }
+
+    // MARK: Entries
+
+    static func key(of index: UInt64) -> [UInt8] {
+        Coder.encode { $0.write(index) }
+    }
+
+    static func write(_ entry: LogEntry) -> StoreWrite {
+        var entry = entry
+        let key = key(of: entry.index)
+        let value = Coder.encode(sealedWith: key, capacity: 10 + entry.payload.count) { code(&entry, &$0) }
+        return StoreWrite(kind: .logEntry, key: key, value: value)
+    }
+
+    static func delete(entry index: UInt64) -> StoreWrite {
+        StoreWrite(kind: .logEntry, key: key(of: index), value: nil)
+    }
+
+    static func index(ofKey key: [UInt8]) -> UInt64? {
+        var index: UInt64 = 0
+        return Coder.decode(key) { $0.field(&index) } ? index : nil
+    }
+
+    static func readEntry(key: [UInt8], value: [UInt8]) -> LogEntry? {
+        guard let index = index(ofKey: key), (1...Consensus.indexMax).contains(index) else { return nil }
+        var entry = LogEntry(term: 0, index: index, kind: .nothing)
+        return Coder.decode(value, sealedWith: key) { code(&entry, &$0) } ? entry : nil
+    }
+
+    private static func code(_ entry: inout LogEntry, _ coder: inout Coder) {
+        coder.version(layoutVersion)
+        coder.field(&entry.term)
+        coder.require((1...Consensus.termMax).contains(entry.term))
+        coder.choice(&entry.kind)
+        coder.rest(&entry.payload)
+        coder.require(entry.payload.count <= LogEntry.bytesMax)
+    }
+
+    // MARK: Snapshot
+
+    static func write(_ snapshot: ConsensusSnapshot) -> StoreWrite {
+        var snapshot = snapshot
+        let value = Coder.encode(sealedWith: key, capacity: 1024 + snapshot.state.count) { code(&snapshot, &$0) }
+        return StoreWrite(kind: .logSnapshot, key: key, value: value)
+    }
+
+    package static func readSnapshot(key: [UInt8], value: [UInt8]) -> ConsensusSnapshot? {
+        guard key == self.key else { return nil }
+        var snapshot = ConsensusSnapshot(index: 0, term: 0, voters: VoterSet(voters: []), state: [])
+        return Coder.decode(value, sealedWith: key) { code(&snapshot, &$0) } ? snapshot : nil
+    }
+
+    private static func code(_ snapshot: inout ConsensusSnapshot, _ coder: inout Coder) {
+        coder.version(layoutVersion)
+        coder.field(&snapshot.index)
+        coder.require((1...Consensus.indexMax).contains(snapshot.index))
+        coder.field(&snapshot.term)
+        coder.require((1...Consensus.termMax).contains(snapshot.term))
+        var voters = snapshot.voters.encoded()
+        coder.bytes(&voters, limit: .max, prefix: .fourBytes)
+        coder.rest(&snapshot.state)
+        guard coder.isReading else { return }
+        if case .success(let set) = VoterSet.decode(voters) { snapshot.voters = set } else { coder.refuse() }
+    }
+}
+
+/// The term and vote, which must survive a restart.
+struct Ballot: Hashable, Sendable {
+    /// The `damagedTerm` of a node that has lost its ballot. It never votes again under this identity.
+    static let lost = UInt64.max
+
+    var term: UInt64 = 0
+    /// The candidate that this node voted for in `term`.
+    var vote: NodeID?
+    /// Nonzero when entries that this node had acknowledged may be missing. The node then does not vote until an entry
+    /// of a higher term is committed here.
+    var damagedTerm: UInt64 = 0
+}
+
+/// The applied state at (`index`, `term`) and the voters there.
+package struct ConsensusSnapshot: Hashable, Sendable {
+    var index: UInt64
+    var term: UInt64
+    package internal(set) var voters: VoterSet
+    package internal(set) var state: [UInt8]
+}

@@ -1,0 +1,43 @@
+package import CoreTypes
+
+/// The settings of consensus. Durations are in milliseconds on the node's boot clock.
+package struct ConsensusSettings: Hashable, Sendable {
+    /// The range from which each election time-out is drawn. The lower bound is also how long a voter refuses votes
+    /// after hearing from a coordinator, and so limits the coordinator's own lease.
+    package var electionMilliseconds: ClosedRange<Int64> = 600...1200
+    /// Time between two heartbeats of the coordinator; well below the shortest election time-out.
+    package var heartbeatMilliseconds: Int64 = 150
+    /// Most entries of one message.
+    package var entriesPerMessage = 256
+    /// Most payload bytes of one message; one entry always fits.
+    package var entryBytesMax = 256 << 10
+    /// Messages with entries on the way to one member.
+    package var inflightMessagesMax = 16
+    /// Bytes of one piece of a snapshot.
+    package var snapshotPieceBytes = 65_536
+    /// Largest snapshot that is taken from a coordinator, in bytes.
+    package var snapshotBytesMax = 64 << 20
+    /// Entries that may wait to be committed; `propose` refuses more.
+    package var logEntriesMax = 1_024
+    /// Payload bytes that may wait to be committed; `propose` refuses more.
+    package var logBytesMax = 16 << 20
+    /// Compacted entries kept in memory, so that a member that is a little behind needs no snapshot.
+    package var keptEntriesMax = 256
+    /// Most payload bytes of those entries.
+    package var keptBytesMax = 1 << 20
+    /// How far behind the end of the log a learner may be to become a voter, in entries.
+    package var inStepEntries: UInt64 = 64
+    /// A fault to be found by the simulation; nil in every real node.
+    package var mutant: Mutant?
+
+    /// The defaults.
+    package init() {}
+
+    /// How long no other leader can be elected after the sending of a heartbeat that a majority answered: the shortest
+    /// election time-out, less a tenth for clock drift.
+    var leaseMilliseconds: Int64 { electionMilliseconds.lowerBound * 9 / 10 }
+
+    /// The longest round trip at which the coordinator keeps its quorum without gaps, and so can grant leases. Each
+    /// heartbeat must be answered before the previous one expires.
+    package var roundTripMax: Int64 { leaseMilliseconds - heartbeatMilliseconds }
+}

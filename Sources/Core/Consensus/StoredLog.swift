@@ -1,0 +1,125 @@
+import Codes
+package import CoreTypes
+package import Wire
+
+/// Collects the stored rows of consensus at start-up, in any order, for `Consensus.init`.
+///
+/// Unreadable rows or a gap make the log *damaged*. Entries after the damage are dropped, and the node does not vote
+/// until a leader of a later term has sent it everything that it may have acknowledged.
+package struct StoredLog: Hashable, Sendable {
+    private var ballot: Ballot?
+    private var entries: [UInt64: LogEntry] = [:]
+    private var snapshot: ConsensusSnapshot?
+    private var unreadableEntries: Set<UInt64> = []
+    private var ballotIsUnreadable = false
+    private var isUnreadableOtherwise = false
+
+    /// Nothing is stored.
+    package init() {}
+
+    /// Takes a row of kind `consensus`, `logEntry` or `logSnapshot`; false when it is another or cannot be read.
+    package mutating func restore(kind: StoredKind, key: [UInt8], value: [UInt8]) -> Bool {
+        switch kind {
+        case .consensus:
+            ballot = ConsensusRows.readBallot(key: key, value: value)
+            ballotIsUnreadable = ballot == nil
+            return ballot != nil
+        case .logEntry:
+            if let entry = ConsensusRows.readEntry(key: key, value: value) {
+                entries[entry.index] = entry
+                return true
+            }
+            if let index = ConsensusRows.index(ofKey: key) {
+                unreadableEntries.insert(index)
+            } else {
+                isUnreadableOtherwise = true
+            }
+            return false
+        case .logSnapshot:
+            snapshot = ConsensusRows.readSnapshot(key: key, value: value)
+            isUnreadableOtherwise = isUnreadableOtherwise || snapshot == nil
+            return snapshot != nil
+        default:
+            return false
+        }
+    }
+
+    /// The usable state after all rows have been read.
+    package struct Found {
+        var ballot: Ballot
+        package var snapshot: ConsensusSnapshot?
+        package var log: ConsensusLog
+        /// Deletions of entries that follow the damage or are covered by the snapshot.
+        var dropped: [StoreWrite]
+        var fault: Fault?
+    }
+
+    /// The longest log without a gap.
+    package func found() -> Found {
+        var log = ConsensusLog(baseIndex: snapshot?.index ?? 0, baseTerm: snapshot?.term ?? 0)
+        while let entry = entries[log.lastIndex + 1], entry.term >= log.lastTerm, Self.isReadable(entry) {
+            log.append(entry)
+        }
+        let last = log.lastIndex
+        let isLeftOver = { (index: UInt64) in index <= log.baseIndex || index > last }
+        let dropped = (Array(entries.keys) + Array(unreadableEntries)).filter(isLeftOver).sorted()
+        var found = Found(
+            ballot: ballot ?? Ballot(), snapshot: snapshot, log: log, dropped: dropped.map(ConsensusRows.delete),
+            fault: nil)
+        if ballotIsUnreadable || (ballot == nil && (last > 0 || !dropped.isEmpty)) {
+            found.ballot = Ballot(term: log.lastTerm, vote: nil, damagedTerm: Ballot.lost)
+            found.fault = Fault(
+                .rowUnreadable, "this node cannot vote because its stored vote is corrupt; replace the node")
+        } else if isUnreadableOtherwise || dropped.contains(where: { $0 > last }) || found.ballot.term < log.lastTerm {
+            repair(&found)
+            found.fault = Fault(
+                .rowUnreadable, "the Raft log is corrupt after entry \(last); this node cannot vote until it catches up"
+            )
+        }
+        return found
+    }
+
+    /// Marks the log as damaged and raises the term. That forces an election, since the current leader still believes
+    /// that this node has the lost entries.
+    private func repair(_ found: inout Found) {
+        let term = max(found.ballot.term, found.log.lastTerm)
+        guard found.ballot.damagedTerm != Ballot.lost, term < Consensus.termMax else { return }
+        found.ballot = Ballot(term: term + 1, vote: nil, damagedTerm: max(term, found.ballot.damagedTerm))
+    }
+
+    private static func isReadable(_ entry: LogEntry) -> Bool {
+        guard entry.kind == .voters else { return true }
+        if case .success = VoterSet.decode(entry.payload) { return true }
+        return false
+    }
+}
+
+extension StoredLog {
+    /// Which entry a row of the log holds, or a snapshot ends with: its index and term; nil for rows of other kinds and
+    /// damaged ones. Does not look at the checksum.
+    package static func place(kind: StoredKind, key: [UInt8], value: [UInt8]) -> (index: UInt64, term: UInt64)? {
+        guard kind == .logEntry || kind == .logSnapshot else { return nil }
+        var index = ConsensusRows.index(ofKey: key)
+        var term: UInt64 = 0
+        let isRead = Coder.decode(value) { coder in
+            coder.version(ConsensusRows.layoutVersion)
+            if kind == .logSnapshot { index = coder.read() as UInt64 }
+            coder.field(&term)
+            coder.skipRest()
+        }
+        return isRead ? index.map { ($0, term) } : nil
+    }
+}
+
+extension StoredLog.Found {
+    /// The writes that replace the whole log by one snapshot, ahead of it by so many terms and entries.
+    package func replacement(skippingTerms terms: UInt64, entries: UInt64, voters: VoterSet, state: [UInt8])
+        -> [StoreWrite]
+    {
+        let term = min(max(ballot.term, log.lastTerm) + terms, Consensus.termMax - 1)
+        let snapshot = ConsensusSnapshot(index: log.lastIndex + entries, term: term, voters: voters, state: state)
+        let old = log.baseIndex < log.lastIndex ? log.baseIndex + 1...log.lastIndex : nil
+        return dropped + (old.map { $0.map(ConsensusRows.delete) } ?? [])
+            + [ConsensusRows.write(snapshot), ConsensusRows.write(Ballot(term: term))]
+    }
+}

@@ -1,0 +1,121 @@
+import Wire
+
+/// Finds members whose wall clocks are wrong. The times in their lease requests are measured against this node's boot
+/// clock, which cannot be set. A delayed request makes its sender's clock look slow, but a delay beyond the clock
+/// tolerance would not yield a useful lease anyway.
+struct ClockWatch: Sendable {
+    enum Judgement: Hashable {
+        /// Too few clocks are known to say what is right.
+        case unknown
+        case right
+        /// So many milliseconds ahead of the median; negative: behind.
+        case off(Int64)
+    }
+
+    /// How long a clock counts after it was last seen, in milliseconds.
+    private static let memoryMilliseconds: Int64 = 10_000
+
+    /// How long to wait for more clocks when unproven clocks disagree without a majority, in milliseconds.
+    private static let patienceMilliseconds: Int64 = 5_000
+
+    /// The largest disagreement that is then settled by a guess, in milliseconds. A wrong guess about a larger one
+    /// would leave stamps far ahead, so no node gets a lease until another clock is known or one is set.
+    private static let guessMillisecondsMax: Int64 = 60_000
+
+    /// Reported times are clamped to this, so that sums cannot overflow.
+    private static let wallMost: Int64 = 1 << 60
+
+    private struct Clock {
+        /// The member's wall clock minus this node's clock of the boot.
+        var milliseconds: Int64
+        var seenAt: Int64
+        var isProven: Bool
+        var offset: Int64 = 0
+        /// Since when it is off; nil while it is right.
+        var offSince: Int64?
+    }
+
+    private let me: NodeID
+    private let offMaxMilliseconds: Int64
+    private var clocks: [NodeID: Clock] = [:]
+    private var firstSeenAt: Int64?
+
+    init(settings: CoordinatorSettings, me: NodeID) {
+        self.me = me
+        offMaxMilliseconds = settings.clockOffMaxMilliseconds
+    }
+
+    /// Records the wall time in a member's lease request. `isProven` means that the member has had a lease with this
+    /// clock.
+    mutating func note(_ node: NodeID, wallMilliseconds: Int64, isProven: Bool, now: Int64) {
+        let shown = min(max(wallMilliseconds, -Self.wallMost), Self.wallMost) - now
+        firstSeenAt = firstSeenAt ?? now
+        clocks = clocks.filter { now - $0.value.seenAt <= Self.memoryMilliseconds }
+        var clock = clocks[node] ?? Clock(milliseconds: shown, seenAt: now, isProven: isProven)
+        (clock.milliseconds, clock.seenAt, clock.isProven) = (shown, now, isProven)
+        clocks[node] = clock
+    }
+
+    /// Records and judges a member's time. A verdict needs the clocks of a majority of the voters; otherwise the only
+    /// known clock could be the wrong one.
+    mutating func judge(
+        _ node: NodeID, wallMilliseconds: Int64, isProven: Bool, voters: [NodeID], now: Int64
+    ) -> Judgement {
+        note(node, wallMilliseconds: wallMilliseconds, isProven: isProven, now: now)
+        guard voters.count(where: { clocks[$0] != nil }) * 2 > voters.count, let median = median(now: now),
+            var clock = clocks[node]
+        else { return .unknown }
+        clock.offset = clock.milliseconds - median
+        let isOff = clock.offset.magnitude > offMaxMilliseconds.magnitude
+        clock.offSince = isOff ? clock.offSince ?? now : nil
+        clocks[node] = clock
+        return isOff ? .off(clock.offset) : .right
+    }
+
+    /// The median of the largest group of clocks that agree. Ties go to the group with more proven clocks, then to the
+    /// one with this node's clock. If that group has neither a proven clock nor a majority, the result is nil until
+    /// `patienceMilliseconds` have passed, and for good if they are far apart.
+    private func median(now: Int64) -> Int64? {
+        let sorted = clocks.sorted { $0.value.milliseconds < $1.value.milliseconds }
+        var best = (first: 0, count: 0, proven: 0, isOwn: false)
+        var first = 0
+        var proven = 0
+        var own = Int.min
+        for last in sorted.indices {
+            if sorted[last].value.isProven { proven += 1 }
+            if sorted[last].key == me { own = last }
+            while sorted[last].value.milliseconds - sorted[first].value.milliseconds > offMaxMilliseconds {
+                if sorted[first].value.isProven { proven -= 1 }
+                first += 1
+            }
+            let group = (first: first, count: last - first + 1, proven: proven, isOwn: own >= first)
+            guard (best.count, best.proven, best.isOwn ? 1 : 0) < (group.count, group.proven, group.isOwn ? 1 : 0)
+            else { continue }
+            best = group
+        }
+        let spread = (sorted.last?.value.milliseconds ?? 0) - (sorted.first?.value.milliseconds ?? 0)
+        let mayGuess = isPatienceOver(now) && spread <= Self.guessMillisecondsMax
+        // Among others that disagree, this node's own clock may make the majority, so it is waited for.
+        let isProven = best.proven > 0 && (clocks[me] != nil || isPatienceOver(now))
+        guard isProven || best.count * 2 > sorted.count || mayGuess else { return nil }
+        return sorted[best.first + best.count / 2].value.milliseconds
+    }
+
+    private func isPatienceOver(_ now: Int64) -> Bool {
+        firstSeenAt.map { now - $0 > Self.patienceMilliseconds } ?? false
+    }
+
+    /// What is known of a member's clock; nil when it has not asked lately.
+    func clock(of node: NodeID, now: Int64) -> MemberClock? {
+        guard let clock = clocks[node], now - clock.seenAt <= Self.memoryMilliseconds else { return nil }
+        return MemberClock(offsetMilliseconds: clock.offset, offForMilliseconds: clock.offSince.map { now - $0 })
+    }
+}
+
+/// What the coordinator knows of a member's wall clock.
+package struct MemberClock: Hashable, Sendable {
+    /// How far it is ahead of the median of the members' clocks, in milliseconds; negative: behind.
+    package var offsetMilliseconds: Int64
+    /// For how long it has been too far off for a lease, in milliseconds; nil when it is right.
+    package var offForMilliseconds: Int64?
+}

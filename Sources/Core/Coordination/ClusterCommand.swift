@@ -1,0 +1,135 @@
+package import Wire
+
+/// A change of the cluster state: what the entries of the coordinator's log hold.
+package enum ClusterCommand: Hashable, Sendable {
+    /// A new member; it gets the next number. Nothing happens when it is known already.
+    case enrol(Member)
+    /// A member goes for good.
+    case remove(NodeID)
+    /// A member runs in a new generation: the epochs of all shards that it owns grow.
+    case generation(NodeID, UInt64)
+    /// A member describes itself anew.
+    case describe(Member)
+    /// Entries of the placement; those whose epoch does not grow are left out.
+    case place([PlacedShard])
+    /// The owners serve these epochs: `former` is empty from now on.
+    case confirm([Progress.ShardEpoch])
+    /// A row of the catalogue of channels; nil deletes it.
+    case channel(key: [UInt8], value: [UInt8]?)
+
+    /// Version of the stored form. An entry with a new command needs a higher one, or older nodes would skip it.
+    static let layoutVersion: UInt8 = 2
+    /// Most commands in one log entry that are read.
+    static let countMax = 8192
+    /// Longest key of a channel row in bytes.
+    package static let keyBytesMax = 2048
+    /// Longest value of a channel row in bytes.
+    package static let valueBytesMax = 4096
+
+    private enum Tag: UInt8 {
+        case enrol = 1
+        case remove = 2
+        case generation = 3
+        case describe = 4
+        case place = 5
+        case confirm = 6
+        case channel = 7
+
+        /// The command that reading fills in.
+        var blank: ClusterCommand {
+            switch self {
+            case .enrol: .enrol(.blank)
+            case .remove: .remove(.none)
+            case .generation: .generation(.none, 0)
+            case .describe: .describe(.blank)
+            case .place: .place([])
+            case .confirm: .confirm([])
+            case .channel: .channel(key: [], value: nil)
+            }
+        }
+    }
+
+    private var tag: Tag {
+        switch self {
+        case .enrol: .enrol
+        case .remove: .remove
+        case .generation: .generation
+        case .describe: .describe
+        case .place: .place
+        case .confirm: .confirm
+        case .channel: .channel
+        }
+    }
+
+    /// The payload of one log entry that holds the commands in this order.
+    package static func encode(_ commands: [ClusterCommand]) -> [UInt8] {
+        var commands = commands
+        return Coder.encode { code(&commands, &$0) }
+    }
+
+    /// Packs commands into as few entries as `LogEntry.bytesMax` allows, in order.
+    ///
+    /// A command too large for one entry is dropped; a coordinator never produces one.
+    package static func batches(_ commands: [ClusterCommand]) -> [[ClusterCommand]] {
+        var batches: [[ClusterCommand]] = []
+        var bytes = 0
+        for command in commands {
+            let size = encode([command]).count
+            guard size <= LogEntry.bytesMax else { continue }
+            if batches.isEmpty || bytes + size > LogEntry.bytesMax || batches[batches.count - 1].count == countMax {
+                batches.append([])
+                bytes = 0
+            }
+            batches[batches.count - 1].append(command)
+            bytes += size
+        }
+        return batches
+    }
+
+    /// The commands of a payload; nil when the bytes are malformed.
+    package static func decode(_ payload: [UInt8]) -> [ClusterCommand]? {
+        guard payload.count <= LogEntry.bytesMax else { return nil }
+        var commands: [ClusterCommand] = []
+        return Coder.decode(payload) { code(&commands, &$0) } ? commands : nil
+    }
+
+    /// Whether a newer program has written the payload. A merely malformed one is skipped by all nodes alike, and
+    /// must not stop them.
+    package static func isNewer(_ payload: [UInt8]) -> Bool { payload.first.map { $0 > layoutVersion } ?? false }
+
+    private static func code(_ commands: inout [ClusterCommand], _ coder: inout Coder) {
+        coder.version(layoutVersion)
+        coder.list(&commands, limit: countMax, smallest: 3, blank: .place([])) { $0.code(&$1) }
+    }
+
+    private mutating func code(_ coder: inout Coder) {
+        var tag = tag
+        coder.choice(&tag)
+        switch coder.isReading ? tag.blank : self {
+        case .enrol(var member), .describe(var member):
+            member.codeStored(&coder)
+            self = tag == .enrol ? .enrol(member) : .describe(member)
+        case .remove(var node):
+            node.code(&coder)
+            self = .remove(node)
+        case .generation(var node, var generation):
+            node.code(&coder)
+            coder.field(&generation)
+            self = .generation(node, generation)
+        case .place(var list):
+            PlacedShard.code(&list, &coder)
+            self = .place(list)
+        case .confirm(var list):
+            let blank = Progress.ShardEpoch(shard: 0, epoch: 0)
+            coder.list(&list, limit: Placement.entryCount, smallest: 10, blank: blank) { item, coder in
+                coder.field(&item.shard)
+                coder.field(&item.epoch)
+            }
+            self = .confirm(list)
+        case .channel(var key, var value):
+            coder.bytes(&key, limit: Self.keyBytesMax)
+            coder.optional(&value, blank: []) { $1.bytes(&$0, limit: Self.valueBytesMax) }
+            self = .channel(key: key, value: value)
+        }
+    }
+}

@@ -1,0 +1,228 @@
+import CoreTypes
+package import Wire
+
+/// What the commands of the coordinator's log have built: members, placement, catalogue. The same on every node that
+/// has applied the same entries.
+package struct ClusterState: Hashable, Sendable {
+    /// Most members at a time.
+    package static let membersMax = 1024
+    /// Most removed members that are remembered; the earliest are forgotten first.
+    package static let removedMax = 1024
+    /// Most rows of the catalogue.
+    package static let channelsMax = 200_000
+    /// Most bytes that the rows of the catalogue take, so that the state always fits into a snapshot of the log.
+    package static let channelBytesMax = 48 << 20
+    /// Version of the stored form.
+    package static let layoutVersion: UInt8 = 2
+
+    /// Everybody who was ever enrolled, removed ones among them.
+    package private(set) var members: [NodeID: EnrolledMember] = [:]
+    /// The owner and replicas of each shard.
+    package private(set) var placement = Placement()
+    /// The rows of the catalogue, by the bytes of their key.
+    package private(set) var channels: [[UInt8]: [UInt8]] = [:]
+    /// The number of named channels. The catalogue also has rows for former channels and for apps.
+    package var channelCount: Int { channels.keys.count { $0.first == Key.layoutVersion } }
+    private var channelBytes = 0
+    /// The number of the next member.
+    package private(set) var nextNumber: UInt16 = 1
+
+    /// The state before the first command.
+    package init() {}
+
+    /// The members that were not removed, by their number.
+    package var present: [EnrolledMember] {
+        members.values.filter { !$0.isRemoved }.sorted { $0.number < $1.number }
+    }
+
+    /// The member of that name that was not removed.
+    package func member(named name: String) -> EnrolledMember? {
+        present.first { $0.member.name == name }
+    }
+
+    // MARK: Commands
+
+    /// Applies the commands of one log entry. Every node ignores malformed payloads and inapplicable commands alike.
+    package mutating func apply(_ payload: [UInt8]) -> [ClusterChange] {
+        var changes: [ClusterChange] = []
+        for command in ClusterCommand.decode(payload) ?? [] { apply(command, into: &changes) }
+        return changes
+    }
+
+    private mutating func apply(_ command: ClusterCommand, into changes: inout [ClusterChange]) {
+        switch command {
+        case .enrol(let member): enrol(member, into: &changes)
+        case .remove(let node): remove(node, into: &changes)
+        case .generation(let node, let generation): begin(generation, of: node, into: &changes)
+        case .describe(let member): describe(member, into: &changes)
+        case .place(let list): place(list, into: &changes)
+        case .confirm(let list):
+            let confirmed = list.filter { placement.confirm($0.shard, epoch: $0.epoch) }.map(\.shard)
+            if !confirmed.isEmpty { changes.append(.confirmed(shards: confirmed)) }
+        case .channel(let key, let value): setChannel(key, value, into: &changes)
+        }
+    }
+
+    private mutating func enrol(_ member: Member, into changes: inout [ClusterChange]) {
+        guard members[member.id] == nil, present.count < Self.membersMax, self.member(named: member.name) == nil,
+            let number = takeNumber()
+        else { return }
+        members[member.id] = EnrolledMember(
+            number: number, generation: member.incarnation.generation, member: member)
+        changes.append(.enrolled(member.id))
+    }
+
+    /// Assigns the next member number, or the lowest free one once all have been used. There are far more numbers than
+    /// members, removed ones included.
+    private mutating func takeNumber() -> UInt16? {
+        guard nextNumber == UInt16.max else {
+            defer { nextNumber += 1 }
+            return nextNumber
+        }
+        let taken = Set(members.values.map(\.number))
+        return (1..<UInt16.max).first { !taken.contains($0) }
+    }
+
+    private mutating func remove(_ node: NodeID, into changes: inout [ClusterChange]) {
+        guard members[node].map({ !$0.isRemoved }) ?? false else { return }
+        members[node]?.isRemoved = true
+        let removed = members.filter { $0.value.isRemoved }
+        if removed.count > Self.removedMax, let first = removed.min(by: { $0.value.number < $1.value.number })?.key {
+            members[first] = nil
+        }
+        changes.append(.removed(node))
+    }
+
+    private mutating func begin(_ generation: UInt64, of node: NodeID, into changes: inout [ClusterChange]) {
+        guard let member = members[node], !member.isRemoved, generation > member.generation else { return }
+        members[node]?.generation = generation
+        changes.append(.generation(node, generation))
+        let shards = placement.restart(owner: node)
+        if !shards.isEmpty { changes.append(.placed(shards: shards)) }
+    }
+
+    private mutating func describe(_ member: Member, into changes: inout [ClusterChange]) {
+        guard let known = members[member.id], !known.isRemoved, known.member.describesOtherwise(than: member),
+            known.member.name == member.name || self.member(named: member.name) == nil
+        else { return }
+        members[member.id]?.member = member
+        changes.append(.described(member.id))
+    }
+
+    private mutating func place(_ list: [PlacedShard], into changes: inout [ClusterChange]) {
+        let placed = list.filter { item in
+            item.entry.replicas.allSatisfy { members[$0].map { !$0.isRemoved } ?? false || isHeld(item.shard, by: $0) }
+                && placement.place(item.shard, item.entry)
+        }
+        if !placed.isEmpty { changes.append(.placed(shards: placed.map(\.shard))) }
+    }
+
+    /// Whether a node, removed or not, is a replica of the shard already: it may stay one until it is replaced.
+    private func isHeld(_ shard: UInt16, by node: NodeID) -> Bool {
+        placement[shard].replicas.contains(node)
+    }
+
+    private mutating func setChannel(_ key: [UInt8], _ value: [UInt8]?, into changes: inout [ClusterChange]) {
+        guard value == nil || channels[key] != nil || channels.count < Self.channelsMax, channels[key] != value else {
+            return
+        }
+        let bytes = channelBytes - Self.size(key, channels[key]) + Self.size(key, value)
+        guard value == nil || bytes <= Self.channelBytesMax else { return }
+        channelBytes = bytes
+        channels[key] = value
+        changes.append(.channel(key: key, value: value))
+    }
+
+    private static func size(_ key: [UInt8], _ value: [UInt8]?) -> Int { value.map { key.count + $0.count + 4 } ?? 0 }
+
+    // MARK: After a lost majority
+
+    /// Makes every shard wait for the lost nodes, which may have had newer data, until an operator accepts the loss.
+    package mutating func doubtCopies(skipping epochs: UInt64) {
+        if members[ShardEntry.lost] == nil {
+            let member = Member(
+                id: ShardEntry.lost, incarnation: Incarnation(generation: 0), name: "lost nodes", control: "", data: "")
+            members[ShardEntry.lost] = takeNumber().map {
+                EnrolledMember(number: $0, generation: 0, member: member, isRemoved: true)
+            }
+        }
+        for shard in 0...Shard.registry where placement[shard].epoch > 0 {
+            var entry = placement[shard]
+            entry.epoch += epochs
+            entry.setFormer(ShardEntry.lost, and: entry.formerNodes)
+            _ = placement.place(shard, entry)
+        }
+    }
+
+    /// Whether this state and `other` come from recoveries of two different disks, and this one is ahead.
+    package func wasRecovered(besides other: ClusterState) -> Bool {
+        guard members[ShardEntry.lost] != nil, other.members[ShardEntry.lost] != nil else { return false }
+        return (0...Shard.registry).allSatisfy { shard in
+            placement[shard].epoch >= other.placement[shard].epoch + Placement.recoveryEpochs / 2
+        }
+    }
+
+    // MARK: Snapshots
+
+    /// The whole state as bytes; equal states give equal bytes.
+    package func encode() -> [UInt8] {
+        var stored = Stored(
+            nextNumber: nextNumber, members: members.values.sorted { $0.number < $1.number }, placement: placement,
+            channels: channels.sorted { $0.key.lexicographicallyPrecedes($1.key) })
+        return Coder.encode(capacity: 128 << 10 + channelBytes) { stored.code(&$0) }
+    }
+
+    /// Reads what `encode` gave; nil when the bytes are malformed.
+    package init?(bytes: [UInt8]) {
+        var stored = Stored(placement: placement)
+        guard Coder.decode(bytes, { stored.code(&$0) }) else { return nil }
+        nextNumber = stored.nextNumber
+        placement = stored.placement
+        for member in stored.members {
+            guard member.number < nextNumber, members.updateValue(member, forKey: member.member.id) == nil else {
+                return nil
+            }
+        }
+        for (key, value) in stored.channels {
+            channelBytes += Self.size(key, value) - Self.size(key, channels.updateValue(value, forKey: key))
+        }
+    }
+
+    /// The state with its dictionaries as lists.
+    private struct Stored {
+        var nextNumber: UInt16 = 0
+        var members: [EnrolledMember] = []
+        var placement: Placement
+        var channels: [(key: [UInt8], value: [UInt8])] = []
+
+        mutating func code(_ coder: inout Coder) {
+            coder.version(layoutVersion)
+            coder.field(&nextNumber)
+            let blank = EnrolledMember(number: 0, generation: 0, member: .blank)
+            coder.list(&members, limit: membersMax + removedMax + 1, smallest: 53, blank: blank) { $0.code(&$1) }
+            placement.code(&coder)
+            coder.list(&channels, limit: channelsMax, smallest: 4, prefix: .fourBytes, blank: ([], [])) { row, coder in
+                coder.bytes(&row.key, limit: ClusterCommand.keyBytesMax)
+                coder.bytes(&row.value, limit: ClusterCommand.valueBytesMax)
+            }
+        }
+    }
+}
+
+/// What an entry of the log has changed.
+package enum ClusterChange: Hashable, Sendable {
+    /// A new member.
+    case enrolled(NodeID)
+    /// A member is gone for good.
+    case removed(NodeID)
+    /// A member's attributes changed.
+    case described(NodeID)
+    /// A member runs in a new generation.
+    case generation(NodeID, UInt64)
+    /// Entries of the placement changed.
+    case placed(shards: [UInt16])
+    /// Entries have no `former` any more.
+    case confirmed(shards: [UInt16])
+    /// A row of the catalogue; nil: deleted.
+    case channel(key: [UInt8], value: [UInt8]?)
+}

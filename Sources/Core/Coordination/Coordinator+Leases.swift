@@ -1,0 +1,87 @@
+import CoreTypes
+package import Delivery
+package import Wire
+
+/// Grants and refuses leases.
+extension Coordinator {
+    /// The shortest interval between two notices about the same member's clock, in milliseconds.
+    private static let clockNoticeMilliseconds: Int64 = 60_000
+
+    /// How long a clock is off before it is reported, in milliseconds.
+    private static let clockDoubtMilliseconds: Int64 = 500
+
+    /// Answers a node's lease request.
+    func requested(
+        _ request: UInt64, _ member: Member, _ state: ClusterState, lastIndex: UInt64, _ clock: ClockWatch.Judgement,
+        _ now: Int64
+    ) {
+        guard let known = state.members[member.id] else {
+            remember(stranger: member, now)
+            return refuse(request, member.id, .notEnrolled)
+        }
+        guard !known.isRemoved else { return refuse(request, member.id, .removed) }
+        guard isLatestRun(of: member, known) else { return }
+        if case .off(let offset) = clock, settings.mutant != .clockRuleDropped {
+            asks[member.id] = Ask(member: member, received: now, isRefused: true)
+            noticeClock(of: member, offset, now)
+            return refuse(request, member.id, .clockOff)
+        }
+        asks[member.id] = Ask(member: member, received: now)
+        guard member.incarnation.generation == known.generation || settings.mutant == .leaseNotBoundToGeneration else {
+            nextReconcile = now
+            return refuse(request, member.id, .notEnrolled)
+        }
+        guard clock != .unknown || settings.mutant == .clockRuleDropped else {
+            return refuse(request, member.id, .tooEarly)
+        }
+        guard !withheld.contains(member.id) else {
+            asks[member.id]?.isRefused = true
+            return refuse(request, member.id, .tooEarly)
+        }
+        leases[member.id] = Lease(
+            generation: member.incarnation.generation, until: now + settings.grantMilliseconds)
+        effects.append(
+            .send(
+                .lease(
+                    request: request, term: term, milliseconds: UInt32(clamping: settings.leaseMilliseconds),
+                    index: settings.mutant == .leaseBeforeState ? 0 : lastIndex),
+                to: member.id))
+    }
+
+    /// Counts the clock of a member whose request is not answered.
+    package func noteClock(of node: NodeID, wallMilliseconds: Int64, isProven: Bool, now: Moment) {
+        guard isActive else { return }
+        clocks.note(node, wallMilliseconds: wallMilliseconds, isProven: isProven, now: now.bootMilliseconds)
+    }
+
+    /// Whether no later run of the node is known. A new run proves the previous one over, so the old lease is dropped.
+    private func isLatestRun(of member: Member, _ known: EnrolledMember) -> Bool {
+        guard settings.mutant != .leaseNotBoundToGeneration else { return true }
+        let generation = member.incarnation.generation
+        let latest = max(known.generation, asks[member.id]?.member.incarnation.generation ?? 0)
+        guard generation >= latest else { return false }
+        if let lease = leases[member.id], lease.generation < generation { leases[member.id] = nil }
+        return true
+    }
+
+    private func remember(stranger member: Member, _ now: Int64) {
+        let isNew = asks[member.id] == nil
+        guard !isNew || asks.count < ClusterState.membersMax + Self.strangersMax else { return }
+        asks[member.id] = Ask(member: member, received: now)
+        if isNew { nextReconcile = now }
+    }
+
+    private func refuse(_ request: UInt64, _ node: NodeID, _ reason: LeaseRefusal) {
+        effects.append(.send(.leaseRefused(request: request, term: term, reason), to: node))
+    }
+
+    private func noticeClock(of member: Member, _ offset: Int64, _ now: Int64) {
+        // A single delayed request looks like a slow clock, so only a lasting offset is reported.
+        guard clocks.clock(of: member.id, now: now)?.offForMilliseconds ?? 0 >= Self.clockDoubtMilliseconds else {
+            return
+        }
+        if let last = clockNotices[member.id], now - last < Self.clockNoticeMilliseconds { return }
+        clockNotices[member.id] = now
+        effects.append(.notice(.clockOff(name: member.name, milliseconds: offset)))
+    }
+}

@@ -1,0 +1,142 @@
+package import CoreTypes
+package import Delivery
+package import Wire
+
+/// An operator's acceptance that the missing copies of one shard are lost.
+struct AcceptedLoss: Hashable, Sendable {
+    /// When the acceptance expires, in milliseconds since boot.
+    let until: Int64
+    /// The shard's epoch when the loss was accepted.
+    let epoch: UInt64
+    /// The members that were reported to the operator as missing.
+    let missing: [NodeID]
+}
+
+/// Finds stuck shards, and reopens them when an operator accepts the loss of their missing copies.
+extension Coordinator {
+    /// How long an acceptance is valid, in milliseconds.
+    static let acceptedMilliseconds: Int64 = 60_000
+
+    /// The shards that no node can serve now, in ascending order. Many are stuck for a few seconds while nodes start or
+    /// take over. Empty while this node is not the coordinator or has no placement plan yet.
+    ///
+    /// `shards`: looks only at these.
+    package func stuckShards(
+        among shards: Set<UInt16>? = nil, state: ClusterState, view: [MemberRow], now: Moment
+    ) -> [StuckShard] {
+        guard isActive, let plan else { return [] }
+        let situation = situation(state, view, now.bootMilliseconds)
+        var judge = ShardJudge(situation: situation, settings: settings, replicas: planReplicas, owned: [:])
+        // The status asks every second, and the last scan usually still says that no shard is closed.
+        let mayBeClosed = closedShards > 0 || scanned != scanKey(situation)
+        return state.placement.entries.enumerated().compactMap { index, entry in
+            let shard = UInt16(index)
+            if let shards, !shards.contains(shard) { return nil }
+            let facts = facts.rows[index]
+            let isStuck =
+                mayBeClosed && judge.step(shard, entry, facts, goal: plan[shard]) == .closed
+                || judge.isUnread(entry, facts)
+            return isStuck ? judge.stuck(shard, entry, facts) : nil
+        }
+    }
+
+    /// Accepts the loss of the missing members' copies of `shards`, or of all stuck shards when nil. Returns the shards
+    /// affected; the others are served, or about to be.
+    ///
+    /// The acceptance lasts a minute and covers only the nodes that are missing now. The operator must repeat it if the
+    /// coordinator changes before it has placed the shards.
+    package func acceptLoss(
+        of shards: Set<UInt16>?, state: ClusterState, view: [MemberRow], now: Moment
+    ) -> [StuckShard] {
+        let stuck = stuckShards(among: shards, state: state, view: view, now: now)
+        for item in stuck {
+            accepted[item.shard] = AcceptedLoss(
+                until: now.bootMilliseconds + Self.acceptedMilliseconds, epoch: state.placement[item.shard].epoch,
+                missing: item.missing)
+        }
+        if !stuck.isEmpty {
+            watch.writeOff(Set(stuck.flatMap(\.missing)))
+            scanned = nil
+            nextReconcile = now.bootMilliseconds
+        }
+        return stuck
+    }
+
+    /// Replaces a step that waits for missing copies, if an operator has accepted their loss.
+    func stepOfLoss(
+        _ step: ShardStep, _ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row, _ judge: ShardJudge
+    ) -> ShardStep {
+        guard let word = accepted[shard] else { return step }
+        // An acceptance outlasts one restart of the owner. The entry that it leads to keeps it from then on.
+        let isCurrent = entry.epoch == word.epoch || entry.epoch == word.epoch + 1 && !entry.isAfterLoss
+        guard judge.situation.now < word.until, isCurrent, !facts.isActive || step == .closed,
+            judge.stuck(shard, entry, facts).missing.allSatisfy(word.missing.contains)
+        else {
+            accepted[shard] = nil
+            return step
+        }
+        guard step == .closed || judge.isUnread(entry, facts) else { return step }
+        if step != .closed, entry.isAfterLoss { return .acceptLoss }
+        return judge.withoutMissing(shard, entry, facts) ?? step
+    }
+}
+
+extension ShardJudge {
+    /// Whether the take-over is overdue and the owner still reports that it is waiting to read copies.
+    func isUnread(_ entry: ShardEntry, _ facts: ShardFacts.Row) -> Bool {
+        guard let owner = entry.owner, situation.has(owner, .mayAct), facts.epoch == entry.epoch, !facts.isActive else {
+            return false
+        }
+        return situation.now - facts.since >= settings.takeOverMilliseconds
+            && facts.waitingAt >= situation.now - settings.waitingMilliseconds
+    }
+
+    func stuck(_ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row) -> StuckShard {
+        let holders = holders(entry)
+        let living = holders.filter { situation.has($0, .living) }
+        return StuckShard(
+            shard: shard, replicas: entry.replicas,
+            living: living.isEmpty ? facts.synced.filter { situation.has($0, .living) } : living,
+            missing: holders.filter { !situation.has($0, .living) })
+    }
+
+    private func holders(_ entry: ShardEntry) -> [NodeID] {
+        entry.replicas + entry.formerNodes.filter { !entry.replicas.contains($0) }
+    }
+
+    /// The step that reopens the shard without its missing copies. Nil when no living holder of a copy may act (which
+    /// must be fixed first), or when no member at all can take the shard.
+    func withoutMissing(_ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row) -> ShardStep? {
+        let living = holders(entry).filter { situation.has($0, .living) }
+        let able = living.filter { situation.has($0, .mayAct) }
+        let canWrite = entry.replicas.count(where: living.contains) >= entry.copiesNeeded
+        // Prefer the current owner, unless it has released the shard: then it may be unable to serve.
+        func rank(_ node: NodeID) -> (Int, Int) {
+            (node == entry.owner ? facts.isReleased ? 2 : 0 : 1, facts.synced.contains(node) ? 0 : 1)
+        }
+        let best = (canWrite ? able.filter(entry.replicas.contains) : able).min { rank($0) < rank($1) }
+        let learners = entry.learners.filter { situation.has($0, .living) && !living.contains($0) }
+        // An incomplete table is no source for others, so it is kept only if its own node takes over.
+        let heir = learners.filter { situation.has($0, .mayAct) }.min { rank($0) < rank($1) }
+        let survivors = living + learners
+        let bestSurvivor = living.isEmpty ? heir : best
+        guard let owner = survivors.isEmpty ? newcomer(for: shard) : bestSurvivor else { return nil }
+        // Without a write quorum the owner starts as the only replica. If new replicas counted before they had its
+        // data, two empty ones could form the next owner's read quorum.
+        let replicas = [owner] + entry.replicas.filter { canWrite && $0 != owner }
+        // A learner may have more than any replica that is left. Survivors go on as learners, and so keep their copies.
+        var next = ShardEntry(
+            epoch: entry.epoch + 1, replicas: replicas,
+            learners: shard == Shard.registry ? listeners(replicas) : survivors.filter { !replicas.contains($0) })
+        next.setFormer(ShardEntry.givenUp, and: survivors)
+        return .place(next, isMove: false)
+    }
+
+    /// Picks an owner for a shard with no surviving copy, spreading such shards over the eligible members.
+    private func newcomer(for shard: UInt16) -> NodeID? {
+        let able = situation.present.map(\.member.id).filter {
+            situation.has($0, [.mayAct, .takesShards]) && !situation.has($0, .draining)
+        }
+        return able.isEmpty ? nil : able[Int(shard) % able.count]
+    }
+}

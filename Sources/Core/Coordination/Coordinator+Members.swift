@@ -1,0 +1,176 @@
+package import Codes
+import CoreTypes
+package import Delivery
+package import Wire
+
+/// Enrols and removes members, and chooses the voters.
+extension Coordinator {
+    /// How long a lease request is remembered, in milliseconds.
+    private static let askMilliseconds: Int64 = 10_000
+
+    /// Enrols nodes that ask for a lease, records new generations and descriptions, and removes members that have left.
+    func reconcileMembers(_ situation: Situation, _ voters: VoterSet, into commands: inout [ClusterCommand]) {
+        let now = situation.now
+        asks = asks.filter { now - $0.value.received < Self.askMilliseconds }
+        var named: Set<String> = []
+        for (node, ask) in asks.sorted(by: { $0.key < $1.key }) {
+            guard let known = situation.state.members[node] else {
+                if named.insert(ask.member.name).inserted { enrol(ask.member, situation, into: &commands) }
+                continue
+            }
+            guard !known.isRemoved else { continue }
+            let generation = ask.member.incarnation.generation
+            if generation > known.generation, settings.mutant != .leaseNotBoundToGeneration,
+                pending.start(.generation(node), now: now)
+            {
+                commands.append(.generation(node, generation))
+            }
+            if ask.member.describesOtherwise(than: known.member), pending.start(.describe(node), now: now) {
+                commands.append(.describe(ask.member))
+            }
+        }
+        removeLeavers(situation, voters, into: &commands)
+    }
+
+    /// Enrols a new node. If a dead member has the same name, its disk is taken to be lost and the new node replaces
+    /// it.
+    private func enrol(_ member: Member, _ situation: Situation, into commands: inout [ClusterCommand]) {
+        let old = situation.state.member(named: member.name)?.member.id
+        if let old, situation.isAlive(old) || !situation.hasLapsed(old) || old == me { return }
+        guard pending.start(.enrol(member.id), now: situation.now) else { return }
+        if let old { commands.append(.remove(old)) }
+        commands.append(.enrol(member))
+    }
+
+    /// Removes leaving members once they neither vote nor hold shards, so that a node and its disk can be disposed of
+    /// as soon as it learns of its removal.
+    private func removeLeavers(_ situation: Situation, _ voters: VoterSet, into commands: inout [ClusterCommand]) {
+        for member in situation.present where member.leaves && member.member.id != me {
+            let node = member.member.id
+            let isNeeded = voters.voters.contains(node) || holdsShards(node, situation)
+            if !isNeeded, pending.start(.remove(node), now: situation.now) { commands.append(.remove(node)) }
+        }
+    }
+
+    private func holdsShards(_ node: NodeID, _ situation: Situation) -> Bool {
+        situation.state.placement.entries.contains { $0.replicas.contains(node) || $0.former.contains(node) }
+    }
+
+    // MARK: Voters
+
+    /// Changes the voter set by one step: first drops removed voters, then adds missing ones, then drops stand-ins. All
+    /// other members are learners.
+    func reconcileVoters(_ situation: Situation, _ voters: VoterSet, _ charter: Charter) {
+        let next = nextVoters(situation, voters, charter)
+        let learners = situation.present.map(\.member.id).filter { !next.contains($0) }
+        let set = VoterSet(voters: next, learners: learners)
+        guard set != voters, pending.start(.voters, now: situation.now) else { return }
+        effects.append(.changeVoters(set))
+    }
+
+    /// The voters after the next step; the current ones when there is nothing to change.
+    ///
+    /// The goal is an odd number, since one more voter would tolerate no additional failure. A living voter that the
+    /// configuration does not name stays until a named one replaces it, because another coordinator may be configured
+    /// differently.
+    func nextVoters(_ situation: Situation, _ voters: VoterSet, _ charter: Charter) -> [NodeID] {
+        let now = voters.voters
+        let wanted = wantedVoters(situation, voters, charter)
+        if let gone = now.first(where: { isGone($0, situation, charter) && $0 != me }), now.count > 1 {
+            return now.filter { $0 != gone }
+        }
+        if let new = newVoter(now, wanted, situation, voters, charter) { return now + [new] }
+        guard now.count > wanted.count, let spare = spareVoter(now, wanted, situation) else { return now }
+        return now.filter { $0 != spare }
+    }
+
+    private func newVoter(
+        _ now: [NodeID], _ wanted: [NodeID], _ situation: Situation, _ voters: VoterSet, _ charter: Charter
+    ) -> NodeID? {
+        let missing = wanted.filter { !now.contains($0) && mayVote($0, situation, voters) }
+        let makesOdd = now.count % 2 == 0 || missing.count > 1
+        let replaces = now.contains { !wanted.contains($0) && $0 != me }
+        return now.count < charter.voters.count || makesOdd || replaces ? missing.first : nil
+    }
+
+    /// An unwanted voter that may be dropped: one that has long been dead, or any if that makes the count odd.
+    private func spareVoter(_ now: [NodeID], _ wanted: [NodeID], _ situation: Situation) -> NodeID? {
+        let spare = now.filter { !wanted.contains($0) && $0 != me }
+        if let lost = spare.first(where: { watch.isGivenUp($0, now: situation.now) }) { return lost }
+        guard now.count % 2 == 0 else { return nil }
+        return spare.first { !situation.isAlive($0) } ?? spare.first
+    }
+
+    /// Whether a voter is no member any more. One that the charter names and that has not asked to be enrolled yet is
+    /// only late, unless another node has its name.
+    private func isGone(_ voter: NodeID, _ situation: Situation, _ charter: Charter) -> Bool {
+        if let member = situation.state.members[voter] {
+            return member.isRemoved || member.leaves && !holdsShards(voter, situation)
+        }
+        guard let name = charter.voters.first(where: { $0.id == voter })?.name else { return true }
+        return situation.state.member(named: name) != nil
+    }
+
+    /// Only a learner may become a voter: consensus refuses any other node.
+    private func mayVote(_ node: NodeID, _ situation: Situation, _ voters: VoterSet) -> Bool {
+        voters.learners.contains(node) && situation.has(node, .mayAct)
+    }
+
+    /// The members named as voters by the configuration, or else by the charter, whatever their IDs are now. Other
+    /// members stand in for missing ones, up to the charter's number of voters; current voters are preferred.
+    private func wantedVoters(_ situation: Situation, _ voters: VoterSet, _ charter: Charter) -> [NodeID] {
+        let names = settings.voters.isEmpty ? charter.voters.map(\.name) : settings.voters
+        var wanted = names.compactMap { name -> NodeID? in
+            if let member = situation.state.member(named: name) { return member.leaves ? nil : member.member.id }
+            let first = charter.voters.first { $0.name == name }?.id
+            return first.flatMap { situation.state.members[$0] == nil ? $0 : nil }
+        }
+        let others = situation.present.map(\.member.id).filter { !wanted.contains($0) }
+        let standIns =
+            others.filter(voters.voters.contains)
+            + others.filter {
+                !voters.voters.contains($0) && situation.has($0, .mayAct) && !situation.has($0, .draining)
+            }
+        let count = min(names.count, charter.voters.count)
+        for node in standIns where wanted.count < count { wanted.append(node) }
+        return wanted
+    }
+
+    /// Voters that are being added or dropped, or are dead. While there are any, one more failure may cost the
+    /// majority.
+    package func unsettledVoters(
+        state: ClusterState, view: [MemberRow], voters: VoterSet, charter: Charter, now: Moment
+    ) -> [NodeID] {
+        guard isActive else { return [] }
+        let situation = situation(state, view, now.bootMilliseconds)
+        let next = nextVoters(situation, voters, charter)
+        let coming = next.filter { !voters.voters.contains($0) }
+        return coming + voters.voters.filter { !next.contains($0) || !situation.isAlive($0) }
+    }
+
+    // MARK: Removal by an operator
+
+    /// Proposes to remove a member permanently: its copies are rebuilt elsewhere at once, and it stops being a voter.
+    /// Returns the reason for refusing, or nil.
+    ///
+    /// A living member is never removed. One that stuck shards are waiting for is removed only with `acceptsLoss`.
+    package func remove(
+        named name: String, acceptsLoss: Bool, state: ClusterState, view: [MemberRow], now: Moment
+    ) -> Fault? {
+        guard let node = state.member(named: name)?.member.id else {
+            return Fault(.unknownMember, "\(name) is not a member of the cluster")
+        }
+        let situation = situation(state, view, now.bootMilliseconds)
+        guard node != me, !situation.isAlive(node), situation.hasLapsed(node) else {
+            return Fault(.memberLives, "\(name) is still running, or was a few seconds ago")
+        }
+        let needed = stuckShards(state: state, view: view, now: now).count { $0.missing.contains(node) }
+        guard needed == 0 || acceptsLoss else {
+            return Fault(.memberNeeded, "\(needed) shards are waiting for replicas that \(name) may hold")
+        }
+        watch.writeOff([node])
+        effects.append(.propose([.remove(node)]))
+        nextReconcile = now.bootMilliseconds
+        return nil
+    }
+}

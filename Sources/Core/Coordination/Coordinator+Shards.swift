@@ -1,0 +1,186 @@
+import CoreTypes
+import Wire
+
+/// Moves the placement towards the plan, one step per shard at a time.
+extension Coordinator {
+    /// Whether shards may be placed. The first placement waits until all of the charter's voters are enrolled and
+    /// alive.
+    func canPlace(_ situation: Situation, _ charter: Charter) -> Bool {
+        situation.state.placement.version > 0
+            || charter.voters.allSatisfy { voter in
+                situation.state.member(named: voter.name).map { situation.has($0.member.id, [.alive, .present]) }
+                    ?? false
+            }
+    }
+
+    /// Looks at every shard and proposes its next step.
+    func reconcileShards(_ situation: Situation, into commands: inout [ClusterCommand]) {
+        replan(situation)
+        guard let plan else { return }
+        let placement = situation.state.placement
+        let key = scanKey(situation)
+        guard key != scanned else { return }
+        var judge = ShardJudge(
+            situation: situation, settings: settings, replicas: planReplicas, owned: owned(placement))
+        var round = Round(
+            underway: underway(situation), movesMax: settings.movesMax, isBraked: watch.isBraked(now: situation.now))
+        memory.follow(key)
+        for (index, entry) in placement.entries.enumerated() {
+            let shard = UInt16(index)
+            if let only = settings.placedOnly, !only.contains(shard) { continue }
+            if skips(index, entry, &round) { continue }
+            var step = judge.step(shard, entry, facts.rows[index], goal: plan[shard])
+            if !accepted.isEmpty {
+                step = stepOfLoss(step, shard, entry, facts.rows[index], judge)
+            }
+            if step == .none { memory.noteCalm(index, epoch: entry.epoch) }
+            take(step, shard, entry, situation, into: &round)
+        }
+        movesUnderway = round.underway
+        withheld = round.deaf
+        if round.closed != closedShards {
+            closedShards = round.closed
+            effects.append(.notice(.shardsClosed(count: round.closed)))
+        }
+        scanned = round.isQuiet && accepted.isEmpty ? key : nil
+        if !round.placed.isEmpty { commands.append(.place(round.placed)) }
+        if !round.confirmed.isEmpty { commands.append(.confirm(round.confirmed)) }
+        for (owner, shards) in round.letGo.sorted(by: { $0.key < $1.key }) {
+            effects.append(.send(.handOver(term: term, shards), to: owner))
+        }
+        for (owner, shards) in round.lost.sorted(by: { $0.key < $1.key }) {
+            effects.append(.send(.acceptLoss(term: term, shards), to: owner))
+        }
+    }
+
+    func scanKey(_ situation: Situation) -> ScanKey {
+        ScanKey(
+            placement: situation.state.placement.version, facts: facts.version, abilities: situation.abilities,
+            candidates: candidates, replicas: planReplicas)
+    }
+
+    /// Whether the last scan's result for a shard still holds: neither its entry nor the members have changed, and its
+    /// owner has not released it.
+    private func skips(_ index: Int, _ entry: ShardEntry, _ round: inout Round) -> Bool {
+        guard accepted.isEmpty, !facts.rows[index].isReleased else { return false }
+        if memory.isCalm(index, epoch: entry.epoch) { return true }
+        guard !round.hasRoom, memory.isDeferred(index, epoch: entry.epoch) else { return false }
+        round.isQuiet = false
+        return true
+    }
+
+    /// The results of one scan of all shards.
+    private struct Round {
+        var underway: Int
+        let movesMax: Int
+        let isBraked: Bool
+        var hasRoom: Bool { !isBraked && underway < movesMax }
+        /// Hand-overs, by whether their owner is hindered. Others may take seconds, and must not hold those up.
+        var handOvers: [Bool: Int] = [:]
+        var closed = 0
+        var isQuiet = true
+        var placed: [PlacedShard] = []
+        var confirmed: [Progress.ShardEpoch] = []
+        var letGo: [NodeID: [Progress.ShardEpoch]] = [:]
+        var lost: [NodeID: [Progress.ShardEpoch]] = [:]
+        /// Owners that cannot serve and have ignored a hand-over request for `deafMilliseconds`.
+        var deaf: Set<NodeID> = []
+    }
+
+    private func take(
+        _ step: ShardStep, _ shard: UInt16, _ entry: ShardEntry, _ situation: Situation, into round: inout Round
+    ) {
+        let now = situation.now
+        switch step {
+        case .none: return
+        case .closed:
+            round.closed += 1
+            return
+        case .wait: break
+        case .place(let next, let isMove):
+            // A shard with a living learner already counts as a move, so it must not wait for a second slot.
+            if isMove, round.isBraked || !situation.isMoving(entry) {
+                guard round.hasRoom else {
+                    memory.noteDeferred(Int(shard), epoch: entry.epoch)
+                    break
+                }
+                round.underway += 1
+            }
+            if pending.startPlace(shard, epoch: next.epoch, now: now) {
+                round.placed.append(PlacedShard(shard: shard, entry: next))
+            }
+        case .confirm:
+            if pending.startConfirm(shard, epoch: entry.epoch, now: now) {
+                round.confirmed.append(Progress.ShardEpoch(shard: shard, epoch: entry.epoch))
+            }
+        case .handOver:
+            guard let owner = entry.owner else { break }
+            let isHindered = hindered[owner] != nil
+            guard round.handOvers[isHindered, default: 0] < settings.handOversMax else { break }
+            round.handOvers[isHindered, default: 0] += 1
+            // The request may predate the owner's trouble, so the shorter of the two durations counts.
+            let asked = facts.ask(ownerOf: shard, now: now)
+            if let since = hindered[owner], min(asked, now - since) >= settings.deafMilliseconds {
+                round.deaf.insert(owner)
+            }
+            if pending.startHandOver(shard, epoch: entry.epoch, now: now) {
+                round.letGo[owner, default: []].append(Progress.ShardEpoch(shard: shard, epoch: entry.epoch))
+            }
+        case .acceptLoss:
+            guard let owner = entry.owner else { break }
+            round.lost[owner, default: []].append(Progress.ShardEpoch(shard: shard, epoch: entry.epoch))
+        }
+        round.isQuiet = false
+    }
+
+    /// The number of shards being copied to a living learner. The registry's learners are permanent and do not count.
+    private func underway(_ situation: Situation) -> Int {
+        situation.state.placement.entries.dropLast().count(where: situation.isMoving)
+    }
+
+    private func owned(_ placement: Placement) -> [NodeID: Int] {
+        var owned: [NodeID: Int] = [:]
+        for entry in placement.entries {
+            if let owner = entry.owner { owned[owner, default: 0] += 1 }
+        }
+        return owned
+    }
+
+    // MARK: The plan
+
+    /// Recomputes the plan when the candidates or the number of replicas have changed.
+    private func replan(_ situation: Situation) {
+        let next = nextCandidates(situation)
+        let replicas = min(settings.replicas, situation.present.count { $0.takesShards })
+        guard plan == nil || next != candidates || replicas != planReplicas else { return }
+        candidates = next
+        planReplicas = replicas
+        plan = PlacementPlan(
+            current: situation.state.placement, candidates: next, replicas: replicas, seed: seed,
+            mutant: settings.mutant)
+    }
+
+    /// The members that may hold copies: living ones that are settled or already candidates, and dead replicas that
+    /// have not been given up yet.
+    private func nextCandidates(_ situation: Situation) -> [PlacementPlan.Candidate] {
+        let now = situation.now
+        let before = Set(candidates.map(\.id))
+        let isBraked = watch.isBraked(now: now)
+        var holders: Set<NodeID> = []
+        if situation.present.contains(where: { !situation.isAlive($0.member.id) }) {
+            for entry in situation.state.placement.entries { holders.formUnion(entry.replicas) }
+        }
+        return situation.present.filter(\.takesShards).compactMap { member in
+            let node = member.member.id
+            let isSettled = watch.isSettled(node, now: now)
+            let holds =
+                situation.isAlive(node)
+                ? isSettled || before.contains(node)
+                : holders.contains(node) && (isBraked || !watch.isGivenUp(node, now: now))
+            guard holds else { return nil }
+            return PlacementPlan.Candidate(
+                id: node, weight: member.member.weight, zone: member.member.zone,
+                mayOwn: situation.has(node, .mayAct) && !situation.has(node, .draining) && isSettled)
+        }
+    }
+}

@@ -1,0 +1,232 @@
+import CoreTypes
+package import Delivery
+package import Wire
+
+/// The consensus leader's duties: enrols members, grants leases and decides the placement.
+///
+/// Exists on every voter and acts only while its node leads with a quorum. Every decision is recomputed periodically
+/// from the applied state, the granted leases and the members' reports, so a new leader needs nothing from the old
+/// one's memory.
+package final class Coordinator {
+    /// Room for remembered lease requests of non-members, on top of `ClusterState.membersMax`.
+    static let strangersMax = 256
+
+    /// A lease as the coordinator counts it.
+    struct Lease: Hashable, Sendable {
+        var generation: UInt64
+        /// In milliseconds since boot.
+        var until: Int64
+    }
+
+    /// The latest lease request of a node.
+    struct Ask: Hashable, Sendable {
+        var member: Member
+        /// In milliseconds since boot.
+        var received: Int64
+        /// The lease was refused because of the node's clock, or is being withheld.
+        var isRefused = false
+    }
+
+    let settings: CoordinatorSettings
+    let me: NodeID
+    let seed: (UInt64, UInt64)
+    private(set) var term: UInt64 = 0
+    private(set) var isActive = false
+    /// When every lease of an earlier coordinator is over, in milliseconds since boot.
+    private(set) var formerLeasesEnd = Int64.min
+    var nextReconcile = Int64.min
+    private var leader: NodeID?
+
+    var leases: [NodeID: Lease] = [:]
+    var asks: [NodeID: Ask] = [:]
+    var watch: MemberWatch
+    var facts = ShardFacts()
+    var pending = PendingProposals()
+    var clockNotices: [NodeID: Int64] = [:]
+    var clocks: ClockWatch
+    /// When this coordinator first saw that each member cannot serve, in milliseconds since boot.
+    var hindered: [NodeID: Int64] = [:]
+    /// Members that cannot serve and ignore hand-over requests. They get no lease until other members own their shards.
+    var withheld: Set<NodeID> = []
+    /// Shards of which an operator accepts the loss.
+    var accepted: [UInt16: AcceptedLoss] = [:]
+
+    package internal(set) var candidates: [PlacementPlan.Candidate] = []
+    var plan: PlacementPlan?
+    var planReplicas = 0
+    var scanned: ScanKey?
+    /// Whether the last scan of all shards found nothing to do.
+    package var isAtRest: Bool { scanned != nil }
+    var memory = ScanMemory()
+
+    /// Shards that nobody can take, because too few of their copies live.
+    package internal(set) var closedShards = 0
+    /// Shards that are getting new copies.
+    package internal(set) var movesUnderway = 0
+    /// What the caller has not taken yet.
+    package internal(set) var effects: [CoordinatorEffect] = []
+
+    /// A coordinator that does nothing until `begin`. `shardSeed` is the charter's and breaks ties of the plan.
+    package init(settings: CoordinatorSettings, me: NodeID, shardSeed: (UInt64, UInt64)) {
+        self.settings = settings
+        self.me = me
+        seed = shardSeed
+        watch = MemberWatch(settings: settings)
+        clocks = ClockWatch(settings: settings, me: me)
+        pending = PendingProposals(settings: settings)
+    }
+
+    /// Returns what is to be done, in order, and forgets it.
+    package func takeEffects() -> [CoordinatorEffect] {
+        defer { effects = [] }
+        return effects
+    }
+
+    // MARK: Leadership
+
+    /// Starts coordinating. Call it once this node leads and has applied the first entry of its own term.
+    /// - Parameter formerLease: how long leases of earlier coordinators may still last, in milliseconds, if that is
+    ///   known. The configured length counts if it is longer.
+    package func begin(term: UInt64, formerLease: Int64 = 0, now: Moment) {
+        forget()
+        self.term = term
+        isActive = true
+        let longest = CoordinatorSettings.grant(ofLease: max(formerLease, settings.leaseMilliseconds))
+        formerLeasesEnd = now.bootMilliseconds + longest + settings.electionMarginMilliseconds
+        nextReconcile = now.bootMilliseconds
+        leader = me
+    }
+
+    /// Stops coordinating, when leadership is lost or about to be handed over. Safe to call at any time.
+    package func end() {
+        forget()
+        isActive = false
+    }
+
+    /// Records the current leader, so that lease requests can be redirected to it.
+    package func know(coordinator: NodeID?) { leader = coordinator }
+
+    private func forget() {
+        leases = [:]
+        asks = [:]
+        watch = MemberWatch(settings: settings)
+        facts = ShardFacts()
+        pending = PendingProposals(settings: settings)
+        clockNotices = [:]
+        clocks = ClockWatch(settings: settings, me: me)
+        hindered = [:]
+        withheld = []
+        accepted = [:]
+        candidates = []
+        plan = nil
+        scanned = nil
+        memory = ScanMemory()
+        closedShards = 0
+        movesUnderway = 0
+    }
+
+    /// When `tick` wants to be called, in milliseconds since boot; nil while somebody else coordinates.
+    package var nextDeadline: Int64? { isActive ? nextReconcile : nil }
+
+    /// When a member's lease ends as the coordinator counts it, in milliseconds since boot; nil when it has none.
+    package func leaseEnd(of node: NodeID) -> Int64? { leases[node]?.until }
+
+    /// What is known of a member's clock; nil when it has not asked for a lease lately, or this node gives none.
+    package func clock(of node: NodeID, now: Moment) -> MemberClock? {
+        clocks.clock(of: node, now: now.bootMilliseconds)
+    }
+
+    /// Whether so many members look dead at once that no data moves.
+    package func isBraked(at now: Moment) -> Bool { watch.isBraked(now: now.bootMilliseconds) }
+
+    /// How much longer a living member may own no shards because it flaps or its lease keeps lapsing, in milliseconds.
+    /// Nil when it may own shards, or has come back only once.
+    package func flapPenalty(of node: NodeID, now: Moment) -> Int64? {
+        guard watch.isFlapping(node) else { return nil }
+        return watch.settles(node, now: now.bootMilliseconds).map { $0 - now.bootMilliseconds }
+    }
+
+    // MARK: Inputs
+
+    /// Takes a message of a member, or of a node that wants to be one; its sender has been authenticated.
+    ///
+    /// `voters` is the log's latest voter set. `lastIndex` is the end of this node's log: a member must apply the log
+    /// that far before its lease is valid. `hasQuorum` is the guarantee from consensus that no other leader can have
+    /// been elected.
+    package func handle(
+        _ message: CoordinationMessage, _ header: MeshHeader, state: ClusterState, lastIndex: UInt64,
+        voters: [NodeID], hasQuorum: Bool, now: Moment
+    ) {
+        switch message {
+        case .leaseRequest(let request, let member, let wallMilliseconds, let isProven):
+            guard member.id == header.sender, member.incarnation.generation == header.generation else { return }
+            guard isActive else {
+                let other = leader == me ? nil : leader
+                effects.append(
+                    .send(.notCoordinator(request: request, coordinator: other ?? .none), to: header.sender))
+                return
+            }
+            guard hasQuorum else { return }
+            let isMember = state.members[member.id]?.isRemoved == false
+            let verdict =
+                isMember
+                ? clocks.judge(
+                    member.id, wallMilliseconds: wallMilliseconds, isProven: isProven, voters: voters,
+                    now: now.bootMilliseconds) : .unknown
+            requested(request, member, state, lastIndex: lastIndex, verdict, now.bootMilliseconds)
+        case .progress(let progress):
+            guard isActive else { return }
+            facts.take(progress, from: header.sender, placement: state.placement, now: now.bootMilliseconds)
+            // Released shards are not served until they have a new owner, so reconcile at once.
+            if !progress.released.isEmpty { nextReconcile = min(nextReconcile, now.bootMilliseconds) }
+        case .waiting(let shards):
+            guard isActive else { return }
+            facts.takeWaiting(shards, from: header.sender, placement: state.placement, now: now.bootMilliseconds)
+        case .charter, .lease, .leaseRefused, .notCoordinator, .handOver, .acceptLoss, .channelLost, .channelOver,
+            .tokenRefused, .tokenUsed, .served, .directoryAsked, .directoryKnown:
+            return
+        }
+    }
+
+    /// Reconciles members, voters and shards when that is due, and proposes the changes.
+    ///
+    /// `view` is this node's membership table, and `voters` the log's latest voter set.
+    package func tick(
+        state: ClusterState, view: [MemberRow], voters: VoterSet, charter: Charter, hasQuorum: Bool, now: Moment
+    ) {
+        let boot = now.bootMilliseconds
+        guard isActive, boot >= nextReconcile else { return }
+        nextReconcile = boot + settings.reconcileMilliseconds
+        guard hasQuorum else { return }
+        facts.follow(state.placement, now: boot)
+        noteHindered(state, boot)
+        let situation = situation(state, view, boot)
+        observe(situation)
+        var commands: [ClusterCommand] = []
+        reconcileMembers(situation, voters, into: &commands)
+        reconcileVoters(situation, voters, charter)
+        if canPlace(situation, charter) { reconcileShards(situation, into: &commands) }
+        for batch in ClusterCommand.batches(commands) { effects.append(.propose(batch)) }
+    }
+
+    private func noteHindered(_ state: ClusterState, _ now: Int64) {
+        let marked = state.present.filter(\.member.isHindered).map(\.member.id)
+        guard !marked.isEmpty || !hindered.isEmpty else { return }
+        hindered = Dictionary(uniqueKeysWithValues: marked.map { ($0, hindered[$0] ?? now) })
+    }
+
+    private func observe(_ situation: Situation) {
+        let now = situation.now
+        let sightings = situation.present.map(\.member.id).map { node in
+            MemberWatch.Sighting(
+                node: node, isAlive: situation.isAlive(node), mayAct: situation.has(node, .mayAct),
+                hasLapsed: situation.has(node, .lapsed))
+        }
+        watch.observe(sightings, me: me, now: now)
+        for node in watch.takeFlapping() {
+            guard let name = situation.state.members[node]?.member.name, let until = watch.settles(node, now: now)
+            else { continue }
+            effects.append(.notice(.flapping(name: name, milliseconds: until - now)))
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package import CoreTypes
+
+/// The coordinator's settings; durations are in milliseconds.
+package struct CoordinatorSettings: Hashable, Sendable {
+    /// How long a lease lasts, from the sending of its request.
+    package var leaseMilliseconds: Int64
+    /// How long a new coordinator waits on top of a full lease, since its predecessor may have granted one that late.
+    package var electionMarginMilliseconds: Int64 = 200
+    /// A clock further off the median than this gets no lease.
+    package var clockOffMaxMilliseconds: Int64 = 2000
+    /// The interval between reconciliations of members, voters and shards.
+    package var reconcileMilliseconds: Int64 = 100
+    /// How long a proposal or a request is believed to be under way before it is made again.
+    package var proposalMilliseconds: Int64 = 1000
+    /// How long a member is dead before its copies are made elsewhere; doubled with every flap.
+    package var rebalanceAfterMilliseconds: Int64
+    /// How long a member that came back is alive before it owns again; doubled with every further flap.
+    package var promoteAfterMilliseconds: Int64 = 10_000
+    /// Longest of the two waits above, and how long a flap counts.
+    package var flapMilliseconds: Int64 = 600_000
+    /// More than a third of the members dying within this long stops all moves of data.
+    package var brakeWindowMilliseconds: Int64 = 10_000
+    /// How long moves then stay stopped.
+    package var brakeMilliseconds: Int64 = 300_000
+    /// How long an owner may take for its take-over before the entry may be changed for other reasons than its loss.
+    package var takeOverMilliseconds: Int64 = 5000
+    /// How long an owner's report that it is waiting for copies is valid. The owner repeats it every second.
+    package var waitingMilliseconds: Int64 = 3000
+    /// How long a member may be unable to serve before its shards go to members that can.
+    package var hinderedGraceMilliseconds: Int64 = 1000
+    /// How long a member that cannot serve may take to release a shard before its lease is withheld. If its disk
+    /// rejects writes, it may lack the log entries that tell it which shards it owns.
+    package var deafMilliseconds: Int64 = 3000
+    /// Most shards that get new copies at a time, in the whole cluster.
+    package var movesMax = 64
+    /// Most shards in a planned hand-over at a time. Owners that cannot serve have as many again.
+    package var handOversMax = 128
+    /// Shards that are placed at all; nil: every one. For the simulation, which has few keys and no time for four
+    /// thousand empty shards.
+    package var placedOnly: Set<UInt16>?
+    /// Names of the members that should vote, from this node's configuration. When empty, the charter's voters apply.
+    package var voters: [String] = []
+    /// Copies of every shard when there are members enough.
+    package var replicas = 3
+    /// A fault that the simulation must find; nil outside of it.
+    package var mutant: Mutant?
+
+    /// Makes settings.
+    package init(leaseMilliseconds: Int64 = 2000, rebalanceAfterMilliseconds: Int64 = 60_000, mutant: Mutant? = nil) {
+        self.leaseMilliseconds = leaseMilliseconds
+        self.rebalanceAfterMilliseconds = rebalanceAfterMilliseconds
+        self.mutant = mutant
+    }
+
+    /// How long the coordinator treats a lease as held after receiving its request. Adds 5 % for clock drift.
+    var grantMilliseconds: Int64 { Self.grant(ofLease: leaseMilliseconds) }
+
+    static func grant(ofLease milliseconds: Int64) -> Int64 { milliseconds + milliseconds / 20 }
+}

@@ -1,0 +1,66 @@
+package import Wire
+
+/// A member as the cluster state knows it.
+package struct EnrolledMember: Hashable, Sendable {
+    /// A small number unique to this member. Numbers are reused only after all 65,534 have been assigned.
+    package var number: UInt16
+    /// The run of the node that its shards' epochs belong to. Only this run is granted leases.
+    package var generation: UInt64
+    /// The member's latest description of itself. Use `generation`, not the incarnation in here, for its current run.
+    package var member: Member
+    /// Whether the member was removed for good. Its identity never comes back.
+    package var isRemoved: Bool
+
+    /// The newest run and mark that its data directory is known to have had.
+    package var mark: Incarnation {
+        max(Incarnation(generation: generation), member.directoryMark)
+    }
+
+    /// Whether the member may hold shards: it was not removed, and its weight is above 0.
+    package var takesShards: Bool { !isRemoved && member.weight > 0 }
+    /// Whether the member wants to leave for good. Its copies are replaced, and then it is removed.
+    package var leaves: Bool { !isRemoved && member.isLeaving }
+
+    /// The stored form.
+    mutating func code(_ coder: inout Coder) {
+        coder.field(&number)
+        coder.field(&generation)
+        coder.field(&isRemoved)
+        member.codeStored(&coder)
+    }
+
+    /// Makes a member.
+    init(number: UInt16, generation: UInt64, member: Member, isRemoved: Bool = false) {
+        self.number = number
+        self.generation = generation
+        self.member = member
+        self.isRemoved = isRemoved
+    }
+}
+
+extension Member {
+    /// The form in the coordinator's log; the counter of the incarnation is not in it.
+    mutating func codeStored(_ coder: inout Coder) {
+        id.code(&coder)
+        coder.field(&incarnation.generation)
+        coder.text(&name, limit: Self.nameBytesMax)
+        coder.text(&zone, limit: Self.nameBytesMax)
+        coder.text(&control, limit: Self.endpointBytesMax)
+        coder.text(&data, limit: Self.endpointBytesMax)
+        coder.text(&producers, limit: Self.endpointBytesMax)
+        coder.field(&weight)
+        coder.field(&minor)
+        codeMarks(&coder)
+        coder.field(&mark)
+    }
+
+    /// The generation and mark that the member reports for its data directory.
+    package var directoryMark: Incarnation { Incarnation(generation: incarnation.generation, counter: mark) }
+
+    /// Whether the two descriptions differ in anything but the incarnation.
+    func describesOtherwise(than other: Member) -> Bool {
+        var same = other
+        same.incarnation = incarnation
+        return same != self
+    }
+}

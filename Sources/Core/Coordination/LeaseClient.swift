@@ -1,0 +1,213 @@
+package import Wire
+
+/// How long leases last and how they are renewed, in milliseconds.
+package struct LeaseSettings: Hashable, Sendable {
+    /// The interval between lease requests.
+    package var heartbeatMilliseconds: Int64
+    /// A margin for clock drift that a member subtracts from its lease, in addition to 5 % of the lease.
+    package var marginMilliseconds: Int64
+    /// How long an unanswered request is believed to be under way before another node is asked.
+    package var patienceMilliseconds: Int64
+
+    /// Makes settings.
+    package init(heartbeatMilliseconds: Int64 = 300, marginMilliseconds: Int64 = 50, patienceMilliseconds: Int64 = 450)
+    {
+        self.heartbeatMilliseconds = heartbeatMilliseconds
+        self.marginMilliseconds = marginMilliseconds
+        self.patienceMilliseconds = patienceMilliseconds
+    }
+}
+
+/// What a lease client wants done.
+package enum LeaseEffect: Hashable, Sendable {
+    /// Send it on the control plane, or to this node's own coordinator when it is addressed to this node itself.
+    case send(CoordinationMessage, to: NodeID)
+    /// The lease was renewed; it ends then, in milliseconds since boot.
+    case renewed(until: Int64)
+    /// The coordinator refused a lease. The current lease stays valid until it expires.
+    case refused(LeaseRefusal)
+}
+
+/// The member's side of leases: renews the lease with the coordinator, and tracks how long the node may act.
+package final class LeaseClient {
+    /// Most outstanding requests whose answers are still accepted.
+    private static let requestsMax = 16
+    /// The longest lease that a configuration can ask for, in milliseconds.
+    private static let lengthMax: Int64 = 60_000
+
+    private struct Request: Hashable {
+        var number: UInt64
+        var sent: Int64
+        var node: NodeID
+    }
+
+    /// A lease that becomes valid once the log is applied up to `index`.
+    private struct Grant: Hashable {
+        var end: Int64
+        var index: UInt64
+    }
+
+    private let settings: LeaseSettings
+    /// Waiting for the log, oldest first.
+    private var grants: [Grant] = []
+    private var requests: [Request] = []
+    private var lastNumber: UInt64 = 0
+    /// The term of the last answer that a coordinator gave.
+    package private(set) var term: UInt64 = 0
+    private var nextRequest = Int64.min
+    private var turn = 0
+    /// When to give up on a silent coordinator and ask the voters in turn.
+    private var patientUntil = Int64.min
+
+    /// The length of the latest lease that was granted, in milliseconds.
+    private var length: Int64 = 0
+    /// When the leases of an earlier coordinator that granted longer ones are over.
+    private var longerUntil = Int64.min
+
+    /// When to ask again while being enrolled, in milliseconds; doubles up to the heartbeat.
+    private var enrolmentPause: Int64 = 20
+
+    /// When the lease ends, in milliseconds since boot; a past time when there is none.
+    package private(set) var until = Int64.min
+    /// The node that is believed to be the coordinator.
+    package private(set) var coordinator: NodeID?
+    /// What the caller has not taken yet.
+    package private(set) var effects: [LeaseEffect] = []
+
+    /// Starts without a lease. Request numbers start at a random value, so that answers to an earlier run do not match.
+    package init(settings: LeaseSettings, random: UInt64) {
+        self.settings = settings
+        lastNumber = random >> 1
+    }
+
+    /// Returns what is to be done, in order, and forgets it.
+    package func takeEffects() -> [LeaseEffect] {
+        defer { effects = [] }
+        return effects
+    }
+
+    /// Whether the node may act at that moment, in milliseconds since boot.
+    package func isHeld(at now: Int64) -> Bool { now < until }
+
+    /// How long the leases of other members may still last, in milliseconds, judging by those that this node has got.
+    /// A coordinator grants by its own configuration, which differs from this node's while `lease_ms` is changed.
+    package func longestLease(now: Int64) -> Int64 { longerUntil > now ? max(length, longerUntil - now) : length }
+
+    /// When `tick` wants to be called, in milliseconds since boot.
+    package var nextDeadline: Int64 { nextRequest }
+
+    /// Records the leader that consensus reports, and makes a request due at once if it changed. Nil is ignored.
+    package func know(coordinator: NodeID?, now: Int64) {
+        guard let coordinator, coordinator != self.coordinator else { return }
+        follow(coordinator, now: now)
+        nextRequest = now
+    }
+
+    /// Sends a request at the next tick, so that the coordinator soon learns of a changed description.
+    package func hurry() { nextRequest = .min }
+
+    /// Drops the lease and all outstanding requests, as when the node stops. A later `tick` asks again.
+    package func end() {
+        until = Int64.min
+        requests = []
+        grants = []
+    }
+
+    /// Drops the lease after a clock jump and asks again at the next tick. The lease's age is unknown, and answers to
+    /// earlier requests do not vouch for the new wall time.
+    package func startAnew() {
+        end()
+        hurry()
+    }
+
+    /// Shortens the current lease and pending ones by the time for which the boot clock may have been paused.
+    package func shorten(byMilliseconds milliseconds: Int64) {
+        if until > Int64.min { until -= milliseconds }
+        for index in requests.indices { requests[index].sent -= milliseconds }
+        for index in grants.indices { grants[index].end -= milliseconds }
+    }
+
+    /// Activates the leases that were waiting for the log to be applied up to `index`.
+    package func applied(upTo index: UInt64) {
+        guard !grants.isEmpty else { return }
+        let end = grants.reduce(Int64.min) { $1.index <= index ? max($0, $1.end) : $0 }
+        grants.removeAll { $0.index <= index }
+        guard end > until else { return }
+        until = end
+        effects.append(.renewed(until: end))
+    }
+
+    /// Sends a lease request when one is due. While the coordinator is unknown, `voters` are asked in turn.
+    package func tick(me: Member, voters: [NodeID], wallMilliseconds: Int64, isProven: Bool, now: Int64) {
+        guard now >= nextRequest else { return }
+        nextRequest = now + settings.heartbeatMilliseconds
+        if coordinator != nil, now >= patientUntil { coordinator = nil }
+        guard let node = coordinator ?? nextVoter(of: voters) else { return }
+        lastNumber &+= 1
+        requests.append(Request(number: lastNumber, sent: now, node: node))
+        if requests.count > Self.requestsMax { requests.removeFirst() }
+        effects.append(
+            .send(
+                .leaseRequest(request: lastNumber, me, wallMilliseconds: wallMilliseconds, isProven: isProven),
+                to: node))
+    }
+
+    private func nextVoter(of voters: [NodeID]) -> NodeID? {
+        guard !voters.isEmpty else { return nil }
+        turn = (turn + 1) % voters.count
+        return voters.sorted()[turn]
+    }
+
+    private func follow(_ node: NodeID, now: Int64) {
+        coordinator = node
+        patientUntil = now + settings.heartbeatMilliseconds + settings.patienceMilliseconds
+    }
+
+    /// Handles an answer. A granted lease becomes valid only through `applied`. Answers that match no request of this
+    /// run, or come from an earlier term, are ignored.
+    package func handle(_ message: CoordinationMessage, from node: NodeID, now: Int64) {
+        switch message {
+        case .lease(let request, let term, let milliseconds, let index):
+            guard let sent = take(request, from: node), accept(term) else { return }
+            follow(node, now: now)
+            if milliseconds < length { longerUntil = max(longerUntil, now + length) }
+            length = min(Int64(milliseconds), Self.lengthMax)
+            let end = sent + length - length / 20 - settings.marginMilliseconds
+            if grants.count == Self.requestsMax { grants.removeFirst() }
+            grants.append(Grant(end: end, index: index))
+        case .leaseRefused(let request, let term, let reason):
+            guard take(request, from: node) != nil, accept(term) else { return }
+            follow(node, now: now)
+            // Retry soon: enrolment takes one log entry, and a new coordinator only needs to see a few more clocks.
+            // Back off, because a node whose name is taken is never enrolled.
+            if reason == .notEnrolled || reason == .tooEarly {
+                nextRequest = min(nextRequest, now + enrolmentPause)
+                enrolmentPause = min(2 * enrolmentPause, settings.heartbeatMilliseconds)
+            }
+            effects.append(.refused(reason))
+        case .notCoordinator(let request, let other):
+            guard take(request, from: node) != nil, coordinator == nil || coordinator == node else { return }
+            guard other != .none, other != node else {
+                coordinator = nil
+                return
+            }
+            follow(other, now: now)
+            nextRequest = min(nextRequest, now + settings.heartbeatMilliseconds / 4)
+        case .charter, .leaseRequest, .progress, .handOver, .acceptLoss, .waiting, .channelLost, .channelOver,
+            .tokenRefused, .tokenUsed, .served, .directoryAsked, .directoryKnown:
+            return
+        }
+    }
+
+    /// Removes an outstanding request and returns when it was sent.
+    private func take(_ number: UInt64, from node: NodeID) -> Int64? {
+        guard let index = requests.firstIndex(where: { $0.number == number && $0.node == node }) else { return nil }
+        return requests.remove(at: index).sent
+    }
+
+    private func accept(_ term: UInt64) -> Bool {
+        guard term >= self.term else { return false }
+        self.term = term
+        return true
+    }
+}

@@ -1,0 +1,153 @@
+import CoreTypes
+import Wire
+
+/// The coordinator's history of each member's liveness and leases, used to detect flapping and mass failures.
+struct MemberWatch: Sendable {
+    /// What is true of a member now.
+    struct Sighting: Sendable {
+        let node: NodeID
+        let isAlive: Bool
+        /// Whether the member holds a lease, or will get one with its next request.
+        let mayAct: Bool
+        /// Whether the member's last lease has certainly expired.
+        let hasLapsed: Bool
+    }
+
+    private static let flapsMax = 16
+    /// Lease lapses that carry no penalty, because a single long stall is not flapping.
+    private static let lapsesFree = 1
+
+    private struct Row {
+        var isAlive: Bool
+        /// When `isAlive` last changed, in milliseconds since boot; nil if alive since this coordinator first saw it.
+        var since: Int64?
+        /// An operator has said that the member is lost, and it has not come back since.
+        var isWrittenOff = false
+        var flaps: [Int64] = []
+        /// The member's lease lapsed while it was alive, and has not been renewed yet.
+        var isWithoutLease = false
+        /// The times at which it regained a lease after such a lapse.
+        var lapses: [Int64] = []
+    }
+
+    private let settings: CoordinatorSettings
+    private var rows: [NodeID: Row] = [:]
+    private var brakeUntil = Int64.min
+    /// Until this time lapses are not held against members, because this node may have been unable to grant leases.
+    private var excusedUntil = Int64.min
+    /// Members that have begun to flap since `takeFlapping`.
+    private var flapping: [NodeID] = []
+
+    init(settings: CoordinatorSettings) { self.settings = settings }
+
+    /// Records the current state of all present members and forgets the rest. `me` is the coordinator's node: if its
+    /// own lease has lapsed, the lapses of other members are not held against them.
+    mutating func observe(_ members: [Sighting], me: NodeID, now: Int64) {
+        if members.contains(where: { $0.node == me && $0.hasLapsed }) {
+            excusedUntil = now + settings.leaseMilliseconds
+        }
+        var seen: [NodeID: Row] = [:]
+        for member in members {
+            guard var row = rows[member.node] else {
+                seen[member.node] = Row(isAlive: member.isAlive, since: member.isAlive ? nil : now)
+                continue
+            }
+            if row.isAlive != member.isAlive {
+                if member.isAlive { row.flaps = (row.flaps + [now]).suffix(Self.flapsMax) }
+                row.isAlive = member.isAlive
+                row.since = now
+                row.isWrittenOff = false
+            }
+            watchLease(member, &row, now: now)
+            row.flaps.removeAll { now - $0 > settings.flapMilliseconds }
+            row.lapses.removeAll { now - $0 > settings.flapMilliseconds }
+            seen[member.node] = row
+        }
+        rows = seen
+        brakeIfManyDied(now: now)
+    }
+
+    /// Stops waiting for dead members that an operator has given up. That also releases the brake, because the
+    /// operator has made sure that the network is not to blame, and recovered shards may have a single copy.
+    mutating func writeOff(_ nodes: Set<NodeID>) {
+        for node in nodes where rows[node]?.isAlive == false {
+            rows[node]?.isWrittenOff = true
+            brakeUntil = .min
+        }
+    }
+
+    /// Counts lease lapses of living members. A dead member's return already counts as a flap.
+    private mutating func watchLease(_ member: Sighting, _ row: inout Row, now: Int64) {
+        if !member.isAlive {
+            row.isWithoutLease = false
+        } else if member.hasLapsed {
+            row.isWithoutLease = row.isWithoutLease || now >= excusedUntil
+        } else if member.mayAct, row.isWithoutLease {
+            row.isWithoutLease = false
+            row.lapses = (row.lapses + [now]).suffix(Self.flapsMax)
+            if row.lapses.count > Self.lapsesFree { flapping.append(member.node) }
+        }
+    }
+
+    private mutating func brakeIfManyDied(now: Int64) {
+        let died = rows.values.filter { row in
+            !row.isAlive && !row.isWrittenOff && row.since.map { now - $0 <= settings.brakeWindowMilliseconds } ?? false
+        }
+        if died.count > 1, died.count * 3 > rows.count { brakeUntil = now + settings.brakeMilliseconds }
+        // Release the brake once all members are back, so that shards short of copies need not wait.
+        if rows.values.allSatisfy({ $0.isAlive || $0.isWrittenOff }) { brakeUntil = .min }
+    }
+
+    /// Whether moves are paused because so many members look dead that this node or the network is the likelier fault.
+    func isBraked(now: Int64) -> Bool { now < brakeUntil }
+
+    /// Whether the member is dead for so long that its copies should be made elsewhere.
+    func isGivenUp(_ node: NodeID, now: Int64) -> Bool {
+        guard let row = rows[node], !row.isAlive, let since = row.since else { return false }
+        if row.isWrittenOff || settings.mutant == .givenUpAtOnce { return true }
+        return now - since >= doubled(settings.rebalanceAfterMilliseconds, row.flaps.count)
+    }
+
+    /// Whether the member has been stable long enough to get shards. A living member has to wait only if it has just
+    /// come back or its lease keeps lapsing.
+    func isSettled(_ node: NodeID, now: Int64) -> Bool {
+        guard let row = rows[node], row.isAlive else { return false }
+        return now >= settles(row)
+    }
+
+    /// When a living member's penalty for flapping ends, in milliseconds since boot; nil when it has none.
+    func settles(_ node: NodeID, now: Int64) -> Int64? {
+        guard let row = rows[node], row.isAlive else { return nil }
+        let time = settles(row)
+        return time > now ? time : nil
+    }
+
+    /// Whether the member should be reported as flapping. A single return is just a restart.
+    func isFlapping(_ node: NodeID) -> Bool {
+        rows[node].map { $0.flaps.count > 1 || $0.lapses.count > Self.lapsesFree } ?? false
+    }
+
+    private func settles(_ row: Row) -> Int64 {
+        var time = Int64.min
+        if let since = row.since, !row.flaps.isEmpty {
+            time = since + doubled(settings.promoteAfterMilliseconds, row.flaps.count - 1)
+        }
+        if row.lapses.count > Self.lapsesFree, let last = row.lapses.last {
+            let times = row.lapses.count - Self.lapsesFree - 1
+            time = max(time, last + doubled(settings.promoteAfterMilliseconds, times))
+        }
+        return time
+    }
+
+    /// Members whose lease has lapsed again since the last call.
+    mutating func takeFlapping() -> [NodeID] {
+        defer { flapping = [] }
+        return flapping
+    }
+
+    private func doubled(_ milliseconds: Int64, _ times: Int) -> Int64 {
+        min(milliseconds << Int64(min(times, flapsShiftMax)), max(milliseconds, settings.flapMilliseconds))
+    }
+
+    private var flapsShiftMax: Int { 16 }
+}

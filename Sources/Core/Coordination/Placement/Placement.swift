@@ -1,0 +1,109 @@
+package import CoreTypes
+package import Wire
+
+/// The assignment of shards to members: one entry for each of the 4096 shards and one for the registry.
+///
+/// A value that every node builds from the coordinator's log; nothing else changes it.
+package struct Placement: Hashable, Sendable {
+    /// A recovery of the cluster raises every epoch by a multiple of this.
+    package static let recoveryEpochs: UInt64 = 1_000
+    /// The shards and the registry: numbers 0…4096.
+    package static let entryCount = Int(Shard.count) + 1
+
+    /// Most epochs that a shard may skip at once.
+    static let epochLeapMax: UInt64 = 1 << 20
+    /// The highest epoch and version accepted when decoding. Normal operation never reaches it.
+    static let epochMax: UInt64 = 1 << 62
+
+    /// The entries by shard number.
+    package private(set) var entries: [ShardEntry]
+    /// Each entry's owner once more. Every request asks for one, and its list of replicas is rarely in the cache.
+    private var owners = [NodeID?](repeating: nil, count: entryCount)
+    /// Grows with every change of an entry.
+    package private(set) var version: UInt64
+
+    /// Makes a placement with no shard assigned.
+    package init() {
+        entries = Array(repeating: ShardEntry(), count: Self.entryCount)
+        version = 0
+    }
+
+    /// The entry of a shard; an empty entry for numbers above 4096.
+    package subscript(shard: UInt16) -> ShardEntry {
+        Int(shard) < entries.count ? entries[Int(shard)] : ShardEntry()
+    }
+
+    /// The owner of a shard, or nil.
+    package func owner(of shard: UInt16) -> NodeID? {
+        Int(shard) < owners.count ? owners[Int(shard)] : nil
+    }
+
+    /// Replaces an entry. Returns false and does nothing when the shard does not exist, or the epoch does not grow or
+    /// grows by more than `epochLeapMax`. A coordinator raises it by one.
+    mutating func place(_ shard: UInt16, _ entry: ShardEntry) -> Bool {
+        guard Int(shard) < entries.count, entry.epoch > entries[Int(shard)].epoch,
+            entry.epoch - entries[Int(shard)].epoch <= Self.epochLeapMax
+        else { return false }
+        (entries[Int(shard)], owners[Int(shard)]) = (entry, entry.owner)
+        version += 1
+        return true
+    }
+
+    /// Clears `former` once the owner serves this epoch, since the former replicas need not be read any more.
+    mutating func confirm(_ shard: UInt16, epoch: UInt64) -> Bool {
+        guard Int(shard) < entries.count, entries[Int(shard)].epoch == epoch, !entries[Int(shard)].former.isEmpty else {
+            return false
+        }
+        entries[Int(shard)].former = []
+        version += 1
+        return true
+    }
+
+    /// Raises the epochs of a restarted owner's shards, so that its new run takes them over. Returns those shards.
+    mutating func restart(owner: NodeID) -> [UInt16] {
+        let shards = owned(by: owner)
+        for shard in shards { entries[Int(shard)].epoch += 1 }
+        version += UInt64(shards.count)
+        return shards
+    }
+
+    // MARK: Queries
+
+    /// The shards that a node owns, the registry among them, in ascending order.
+    package func owned(by node: NodeID) -> [UInt16] {
+        shards { $0.owner == node }
+    }
+
+    /// The shards of which a node is a replica or the owner, in ascending order.
+    package func replicated(on node: NodeID) -> [UInt16] {
+        shards { $0.replicas.contains(node) }
+    }
+
+    /// The shards of which a node gets copies as replica, owner or learner, in ascending order.
+    package func copied(to node: NodeID) -> [UInt16] {
+        shards { $0.replicas.contains(node) || $0.learners.contains(node) }
+    }
+
+    private func shards(where holds: (ShardEntry) -> Bool) -> [UInt16] {
+        entries.indices.filter { holds(entries[$0]) }.map { UInt16($0) }
+    }
+
+    /// The entries that differ from an older table's.
+    package func changes(since older: Placement) -> [PlacedShard] {
+        entries.indices.filter { entries[$0] != older.entries[$0] }
+            .map { PlacedShard(shard: UInt16($0), entry: entries[$0]) }
+    }
+
+    // MARK: Stored form
+
+    /// Version, then all entries: about 70 kB for three replicas.
+    mutating func code(_ coder: inout Coder) {
+        coder.field(&version)
+        coder.require(version <= Self.epochMax)
+        var placed = coder.isReading ? [] : entries.enumerated().map { PlacedShard(shard: UInt16($0), entry: $1) }
+        PlacedShard.code(&placed, &coder)
+        // The shards ascend strictly, so a list of this length has each at its index.
+        coder.require(placed.count == Self.entryCount)
+        if coder.isReading { (entries, owners) = (placed.map { $0.entry }, placed.map { $0.entry.owner }) }
+    }
+}

@@ -1,0 +1,59 @@
+package import CoreTypes
+package import Wire
+
+/// What the placement should be for these members: a pure function, the same on every coordinator.
+///
+/// Missing replicas go to the least loaded members (rendezvous hashing breaks ties), copies move from the fullest to
+/// the emptiest until no member holds more than its share, then owners are balanced by promotion inside the replica
+/// sets, which moves no data. Nothing else moves.
+package struct PlacementPlan: Hashable, Sendable {
+    /// A member that may hold copies.
+    package struct Candidate: Hashable, Sendable {
+        /// The member's ID.
+        package var id: NodeID
+        /// The node's share of the shards, relative to other nodes; with 0 it takes none.
+        package var weight: UInt16
+        /// Failure domain.
+        package var zone: String
+        /// Whether it may own shards.
+        package var mayOwn: Bool
+
+        /// Makes a candidate.
+        package init(id: NodeID, weight: UInt16 = 100, zone: String = "", mayOwn: Bool = true) {
+            self.id = id
+            self.weight = weight
+            self.zone = zone
+            self.mayOwn = mayOwn
+        }
+
+        /// This candidate without its zone.
+        var anywhere: Candidate { Candidate(id: id, weight: weight, mayOwn: mayOwn) }
+    }
+
+    /// The wanted replicas by shard, the owner first; the registry's are the last. Empty lists when there is nobody.
+    package let replicas: [[NodeID]]
+
+    /// Makes the plan. The order of `candidates` does not matter; `seed` is the charter's.
+    /// `mutant` is a fault that the simulation must find.
+    package init(
+        current: Placement, candidates: [Candidate], replicas count: Int, seed: (UInt64, UInt64), mutant: Mutant? = nil
+    ) {
+        let holders = candidates.filter { $0.weight > 0 }.sorted { $0.id < $1.id }
+        guard !holders.isEmpty, count > 0 else {
+            replicas = Array(repeating: [], count: Placement.entryCount)
+            return
+        }
+        var planner = Planner(
+            current: mutant == .planFromNothing ? Placement() : current,
+            candidates: mutant == .zonesIgnored ? holders.map(\.anywhere) : holders, replicas: count, seed: seed)
+        planner.refill()
+        planner.balanceCopies()
+        planner.balanceOwners()
+        replicas = planner.result + [planner.registry(current[Shard.registry])]
+    }
+
+    /// The wanted replicas of a shard.
+    package subscript(shard: UInt16) -> [NodeID] {
+        Int(shard) < replicas.count ? replicas[Int(shard)] : []
+    }
+}

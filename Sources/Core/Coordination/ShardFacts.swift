@@ -1,0 +1,73 @@
+import CoreTypes
+import Wire
+
+/// What owners have reported about the current epochs of their shards.
+struct ShardFacts: Sendable {
+    struct Row: Hashable, Sendable {
+        var epoch: UInt64 = 0
+        /// When this coordinator saw the epoch first, in milliseconds since boot.
+        var since = Int64.min
+        var isActive = false
+        var isReleased = false
+        var synced: [NodeID] = []
+        /// When the owner last reported that it is waiting to read copies, in milliseconds since boot.
+        var waitingAt = Int64.min
+        /// When the owner was first asked to hand the shard over, in milliseconds since boot; nil if never.
+        var askedAt: Int64?
+    }
+
+    private(set) var rows = Array(repeating: Row(), count: Placement.entryCount)
+    /// Grows with every change.
+    private(set) var version: UInt64 = 0
+    private var placementVersion = UInt64.max
+
+    /// Drops the reports about past epochs.
+    mutating func follow(_ placement: Placement, now: Int64) {
+        guard placement.version != placementVersion else { return }
+        placementVersion = placement.version
+        version += 1
+        for (index, entry) in placement.entries.enumerated() where entry.epoch != rows[index].epoch {
+            rows[index] = Row(epoch: entry.epoch, since: now)
+        }
+    }
+
+    /// Records a hand-over request. Returns the milliseconds since the first one in this epoch.
+    mutating func ask(ownerOf shard: UInt16, now: Int64) -> Int64 {
+        let since = rows[Int(shard)].askedAt ?? now
+        rows[Int(shard)].askedAt = since
+        return now - since
+    }
+
+    /// Records an owner's report that it is waiting for copies of these shards.
+    mutating func takeWaiting(_ shards: [Progress.ShardEpoch], from node: NodeID, placement: Placement, now: Int64) {
+        follow(placement, now: now)
+        for item in shards where Int(item.shard) < rows.count {
+            let entry = placement[item.shard]
+            if entry.epoch == item.epoch, entry.owner == node { rows[Int(item.shard)].waitingAt = now }
+        }
+    }
+
+    /// Takes a report; what its sender does not own at that epoch is ignored.
+    mutating func take(_ progress: Progress, from node: NodeID, placement: Placement, now: Int64) {
+        follow(placement, now: now)
+        func isCurrent(_ shard: UInt16, _ epoch: UInt64) -> Bool {
+            Int(shard) < rows.count && placement[shard].epoch == epoch && placement[shard].owner == node
+        }
+        for item in progress.active where isCurrent(item.shard, item.epoch) && !rows[Int(item.shard)].isActive {
+            rows[Int(item.shard)].isActive = true
+            version += 1
+        }
+        for item in progress.released where isCurrent(item.shard, item.epoch) && !rows[Int(item.shard)].isReleased {
+            rows[Int(item.shard)].isReleased = true
+            version += 1
+        }
+        for item in progress.synced where isCurrent(item.shard, item.epoch) {
+            let entry = placement[item.shard]
+            guard entry.replicas.contains(item.member) || entry.learners.contains(item.member),
+                !rows[Int(item.shard)].synced.contains(item.member)
+            else { continue }
+            rows[Int(item.shard)].synced.append(item.member)
+            version += 1
+        }
+    }
+}

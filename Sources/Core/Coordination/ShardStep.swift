@@ -1,0 +1,233 @@
+import CoreTypes
+import Wire
+
+/// What should happen to a shard next.
+enum ShardStep: Hashable {
+    /// The shard needs no change.
+    case none
+    /// Something is under way, or has to be waited for.
+    case wait
+    /// No node can serve the shard, because too few of its replicas are alive.
+    case closed
+    /// The shard gets a new entry. `isMove` says that data begins to move.
+    case place(ShardEntry, isMove: Bool)
+    /// The shard's former replicas can be forgotten.
+    case confirm
+    /// The owner should release the shard.
+    case handOver
+    /// The owner should not wait for survivors that do not answer it: an operator has accepted their loss too.
+    case acceptLoss
+}
+
+/// Decides the next step of each shard. Only `owned` changes between calls, so that new owners are spread evenly.
+struct ShardJudge {
+    let situation: Situation
+    let settings: CoordinatorSettings
+    /// The wanted number of replicas per shard.
+    let replicas: Int
+    /// How many shards each member owns, including those assigned during this scan.
+    var owned: [NodeID: Int]
+
+    /// The next step of a shard. `goal` is the plan's.
+    mutating func step(_ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row, goal: [NodeID]) -> ShardStep {
+        guard let owner = entry.owner else { return first(shard, entry, goal) }
+        let wanted = wanted(entry, goal)
+        guard mayAct(owner) else {
+            return situation.hasLapsed(owner) ? succeed(shard, entry, facts, wanted) : .wait
+        }
+        if facts.isReleased { return succeed(shard, entry, facts, wanted) }
+        if let rescue = rescue(shard, entry, wanted) { return rescue }
+        guard living(entry.replicas) >= entry.copiesNeeded else { return .closed }
+        guard entry.former.isEmpty else {
+            // An active owner has finished reading the former replicas, so they need not be alive any more.
+            if facts.isActive { return .confirm }
+            return areFormerReadable(entry) ? .wait : .closed
+        }
+        return improve(shard, entry, facts, wanted)
+    }
+
+    private func mayAct(_ node: NodeID) -> Bool { situation.has(node, .mayAct) }
+
+    /// Places a shard for the first time. There are no copies to read.
+    private func first(_ shard: UInt16, _ entry: ShardEntry, _ goal: [NodeID]) -> ShardStep {
+        guard goal.count == replicas, living(goal) == goal.count, let owner = goal.first, mayAct(owner) else {
+            return .wait
+        }
+        return .place(
+            ShardEntry(
+                epoch: entry.epoch + 1, replicas: goal, learners: shard == Shard.registry ? listeners(goal) : []),
+            isMove: false)
+    }
+
+    /// The registry's learners: everybody else. A member that is left out even for one epoch discards its copy, and
+    /// does not hear of tokens that are unregistered while it has starts under way.
+    func listeners(_ replicas: [NodeID]) -> [NodeID] {
+        situation.present.map(\.member.id).filter { !replicas.contains($0) }.sorted()
+    }
+
+    /// The plan's replicas, topped up with current ones (dead, but they may return) when the plan has too few.
+    private func wanted(_ entry: ShardEntry, _ goal: [NodeID]) -> [NodeID] {
+        guard goal.count < replicas else { return goal }
+        let kept = entry.replicas.filter { !goal.contains($0) && situation.has($0, .takesShards) }
+        return goal + kept.prefix(replicas - goal.count)
+    }
+
+    // MARK: A new owner
+
+    /// Picks a new owner after the old one was lost or released the shard, provided that enough replicas can be read.
+    private mutating func succeed(
+        _ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row, _ wanted: [NodeID]
+    ) -> ShardStep {
+        guard isReadable(entry.replicas), areFormerReadable(entry) else { return .closed }
+        let able = entry.replicas.filter(mayAct)
+        // Do not pick a replica that cannot serve when a healthy one is about to regain its lease.
+        if !able.isEmpty, able.allSatisfy({ situation.has($0, .hindered) }), entry.replicas.contains(where: returns) {
+            return .wait
+        }
+        let changesSet =
+            facts.isReleased && entry.former.isEmpty && !isSame(wanted, entry.replicas)
+            && isReady(wanted, entry, facts) && wanted.contains(where: able.contains)
+        let set = changesSet ? wanted : entry.replicas
+        guard let owner = successor(able.filter(set.contains), entry, facts, wanted) else { return .closed }
+        owned[owner, default: 0] += 1
+        return .place(
+            ShardEntry(
+                epoch: entry.epoch + 1, replicas: [owner] + set.filter { $0 != owner },
+                learners: shard == Shard.registry ? listeners(set) : entry.learners.filter { !set.contains($0) },
+                former: changesSet ? former(entry) : entry.former),
+            isMove: false)
+    }
+
+    /// Whether a member can serve as soon as it has a lease, and is not being refused one.
+    private func returns(_ node: NodeID) -> Bool {
+        situation.has(node, .living) && !situation.has(node, .barred) && !givesUp(node)
+    }
+
+    private func successor(
+        _ able: [NodeID], _ entry: ShardEntry, _ facts: ShardFacts.Row, _ wanted: [NodeID]
+    ) -> NodeID? {
+        // Prefer nodes that are neither draining nor unable to serve, and then any node over the previous owner. The
+        // planned owner wins unless it has just released the shard, or is unfit while another is fit.
+        if let planned = wanted.first, able.contains(planned), !givesUp(planned) || able.allSatisfy(givesUp),
+            !facts.isReleased || planned != entry.owner
+        {
+            return planned
+        }
+        func rank(_ node: NodeID) -> (Int, Int, Int, Int, NodeID) {
+            (
+                givesUp(node) ? 1 : 0, node == entry.owner ? 1 : 0,
+                facts.synced.contains(node) ? 0 : 1, owned[node] ?? 0, node
+            )
+        }
+        return able.min { rank($0) < rank($1) }
+    }
+
+    /// Whether the living nodes form a read quorum, which together has every committed change.
+    private func isReadable(_ nodes: [NodeID]) -> Bool {
+        living(nodes) >= ShardEntry.readsNeeded(of: nodes.count)
+    }
+
+    private func areFormerReadable(_ entry: ShardEntry) -> Bool { living(entry.formerNodes) >= entry.formerReadsNeeded }
+
+    private func living(_ nodes: [NodeID]) -> Int {
+        nodes.count { situation.has($0, .living) }
+    }
+
+    private func former(_ entry: ShardEntry) -> [NodeID] {
+        settings.mutant == .formerNotKept ? [] : entry.replicas
+    }
+
+    // MARK: Other replicas
+
+    private func isSame(_ left: [NodeID], _ right: [NodeID]) -> Bool {
+        left.count == right.count && left.allSatisfy(right.contains)
+    }
+
+    /// Whether every wanted node is a replica already, or a learner that has caught up, and enough of them live to
+    /// commit a write.
+    private func isReady(_ wanted: [NodeID], _ entry: ShardEntry, _ facts: ShardFacts.Row) -> Bool {
+        guard living(wanted) >= ShardEntry.writesNeeded(of: wanted.count) else { return false }
+        return wanted.allSatisfy { node in
+            entry.replicas.contains(node)
+                || entry.learners.contains(node)
+                    && (facts.synced.contains(node) || settings.mutant == .swapInUnsyncedLearner)
+        }
+    }
+
+    /// Replaces the permanently lost one of two replicas, without which no write can commit. The owner has every
+    /// committed change, so the new replica need not catch up first.
+    private func rescue(_ shard: UInt16, _ entry: ShardEntry, _ wanted: [NodeID]) -> ShardStep? {
+        guard entry.replicas.count == 2, let owner = entry.owner, !wanted.isEmpty,
+            entry.former.isEmpty || entry.former.contains(owner) && entry.formerReadsNeeded == 1,
+            !entry.isAfterLoss,
+            let lost = entry.replicas.first(where: { $0 != owner }), !wanted.contains(lost), living([lost]) == 0,
+            wanted.allSatisfy({ $0 == owner || mayAct($0) })
+        else { return nil }
+        let set = [owner] + wanted.filter { $0 != owner }.prefix(1)
+        return .place(
+            ShardEntry(
+                epoch: entry.epoch + 1, replicas: set,
+                learners: shard == Shard.registry ? listeners(set) : entry.learners.filter { !wanted.contains($0) },
+                former: entry.former.isEmpty ? former(entry) : [owner]),
+            isMove: true)
+    }
+
+    /// Moves a shard with a working owner towards the plan: copies first, then ownership.
+    private func improve(
+        _ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row, _ wanted: [NodeID]
+    ) -> ShardStep {
+        guard let owner = entry.owner else { return .wait }
+        // When all members want to leave, the copies stay where they are.
+        guard !wanted.isEmpty else { return .none }
+        let missing = wanted.filter { !entry.replicas.contains($0) }
+        let isRegistry = shard == Shard.registry
+        if situation.has(owner, .draining), entry.replicas.contains(where: { isWilling($0) }) { return .handOver }
+        let learners = isRegistry ? listeners(entry.replicas) : missing
+        guard isSame(learners, entry.learners) else {
+            // A move ends only when all its learners have caught up.
+            let mayBegin = missing.allSatisfy { situation.canLearn($0) || !situation.isAlive($0) }
+            let able = learners.filter { entry.learners.contains($0) || isRegistry || mayBegin && mayAct($0) }
+            return learn(entry, facts, able, isRegistry: isRegistry)
+        }
+        if !isSame(wanted, entry.replicas) {
+            guard isReady(wanted, entry, facts) else { return .wait }
+            return wanted.contains(owner)
+                ? swap(entry, to: [owner] + wanted.filter { $0 != owner }, isRegistry: isRegistry)
+                : part(entry, owner, wanted, isRegistry: isRegistry)
+        }
+        return wanted.first.map { $0 != owner && isWilling($0) } ?? false ? .handOver : .none
+    }
+
+    /// Moves a shard off an owner that should no longer hold a copy. Only a replica can take over, so if no wanted node
+    /// is one yet, all but one of them first become replicas beside the owner.
+    private func part(_ entry: ShardEntry, _ owner: NodeID, _ wanted: [NodeID], isRegistry: Bool) -> ShardStep {
+        let known = wanted.filter(entry.replicas.contains)
+        guard known.isEmpty else { return known.contains(where: mayAct) ? .handOver : .wait }
+        return swap(entry, to: [owner] + wanted.prefix(max(1, replicas - 1)), isRegistry: isRegistry)
+    }
+
+    private func swap(_ entry: ShardEntry, to set: [NodeID], isRegistry: Bool) -> ShardStep {
+        .place(
+            ShardEntry(
+                epoch: entry.epoch + 1, replicas: set,
+                learners: isRegistry ? listeners(set) : entry.learners.filter { !set.contains($0) },
+                former: former(entry)), isMove: false)
+    }
+
+    private func isWilling(_ node: NodeID) -> Bool { mayAct(node) && !givesUp(node) }
+
+    private func givesUp(_ node: NodeID) -> Bool { situation.has(node, .draining) || situation.has(node, .hindered) }
+
+    /// Changes the learners, but not during a take-over, which the new epoch would restart. The registry is small and
+    /// needed everywhere, so it is exempt from the limit on moves.
+    private func learn(
+        _ entry: ShardEntry, _ facts: ShardFacts.Row, _ learners: [NodeID], isRegistry: Bool
+    ) -> ShardStep {
+        let isCalm = facts.isActive || situation.now - facts.since >= settings.takeOverMilliseconds
+        guard isCalm, !isSame(learners, entry.learners) else { return .wait }
+        var next = entry
+        next.epoch += 1
+        next.learners = learners
+        return .place(next, isMove: !isRegistry && learners.contains { !entry.learners.contains($0) })
+    }
+}

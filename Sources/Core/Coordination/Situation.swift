@@ -1,0 +1,128 @@
+import CoreTypes
+import Wire
+
+/// A snapshot of the members' condition, on which the coordinator bases its decisions.
+struct Situation {
+    /// What a member can do.
+    struct Ability: OptionSet, Hashable {
+        let rawValue: UInt16
+        /// The member answers, or holds a lease.
+        static let alive = Ability(rawValue: 1)
+        /// The member holds a lease, or will get one with its next request.
+        static let mayAct = Ability(rawValue: 2)
+        /// The member should hand its shards over: it is draining, or it cannot serve while others can.
+        static let draining = Ability(rawValue: 4)
+        /// The member may hold copies.
+        static let takesShards = Ability(rawValue: 8)
+        /// The member's last lease has certainly expired, and no new one is on its way.
+        static let lapsed = Ability(rawValue: 16)
+        /// The member was not removed.
+        static let present = Ability(rawValue: 32)
+        /// The member is leaving for good.
+        static let leaves = Ability(rawValue: 64)
+        /// The member reports that it cannot serve, for example because it is cut off from APNs or its disk fails.
+        static let hindered = Ability(rawValue: 128)
+        /// The member's lease requests are being refused.
+        static let barred = Ability(rawValue: 256)
+        /// The member's disk or data port is failing, so it cannot take copies either.
+        static let takesNoCopies = Ability(rawValue: 512)
+        /// The member's copies count towards a quorum.
+        static let living: Ability = [.alive, .present]
+    }
+
+    let now: Int64
+    let state: ClusterState
+    /// The members that were not removed, sorted by member number.
+    let present: [EnrolledMember]
+    let abilities: [NodeID: Ability]
+    /// Every lease of an earlier coordinator is over.
+    let isPastWait: Bool
+
+    func has(_ node: NodeID, _ ability: Ability) -> Bool { abilities[node]?.contains(ability) ?? false }
+
+    func isAlive(_ node: NodeID) -> Bool { has(node, .alive) }
+
+    /// Whether a member can be expected to catch up with a shard. One whose disk is full would hold one of the few
+    /// moves for ever.
+    func canLearn(_ node: NodeID) -> Bool { isAlive(node) && !has(node, .takesNoCopies) }
+
+    /// Whether copies of a shard are on their way, and no learner holds the move up.
+    func isMoving(_ entry: ShardEntry) -> Bool {
+        entry.learners.contains(where: isAlive) && entry.learners.allSatisfy { canLearn($0) || !isAlive($0) }
+    }
+
+    /// Whether the node's lease has certainly expired and no new one is about to be granted. For an unknown node that
+    /// is so once the leases of earlier coordinators have expired.
+    func hasLapsed(_ node: NodeID) -> Bool {
+        abilities[node].map { $0.contains(.lapsed) } ?? isPastWait
+    }
+}
+
+extension Coordinator {
+    /// Builds the snapshot from the cluster state, the membership table and the leases.
+    func situation(_ state: ClusterState, _ view: [MemberRow], _ now: Int64) -> Situation {
+        let isPastWait = settings.mutant == .noLeaseWaitAfterElection || now >= formerLeasesEnd
+        let seen = Dictionary(view.map { ($0.member.id, $0.state) }) { first, _ in first }
+        var abilities: [NodeID: Situation.Ability] = [:]
+        for (node, member) in state.members {
+            abilities[node] = ability(of: member, seen[node], isPastWait, now)
+        }
+        relieveHindered(&abilities, now)
+        return Situation(
+            now: now, state: state, present: state.present, abilities: abilities, isPastWait: isPastWait)
+    }
+
+    private func ability(
+        of member: EnrolledMember, _ seen: MemberState?, _ isPastWait: Bool, _ now: Int64
+    ) -> Situation.Ability {
+        let node = member.member.id
+        var ability: Situation.Ability = []
+        let holdsLease = leases[node].map { $0.until > now } ?? false
+        let asks = isAsking(node, now)
+        let answers = node == me || seen == .alive || seen == .suspect
+        if answers || holdsLease { ability.insert(.alive) }
+        if self.asks[node]?.isRefused == true { ability.insert(.barred) }
+        if !member.isRemoved {
+            ability.insert(.present)
+            if holdsLease && isOfRun(leases[node]?.generation, member) || asks && isOfRun(run(of: node), member) {
+                ability.insert(.mayAct)
+            }
+            if member.member.isDraining { ability.insert(.draining) }
+            if member.member.isHindered { ability.insert(.hindered) }
+            if member.member.isStranded || member.member.disk != .well { ability.insert(.takesNoCopies) }
+            if member.takesShards { ability.insert(.takesShards) }
+            if member.leaves { ability.insert(.leaves) }
+        }
+        let isOver = isPastWait && !holdsLease
+        if isOver && !(asks && !member.isRemoved) { ability.insert(.lapsed) }
+        if settings.mutant == .reassignWithoutLeaseEnd, !answers || seen == .suspect {
+            ability.insert(.lapsed)
+            ability.remove(.mayAct)
+        }
+        return ability
+    }
+
+    /// Marks members as draining that have been unable to serve for the grace period, if another member can take over.
+    private func relieveHindered(_ abilities: inout [NodeID: Situation.Ability], _ now: Int64) {
+        guard !hindered.isEmpty else { return }
+        let hasSuccessor = abilities.contains { node, ability in
+            ability.contains([.mayAct, .takesShards]) && ability.isDisjoint(with: [.draining, .hindered])
+                && watch.isSettled(node, now: now)
+        }
+        guard hasSuccessor else { return }
+        for (node, since) in hindered where now - since >= settings.hinderedGraceMilliseconds {
+            abilities[node]?.insert(.draining)
+        }
+    }
+
+    /// Whether the node asked for a lease within the last lease period and is not barred from getting one.
+    private func isAsking(_ node: NodeID, _ now: Int64) -> Bool {
+        asks[node].map { now - $0.received < settings.leaseMilliseconds && !$0.isRefused } ?? false
+    }
+
+    private func run(of node: NodeID) -> UInt64? { asks[node]?.member.incarnation.generation }
+
+    private func isOfRun(_ generation: UInt64?, _ member: EnrolledMember) -> Bool {
+        generation == member.generation || settings.mutant == .leaseNotBoundToGeneration
+    }
+}

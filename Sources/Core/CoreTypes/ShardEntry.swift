@@ -1,0 +1,67 @@
+package import Wire
+
+/// The placement of one shard: its epoch, owner, replicas and learners.
+package struct ShardEntry: Hashable, Sendable {
+    /// Most replicas, and most former replicas, accepted when decoding an entry.
+    package static let replicasMax = 8
+
+    /// Grows with every change of the entry, and when the owner comes back under a new generation; 0: never placed.
+    package var epoch: UInt64
+    /// The replicas, the owner first; empty until the shard is placed.
+    package var replicas: [NodeID]
+    /// Members that get copies but count for no quorum: future replicas, or readers of the registry.
+    package var learners: [NodeID]
+    /// The replicas before the set changed, until the owner confirms `epoch`; empty when there is nothing to confirm.
+    /// After an accepted loss it is `givenUp` and the survivors.
+    package var former: [NodeID]
+
+    /// Makes an entry.
+    package init(epoch: UInt64 = 0, replicas: [NodeID] = [], learners: [NodeID] = [], former: [NodeID] = []) {
+        self.epoch = epoch
+        self.replicas = replicas
+        self.learners = learners
+        self.former = former
+    }
+
+    /// The replica that assigns versions and sends to APNs.
+    package var owner: NodeID? { replicas.first }
+
+    /// Whether the node is a replica, a learner or a former replica.
+    package func names(_ node: NodeID) -> Bool {
+        replicas.contains(node) || learners.contains(node) || former.contains(node)
+    }
+
+    /// The write quorum, a majority: 1 of 1, 2 of 2, 2 of 3, 3 of 4 and of 5. With a smaller one a new owner would have
+    /// to read more replicas, so adding replicas would make a failure worse instead of harmless.
+    package var copiesNeeded: Int { Self.writesNeeded(of: replicas.count) }
+
+    package static func writesNeeded(of replicas: Int) -> Int { replicas == 0 ? 0 : replicas / 2 + 1 }
+
+    /// The read quorum: how many replicas a new owner must read, itself included. It overlaps every write quorum.
+    package static func readsNeeded(of replicas: Int) -> Int { replicas - writesNeeded(of: replicas) + 1 }
+
+    // MARK: Lost copies
+
+    /// Stands in `former` for the nodes that were lost with a majority of the voters. It never answers.
+    package static let lost = NodeID(high: .max, low: .max)
+    /// Stands in `former` for the copies whose loss an operator has accepted. Nobody waits for it.
+    package static let givenUp = NodeID(high: .max, low: .max - 1)
+
+    /// Whether the shard may lack committed changes, and its owner has yet to confirm that the records which are left
+    /// have expired. It takes no requests until then, because each take-over would expire those as well.
+    package var isAfterLoss: Bool { former.contains(Self.givenUp) }
+
+    /// The nodes that `former` names.
+    package var formerNodes: [NodeID] { isAfterLoss ? former.filter { $0 != Self.givenUp } : former }
+
+    /// How many of `formerNodes` a new owner must read. Once copies are lost, no quorum is sure to have the best one.
+    package var formerReadsNeeded: Int {
+        former.isEmpty || isAfterLoss || former.contains(Self.lost)
+            ? formerNodes.count : Self.readsNeeded(of: former.count)
+    }
+
+    /// Makes `former` a placeholder and as many of the nodes as fit.
+    package mutating func setFormer(_ placeholder: NodeID, and nodes: [NodeID]) {
+        former = [placeholder] + nodes.filter { $0 != placeholder }.prefix(ShardEntry.replicasMax - 1)
+    }
+}

@@ -1,0 +1,15 @@
+package import Wire
+
+/// A change that the owner of a shard makes.
+package struct ShardWrite: Hashable, Sendable {
+    /// The new row; a tombstone deletes the old one.
+    package var content: RowContent
+    /// 0…4096.
+    package var shard: UInt16
+
+    /// Makes a change.
+    package init(shard: UInt16, _ content: RowContent) {
+        self.shard = shard
+        self.content = content
+    }
+}

@@ -1,0 +1,49 @@
+/// What a stored row holds. Raw values are on disk: never renumber, never use again.
+package enum StoredKind: UInt8, Sendable, CaseIterable {
+    /// The newest record of a name with hashes of its last 16 event IDs. Row key: `Key.nameBytes`.
+    case record = 1
+    /// The record that is kept beside the newest. Row key: `Key.nameBytes`.
+    case beside = 2
+    /// Up to which event the alerts of a name may have been handed to APNs. Row key: `Key.nameBytes`.
+    case intent = 3
+    /// Outcomes of the last events of a name, apart from the record so that settling rewrites no payload.
+    /// Row key: `Key.nameBytes`.
+    case settlement = 4
+    /// A registered token. Row key: `TokenRow.key`.
+    case token = 5
+    /// A channel of the catalogue. Row key: `Key.nameBytes`.
+    case channel = 6
+    /// Marks a token that has not had the state since it registered, or holds an `UnrungRow` or a quarantined token's
+    /// `TokenDoubt`. Row key: `TokenRow.key`.
+    case behind = 8
+    /// A push-to-start or ordinary token of a device. Row key: `DeviceRows.tokenKey`.
+    case deviceToken = 9
+    /// The start of an activity on a device. Row key: `DeviceRows.startKey`.
+    case start = 10
+    /// When a device had its last starts. Row key: `DeviceRows.timesKey`.
+    case startTimes = 11
+
+    // Rows of the node itself, not of a shard.
+
+    /// This node's identity: `NodeIdentity`.
+    case node = 32
+    /// The cluster's charter.
+    case charter = 33
+    /// Term and vote of consensus.
+    case consensus = 34
+    /// An entry of the coordinator's log. Row key: its index, big-endian.
+    case logEntry = 35
+    /// The snapshot of the cluster state from which the log continues.
+    case logSnapshot = 36
+    /// Promise, watermark and base of a shard's table. Row key: its number, big-endian.
+    case shardState = 37
+
+    /// Whether rows of this kind lie in a shard's table, and so are copied to its replicas.
+    package var isInShardTable: Bool { rawValue < Self.node.rawValue }
+
+    /// The kind of a row of a shard's table; nil if this program knows no such kind.
+    package init?(inShardTable number: UInt8) {
+        guard let kind = Self(rawValue: number), kind.isInShardTable else { return nil }
+        self = kind
+    }
+}

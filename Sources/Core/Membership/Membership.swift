@@ -1,0 +1,193 @@
+package import Delivery
+import Randomness
+package import Wire
+
+/// Tracks which nodes are alive, using SWIM (Das, Gupta, Motivala 2002) with suspicion, and Lifeguard (arXiv
+/// 1707.00788). A pure value without clock, randomness or sockets. Its verdicts are hints and never decide shard
+/// ownership. Docs/Internals/Cluster.md defines the terms.
+///
+/// Call `tick` at `nextDeadline` and `handle` for each message; both may send. A call more than `timeoutMilliseconds`
+/// after the deadline means that this node was stalled. All waits are then extended, so that peers are not blamed for
+/// the silence.
+package final class Membership {
+    let settings: GossipSettings
+    let clusterName: String
+    let seeds: [Seed]
+    /// This node, as it describes itself.
+    package internal(set) var me: Member
+    /// Local health, from 0 (healthy) to `healthMax`. A higher value makes probes wait longer.
+    package internal(set) var health = 0
+    /// Event counts since the node started.
+    package internal(set) var counters = MembershipCounters()
+    /// Whether this node has announced that it is leaving.
+    package internal(set) var isLeaving = false
+
+    var random: SplitMix64
+    /// The charter's identity.
+    var cluster = NodeID.none
+    /// The first cluster that contacted this node while it had no charter. Other clusters are ignored.
+    var bound = NodeID.none
+    var removed: Set<NodeID> = []
+    /// The members that the coordinator's log has enrolled; nil until they are known.
+    var enrolled: Set<NodeID>?
+    /// Removed members, the latest last. Their addresses are kept to tell them of their removal.
+    var gone: [Member] = []
+    var stateIndex: UInt64 = 0
+
+    var table = PeerTable()
+    /// How often this node's last change was passed on; nil when that was often enough.
+    var ownTold: Int? = 0
+
+    var sequence: UInt32 = 0
+    var sent: [SentPing] = []
+    var probe: Probe?
+    /// The round-robin position that selects the next member to probe.
+    var probeTurn: Int64 = 0
+    /// This node's wall clock minus its boot clock, in milliseconds. All clock offsets are relative to it.
+    var ownClock: Int64 = 0
+    var relays: [Relay] = []
+    var toldRefusals: [ToldRefusal] = []
+    /// Processes that have claimed the name of a living member.
+    var twins: [Twin] = []
+
+    /// When this process was last told that another one has its name; nil once it is let in, or that is long ago.
+    var calledTwinAt: Int64?
+    package var isTwin: Bool { calledTwinAt != nil }
+
+    var hasStarted = false
+    var startedAt: Int64 = 0
+    var probeDue: Int64 = 0
+    var gossipDue: Int64 = 0
+    var deadProbeDue: Int64 = 0
+    var seedDue: Int64 = 0
+    var seedDelay: Int64
+    var exchangeDue: Int64 = 0
+    /// When the last full exchange began.
+    var exchangedAt: Int64 = 0
+    /// A member that came back without a restart. The partition that hid it may have hidden others too.
+    var reunited: NodeID?
+
+    /// What `nextDeadline` was after the last call, or the time of that call when it had passed already.
+    var announcedDeadline: Int64 = 0
+
+    // Derived from the table by `recount`, after each call that changed it.
+    var presentCount = 0
+    var hasNews = true
+    var earliestSuspicion = Int64.max
+    /// What the caller has not taken yet.
+    package internal(set) var effects: [MembershipEffect] = []
+
+    /// Makes the membership of a node that knows nobody. `random` seeds all choices.
+    package init(settings: GossipSettings, clusterName: String, me: Member, seeds: [Seed], random: UInt64) {
+        self.settings = settings
+        self.clusterName = clusterName
+        self.me = me
+        self.seeds = seeds.filter { $0.name != me.name }
+        self.random = SplitMix64(seed: random)
+        seedDelay = settings.aloneMilliseconds
+    }
+
+    /// Returns what is to be done, in order, and forgets it.
+    package func takeEffects() -> [MembershipEffect] {
+        defer { effects = [] }
+        return effects
+    }
+}
+
+extension Membership {
+    /// Sets the cluster identity from the charter (`.none` without one), and drops the rows of other clusters.
+    package func setCluster(_ identity: NodeID) {
+        guard identity != cluster else { return }
+        cluster = identity
+        bound = .none
+        dropStrangers(to: identity)
+        // Updates that were held back without a charter can now be gossiped.
+        recount()
+    }
+
+    /// Sets the members that the cluster state has removed. Their rows are dropped permanently.
+    package func setRemoved(_ nodes: Set<NodeID>) {
+        guard nodes != removed else { return }
+        removed = nodes
+        for peer in table.peers where nodes.contains(peer.id) { gone.append(peer.member) }
+        gone.removeAll { !nodes.contains($0.id) }
+        if gone.count > Self.goneMax { gone.removeFirst(gone.count - Self.goneMax) }
+        table.removeAll { nodes.contains($0.id) }
+        recount()
+    }
+
+    /// The last log entry that is applied here, for others to compare.
+    package func setStateIndex(_ index: UInt64) { stateIndex = index }
+
+    /// Changes this node's description and gossips it. Changes to the ID or the incarnation are ignored.
+    package func describe(_ change: (inout Member) -> Void, now: Moment) {
+        var member = me
+        change(&member)
+        member.id = me.id
+        member.incarnation = me.incarnation
+        guard member != me else { return }
+        me = member
+        raiseCounter(above: me.incarnation.counter)
+        gossipDue = min(gossipDue, now.bootMilliseconds)
+    }
+
+    /// Announces that this node is leaving, so that peers mark it `left` at once. It keeps answering until it stops.
+    package func leave(now: Moment) {
+        guard !isLeaving else { return }
+        isLeaving = true
+        probe = nil
+        ownTold = 0
+        defer { recount() }
+        for index in choose(Self.leaveReceiversMax, where: { $0.isPresent }) {
+            effects.append(.send(.leave(me.incarnation), to: table[index].member))
+        }
+    }
+
+    static var goneMax: Int { 64 }
+    static var leaveReceiversMax: Int { 16 }
+    static var sentMax: Int { 64 }
+
+    /// The cluster whose messages are accepted: the charter's, or else the first to contact this node.
+    var knownCluster: NodeID { cluster != .none ? cluster : bound }
+
+    func dropStrangers(to identity: NodeID) {
+        guard identity != .none else { return }
+        table.removeAll { $0.cluster != .none && $0.cluster != identity }
+    }
+
+    /// Only the node itself raises its counter.
+    func raiseCounter(above counter: UInt32) {
+        let highest = max(counter, me.incarnation.counter)
+        me.incarnation.counter = highest == .max ? highest : highest + 1
+        ownTold = 0
+        hasNews = true
+    }
+
+    func changeHealth(by change: Int) {
+        health = min(max(0, health + change), settings.healthMax)
+    }
+
+    /// Up to `count` different peers that fulfil `condition`, at random.
+    func choose(_ count: Int, where condition: (Peer) -> Bool) -> [Int] {
+        var candidates = table.indices.filter { condition(table[$0]) }
+        let chosen = min(count, candidates.count)
+        for place in 0..<chosen {
+            let other = place + Int(random.below(Int64(candidates.count - place)))
+            candidates.swapAt(place, other)
+        }
+        return Array(candidates.prefix(chosen))
+    }
+
+    /// Brings what is derived from the table up to date.
+    func recount() {
+        presentCount = 0
+        hasNews = ownTold != nil
+        earliestSuspicion = .max
+        for peer in table.peers {
+            if peer.isPresent { presentCount += 1 }
+            if peer.told != nil, mayTell(of: peer) { hasNews = true }
+            if let suspicion = peer.suspicion { earliestSuspicion = min(earliestSuspicion, suspicion.deadline) }
+        }
+        if presentCount > 0 { calledTwinAt = nil }
+    }
+}

@@ -1,0 +1,50 @@
+/// What membership has counted since the start of the node.
+package struct MembershipCounters: Hashable, Sendable {
+    /// Direct probes sent.
+    package var probes: UInt64 = 0
+    /// Probes that were answered in time, directly or through others.
+    package var acks: UInt64 = 0
+    /// Probes for which others were asked.
+    package var indirect: UInt64 = 0
+    /// Probes that nobody answered.
+    package var failures: UInt64 = 0
+    /// Acks of probes that were over; they only refresh the round-trip time.
+    package var staleAcks: UInt64 = 0
+    /// Members that became suspect here.
+    package var suspicions: UInt64 = 0
+    /// Suspected members that refuted the suspicion.
+    package var refuted: UInt64 = 0
+    /// Verdicts about this node that it refuted.
+    package var refutations: UInt64 = 0
+    /// Members marked dead here, by this node's verdict or another's.
+    package var deaths: UInt64 = 0
+    /// Dead members and seeds that were probed.
+    package var deadProbes: UInt64 = 0
+    /// Joins that were refused here.
+    package var refusedJoins: UInt64 = 0
+    /// Members that were not taken because a living one has their name.
+    package var nameConflicts: UInt64 = 0
+    /// Messages about or to another generation of this node.
+    package var wrongGenerations: UInt64 = 0
+    /// Messages of an earlier run of a member.
+    package var oldRuns: UInt64 = 0
+    /// Messages that were for another node, or came from this one.
+    package var misaddressed: UInt64 = 0
+    /// Messages from other clusters.
+    package var otherCluster: UInt64 = 0
+    /// Messages of nodes that were removed.
+    package var fromRemoved: UInt64 = 0
+    /// Messages of nodes whose address is not known, so that they got no answer.
+    package var unknownSenders: UInt64 = 0
+    /// Updates that no honest member can have made.
+    package var malformed: UInt64 = 0
+    /// Third-party reports that were ignored because the log has not enrolled the node.
+    package var hearsay: UInt64 = 0
+    /// Rows and relays for which there was no room.
+    package var overflow: UInt64 = 0
+    /// Times that this node was stalled and extended its deadlines.
+    package var stalls: UInt64 = 0
+
+    /// Makes counters at zero.
+    package init() {}
+}

@@ -1,0 +1,13 @@
+/// An address of the configuration where a node of the cluster may be found.
+package struct Seed: Hashable, Sendable {
+    /// What the configuration calls the node; its certificate carries this name.
+    package var name: String
+    /// Where its control plane listens, `tcp://HOST:PORT`.
+    package var control: String
+
+    /// Makes a seed.
+    package init(name: String, control: String) {
+        self.name = name
+        self.control = control
+    }
+}

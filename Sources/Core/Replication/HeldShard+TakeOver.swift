@@ -1,0 +1,83 @@
+import CoreTypes
+import Wire
+
+/// Which tables a new owner may rely on, and when it may open its epoch.
+extension HeldShard {
+    /// Marks a replica's never-used table as valid if there are no former replicas to read. That is safe: either the
+    /// shard never had a change, or W replicas of this same set have its changes.
+    func trustFreshTable(me: NodeID) {
+        guard table.validity == .fresh, entry.former.isEmpty, entry.replicas.contains(me) else { return }
+        table.validity = .valid
+    }
+
+    /// Accepts a damaged table as valid if no other node has a copy of the shard. After a loss the only replica must
+    /// take over all the same, and prefers any survivor's table to its own.
+    func trustOnlyCopy(me: NodeID) {
+        guard table.validity == .spoilt || table.validity == .distrusted, entry.replicas == [me] else { return }
+        if entry.isAfterLoss {
+            table.validity = .spoilt
+        } else if entry.former.allSatisfy({ $0 == me }) {
+            table.validity = .valid
+        }
+    }
+
+    /// Whether the epoch can be opened before its promise is durable. A crash could then have the epoch used twice, so
+    /// there must be nobody, not even a learner, who could have got its first versions.
+    func mayOpenAtOnce(mutant: Mutant?) -> Bool {
+        table.isValid && (mutant == .noQuorumRead || members.isEmpty)
+    }
+
+    /// Whether every change that was ever committed is in one of the tables that were read.
+    func hasReadEnough(me: NodeID, mutant: Mutant?) -> Bool {
+        guard mutant != .noQuorumRead else { return true }
+        guard !entry.isAfterLoss else { return hasReadSurvivors }
+        let mine = table.isValid ? 1 : 0
+        let read = members.filter { $0.hasPromised && $0.isValid }
+        let ofReplicas = mine + read.reduce(0) { $0 + ($1.isReplica ? 1 : 0) }
+        guard ofReplicas >= ShardEntry.readsNeeded(of: entry.replicas.count) else { return false }
+        guard !entry.former.isEmpty, mutant != .formerNotRead else { return true }
+        let ofFormer = (entry.former.contains(me) ? mine : 0) + read.reduce(0) { $0 + ($1.isFormer ? 1 : 0) }
+        return ofFormer >= entry.formerReadsNeeded
+    }
+
+    /// Whether every survivor of a loss has said what it has. One that has reported a valid table is never passed over:
+    /// its transfer has only stalled, and may have left a fragment here.
+    private var hasReadSurvivors: Bool {
+        members.allSatisfy { !$0.isFormer || $0.hasPromised || acceptsLoss && !$0.isValid }
+    }
+
+    /// The member with the highest watermark; nil when nobody has more than this node.
+    func memberAhead(mutant: Mutant?) -> ShardMember? {
+        var best: ShardMember?
+        if mutant == .lowestWatermarkWins { return memberBehind() }
+        var highest = table.isValid ? table.watermark : .zero
+        var isNeeded = !table.isValid
+        for member in members where member.isSource {
+            guard isNeeded || member.watermark > highest else { continue }
+            isNeeded = false
+            highest = member.watermark
+            best = member
+        }
+        return best
+    }
+
+    /// The fault `lowestWatermarkWins`.
+    private func memberBehind() -> ShardMember? {
+        let best = members.filter(\.isSource).min { $0.watermark < $1.watermark }
+        guard let best, best.watermark < table.watermark else { return nil }
+        return best
+    }
+
+    /// Makes the first change of the epoch, which has no rows.
+    func openEpoch(batch: UInt64, uncommittedMax: Int) {
+        table.base = table.watermark
+        table.watermark = ShardVersion(epoch: epoch, count: 1)
+        table.validity = .valid
+        source = nil
+        unknownRows = nil
+        stage = .opening
+        ownDurable = 0
+        committed = 0
+        uncommitted.add(count: 1, batch: batch, limit: uncommittedMax)
+    }
+}

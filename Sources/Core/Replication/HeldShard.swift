@@ -1,0 +1,130 @@
+import CoreTypes
+import Delivery
+import Wire
+
+/// This node's state for one shard: its table, its promise and, on the owner, the progress of replication.
+final class HeldShard {
+    /// The owner's way into its next epoch (ShardSet+Renewal.swift).
+    struct Renewal: Sendable {
+        /// When it is abandoned, in milliseconds.
+        let until: Int64
+        /// What the owner has written meanwhile.
+        private(set) var writes: [ShardWrite] = []
+        /// The size of `writes` as they would travel.
+        private(set) var byteCount = 0
+
+        init(until: Int64) { self.until = until }
+
+        mutating func hold(_ write: ShardWrite) {
+            writes.append(write)
+            byteCount += write.content.bytes.count + 16
+        }
+    }
+
+    let number: UInt16
+    var entry = ShardEntry() {
+        didSet { (copiesNeeded, owner) = (entry.copiesNeeded, entry.owner) }
+    }
+    /// Copies of what `entry` says, which save each write a cache miss.
+    private(set) var copiesNeeded = ShardEntry().copiesNeeded
+    private var owner: NodeID?
+    var table = ShardTable()
+    /// The highest epoch that was promised; lower ones are refused.
+    var promised: UInt64 = 0
+    /// Who has sent rows of a kind that this program cannot keep, and in which epoch.
+    var unknownRows: (peer: ShardPeer, epoch: UInt64)?
+
+    // While this node is the owner.
+
+    /// nil while another node is the owner.
+    var stage: ShardStage?
+    var renewal: Renewal?
+    /// The other nodes in the placement entry: replicas, learners and former replicas.
+    var members: [ShardMember] = []
+    /// The count of the last change of this epoch that is durable on this node.
+    var ownDurable: UInt64 = 0
+    /// The count of the last change of this epoch that is durable on W replicas.
+    var committed: UInt64 = 0
+    var uncommitted = UncommittedChanges()
+    /// The peer that a take-over fetches rows from, and when the fetch last made progress.
+    var source: ShardPeer?
+    var sourceSince: Int64 = 0
+    /// The watermark and the time at which tombstones were first seen.
+    var tombstonesSince: (version: ShardVersion, time: Int64)?
+    /// An operator has accepted the loss of the survivors that do not answer, too.
+    var acceptsLoss = false
+    /// Whether the owner's core has adopted the shard in this epoch, which after a loss expires its records.
+    var isAdopted = false
+    /// Whether to keep telling the coordinator that this node will not serve the shard in this epoch.
+    var isGivenUp = false
+    /// Whether the shard is in `ShardSet.led`.
+    var wasLed = false
+    /// Whether the shard is queued in `ShardSet.toCheck`.
+    var isToCheck = false
+    var isToEvaluate = false
+    /// The index of this shard's section in the current write; valid while `sectionTurn` equals `ShardSet.serial`.
+    var section = 0
+    var sectionTurn: UInt64 = 0
+    /// Equals `ShardSet.serial` if the acknowledgement being processed refuses this shard.
+    var refusalTurn: UInt64 = 0
+
+    init(number: UInt16) { self.number = number }
+
+    var epoch: UInt64 { entry.epoch }
+    /// Whether this node leads the shard, or is about to.
+    var isLeading: Bool { stage != nil && stage != .closed }
+    var isOpen: Bool { stage == .opening || stage == .active }
+    /// Whether the owner's core was told to serve the shard, and not yet to let it go.
+    var isServed: Bool { stage == .active || renewal != nil }
+    /// Whether the coordinator may forget `entry.former`. It must remember a loss until the expiry is committed.
+    var mayBeConfirmed: Bool { !entry.isAfterLoss || isAdopted && committed == table.watermark.count }
+    /// How reports to the coordinator name the shard in its present epoch.
+    var placed: Progress.ShardEpoch { Progress.ShardEpoch(shard: number, epoch: epoch) }
+
+    /// Whether this node assigns versions in this epoch.
+    func isOpen(in epoch: UInt64) -> Bool { isOpen && self.epoch == epoch }
+
+    /// Whether a peer may send the shard's contents in an epoch. It may not if the log gave that epoch to another node:
+    /// a forged watermark would make this replica refuse the real owner's changes.
+    func mayBeLed(by peer: ShardPeer, in epoch: UInt64) -> Bool { entry.epoch != epoch || owner == peer.node }
+
+    /// Whether this copy is incomplete because it was sent rows of an unknown kind.
+    var lacksUnknownRows: Bool { unknownRows?.epoch == max(promised, epoch) }
+
+    /// Whether the table can keep all of these rows; notes their sender if not. A table that left some out would count
+    /// as a copy of them, and would erase them everywhere once this node owned the shard.
+    func checkKinds(of rows: [ShardRow], from peer: ShardPeer) -> Bool {
+        if rows.allSatisfy({ StoredKind(inShardTable: $0.content.kind) != nil }) { return true }
+        unknownRows = (peer, promised)
+        return false
+    }
+
+    func member(_ peer: ShardPeer) -> ShardMember? { members.first { $0.peer === peer } }
+
+    /// Queues a promise request for every member whose watermark is unknown.
+    func askMembers() {
+        for member in members where member.state == .unknown {
+            member.peer.toAsk.append(number)
+            member.peer.mayBeUnknown = true
+        }
+    }
+
+    /// Raises `committed` to the last change that is durable on enough replicas.
+    func advanceCommitted(copiesNeeded: Int) {
+        committed = max(committed, members.durable(on: copiesNeeded, own: ownDurable))
+    }
+
+    /// Clears the state that only an owner keeps.
+    func stepDown(to stage: ShardStage?) {
+        self.stage = stage
+        members = []
+        ownDurable = 0
+        committed = 0
+        uncommitted = UncommittedChanges()
+        source = nil
+        acceptsLoss = false
+        isAdopted = false
+        isGivenUp = false
+        tombstonesSince = nil
+    }
+}

@@ -1,0 +1,35 @@
+package import CoreTypes
+import Wire
+
+/// The shards of a node while its stored rows are read, before it is known which node it is.
+package struct LoadedShards {
+    let shards = (0...Shard.registry).map(HeldShard.init)
+    /// The rows that the disk has spoilt.
+    private(set) var spoilt: [(shard: HeldShard, kind: StoredKind, key: [UInt8])] = []
+
+    /// Makes shards that are all empty.
+    package init() {}
+
+    /// Loads a stored shard row or shard state, each once and in any order. Returns false if the row is neither, or is
+    /// corrupt.
+    package mutating func restore(kind: StoredKind, key: [UInt8], value: [UInt8]) -> Bool {
+        guard kind == .shardState || kind.isInShardTable, let number = StoredShard.shard(ofKey: key) else {
+            return false
+        }
+        let shard = shards[Int(number)]
+        if kind == .shardState {
+            if key == StoredShard.key(shard: number),
+                let promised = StoredShard.readState(value, key: key, into: &shard.table)
+            {
+                shard.promised = promised
+                return true
+            }
+        } else if let row = StoredShard.row(kind: kind, key: key, value: value) {
+            shard.table.load(row)
+            shard.table.watermark = max(shard.table.watermark, row.version)
+            return true
+        }
+        spoilt.append((shard, kind, key))
+        return false
+    }
+}

@@ -1,0 +1,27 @@
+/// This node's role for a shard.
+package enum ShardRole: Hashable, Sendable {
+    /// The placement does not name the node, or only as a former replica.
+    case none
+    /// The node gets copies, but they do not count towards W.
+    case learner
+    /// The node keeps a copy.
+    case replica
+    /// The node is the owner, at this stage of its take-over.
+    case owner(ShardStage)
+}
+
+/// The stages of an owner's take-over of a shard.
+package enum ShardStage: UInt8, Hashable, Sendable {
+    /// The owner may not serve this epoch: a higher one was promised, or an earlier run of this node had it.
+    case closed
+    /// The owner's own promise is not durable yet.
+    case promising
+    /// The owner collects promises.
+    case asking
+    /// The owner fetches the rows that it lacks from a member with a higher watermark.
+    case fetching
+    /// The change that opens the epoch is not on W replicas yet.
+    case opening
+    /// The owner serves the shard.
+    case active
+}

@@ -1,0 +1,162 @@
+import CoreTypes
+import Wire
+
+/// Receives transfers of rows, as a member that is catching up or as a new owner that fetches what it lacks.
+extension ShardSet {
+    func rows(_ piece: RowsPiece, from peer: ShardPeer, now: Int64) {
+        guard piece.shard <= Shard.registry else { return counters.unknownShards += 1 }
+        let shard = shards[Int(piece.shard)]
+        let isFetching = shard.stage == .fetching && shard.source === peer
+        guard piece.epoch == shard.promised,
+            isFetching || !shard.isLeading && shard.mayBeLed(by: peer, in: piece.epoch)
+        else {
+            counters.piecesDropped += 1
+            return
+        }
+        if isOutrun(piece, shard) {
+            counters.piecesDropped += 1
+            return
+        }
+        guard shard.checkKinds(of: piece.rows, from: peer) else {
+            counters.piecesDropped += 1
+            return dropArrival(piece.shard)
+        }
+        if piece.piece == 0 { beginArrival(piece, shard, peer) }
+        guard var arrival = arrivals.removeValue(forKey: piece.shard) else {
+            counters.piecesDropped += 1
+            return
+        }
+        guard arrival.peer === peer, arrival.epoch == piece.epoch, arrival.from == piece.from, arrival.to == piece.to,
+            arrival.isWhole == piece.isWhole, arrival.nextPiece == piece.piece
+        else {
+            stagedBytes -= arrival.byteCount
+            counters.piecesDropped += 1
+            return
+        }
+        guard arrival.comparison?.holds(for: shard.table) ?? true else {
+            // A delayed copy has changed the table, so rows that were left out as equal may be needed after all.
+            stagedBytes -= arrival.byteCount
+            return refuse(piece, shard, peer)
+        }
+        let rows = arrival.comparison?.differing(piece.rows, from: shard.table) ?? piece.rows
+        arrival.nextPiece += 1
+        if isFetching { shard.sourceSince = now }
+        if piece.isLast {
+            stagedBytes -= arrival.byteCount
+            complete(piece, rows: arrival.staged + rows, arrival.comparison, shard, peer)
+        } else {
+            keep(piece, rows: rows, &arrival, shard, peer)
+        }
+    }
+
+    private func refuse(_ piece: RowsPiece, _ shard: HeldShard, _ peer: ShardPeer) {
+        counters.piecesDropped += 1
+        if !shard.isLeading { peer.refuse(shard.number, piece.to) }
+    }
+
+    /// Whether the table already has later changes of the same epoch than this transfer. Such a piece was delayed on a
+    /// connection that has since been replaced, and applying it would roll the table back.
+    private func isOutrun(_ piece: RowsPiece, _ shard: HeldShard) -> Bool {
+        let table = shard.table
+        return table.isValid && table.watermark.epoch == piece.epoch && piece.to < table.watermark
+    }
+
+    private func beginArrival(_ piece: RowsPiece, _ shard: HeldShard, _ peer: ShardPeer) {
+        dropArrival(piece.shard)
+        let table = shard.table
+        guard piece.isWhole || (table.isValid && table.watermark == piece.from) else {
+            // The transfer does not start at this table's watermark. The refusal makes the owner ask for the watermark
+            // again; a fetch by this node times out and is retried.
+            if !shard.isLeading { peer.refuse(shard.number, piece.to) }
+            return
+        }
+        arrivals[piece.shard] = RowsArrival(
+            peer: peer, epoch: piece.epoch, from: piece.from, to: piece.to, isWhole: piece.isWhole)
+        guard piece.isWhole else { return }
+        if table.isValid || piece.isLast {
+            arrivals[piece.shard]?.comparison = TableComparison(table)
+            return
+        }
+        // An invalid table need not be preserved, so it is cleared and the pieces are applied without staging.
+        var writes: [StoreWrite] = []
+        discardCopy(shard, writes: &writes)
+        if shard.table.validity != .distrusted { shard.table.validity = .invalid }
+        writes.append(stateRow(shard))
+        effects.append(.store(writes))
+    }
+
+    private func keep(
+        _ piece: RowsPiece, rows: [ShardRow], _ arrival: inout RowsArrival, _ shard: HeldShard, _ peer: ShardPeer
+    ) {
+        if shard.table.isValid {
+            let byteCount = rows.reduce(0) { $0 + $1.content.bytes.count + 32 }
+            guard stagedBytes + byteCount <= settings.stagedBytesMax else {
+                stagedBytes -= arrival.byteCount
+                counters.piecesDropped += 1
+                return
+            }
+            stagedBytes += byteCount
+            arrival.byteCount += byteCount
+            arrival.staged.append(contentsOf: rows)
+        } else {
+            var writes: [StoreWrite] = []
+            for row in rows { put(shard, row, version: row.version, rows: &writes) }
+            effects.append(.store(writes))
+            tell(rows, shard)
+        }
+        arrivals[piece.shard] = arrival
+        effects.append(
+            .send(
+                .rowsTaken(shard: piece.shard, epoch: piece.epoch, piece: piece.piece, to: piece.to),
+                to: peer.node))
+    }
+
+    /// Applies the last piece, after which the table equals the sender's at the start of the transfer.
+    private func complete(
+        _ piece: RowsPiece, rows: [ShardRow], _ comparison: TableComparison?, _ shard: HeldShard, _ peer: ShardPeer
+    ) {
+        guard piece.isWhole || shard.table.watermark == piece.from else { return refuse(piece, shard, peer) }
+        var writes: [StoreWrite] = []
+        let surplus = comparison?.surplus(in: shard.table) ?? []
+        for row in surplus { shard.table.remove(named: row.content) }
+        delete(surplus, of: shard, writes: &writes)
+        tell(deletions(of: surplus), shard)
+        for row in rows { put(shard, row, version: row.version, rows: &writes) }
+        shard.table.rebuildTombstones()
+        drop(shard, upTo: piece.purge, rows: &writes)
+        shard.table.watermark = piece.to
+        shard.table.base = piece.base
+        shard.table.validity = .valid
+        shard.unknownRows = nil
+        peer.makeUp(piece.shard, upTo: piece.to)
+        writes.append(stateRow(shard))
+        effects.append(.store(writes))
+        tell(rows, shard)
+        let taken = ReplicationMessage.rowsTaken(
+            shard: piece.shard, epoch: piece.epoch, piece: piece.piece, to: piece.to)
+        effects.append(.sendAfterStored(taken, to: peer.node))
+        evaluate(shard)
+    }
+
+    /// Empties a table whose rows live on elsewhere. The registry's are not told as deletions, which would stop the
+    /// starts that are being sent to their tokens.
+    func discardCopy(_ shard: HeldShard, writes: inout [StoreWrite]) {
+        delete(shard.table.removeAll(), of: shard, writes: &writes)
+        if shard.number == Shard.registry { effects.append(.registryChanged([], isWhole: true)) }
+    }
+
+    /// Deletes rows on disk that have left the table.
+    private func delete(_ removed: [ShardTable.Row], of shard: HeldShard, writes: inout [StoreWrite]) {
+        writes += removed.map { StoredShard.removal(of: $0.content, shard: shard.number) }
+    }
+
+    /// The removed rows that had a value, as deletions.
+    private func deletions(of removed: [ShardTable.Row]) -> [ShardRow] {
+        removed.filter(\.content.hasValue).map { ShardRow($0.content.tombstone, version: $0.version) }
+    }
+
+    private func tell(_ rows: [ShardRow], _ shard: HeldShard) {
+        guard shard.number == Shard.registry, !rows.isEmpty else { return }
+        effects.append(.registryChanged(rows))
+    }
+}

@@ -1,0 +1,43 @@
+import CoreTypes
+import Wire
+
+/// When a change counts as committed: once enough of its shard's replicas have it on disk. `ShardEntry.copiesNeeded`
+/// says how many are enough, and `durable(on:own:)` in ShardMember.swift counts them.
+extension ShardSet {
+    /// Puts a shard on the list of those whose changes may have become committed.
+    func scheduleCheck(_ shard: HeldShard) {
+        guard !shard.isToCheck else { return }
+        shard.isToCheck = true
+        toCheck.append(shard)
+    }
+
+    func checkAll() {
+        guard !toCheck.isEmpty else { return }
+        let queued = toCheck
+        toCheck = []
+        for shard in queued {
+            shard.isToCheck = false
+            guard shard.isOpen else { continue }
+            check(shard)
+            reportMembers(shard)
+        }
+    }
+
+    private func check(_ shard: HeldShard) {
+        var needed = shard.copiesNeeded
+        if settings.mutant == .copiesOnOwnerOnly { needed = 1 }
+        if settings.mutant == .twoCopiesAreEnough { needed = min(needed, 2) }
+        shard.advanceCommitted(copiesNeeded: needed)
+        guard shard.committed > 0 else { return }
+        let batch = shard.uncommitted.remove(upTo: shard.committed)
+        if shard.stage == .opening {
+            shard.stage = .active
+            counters.activations += 1
+            if shard.mayBeConfirmed { openProgress.active.append(shard.placed) }
+            let (number, epoch) = (shard.number, shard.epoch)
+            effects.append(shard.renewal == nil ? .activated(shard: number, epoch: epoch) : .renewed(shard: number))
+        } else if let batch {
+            effects.append(.committed(shard: shard.number, upTo: batch))
+        }
+    }
+}

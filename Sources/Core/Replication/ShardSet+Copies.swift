@@ -1,0 +1,113 @@
+import CoreTypes
+package import Wire
+
+/// Dispatches replication messages, and applies and acknowledges copies on a replica.
+extension ShardSet {
+    /// Handles a replication message from a peer. `batch` is the node's open batch: rows that are emitted now become
+    /// durable with it.
+    package func handle(
+        _ message: ReplicationMessage, from node: NodeID, generation: UInt64, batch: UInt64, now: Int64
+    ) {
+        let peer = peer(node)
+        guard generation >= peer.generation else { return counters.staleMessages += 1 }
+        if generation > peer.generation { peerChanged(node, generation: generation, now: now) }
+        switch message {
+        case .copies(let stream, let sections):
+            copies(stream, sections, from: peer)
+        case .copied(let stream, let refused):
+            copied(stream, refused, from: peer, now: now)
+        case .promise(let requests):
+            promise(requests, from: peer)
+        case .promised(let answers):
+            peer.askDelay = settings.promiseRetryMilliseconds
+            promised(answers, from: peer)
+        case .rows(let piece):
+            rows(piece, from: peer, now: now)
+        case .rowsTaken(let number, let epoch, let piece, let to):
+            rowsTaken(number, epoch: epoch, piece: piece, to: to, from: peer, now: now)
+        case .rowsWanted(let requests):
+            rowsWanted(requests, from: peer)
+        case .digests(let digests):
+            compare(digests, from: peer)
+        case .linkAsked, .linkHeard: break
+        }
+        checkAll()
+    }
+
+    private func copies(_ stream: UInt64, _ sections: [CopySection], from peer: ShardPeer) {
+        let received = peer.received
+        let isNew = received == 0 || ShardPeer.isNewer(stream, than: received)
+        guard stream == received &+ 1 || (isNew && stream & 0xffff_ffff == 1) else {
+            if isNew || stream >> 32 == received >> 32 && stream > received {
+                peer.lostStream = (stream >> 32) << 32
+            } else if stream >> 32 != received >> 32 {
+                // A later stream was already received in this peer's name. The acknowledgement carries that number, so
+                // that the peer can continue above it.
+                peer.isAcknowledgementDue = true
+            }
+            return
+        }
+        if isNew { peer.refused = [:] }
+        peer.received = stream
+        peer.isAcknowledgementDue = true
+        var writes: [StoreWrite] = []
+        writes.reserveCapacity(sections.count)
+        for section in sections {
+            guard section.shard <= Shard.registry else {
+                counters.unknownShards += 1
+                continue
+            }
+            take(section, from: peer, writes: &writes)
+        }
+        if !writes.isEmpty { effects.append(.store(writes)) }
+    }
+
+    private func take(_ section: CopySection, from peer: ShardPeer, writes: inout [StoreWrite]) {
+        let shard = shards[Int(section.shard)]
+        guard fits(section, from: peer), shard.checkKinds(of: section.rows, from: peer) else {
+            counters.sectionsRefused += 1
+            return peer.refuse(shard.number, section.version)
+        }
+        counters.sectionsTaken += 1
+        if !peer.refused.isEmpty { peer.makeUp(section.shard, upTo: section.version) }
+        shard.table.watermark = section.version
+        if section.version.count == 1 { shard.table.base = section.previous }
+        apply(section, rows: &writes)
+        // A restart recovers the watermark from the versions of rows, so a change without rows must store the state.
+        if section.rows.isEmpty { writes.append(stateRow(shard)) }
+        if section.shard == Shard.registry, !section.rows.isEmpty { effects.append(.registryChanged(section.rows)) }
+    }
+
+    private func fits(_ section: CopySection, from peer: ShardPeer) -> Bool {
+        let shard = shards[Int(section.shard)]
+        let epoch = section.version.epoch
+        let promised = shard.promised
+        guard settings.mutant == .noEpochFence ? epoch <= promised : epoch == promised,
+            shard.mayBeLed(by: peer, in: epoch)
+        else { return false }
+        let watermark = shard.table.watermark
+        let follows =
+            settings.mutant == .gapAccepted ? section.version > watermark : section.previous == watermark
+        return follows && !shard.isLeading && shard.table.isValid
+            && section.version > section.previous
+    }
+
+    /// Acknowledges what came from a peer in this turn.
+    func flushAnswers(_ peer: ShardPeer) {
+        let node = peer.node
+        if peer.isAcknowledgementDue {
+            peer.isAcknowledgementDue = false
+            let refused = peer.refused.keys.sorted().map {
+                CopyRefusal(
+                    shard: $0, watermark: shards[Int($0)].table.watermark, promised: shards[Int($0)].promised)
+            }
+            let message = ReplicationMessage.copied(stream: peer.received, refused: refused)
+            let isEarly = settings.mutant == .copiedBeforeStored
+            effects.append(isEarly ? .send(message, to: node) : .sendAfterStored(message, to: node))
+        }
+        if let stream = peer.lostStream {
+            peer.lostStream = nil
+            effects.append(.send(.copied(stream: stream, refused: []), to: node))
+        }
+    }
+}

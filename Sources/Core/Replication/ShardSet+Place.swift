@@ -1,0 +1,156 @@
+package import CoreTypes
+import Delivery
+import Wire
+
+/// Applies changes of the placement: this node becomes, or stops being, a shard's owner, replica or learner.
+extension ShardSet {
+    /// Applies a shard's placement entry. Also called for every shard at the start; entries of lower epochs than the
+    /// known one are ignored. `batch` is the open batch. `keepsServing` says that the owner's core is serving the
+    /// shard and would go on, which allows a renewal. `isReplayed` says that the entry is older than this run.
+    package func place(
+        _ number: UInt16, _ entry: ShardEntry, keepsServing: Bool = false, isReplayed: Bool = false, batch: UInt64,
+        now: Int64
+    ) {
+        guard number <= Shard.registry else { return counters.unknownShards += 1 }
+        let shard = shards[Int(number)]
+        guard entry.epoch >= shard.epoch, entry != shard.entry else { return }
+        if entry.epoch == shard.epoch { return amend(shard, entry, now: now) }
+        if keepsServing, mayRenew(shard, into: entry) {
+            beginRenewal(shard, now: now)
+        } else {
+            leave(shard, stage: nil)
+        }
+        shard.entry = entry
+        shard.trustFreshTable(me: me)
+        if entry.owner == me {
+            // The shard may have got other copies since an old entry, and a damaged table would overwrite them.
+            if !isReplayed { shard.trustOnlyCopy(me: me) }
+            take(shard, batch: batch, now: now)
+            if shard.stage == .closed { abandonRenewal(shard) }
+        } else {
+            forgetIfUnneeded(shard)
+        }
+        if let write = openWrite(shard, entry) { effects.append(.store([write])) }
+    }
+
+    private func openWrite(_ shard: HeldShard, _ entry: ShardEntry) -> StoreWrite? {
+        entry.owner == me && shard.stage != .closed ? stateRow(shard) : nil
+    }
+
+    /// Applies a change within the same epoch: the learners changed, or the former replicas were cleared.
+    private func amend(_ shard: HeldShard, _ entry: ShardEntry, now: Int64) {
+        guard entry.replicas == shard.entry.replicas else { return }
+        shard.entry = entry
+        shard.trustFreshTable(me: me)
+        guard shard.isLeading else {
+            if entry.owner != me { forgetIfUnneeded(shard) }
+            return
+        }
+        shard.members = members(of: entry, known: shard.members)
+        if shard.stage != .promising { shard.askMembers() }
+        scheduleCheck(shard)
+        evaluate(shard)
+    }
+
+    /// The other nodes of an entry. Those among `known` keep their progress.
+    private func members(of entry: ShardEntry, known: [ShardMember] = []) -> [ShardMember] {
+        var members: [ShardMember] = []
+        for node in entry.replicas + entry.formerNodes + entry.learners where node != me {
+            guard !members.contains(where: { $0.peer.node == node }) else { continue }
+            let member = known.first { $0.peer.node == node } ?? ShardMember(peer(node))
+            member.isReplica = entry.replicas.contains(node)
+            member.isFormer = entry.former.contains(node)
+            member.isLearner = entry.learners.contains(node) && !member.isReplica
+            members.append(member)
+        }
+        return members
+    }
+
+    /// Begins the take-over of a shard that was placed on this node.
+    private func take(_ shard: HeldShard, batch: UInt64, now: Int64) {
+        let epoch = shard.epoch
+        if !shard.wasLed {
+            shard.wasLed = true
+            led.insert(shard, at: led.lastIndex { $0.number < shard.number }.map { $0 + 1 } ?? 0)
+        }
+        let used = max(shard.promised, shard.table.watermark.epoch)
+        if settings.mutant == .countReusedAfterRestart, shard.table.watermark.epoch == epoch {
+            return reuseEpoch(shard)
+        }
+        // The disk may have lost a promise or versions of this very epoch, so the epoch is not safe to use.
+        guard shard.table.validity != .distrusted else { return shard.stage = .closed }
+        // An epoch must not be used twice: it was promised to another node, or an earlier run of this node gave out
+        // versions in it that may be lost. The coordinator notices a restart and assigns a new epoch unasked, but it
+        // may not know of the promise, so that case is reported.
+        guard epoch > used else {
+            shard.stage = .closed
+            if shard.table.watermark.epoch < epoch { giveUp(shard) }
+            return
+        }
+        dropArrival(shard.number)
+        shard.promised = epoch
+        shard.members = members(of: shard.entry)
+        shard.stage = .promising
+        promises.append(PromiseUnderWay(batch: batch, shard: shard.number, epoch: epoch))
+        // An owner without other members opens the epoch in the same batch as its promise.
+        evaluate(shard)
+    }
+
+    /// The fault `countReusedAfterRestart`.
+    private func reuseEpoch(_ shard: HeldShard) {
+        shard.stage = .opening
+        shard.members = members(of: shard.entry)
+        shard.ownDurable = shard.table.watermark.count
+        shard.uncommitted.add(count: shard.table.watermark.count, batch: 0, limit: 1)
+        shard.askMembers()
+        scheduleCheck(shard)
+    }
+
+    /// Stops acting as the shard's owner.
+    func leave(_ shard: HeldShard, stage: ShardStage?) {
+        if shard.stage == .active, shard.renewal == nil { effects.append(.deactivated(shard: shard.number)) }
+        abandonRenewal(shard)
+        shard.stepDown(to: stage)
+    }
+
+    /// Stops serving or taking over these shards ahead of the placement, because another replica is about to get them.
+    package func release(_ numbers: [UInt16]) {
+        for number in numbers where number <= Shard.registry && shards[Int(number)].isLeading {
+            leave(shards[Int(number)], stage: .closed)
+        }
+        // The successor may be the replica whose copies are still held back.
+        for peer in peers { peer.hurrySections() }
+    }
+
+    /// Closes a shard that this node leads, because a higher epoch was promised.
+    func fence(_ shard: HeldShard) {
+        guard shard.isLeading else { return }
+        counters.fenced += 1
+        leave(shard, stage: .closed)
+        giveUp(shard)
+    }
+
+    /// Tells the coordinator that this node cannot serve the shard in this epoch, so that it places the shard anew.
+    /// Otherwise one forged promise would close the shard for good.
+    func giveUp(_ shard: HeldShard) {
+        shard.isGivenUp = true
+        openProgress.released.append(
+            shard.placed)
+    }
+
+    /// Drops a shard's rows once this node is neither replica nor learner and no former replicas need to be read. The
+    /// promise is kept.
+    private func forgetIfUnneeded(_ shard: HeldShard) {
+        let entry = shard.entry
+        guard !entry.replicas.isEmpty, entry.former.isEmpty, !entry.replicas.contains(me),
+            !entry.learners.contains(me), entry.epoch >= shard.promised,
+            entry.epoch >= shard.table.watermark.epoch, shard.table.validity != .fresh
+        else { return }
+        dropArrival(shard.number)
+        var writes: [StoreWrite] = []
+        discardCopy(shard, writes: &writes)
+        shard.table = ShardTable()
+        writes.append(stateRow(shard))
+        effects.append(.store(writes))
+    }
+}

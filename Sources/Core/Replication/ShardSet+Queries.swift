@@ -1,0 +1,109 @@
+import CoreTypes
+import Delivery
+package import Wire
+
+/// Read-only queries about the shards of a node.
+extension ShardSet {
+    /// This node's role for a shard.
+    package func role(_ shard: UInt16) -> ShardRole {
+        guard shard <= Shard.registry else { return .none }
+        let held = shards[Int(shard)]
+        if let stage = held.stage { return .owner(stage) }
+        if held.entry.replicas.contains(me) { return .replica }
+        return held.entry.learners.contains(me) ? .learner : .none
+    }
+
+    /// The epoch that the placement gave to a shard; 0: none yet.
+    package func epoch(_ shard: UInt16) -> UInt64 { shard <= Shard.registry ? shards[Int(shard)].epoch : 0 }
+
+    /// The highest epoch that this node has promised for a shard.
+    package func promised(_ shard: UInt16) -> UInt64 { shard <= Shard.registry ? shards[Int(shard)].promised : 0 }
+
+    /// Whether this node serves a shard.
+    package func isActive(_ shard: UInt16) -> Bool {
+        shard <= Shard.registry && shards[Int(shard)].stage == .active
+    }
+
+    /// Whether the shard is still being recovered from an accepted loss.
+    package func isAfterLoss(_ shard: UInt16) -> Bool {
+        shard <= Shard.registry && shards[Int(shard)].entry.isAfterLoss
+    }
+
+    /// The version up to which the table of a shard is complete.
+    package func watermark(_ shard: UInt16) -> ShardVersion {
+        shard <= Shard.registry ? shards[Int(shard)].table.watermark : .zero
+    }
+
+    /// Whether this node keeps the shard while it opens the next epoch.
+    package func isRenewing(_ shard: UInt16) -> Bool { shard <= Shard.registry && shards[Int(shard)].renewal != nil }
+
+    /// The epoch that this node opened for a shard, and the last version before it; nil unless the shard is open here.
+    package func opened(_ shard: UInt16) -> (epoch: UInt64, base: ShardVersion)? {
+        guard shard <= Shard.registry, shards[Int(shard)].isOpen else { return nil }
+        return (shards[Int(shard)].epoch, shards[Int(shard)].table.base)
+    }
+
+    /// The version up to which the tombstones of a shard have been dropped.
+    package func purged(_ shard: UInt16) -> ShardVersion {
+        shard <= Shard.registry ? shards[Int(shard)].table.purge : .zero
+    }
+
+    /// The newest change of an open shard that is on W replicas; zero when there is none.
+    package func committed(_ shard: UInt16) -> ShardVersion {
+        guard shard <= Shard.registry, shards[Int(shard)].isOpen, shards[Int(shard)].committed > 0 else { return .zero }
+        return ShardVersion(epoch: shards[Int(shard)].epoch, count: shards[Int(shard)].committed)
+    }
+
+    /// Whether the table of a shard counts towards a new owner's read quorum.
+    package func isValid(_ shard: UInt16) -> Bool { shard <= Shard.registry && shards[Int(shard)].table.isValid }
+
+    /// Whether another member gets every change of a shard that is owned here, and has some durably.
+    package func isInStep(_ shard: UInt16, _ node: NodeID) -> Bool {
+        shard <= Shard.registry && shards[Int(shard)].members.contains { $0.peer.node == node && $0.isInStep }
+    }
+
+    /// Count and hash of a shard's rows at its watermark.
+    package func digest(_ shard: UInt16) -> ShardDigest {
+        let table = shards[Int(min(shard, Shard.registry))].table
+        return ShardDigest(
+            shard: shard, watermark: table.watermark, count: UInt32(truncatingIfNeeded: table.rows.count),
+            hash: table.hash)
+    }
+
+    /// The rows of a shard without tombstones, in no particular order, for `OwnerCore` to adopt.
+    package func rows(of shard: UInt16) -> [ShardRow] {
+        guard shard <= Shard.registry else { return [] }
+        return shards[Int(shard)].table.rows.compactMap { $0.content.hasValue ? $0.travelling : nil }
+    }
+
+    /// One row, tombstones among them; nil when there is none.
+    package func row(_ shard: UInt16, named name: RowContent) -> ShardRow? {
+        guard shard <= Shard.registry else { return nil }
+        return shards[Int(shard)].table.row(named: name)?.travelling
+    }
+
+    /// Rows of all shards, tombstones among them.
+    package var rowCount: Int { shards.reduce(0) { $0 + $1.table.rows.count } }
+
+    /// Tombstones of all shards.
+    package var tombstoneCount: Int { shards.reduce(0) { $0 + $1.table.tombstoneCount } }
+
+    /// The approximate memory used by the rows of all shards, in bytes.
+    package var byteCount: Int { shards.reduce(0) { $0 + $1.table.byteCount } }
+
+    /// Shards that are placed here and not served yet.
+    package var closedCount: Int {
+        led.count { $0.stage != nil && $0.stage != .active }
+    }
+
+    /// Shards whose copy here stays behind, because they have rows of a kind that this program does not know.
+    package var tooNewCount: Int { shards.count(where: \.lacksUnknownRows) }
+
+    /// Shards that are served here.
+    package var activeCount: Int { led.count { $0.stage == .active } }
+
+    /// How many copies make a change of a shard committed.
+    package func copiesNeeded(_ shard: UInt16) -> Int {
+        shard <= Shard.registry ? shards[Int(shard)].entry.copiesNeeded : 0
+    }
+}

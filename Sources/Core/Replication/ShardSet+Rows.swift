@@ -1,0 +1,161 @@
+import CoreTypes
+import Delivery
+import Wire
+
+/// Sends rows to a member that is behind, or to a new owner that asked for them.
+extension ShardSet {
+    /// Queues a transfer of the rows that a member of an owned shard lacks.
+    func queueRows(_ shard: HeldShard, _ member: ShardMember) {
+        let table = shard.table
+        let isWhole = !member.isValid || member.needsWhole || !extends(table, member.watermark)
+        serial += 1
+        member.state = .syncing
+        member.job = serial
+        if isWhole { member.matched = 0 }
+        member.peer.jobs.append(
+            RowsJob(
+                shard: shard.number, epoch: shard.epoch,
+                from: isWhole ? .zero : member.watermark, isWhole: isWhole, isForOwner: false, serial: serial))
+    }
+
+    private func extends(_ table: ShardTable, _ version: ShardVersion) -> Bool {
+        table.extends(version) || (settings.mutant == .divergentTailKept && version != .zero)
+    }
+
+    /// Queues transfers for a new owner that asks for the rows it lacks.
+    func rowsWanted(_ requests: [RowsRequest], from peer: ShardPeer) {
+        for request in requests {
+            guard request.shard <= Shard.registry else {
+                counters.unknownShards += 1
+                continue
+            }
+            let shard = shards[Int(request.shard)]
+            guard !shard.isLeading, shard.promised == request.epoch, shard.table.isValid,
+                !peer.jobs.all.contains(where: { $0.shard == request.shard })
+            else { continue }
+            peer.removeTransfer(of: request.shard)
+            let isWhole = !extends(shard.table, request.watermark)
+            peer.jobs.append(
+                RowsJob(
+                    shard: request.shard, epoch: request.epoch, from: isWhole ? .zero : request.watermark,
+                    isWhole: isWhole, isForOwner: true))
+        }
+    }
+
+    /// Sends as many rows as the peer's credit allows.
+    func pump(_ peer: ShardPeer, now: Int64) {
+        for transfer in peer.transfers.indices where !peer.transfers[transfer].isSent {
+            sendPieces(peer, transfer, now: now)
+        }
+        while let job = peer.jobs.first, hasCredit(peer) {
+            let isLarge = shards[Int(job.shard)].table.byteCount > settings.pieceBytes
+            if isLarge {
+                let large = peer.transfers.reduce(0) { $0 + ($1.isSent ? 0 : 1) }
+                guard large < settings.shardsSyncingPerPeer else { return }
+            }
+            peer.jobs.removeFirst()
+            begin(job, peer, now: now)
+        }
+    }
+
+    private func hasCredit(_ peer: ShardPeer) -> Bool {
+        peer.rowBytesUnderWay < settings.pieceBytes * settings.piecesInFlightPerPeer
+    }
+
+    private func isWanted(_ job: RowsJob, _ peer: ShardPeer) -> Bool {
+        let held = shards[Int(job.shard)]
+        if job.isForOwner { return !held.isLeading && held.promised == job.epoch }
+        guard held.isOpen, held.epoch == job.epoch, let member = held.member(peer) else { return false }
+        return member.state == .syncing && member.job == job.serial
+    }
+
+    private func begin(_ job: RowsJob, _ peer: ShardPeer, now: Int64) {
+        guard isWanted(job, peer) else { return }
+        peer.removeTransfer(of: job.shard)
+        let shard = shards[Int(job.shard)]
+        let table = shard.table
+        var job = job
+        // Tombstones that the peer needs may have been dropped since the job was queued.
+        if !job.isWhole, !extends(table, job.from) { (job.isWhole, job.from) = (true, .zero) }
+        var rows: [ShardRow] = []
+        var byteCount = 0
+        for row in table.rows where job.isWhole || row.version > job.from {
+            rows.append(row.travelling)
+            byteCount += row.byteCount
+        }
+        if job.isWhole { counters.wholeTransfers += 1 }
+        peer.transfers.append(
+            RowsTransfer(
+                job: job, to: table.watermark, base: table.base, purge: table.purge, rows: rows, progressAt: now))
+        retryAt = min(retryAt, now + fetchMilliseconds)
+        sendPieces(peer, peer.transfers.count - 1, now: now)
+        guard !job.isForOwner, let member = shard.member(peer) else { return }
+        peer.transfers[peer.transfers.count - 1].hasLookalike = member.piecedTo == table.watermark
+        guard byteCount <= settings.pieceBytes else { return member.piecedTo = table.watermark }
+        // The transfer fits in one piece, which precedes any later copies, so streaming can begin now.
+        member.needsWhole = false
+        member.beginStreaming()
+    }
+
+    private func sendPieces(_ peer: ShardPeer, _ transfer: Int, now: Int64) {
+        while !peer.transfers[transfer].isSent, hasCredit(peer) {
+            let (piece, byteCount) = peer.transfers[transfer].cut(atMost: settings.pieceBytes)
+            peer.rowBytesUnderWay += byteCount
+            counters.piecesSent += 1
+            effects.append(.send(.rows(piece), to: peer.node))
+        }
+    }
+
+    /// Handles a peer's acknowledgement of the pieces up to `piece`.
+    func rowsTaken(_ number: UInt16, epoch: UInt64, piece: UInt32, to: ShardVersion, from peer: ShardPeer, now: Int64) {
+        let found = peer.transfers.firstIndex {
+            $0.job.shard == number && $0.job.epoch == epoch && $0.to == to
+        }
+        guard let found, piece < peer.transfers[found].piece else { return }
+        peer.transfers[found].progressAt = now
+        while let next = peer.transfers[found].underWay.first, next.piece <= piece {
+            peer.transfers[found].underWay.removeFirst()
+            peer.rowBytesUnderWay -= next.byteCount
+        }
+        let transfer = peer.transfers[found]
+        guard transfer.isSent, transfer.underWay.isEmpty else { return }
+        peer.transfers.remove(at: found)
+        guard !transfer.job.isForOwner else { return }
+        finish(shards[Int(number)], transfer, peer)
+    }
+
+    /// Counts the rows of an answered transfer as durable at the member, or asks it if the answer may be another's.
+    private func finish(_ shard: HeldShard, _ transfer: RowsTransfer, _ peer: ShardPeer) {
+        guard shard.isOpen(in: transfer.job.epoch),
+            let member = shard.member(peer), member.state != .unknown
+        else { return }
+        guard !transfer.hasLookalike else {
+            member.needsWhole = false
+            member.forgetWatermark()
+            return shard.askMembers()
+        }
+        member.noteDurable(upTo: transfer.to.count)
+        scheduleCheck(shard)
+        guard member.state == .syncing else { return }
+        member.needsWhole = false
+        member.isValid = true
+        member.watermark = transfer.to
+        bringInStep(shard, member)
+    }
+
+    /// Gives up transfers that make no progress.
+    func expireTransfers(_ peer: ShardPeer, now: Int64) {
+        let limit = now - fetchMilliseconds
+        let late = peer.transfers.filter { $0.progressAt <= limit }
+        guard !late.isEmpty else { return }
+        peer.transfers.removeAll { $0.progressAt <= limit }
+        for transfer in late {
+            peer.rowBytesUnderWay -= transfer.bytesUnderWay
+            let shard = shards[Int(transfer.job.shard)]
+            guard !transfer.job.isForOwner, shard.isOpen(in: transfer.job.epoch),
+                let member = shard.member(peer)
+            else { continue }
+            member.forgetWatermark()
+        }
+    }
+}

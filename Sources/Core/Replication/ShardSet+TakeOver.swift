@@ -1,0 +1,214 @@
+import CoreTypes
+import Delivery
+import Wire
+
+/// How a new owner reads, merges and opens its epoch.
+extension ShardSet {
+    /// The batches up to this one are durable here.
+    package func stored(upTo batch: UInt64, now: Int64) {
+        while let change = ownChanges.first, change.batch <= batch {
+            ownChanges.removeFirst()
+            let shard = shards[Int(change.shard)]
+            guard shard.isOpen(in: change.epoch) else { continue }
+            shard.ownDurable = max(shard.ownDurable, change.count)
+            scheduleCheck(shard)
+        }
+        while let promise = promises.first, promise.batch <= batch {
+            promises.removeFirst()
+            let shard = shards[Int(promise.shard)]
+            guard shard.isLeading, shard.epoch == promise.epoch else { continue }
+            shard.askMembers()
+            guard shard.stage == .promising else { continue }
+            shard.stage = .asking
+            evaluate(shard)
+        }
+        checkAll()
+    }
+
+    func flushQuestions(_ peer: ShardPeer, now: Int64) {
+        if !peer.toAsk.isEmpty {
+            // The placement may have changed since these shards were queued, and only an owner may ask.
+            let requests = peer.toAsk.filter { shards[Int($0)].isLeading }.map {
+                PromiseRequest(shard: $0, epoch: shards[Int($0)].epoch)
+            }
+            peer.toAsk = []
+            if !requests.isEmpty { effects.append(.send(.promise(requests), to: peer.node)) }
+            if peer.askAt <= now {
+                peer.askDelay = settings.promiseRetryMilliseconds
+                peer.askAt = now + peer.askDelay
+            }
+            retryAt = min(retryAt, peer.askAt)
+        }
+        if !peer.wanted.isEmpty {
+            effects.append(.send(.rowsWanted(peer.wanted), to: peer.node))
+            peer.wanted = []
+        }
+    }
+
+    // MARK: On the replica
+
+    /// Answers an owner's promise requests with this node's watermarks, once the promises are durable.
+    func promise(_ requests: [PromiseRequest], from peer: ShardPeer) {
+        var writes: [StoreWrite] = []
+        var answers: [PromiseAnswer] = []
+        answers.reserveCapacity(requests.count)
+        for request in requests {
+            guard request.shard <= Shard.registry else {
+                counters.unknownShards += 1
+                continue
+            }
+            let shard = shards[Int(request.shard)]
+            // Nobody else can have an epoch that the placement gave to this node.
+            guard !(shard.epoch == request.epoch && shard.entry.owner == me) else { continue }
+            if request.epoch >= shard.promised {
+                // An answer would make this owner send the same rows again. Without one it only asks now and then.
+                let isSameOwner = shard.unknownRows?.peer === peer && request.epoch == shard.promised
+                if isSameOwner, shard.lacksUnknownRows { continue }
+                shard.unknownRows = nil
+            }
+            // The answer to an outdated request names the log's epoch, so that is promised too. The same node may own
+            // both epochs, and would count the answer as a promise of the later one.
+            let epoch = max(request.epoch, shard.epoch)
+            if epoch > shard.promised, epoch == request.epoch || settings.mutant != .epochNamedUnpromised {
+                fence(shard)
+                dropArrival(request.shard)
+                shard.promised = epoch
+                writes.append(stateRow(shard))
+            }
+            answers.append(
+                PromiseAnswer(
+                    shard: request.shard, epoch: max(shard.promised, epoch),
+                    watermark: shard.table.watermark, isValid: shard.table.isValid))
+        }
+        if !writes.isEmpty { effects.append(.store(writes)) }
+        if !answers.isEmpty { effects.append(.sendAfterStored(.promised(answers), to: peer.node)) }
+    }
+
+    // MARK: On the new owner
+
+    /// Records a member's promises and watermarks, and closes shards for which it knows a higher epoch.
+    func promised(_ answers: [PromiseAnswer], from peer: ShardPeer) {
+        for answer in answers {
+            guard answer.shard <= Shard.registry else {
+                counters.unknownShards += 1
+                continue
+            }
+            let shard = shards[Int(answer.shard)]
+            guard shard.isLeading, let member = shard.member(peer) else { continue }
+            if answer.epoch > shard.epoch {
+                fence(shard)
+                continue
+            }
+            guard answer.epoch == shard.epoch, member.state == .unknown else { continue }
+            member.notePromise(answer)
+            if shard.isOpen { bringInStep(shard, member) } else { evaluate(shard) }
+        }
+    }
+
+    /// Queues a shard so that `endTurn` tries to advance its take-over.
+    func evaluate(_ shard: HeldShard) {
+        guard !shard.isToEvaluate else { return }
+        shard.isToEvaluate = true
+        toEvaluate.append(shard)
+    }
+
+    func evaluateAll(batch: UInt64, now: Int64) {
+        guard !toEvaluate.isEmpty else { return }
+        let queued = toEvaluate
+        toEvaluate = []
+        var writes: [StoreWrite] = []
+        for shard in queued {
+            shard.isToEvaluate = false
+            advanceTakeOver(shard, batch: batch, now: now, writes: &writes)
+        }
+        if !writes.isEmpty { effects.append(.store(writes)) }
+    }
+
+    private func advanceTakeOver(_ shard: HeldShard, batch: UInt64, now: Int64, writes: inout [StoreWrite]) {
+        switch shard.stage {
+        case .promising:
+            guard shard.mayOpenAtOnce(mutant: settings.mutant) else { return }
+        case .asking, .fetching:
+            break
+        default:
+            return
+        }
+        guard shard.hasReadEnough(me: me, mutant: settings.mutant) else {
+            shard.stage = shard.stage == .promising ? .promising : .asking
+            return
+        }
+        if let source = shard.memberAhead(mutant: settings.mutant) {
+            fetch(shard, from: source, now: now)
+        } else {
+            open(shard, batch: batch, now: now, writes: &writes)
+        }
+    }
+
+    /// Continues a take-over after a loss without the survivors that have not answered, because an operator accepts the
+    /// loss of their copies too. Does nothing unless the shard is asking or fetching.
+    package func acceptLoss(_ number: UInt16) {
+        guard isAfterLoss(number) else { return }
+        let shard = shards[Int(number)]
+        guard shard.stage == .asking || shard.stage == .fetching else { return }
+        shard.acceptsLoss = true
+        evaluate(shard)
+    }
+
+    /// Notes that the owner's core adopts an active shard. The core must write its changes before the turn ends.
+    package func noteAdopted(_ number: UInt16) { shards[Int(number)].isAdopted = true }
+
+    private func fetch(_ shard: HeldShard, from member: ShardMember, now: Int64) {
+        let peer = member.peer
+        guard shard.stage != .fetching || shard.source !== peer else { return }
+        abandonRenewal(shard)
+        shard.stage = .fetching
+        shard.source = peer
+        shard.sourceSince = now
+        retryAt = min(retryAt, now + fetchMilliseconds)
+        let isWhole = !shard.table.isValid || settings.mutant == .lowestWatermarkWins
+        peer.wanted.append(
+            RowsRequest(
+                shard: shard.number, epoch: shard.epoch,
+                watermark: isWhole ? .zero : shard.table.watermark))
+    }
+
+    /// How long a transfer may go without progress before it is abandoned, in milliseconds.
+    var fetchMilliseconds: Int64 { settings.promiseRetryMilliseconds * 5 }
+
+    /// Writes the first change of the epoch. From here on this node's table is authoritative.
+    private func open(_ shard: HeldShard, batch: UInt64, now: Int64, writes: inout [StoreWrite]) {
+        let epoch = shard.epoch
+        shard.openEpoch(batch: batch, uncommittedMax: settings.uncommittedMax)
+        ownChanges.append(
+            OwnChange(batch: batch, shard: shard.number, epoch: epoch, count: 1, madeAt: now))
+        writes.append(stateRow(shard))
+        for member in shard.members where member.state == .answered {
+            bringInStep(shard, member)
+        }
+        if settings.mutant == .epochNotOpened {
+            shard.ownDurable = 1
+            shard.committed = 1
+        }
+        scheduleCheck(shard)
+    }
+
+    /// Sends a member whose watermark is known the rows that it lacks, then streams every change to it.
+    func bringInStep(_ shard: HeldShard, _ member: ShardMember) {
+        guard member.getsCopies else { return }
+        let watermark = shard.table.watermark
+        let fits = member.isValid && !member.needsWhole
+        if fits, member.watermark == watermark {
+            member.matched = watermark.count
+            member.beginStreaming()
+            scheduleCheck(shard)
+        } else if fits, watermark.count == 1, member.watermark == shard.table.base {
+            member.beginStreaming()
+            member.peer.add(
+                CopySection(
+                    shard: shard.number, version: watermark, previous: member.watermark,
+                    purge: shard.table.purge, rows: []), due: .min)
+        } else {
+            queueRows(shard, member)
+        }
+    }
+}

@@ -1,0 +1,201 @@
+package import CoreTypes
+import Delivery
+import Wire
+
+/// Applies the owner's changes and streams copies of them to the other members.
+extension ShardSet {
+    /// Applies a turn's writes to shards that are active here; those to shards in renewal wait, and the
+    /// others are dropped and counted. Call it once per turn, since each call uses one version per shard.
+    package func write(_ writes: [ShardWrite], batch: UInt64, now: Int64) {
+        serial += 1
+        var sections: [CopySection] = []
+        sections.reserveCapacity(min(writes.count, shards.count))
+        for write in writes {
+            guard write.shard <= Shard.registry, shards[Int(write.shard)].isServed else {
+                counters.writesDropped += 1
+                continue
+            }
+            let shard = shards[Int(write.shard)]
+            guard shard.renewal == nil else {
+                shard.renewal?.hold(write)
+                continue
+            }
+            if shard.sectionTurn != serial { begin(shard, batch: batch, sections: &sections, now: now) }
+            sections[shard.section].rows.append(ShardRow(write.content, version: shard.table.watermark))
+        }
+        guard !sections.isEmpty else { return }
+        var rows: [StoreWrite] = []
+        rows.reserveCapacity(writes.count)
+        for var section in sections {
+            // Rows beyond the writes are dropped tombstones. Further shards leave theirs to a later write or the sweep.
+            if rows.count >= writes.count + ShardTable.purgedAtOnce {
+                section.purge = shards[Int(section.shard)].table.purge
+            }
+            finish(section, rows: &rows, now: now)
+        }
+        effects.append(.store(rows))
+        for peer in peers where now >= peer.sectionsDue { flushCopies(peer, now: now) }
+    }
+
+    /// Gives the next version of a shard and begins its section.
+    func begin(_ shard: HeldShard, batch: UInt64, sections: inout [CopySection], now: Int64) {
+        let previous = shard.table.watermark
+        let version = ShardVersion(epoch: previous.epoch, count: previous.count + 1)
+        shard.sectionTurn = serial
+        shard.section = sections.count
+        shard.table.watermark = version
+        shard.uncommitted.add(count: version.count, batch: batch, limit: settings.uncommittedMax)
+        ownChanges.append(
+            OwnChange(batch: batch, shard: shard.number, epoch: version.epoch, count: version.count, madeAt: now))
+        let purge = shard.purgeWithWrite(mutant: settings.mutant)
+        sections.append(CopySection(shard: shard.number, version: version, previous: previous, purge: purge, rows: []))
+    }
+
+    /// From when the spare copies are needed because this node's own disk takes too long.
+    var ownDiskIsLateAt: Int64 { ownChanges.first.map { $0.madeAt + settings.ownDiskMilliseconds } ?? .max }
+
+    /// Applies a change and queues its copies. Where one copy commits it, only the replica that is likely to answer
+    /// first gets it at once. The others get many changes together, which saves their packets and flushes, and they
+    /// commit it if that replica does not answer. Every node needs the registry's changes at once, to find devices.
+    func finish(_ section: CopySection, rows: inout [StoreWrite], now: Int64) {
+        let shard = shards[Int(section.shard)]
+        apply(section, rows: &rows)
+        let first = shard.copiesNeeded == 2 ? shard.members.promptestReplica(now: now) : nil
+        for member in shard.members where member.state == .streaming {
+            let mayWait = first != nil && member !== first && shard.number != Shard.registry
+            member.peer.add(section, due: mayWait ? now + settings.spareCopyMilliseconds : now)
+        }
+    }
+
+    /// Puts a section's rows into the table and on disk, on the owner and on each replica alike.
+    func apply(_ section: CopySection, rows: inout [StoreWrite]) {
+        let shard = shards[Int(section.shard)]
+        for row in section.rows {
+            put(shard, row, version: section.version, rows: &rows)
+        }
+        guard section.purge > shard.table.purge else { return }
+        drop(shard, upTo: section.purge, rows: &rows)
+        rows.append(stateRow(shard))
+    }
+
+    func put(_ shard: HeldShard, _ row: ShardRow, version: ShardVersion, rows: inout [StoreWrite]) {
+        guard let kind = StoredKind(inShardTable: row.content.kind) else { return }
+        if !row.content.hasValue, settings.mutant == .tombstonesDroppedEarly {
+            shard.table.remove(named: row.content)
+            rows.append(StoredShard.removal(of: row.content, shard: shard.number))
+        } else {
+            shard.table.put(row.content, version: version)
+            rows.append(StoredShard.write(row.content, as: kind, version: version, shard: shard.number))
+        }
+    }
+
+    /// Forgets tombstones.
+    func drop(_ shard: HeldShard, upTo purge: ShardVersion, rows: inout [StoreWrite]) {
+        shard.table.purge = purge
+        for tombstone in shard.table.drop(upTo: purge) {
+            counters.tombstonesDropped += 1
+            rows.append(StoredShard.removal(of: tombstone, shard: shard.number))
+        }
+    }
+
+    // MARK: Streams
+
+    /// Sends what was collected for a peer.
+    func flushCopies(_ peer: ShardPeer, now: Int64) {
+        guard !peer.sections.isEmpty else { return }
+        let sections = peer.takeSections()
+        var (first, byteCount) = (0, 0)
+        for index in sections.indices {
+            let size = sections[index].rows.reduce(40) { $0 + $1.content.bytes.count + 16 }
+            if byteCount + size > settings.messageBytes, index > first {
+                sendCopies(Array(sections[first..<index]), byteCount, peer, now: now)
+                (first, byteCount) = (index, 0)
+            }
+            byteCount += size
+        }
+        sendCopies(Array(sections[first...]), byteCount, peer, now: now)
+        if peer.bytesUnderWay > settings.copiesBytesMax || peer.isStreamWornOut { loseStream(peer, now: now) }
+    }
+
+    func sendCopies(_ sections: [CopySection], _ byteCount: Int, _ peer: ShardPeer, now: Int64) {
+        peer.stream += 1
+        let stream = peer.stream
+        for section in sections {
+            peer.copies.append(
+                ShardPeer.Copy(
+                    stream: stream, shard: section.shard, epoch: section.version.epoch, count: section.version.count))
+        }
+        peer.messages.append(ShardPeer.Message(stream: stream, byteCount: byteCount, sentAt: now))
+        peer.bytesUnderWay += byteCount
+        retryAt = min(retryAt, now + fetchMilliseconds)
+        effects.append(.send(.copies(stream: stream, sections: sections), to: peer.node))
+    }
+
+    /// Restarts the stream after a message was lost or the peer stopped answering. The peer must report its watermark
+    /// again for every shard with unacknowledged copies.
+    func loseStream(_ peer: ShardPeer, now: Int64) {
+        counters.streamsLost += 1
+        for copy in peer.copies.all {
+            let shard = shards[Int(copy.shard)]
+            guard shard.isOpen(in: copy.epoch),
+                let member = shard.member(peer),
+                member.state == .streaming
+            else { continue }
+            member.forgetWatermark()
+        }
+        peer.copies = FIFO()
+        peer.messages = FIFO()
+        peer.bytesUnderWay = 0
+        peer.beginStream()
+        retryAt = min(retryAt, now + settings.promiseRetryMilliseconds)
+    }
+
+    /// Restarts the stream above a number that the peer acknowledged but this run never sent, which anyone with this
+    /// node's key can cause. Otherwise the peer would ignore all further copies.
+    private func beginAbove(_ stream: UInt64, _ peer: ShardPeer, now: Int64) {
+        peer.stream = (stream >> 32) << 32
+        forgetProgress(of: peer)
+        peer.mayBeUnknown = true
+        loseStream(peer, now: now)
+    }
+
+    /// A peer has acknowledged copies.
+    func copied(_ stream: UInt64, _ refused: [CopyRefusal], from peer: ShardPeer, now: Int64) {
+        if ShardPeer.isNewer(stream, than: peer.stream) { return beginAbove(stream, peer, now: now) }
+        guard stream >> 32 == peer.stream >> 32, stream <= peer.stream else { return }
+        // A message count of 0 means that the peer found a gap in the stream.
+        guard stream & 0xffff_ffff != 0 else { return loseStream(peer, now: now) }
+        serial += 1
+        for refusal in refused where refusal.shard <= Shard.registry {
+            shards[Int(refusal.shard)].refusalTurn = serial
+        }
+        while let message = peer.messages.first, message.stream <= stream {
+            peer.messages.removeFirst()
+            peer.bytesUnderWay -= message.byteCount
+            peer.noteWait(milliseconds: now - message.sentAt)
+        }
+        while let copy = peer.copies.first, copy.stream <= stream {
+            peer.copies.removeFirst()
+            let shard = shards[Int(copy.shard)]
+            guard shard.isOpen(in: copy.epoch), shard.refusalTurn != serial,
+                let member = shard.member(peer)
+            else { continue }
+            member.noteDurable(upTo: copy.count)
+            scheduleCheck(shard)
+        }
+        for refusal in refused { refusedBy(peer, refusal, stream: stream) }
+        if !refused.isEmpty { peer.isRefused = true }
+        if peer.isRefused, peer.messages.isEmpty { peer.beginStream() }
+    }
+
+    private func refusedBy(_ peer: ShardPeer, _ refusal: CopyRefusal, stream: UInt64) {
+        guard refusal.shard <= Shard.registry else { return counters.unknownShards += 1 }
+        let shard = shards[Int(refusal.shard)]
+        guard shard.isOpen, let member = shard.member(peer) else { return }
+        if refusal.promised > shard.epoch { return fence(shard) }
+        guard member.state == .streaming, stream >= member.since
+        else { return }
+        member.forgetWatermark()
+        shard.askMembers()
+    }
+}

@@ -1,0 +1,186 @@
+package import CoreTypes
+import Delivery
+package import Wire
+
+/// The shards of one node: their tables, and what the node is for each.
+///
+/// A shard is a map of rows in a total order of changes, led by the owner that the placement names
+/// (Docs/Internals/Cluster.md, Replication).
+/// The node calls `handle`, `place`, `stored` and `write` as things happen and `endTurn` once at the end
+/// of each turn; all rows of one turn belong to one batch. `takeEffects` says what is to be done.
+package final class ShardSet {
+    /// A promise that is being written.
+    struct PromiseUnderWay: Sendable {
+        var batch: UInt64
+        var shard: UInt16
+        var epoch: UInt64
+    }
+
+    /// A change of a shard that is being written here.
+    struct OwnChange: Sendable {
+        var batch: UInt64
+        var shard: UInt16
+        var epoch: UInt64
+        var count: UInt64
+        var madeAt: Int64
+    }
+
+    let settings: ShardSettings
+    let me: NodeID
+    /// The initial stream number. It is derived from the generation, so that acknowledgements meant for an earlier run
+    /// do not match.
+    private let firstStream: UInt64
+    let shards: [HeldShard]
+    /// The shards that this node has ever been given to own, by number: all that periodic work has to look at.
+    var led: [HeldShard] = []
+    /// The shards whose renewal has begun.
+    var renewing: [HeldShard] = []
+    var peers: [ShardPeer] = []
+    private var peersByNode: [NodeID: ShardPeer] = [:]
+    /// The members that the cluster has removed for good.
+    package var removed: Set<NodeID> = []
+    /// What the caller has not taken yet.
+    package internal(set) var effects: [ShardEffect] = []
+    /// Stored rows that could not be read.
+    private var spoilt: [(shard: HeldShard, kind: StoredKind, key: [UInt8])]
+    /// Rows on their way here, by shard.
+    var arrivals: [UInt16: RowsArrival] = [:]
+    var stagedBytes = 0
+    var promises = FIFO<PromiseUnderWay>()
+    var ownChanges = FIFO<OwnChange>()
+    var toCheck: [HeldShard] = []
+    var toEvaluate: [HeldShard] = []
+    var openProgress = Progress()
+    /// A counter that supplies unique values for `sectionTurn`, `refusalTurn` and the serials of jobs.
+    var serial: UInt64 = 0
+    var retryAt: Int64 = .min
+    var repeatAt: Int64 = .min
+    var sweepAt: Int64 = .min
+    /// The shard at which the sweep of tombstones resumes.
+    var sweepPlace = 0
+    var digestAt: Int64 = .min
+    /// What happened since the start.
+    package internal(set) var counters = ShardCounters()
+
+    /// Makes the shards of a node from what it has stored. `generation` is the node's own: it tells the
+    /// answers to this run from those to earlier ones.
+    package init(settings: ShardSettings, me: NodeID, generation: UInt64, loaded: LoadedShards = LoadedShards()) {
+        (shards, spoilt) = (loaded.shards, loaded.spoilt)
+        self.settings = settings
+        self.me = me
+        firstStream = (generation & 0x7fff_ffff) << 32
+    }
+
+    // MARK: Start
+
+    /// Ends loading and returns the writes that delete corrupt rows. A table that had such a row is not valid until
+    /// another copy has replaced it.
+    @discardableResult
+    package func finishRestore() -> [StoreWrite] {
+        for shard in shards {
+            shard.table.finishLoading()
+            if shard.table.validity == .fresh, shard.table.watermark != .zero {
+                shard.table.validity = .invalid
+            }
+        }
+        var writes: [StoreWrite] = []
+        for (shard, kind, key) in spoilt {
+            // A corrupt state row means that the shard's promise is lost as well.
+            let isWorse = kind == .shardState || shard.table.validity == .distrusted
+            shard.table.validity = isWorse ? .distrusted : .spoilt
+            writes.append(StoreWrite(kind: kind, key: key, value: nil))
+        }
+        for number in Set(spoilt.map(\.shard.number)).sorted() { writes.append(stateRow(shards[Int(number)])) }
+        spoilt = []
+        return writes
+    }
+
+    // MARK: Peers
+
+    /// Adds the node if it is new.
+    func peer(_ node: NodeID) -> ShardPeer {
+        if let known = peersByNode[node] { return known }
+        let peer = ShardPeer(node: node, stream: firstStream)
+        peers.append(peer)
+        peersByNode[node] = peer
+        return peer
+    }
+
+    /// Drops the peers that were removed for good. One that an entry still names is kept: this node may yet lead that
+    /// shard, and would then use the numbers of its stream a second time.
+    func dropRemovedPeers() {
+        for peer in peers where removed.contains(peer.node) {
+            guard !shards.contains(where: { $0.entry.names(peer.node) }) else { continue }
+            forgetProgress(of: peer)
+            peers.removeAll { $0 === peer }
+            peersByNode[peer.node] = nil
+        }
+    }
+
+    /// Notes that a peer has restarted (with a higher generation) or can be reached again, and sends it the changes
+    /// that it lacks. Generations below the known one are ignored.
+    package func peerChanged(_ node: NodeID, generation: UInt64, now: Int64) {
+        let peer = peer(node)
+        guard generation >= peer.generation else { return }
+        if generation > peer.generation {
+            if peer.generation != 0 {
+                forgetProgress(of: peer)
+                peer.restart(generation: generation)
+            }
+            peer.generation = generation
+            peer.mayBeUnknown = true
+        }
+        peer.askDelay = 0
+        peer.askAt = now
+        retryAt = min(retryAt, now)
+    }
+
+    /// Forgets what a peer has acknowledged and drops its incoming transfers. The peer must report its watermarks
+    /// again.
+    func forgetProgress(of peer: ShardPeer) {
+        for shard in led where shard.stage != nil {
+            guard let member = shard.member(peer) else { continue }
+            (member.state, member.matched, member.isReported) = (.unknown, 0, false)
+        }
+        for (number, arrival) in arrivals where arrival.peer === peer { dropArrival(number) }
+    }
+
+    func dropArrival(_ number: UInt16) {
+        guard let arrival = arrivals.removeValue(forKey: number) else { return }
+        stagedBytes -= arrival.byteCount
+    }
+
+    // MARK: Rows of state
+
+    /// The row that says what was promised and up to where the table is complete.
+    func stateRow(_ shard: HeldShard) -> StoreWrite {
+        let promised = settings.mutant == .promiseNotPersisted ? 0 : shard.promised
+        let key = StoredShard.key(shard: shard.number)
+        return StoreWrite(
+            kind: .shardState, key: key,
+            value: StoredShard.state(promised: promised, table: shard.table, key: key))
+    }
+
+    // MARK: End of a turn
+
+    /// Opens epochs and sends each peer the messages that are due. Must be called at the end of each turn, with the
+    /// batch that the turn's rows belong to.
+    package func endTurn(batch: UInt64, now: Int64) {
+        evaluateAll(batch: batch, now: now)
+        checkAll()
+        for peer in peers {
+            if peer.mustSendSections(now: now) || now >= ownDiskIsLateAt { flushCopies(peer, now: now) }
+            flushAnswers(peer)
+            flushQuestions(peer, now: now)
+            pump(peer, now: now)
+        }
+        checkAll()
+        flushProgress()
+    }
+
+    /// Returns what is to be done, in order, and forgets it.
+    package func takeEffects() -> [ShardEffect] {
+        defer { effects = [] }
+        return effects
+    }
+}
