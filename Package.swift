@@ -21,8 +21,7 @@ let core: [String] = ["CoreTypes", "Membership", "Consensus", "Replication", "Co
 
 func module(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
     .target(
-        name: name, dependencies: dependencies, path: core.contains(name) ? "Sources/Core/" + name : nil,
-        swiftSettings: strict + (core.contains(name) ? optimised : []))
+        name: name, dependencies: dependencies, swiftSettings: strict + (core.contains(name) ? optimised : []))
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency] = [], resources: [Resource] = []) -> Target {
@@ -247,6 +246,22 @@ if let kind = Context.environment["CARILLON_SANITIZER"] {
     }
 }
 
+/// The folders of Sources/ and their modules.
+let layers: [String: [String]] = [
+    "Core": core + ["Delivery", "Gateway", "Randomness"],
+    "Formats": ["Codes", "LiveActivity", "Wire", "API"],
+    "IO": ["Loops", "Messaging", "HTTP2", "Web", "APNs", "Storage"],
+    "Bindings": ["CLinux", "CMicroHTTP", "CNGHTTP2", "COpenSSL", "CSQLite", "CToml", "CZeroMQ", "CZlib"],
+    "Server": ["Node", "Configuration", "Telemetry", "Overview", "Pages"],
+    "Clients": ["CarillonClient"],
+    "Simulation": ["SimulatedAPNs", "APNsSimulator", "SimulatedCluster", "LocalCluster"],
+    "CLI": ["carillon", "Terminal"],
+]
+let product: [Target] = bindings + pure + services + shells + doubles + composition
+for (layer, names) in layers {
+    for target in product where names.contains(target.name) { target.path = "Sources/\(layer)/\(target.name)" }
+}
+
 let package = Package(
     name: "carillon",
     products: [
@@ -254,7 +269,7 @@ let package = Package(
         .library(name: "CarillonClient", targets: ["CarillonClient"]),
         .library(name: "LiveActivity", targets: ["LiveActivity"]),
     ],
-    targets: bindings + pure + services + shells + doubles + composition + tested + benchmarks,
+    targets: product + tested + benchmarks,
     swiftLanguageModes: [.v6],
     cxxLanguageStandard: .cxx17
 )

@@ -101,7 +101,7 @@ check_benchmarks() { # checks their types against the modules of the debug build
     local flags=() name package
     # SwiftPM derives the name for `package` access from the checkout's folder.
     package=$(grep -m 1 -oP '"-package-name","\K[^"]+' .build/debug.yaml | sed -n 1p)
-    for name in Sources/* .build/debug/CToml.build Tests/Benchmarks/CBaseline/include; do
+    for name in Sources/Bindings/* .build/debug/CToml.build Tests/Benchmarks/CBaseline/include; do
         if [ -f "$name/module.modulemap" ]; then flags+=(-Xcc "-fmodule-map-file=$PWD/$name/module.modulemap"); fi
     done
     for name in ExistentialAny MemberImportVisibility InternalImportsByDefault; do

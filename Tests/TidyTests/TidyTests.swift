@@ -27,8 +27,9 @@ import Testing
     @Test func theWholeRepositoryIsRead() {
         let paths = Set(Repository.files.map(\.path))
         for path in [
-            "Package.swift", "README.md", "cluster.toml", "Docs/Internals/Architecture.md", "Sources/Codes/Code.swift",
-            "Sources/CLinux/shim.h", "Tests/TidyTests/TidyTests.swift", "Deploy/test.sh", ".ci/run",
+            "Package.swift", "README.md", "cluster.toml", "Docs/Internals/Architecture.md",
+            "Sources/Formats/Codes/Code.swift",
+            "Sources/Bindings/CLinux/shim.h", "Tests/TidyTests/TidyTests.swift", "Deploy/test.sh", ".ci/run",
         ] {
             #expect(paths.contains(path), "\(path) was not read")
         }
@@ -38,7 +39,7 @@ import Testing
 
 @Suite struct FunctionTests {
     @Test func functionsOfRealFilesAreMeasured() throws {
-        let file = try #require(Repository.file("Sources/Loops/Mailbox.swift"))
+        let file = try #require(Repository.file("Sources/IO/Loops/Mailbox.swift"))
         let found = Check.functions(in: file)
         let declared = file.code.filter { $0.contains("func ") || $0.contains(" init(") }
         #expect(found.count == declared.count)

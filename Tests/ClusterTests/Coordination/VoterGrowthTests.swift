@@ -1,7 +1,9 @@
-import Cluster
 import Coordination
 import Testing
 import Wire
+
+@testable import Cluster
+@testable import Consensus
 
 /// A cluster of one that others join: who votes from then on. The driver expects one change at a time.
 @Suite struct VoterGrowthTests {

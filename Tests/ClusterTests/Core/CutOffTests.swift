@@ -1,10 +1,11 @@
-import Cluster
 import Codes
 import Coordination
 import CoreTypes
 import Delivery
 import Testing
 import Wire
+
+@testable import Cluster
 
 /// Nodes that do not reach APNs while others do.
 @Suite struct CutOffTests {

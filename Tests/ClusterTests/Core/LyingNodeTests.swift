@@ -8,6 +8,8 @@ import Wire
 @testable import Consensus
 @testable import Coordination
 @testable import CoreTypes
+@testable import Membership
+@testable import Replication
 
 /// An attacker with one node's key can send any message. No message may end a process, or stop the cluster for longer
 /// than the attack lasts.

@@ -8,6 +8,7 @@ import Wire
 @testable import Coordination
 @testable import CoreTypes
 @testable import Membership
+@testable import Replication
 
 /// A few nodes on an instant, faultless network, in virtual time: for what the parts do together when nothing fails.
 struct NodeNet {

@@ -1,3 +1,4 @@
+import Activities
 import Codes
 import Delivery
 import Testing

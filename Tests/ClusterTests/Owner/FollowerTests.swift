@@ -1,4 +1,5 @@
 import Activities
+import CoreTypes
 import Delivery
 import LiveActivity
 import Testing

@@ -11,7 +11,7 @@ import Testing
     private static let opening = """
         # Metrics
 
-        Generated from `Sources/Node/Figures` by `FiguresTests` with `CARILLON_UPDATE_DOCS=1`.
+        Generated from `Sources/Server/Node/Figures` by `FiguresTests` with `CARILLON_UPDATE_DOCS=1`.
 
         The numeric fields of `carillon status -o json`, and the Prometheus metrics that `/metrics` and
         `carillon metrics` export for them. Counters reset when the node restarts. Ages are in milliseconds in the

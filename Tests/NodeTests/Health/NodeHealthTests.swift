@@ -1,4 +1,5 @@
 import Activities
+import Cluster
 import Codes
 import CoreTypes
 import Storage

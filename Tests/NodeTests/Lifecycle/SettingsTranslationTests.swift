@@ -2,7 +2,10 @@ import APNs
 import Activities
 import Cluster
 import Configuration
+import Consensus
+import Coordination
 import Delivery
+import Membership
 import Storage
 import Testing
 

@@ -116,23 +116,23 @@ extension Check {
                 }
             },
             bad: [
-                SourceFile("Sources/Wire/Sample.swift", "import Loops"),
-                SourceFile("Sources/Wire/Sample.swift", "import Glibc"),
-                SourceFile("Sources/Wire/Sample.swift", "import Dispatch"),
-                SourceFile("Sources/Loops/Sample.swift", "import HTTP2"),
-                SourceFile("Sources/HTTP2/Sample.swift", "internal import CSQLite"),
-                SourceFile("Sources/HTTP2/Sample.swift", "import Wire"),
-                SourceFile("Sources/Loops/Sample.swift", "import CLinux"),
-                SourceFile("Sources/New/Sample.swift", "import Codes"),
-                SourceFile("Sources/Loops/Sample.swift", "import NIO"),
-                SourceFile("Sources/HTTP2/Sample.swift", "public import COpenSSL"),
+                SourceFile("Sources/Formats/Wire/Sample.swift", "import Loops"),
+                SourceFile("Sources/Formats/Wire/Sample.swift", "import Glibc"),
+                SourceFile("Sources/Formats/Wire/Sample.swift", "import Dispatch"),
+                SourceFile("Sources/IO/Loops/Sample.swift", "import HTTP2"),
+                SourceFile("Sources/IO/HTTP2/Sample.swift", "internal import CSQLite"),
+                SourceFile("Sources/IO/HTTP2/Sample.swift", "import Wire"),
+                SourceFile("Sources/IO/Loops/Sample.swift", "import CLinux"),
+                SourceFile("Sources/Core/New/Sample.swift", "import Codes"),
+                SourceFile("Sources/IO/Loops/Sample.swift", "import NIO"),
+                SourceFile("Sources/IO/HTTP2/Sample.swift", "public import COpenSSL"),
             ],
             good: [
-                SourceFile("Sources/Wire/Sample.swift", "public import Codes"),
-                SourceFile("Sources/HTTP2/Sample.swift", "internal import COpenSSL\nimport Loops"),
-                SourceFile("Sources/Node/Sample.swift", "import HTTP2"),
-                SourceFile("Sources/carillon/Sample.swift", "import Node"),
-                SourceFile("Sources/Wire/Sample.swift", "// import Glibc"),
+                SourceFile("Sources/Formats/Wire/Sample.swift", "public import Codes"),
+                SourceFile("Sources/IO/HTTP2/Sample.swift", "internal import COpenSSL\nimport Loops"),
+                SourceFile("Sources/Server/Node/Sample.swift", "import HTTP2"),
+                SourceFile("Sources/CLI/carillon/Sample.swift", "import Node"),
+                SourceFile("Sources/Formats/Wire/Sample.swift", "// import Glibc"),
             ])
     }
 

@@ -12,13 +12,13 @@ extension Check {
             return count > most ? [Violation(file, "\(count) lines, at most \(most)")] : []
         },
         bad: [
-            SourceFile("Sources/Wire/Key.swift", String(repeating: "\n", count: 501)),
-            SourceFile("Sources/Delivery/LaneTable.swift", String(repeating: "\n", count: 901)),
+            SourceFile("Sources/Formats/Wire/Key.swift", String(repeating: "\n", count: 501)),
+            SourceFile("Sources/Core/Delivery/LaneTable.swift", String(repeating: "\n", count: 901)),
             SourceFile("Tests/WireTests/KeyTests.swift", String(repeating: "\n", count: 501)),
         ],
         good: [
-            SourceFile("Sources/Wire/Key.swift", String(repeating: "\n", count: 500)),
-            SourceFile("Sources/Delivery/LaneTable.swift", String(repeating: "\n", count: 900)),
+            SourceFile("Sources/Formats/Wire/Key.swift", String(repeating: "\n", count: 500)),
+            SourceFile("Sources/Core/Delivery/LaneTable.swift", String(repeating: "\n", count: 900)),
         ])
 
     static let lineLength = Check(
@@ -32,8 +32,8 @@ extension Check {
                 Violation(file, line: $0.offset + 1, "\($0.element.count) characters, at most 120")
             }
         },
-        bad: [SourceFile("Sources/Wire/Key.swift", "// " + String(repeating: "x", count: 118))],
-        good: [SourceFile("Sources/Wire/Key.swift", "// " + String(repeating: "é", count: 117) + "\n")])
+        bad: [SourceFile("Sources/Formats/Wire/Key.swift", "// " + String(repeating: "x", count: 118))],
+        good: [SourceFile("Sources/Formats/Wire/Key.swift", "// " + String(repeating: "é", count: 117) + "\n")])
 
     static let functionLength = Check(
         "functions have at most 60 lines",
@@ -44,14 +44,15 @@ extension Check {
             }
         },
         bad: [
-            SourceFile("Sources/Wire/Key.swift", function("func f() {", lines: 61)),
-            SourceFile("Sources/Wire/Key.swift", function("    init?(\n        x: Int\n    ) {", lines: 61)),
-            SourceFile("Sources/Wire/Key.swift", "let brace = \"}\"\n" + function("deinit { _ = \"}\"", lines: 61)),
+            SourceFile("Sources/Formats/Wire/Key.swift", function("func f() {", lines: 61)),
+            SourceFile("Sources/Formats/Wire/Key.swift", function("    init?(\n        x: Int\n    ) {", lines: 61)),
+            SourceFile(
+                "Sources/Formats/Wire/Key.swift", "let brace = \"}\"\n" + function("deinit { _ = \"}\"", lines: 61)),
         ],
         good: [
-            SourceFile("Sources/Wire/Key.swift", function("func f() {", lines: 60)),
+            SourceFile("Sources/Formats/Wire/Key.swift", function("func f() {", lines: 60)),
             SourceFile(
-                "Sources/Wire/Key.swift",
+                "Sources/Formats/Wire/Key.swift",
                 "protocol P {\n    func f()\n    init()\n}\n" + String(repeating: "let x = 1\n", count: 80)),
         ])
 

@@ -6,8 +6,10 @@ extension Check {
             let documented = file.lines.contains { $0.drop { $0 == " " }.hasPrefix("///") }
             return documented ? [] : [Violation(file, "no doc comment")]
         },
-        bad: [SourceFile("Sources/Wire/Key.swift", "// A plain comment.\nstruct Key {}\n")],
-        good: [SourceFile("Sources/Wire/Key.swift", "extension Key {\n    /// A thing.\n    var x: Int { 1 }\n}\n")])
+        bad: [SourceFile("Sources/Formats/Wire/Key.swift", "// A plain comment.\nstruct Key {}\n")],
+        good: [
+            SourceFile("Sources/Formats/Wire/Key.swift", "extension Key {\n    /// A thing.\n    var x: Int { 1 }\n}\n")
+        ])
 
     static let links = Check(
         "links of the documentation lead somewhere",
@@ -45,7 +47,7 @@ extension Check {
         },
         bad: [
             SourceFile("Docs/A.md", "cd /wo" + "rk/main"), SourceFile("Deploy/a.sh", "pip -i https://py" + "pi.org"),
-            SourceFile("Sources/Wire/Key.swift", "// see /tmp/" + "wt/x"),
+            SourceFile("Sources/Formats/Wire/Key.swift", "// see /tmp/" + "wt/x"),
             SourceFile("cluster.toml", "a = \"/ro" + "ot/x\""),
         ],
         good: [SourceFile("Docs/A.md", "the framework/ and network/ folders, /tmp/x")])
@@ -64,7 +66,7 @@ extension Check {
             }
         },
         bad: [
-            SourceFile("Sources/Wire/Key.swift", "/// See DES" + "IGN.md 3."),
+            SourceFile("Sources/Formats/Wire/Key.swift", "/// See DES" + "IGN.md 3."),
             SourceFile("README.md", "../sha" + "red/x"),
         ],
         good: [SourceFile("README.md", "Docs/Internals/Architecture.md, Docs/APNs.md 3.1")])
@@ -81,10 +83,11 @@ extension Check {
             }.map { Violation(file, "'\($0)' says nothing") }
         },
         bad: [
-            SourceFile("Sources/Wire/Utils/Key.swift", ""), SourceFile("Sources/Wire/StringHelpers.swift", ""),
+            SourceFile("Sources/Formats/Wire/Utils/Key.swift", ""),
+            SourceFile("Sources/Formats/Wire/StringHelpers.swift", ""),
             SourceFile("Tests/WireTests/Misc.swift", ""),
         ],
-        good: [SourceFile("Sources/Wire/Key/Key.swift", "")])
+        good: [SourceFile("Sources/Formats/Wire/Key/Key.swift", "")])
 
     static let lastLine = Check(
         "files end with one line break",

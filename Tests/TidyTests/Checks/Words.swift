@@ -18,19 +18,20 @@ extension Check {
                 }
         },
         bad: [
-            SourceFile("Sources/Wire/Key.swift", "let x = try! f()"),
-            SourceFile("Sources/Wire/Key.swift", "let x = y as! Z"),
-            SourceFile("Sources/Wire/Key.swift", "fatalError()"),
-            SourceFile("Sources/Wire/Key.swift", "final class A: @unchecked Sendable {}"),
-            SourceFile("Sources/Wire/Key.swift", "// a reason\nnonisolated(unsafe) var x = 1"),
-            SourceFile("Sources/Wire/Key.swift", "internal import Synchronization // reason"),
-            SourceFile("Sources/Wire/Key.swift", "let url = \"http://x\"; fatalError(url)"),
+            SourceFile("Sources/Formats/Wire/Key.swift", "let x = try! f()"),
+            SourceFile("Sources/Formats/Wire/Key.swift", "let x = y as! Z"),
+            SourceFile("Sources/Formats/Wire/Key.swift", "fatalError()"),
+            SourceFile("Sources/Formats/Wire/Key.swift", "final class A: @unchecked Sendable {}"),
+            SourceFile("Sources/Formats/Wire/Key.swift", "// a reason\nnonisolated(unsafe) var x = 1"),
+            SourceFile("Sources/Formats/Wire/Key.swift", "internal import Synchronization // reason"),
+            SourceFile("Sources/Formats/Wire/Key.swift", "let url = \"http://x\"; fatalError(url)"),
         ],
         good: [
             SourceFile(
-                "Sources/Wire/Key.swift", "final class A: @unchecked Sendable {  // the value is behind a mutex\n}"),
-            SourceFile("Sources/Wire/Key.swift", "// never fatalError( here\nlet text = \"try! it\""),
-            SourceFile("Sources/Wire/Key.swift", "let canvas = x as Z; let entry = retry != 1"),
+                "Sources/Formats/Wire/Key.swift",
+                "final class A: @unchecked Sendable {  // the value is behind a mutex\n}"),
+            SourceFile("Sources/Formats/Wire/Key.swift", "// never fatalError( here\nlet text = \"try! it\""),
+            SourceFile("Sources/Formats/Wire/Key.swift", "let canvas = x as Z; let entry = retry != 1"),
             SourceFile("Tests/WireTests/KeyTests.swift", "let x = y as! Z"),
         ])
 
@@ -46,11 +47,11 @@ extension Check {
             }
         },
         bad: [
-            SourceFile("Sources/Node/Node.swift", "import Foundation\n"),
-            SourceFile("Sources/Node/Node.swift", "internal import FoundationEssentials\n"),
-            SourceFile("Sources/Node/Node.swift", "@preconcurrency public import struct Foundation.URL\n"),
+            SourceFile("Sources/Server/Node/Node.swift", "import Foundation\n"),
+            SourceFile("Sources/Server/Node/Node.swift", "internal import FoundationEssentials\n"),
+            SourceFile("Sources/Server/Node/Node.swift", "@preconcurrency public import struct Foundation.URL\n"),
         ],
-        good: [SourceFile("Sources/Node/Node.swift", "// import Foundation\n")])
+        good: [SourceFile("Sources/Server/Node/Node.swift", "// import Foundation\n")])
 
     static let printing = Check(
         "only the executable prints",
@@ -62,10 +63,13 @@ extension Check {
                 }
             }.map { Violation(file, line: $0 + 1, "use the Logger or return the text") }
         },
-        bad: [SourceFile("Sources/Node/Node.swift", "    print(x)"), SourceFile("Sources/Wire/Key.swift", "dump(x)")],
+        bad: [
+            SourceFile("Sources/Server/Node/Node.swift", "    print(x)"),
+            SourceFile("Sources/Formats/Wire/Key.swift", "dump(x)"),
+        ],
         good: [
-            SourceFile("Sources/carillon/Run.swift", "print(x)"),
-            SourceFile("Sources/Terminal/Help.swift", "let text = fingerprint(x)"),
+            SourceFile("Sources/CLI/carillon/Run.swift", "print(x)"),
+            SourceFile("Sources/CLI/Terminal/Help.swift", "let text = fingerprint(x)"),
         ])
 
     static let sleeping = Check(
@@ -96,9 +100,10 @@ extension Check {
             }
         },
         bad: [
-            SourceFile("Sources/Wire/Key.swift", "// TO" + "DO: more"), SourceFile("Docs/A.md", "FIX" + "ME later"),
+            SourceFile("Sources/Formats/Wire/Key.swift", "// TO" + "DO: more"),
+            SourceFile("Docs/A.md", "FIX" + "ME later"),
         ],
-        good: [SourceFile("Sources/Wire/Key.swift", "let toDo = fixMe")])
+        good: [SourceFile("Sources/Formats/Wire/Key.swift", "let toDo = fixMe")])
 
     static let pureCores = Check(
         "pure targets know no clock and no global randomness",
@@ -113,12 +118,12 @@ extension Check {
             }
         },
         bad: [
-            SourceFile("Sources/Cluster/A.swift", "let x = Int.random(in: 0..<3)"),
-            SourceFile("Sources/Delivery/A.swift", "let now = ContinuousClock().now"),
+            SourceFile("Sources/Core/Cluster/A.swift", "let x = Int.random(in: 0..<3)"),
+            SourceFile("Sources/Core/Delivery/A.swift", "let now = ContinuousClock().now"),
         ],
         good: [
-            SourceFile("Sources/Node/A.swift", "let now = ContinuousClock().now"),
-            SourceFile("Sources/Cluster/A.swift", "let x = random.next() // not Int.random(in:)"),
+            SourceFile("Sources/Server/Node/A.swift", "let now = ContinuousClock().now"),
+            SourceFile("Sources/Core/Cluster/A.swift", "let x = random.next() // not Int.random(in:)"),
         ])
 
     /// Whether `word` occurs in `line` and no longer name ends (or, with `after`, goes on) there.

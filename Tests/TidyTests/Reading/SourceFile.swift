@@ -14,10 +14,11 @@ struct SourceFile: Sendable {
         code = path.hasSuffix(".swift") ? Self.split(SwiftText.blanked(text)) : lines
     }
 
-    /// `Sources/Codes/Code.swift` → `Codes`; nil outside Sources and Tests.
+    /// `Sources/Formats/Codes/Code.swift` → `Codes`; nil outside Sources and Tests.
     var target: String? {
         let parts = path.split(separator: "/")
-        return parts.count > 2 && (parts[0] == "Sources" || parts[0] == "Tests") ? String(parts[1]) : nil
+        if parts.count > 3, parts[0] == "Sources" { return String(parts[2]) }
+        return parts.count > 2 && parts[0] == "Tests" ? String(parts[1]) : nil
     }
 
     var isSwift: Bool { path.hasSuffix(".swift") }

@@ -11,7 +11,7 @@ extension Settings {
     private static let referenceOpening = """
         # Configuration
 
-        Generated from `Sources/Configuration`; do not edit. The repository's `cluster.toml` is a short example, and
+        Generated from `Sources/Server/Configuration`; do not edit. The repository's `cluster.toml` is a short example, and
         `carillon config default` prints a file with every setting.
 
         - The file starts with `config_version = \(version)`.
