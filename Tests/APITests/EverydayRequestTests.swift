@@ -24,6 +24,7 @@ import Wire
     func apnsHeadersApply(path: String) throws {
         let timed = try events(path, Self.line, ["apns-priority": "10", "apns-expiration": "1800000000"]).first
         #expect(timed?.priority == 10 && timed?.expiresAtMilliseconds == 1_800_000_000_000 && timed?.noStore == false)
+        #expect(try events(path, Self.line, ["apns-priority": "1"]).first?.priority == 5)
         let once = try events(path, Self.line, ["apns-expiration": "0"]).first
         #expect(once?.noStore == true && once?.expiresAtMilliseconds == nil)
         for header in [["apns-priority": "high"], ["apns-expiration": "3600"], ["apns-expiration": "1800000000000"]] {
@@ -91,7 +92,9 @@ import Wire
         }
     }
 
-    @Test(arguments: ["match/7/events", "match/events", "match/7/", "match%2F7/stat"], ["PUT", "DELETE"])
+    @Test(
+        arguments: ["match/7/events", "match/events", "match/7/", "m/event", "m/stat", "match%2F7/stat"],
+        ["PUT", "DELETE"])
     func aMistypedRouteDoesNotBecomeAChannelName(path: String, method: String) {
         #expect(throws: APIRequest.Refused.self) {
             try APIRequest.find(method: method, target: "/v1/apps/a/channels/" + path).get()

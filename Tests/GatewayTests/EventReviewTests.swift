@@ -33,8 +33,10 @@ import Wire
         #expect(node.take(.publish(try event(start, user: "fan-1"))) == ["1/2 ack"])
     }
 
-    @Test func aUserIsIgnoredOnAnUpdateAndRefusedOnAnEnd() throws {
+    @Test func aUserIsIgnoredOnAnUpdateAndRefusedOnAnEndOrAlert() throws {
         #expect(node.take(.publish(try event(#""event":"end""#, user: "u"))) == ["1/2 bad-field"])
+        let alert = try event(#""event":"update","alert":{"title":"a"}"#, user: "u")
+        #expect(node.take(.publish(alert)) == ["1/2 bad-field"])
         let update = ProducerMessage.publish(try event(#""event":"update""#, user: "u"))
         #expect(node.take(update) == ["1/2 ack audience-ignored"])
         #expect(update.mayUndoLaterOne)

@@ -45,6 +45,9 @@ struct EventReview {
             // Unlike an update, an end that was meant for one device cannot be undone on the others.
             return badField(field, "An end cannot have `\(field)`, because it ends the activity on every device")
         }
+        if event == .update, layout.hasAlert, publish.hasAudience, let field = audienceField {
+            return badField(field, "An update with an alert cannot have `\(field)`, because it alerts every subscriber")
+        }
         let type: [UInt8] = isStart ? Array(report.attributesTypeRange.map { publish.payload[$0] } ?? []) : []
         return .accepted(
             Inspection(

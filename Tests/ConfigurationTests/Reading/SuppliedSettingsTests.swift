@@ -26,6 +26,14 @@ struct SuppliedSettingsTests {
         #expect(!found.description.contains(secret.dropFirst(12).prefix(8)))
     }
 
+    @Test(arguments: [
+        "/mnt/SSD/pvc-3f2a9c1e-7b4d-4e8a-9c21-5d6e7f8a9b0c/carillon/data/n1",
+        "/mnt/SSD/volumes/3f2a9c1e7b4d4e8a9c215d6e7f8a9b0c/Carillon/data/n1",
+    ])
+    func aPathWithAVolumeIDIsNoSecret(path: String) {
+        #expect(throws: Never.self) { try load(Settings.defaultFile, ["CARILLON_NODE_N1_DATA_DIR": path]) }
+    }
+
     @Test func theKeyComesFromAVariableOrAFile() throws {
         let keyless: String = base.replacing("key_file = \"key.p8\"", with: "")
         for text in [base, keyless] {

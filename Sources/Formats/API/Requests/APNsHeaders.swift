@@ -5,7 +5,7 @@ internal import Wire
 struct APNsHeaders {
     /// The headers, for the OpenAPI document.
     static let members: [Member] = [
-        .word("apns-priority", ["5", "10"], "The priority of events that have no `priority`."),
+        .word("apns-priority", ["1", "5", "10"], "The priority of events that have no `priority`. 1 is sent as 5."),
         .integer(
             "apns-expiration", 0...plausibleSeconds.upperBound,
             "The expiry of events that have no `expires_at_ms`, in seconds since 1970. 0 means `no_store`."),
@@ -18,7 +18,8 @@ struct APNsHeaders {
 
     init(_ request: HTTPRequest) throws(APIRequest.Refused) {
         if let text = request.header["apns-priority"], !text.isEmpty {
-            priority = UInt8(text)
+            // APNs also knows 1. The lowest priority that Carillon sends is 5.
+            priority = text == "1" ? 5 : UInt8(text)
             guard priority == 5 || priority == 10 else { throw Self.refusal("apns-priority", text, "5 or 10") }
         }
         if let text = request.header["apns-expiration"], !text.isEmpty {

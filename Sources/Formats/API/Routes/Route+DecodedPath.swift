@@ -12,6 +12,7 @@ extension Route {
     static func matches(decoded path: [String]) -> [Match] {
         // A slash inside a segment shows that the path was not decoded.
         guard path.count <= segmentsMax, !path.contains(where: { $0.isEmpty || $0.contains("/") }) else { return [] }
+        guard !["event", "token", "stat", "states"].contains(path.last) else { return [] }  // a mistyped route
         let matches: [Match] = longestFirst.compactMap { route in
             bind(route.parts[...], to: path[...]).map { (route, $0) }
         }

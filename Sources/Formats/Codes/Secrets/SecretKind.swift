@@ -39,7 +39,8 @@ public enum SecretKind: String, Sendable {
 
     /// Whether the whole value looks like lines from the middle of a key. A long random ID looks the same.
     public static func resemblesKeyLines(_ value: String) -> Bool {
-        guard value.utf8.count >= 64 else { return false }
+        let isPath: Bool = value.hasPrefix("/") && value.count { $0 == "/" } > 2 || value.contains { "-_".contains($0) }
+        guard value.utf8.count >= 64, !isPath else { return false }
         let text: [UInt8] = PEMContent.unescaped(Array(value.utf8))
         return KeyBase64.decode(text) != nil && isRandom(text[...])
     }

@@ -8,7 +8,7 @@ public struct PayloadLinter: Sendable {
     /// The types that the payload may be of; nil when they are not known and nothing is decoded. Among several, a start
     /// names its own; an update or end, which names none, is compared only when there is one type.
     public var schemas: SchemaSet?
-    /// Whether keys that the types do not have are warned of. Nodes do not: a newer app version may read them.
+    /// Whether keys that the types do not have are warned of. A newer app version may read them.
     public var warnsOfUnknownKeys: Bool
 
     /// Makes a linter.
