@@ -71,7 +71,7 @@ extension EndToEnd {
             let node = try #require(cluster.node("n2").processID)
             let limit = try ChildProcess(program: "/usr/bin/prlimit", arguments: ["--pid=\(node)", "--nofile=20"])
             try #require(limit.wait() == .exited(0))
-            let sentence = /n2 has \d+ descriptors open, and may have 20/
+            let sentence = /n2 is using \d+ of 20 file descriptors/
             #expect(try eventually(pause: 200) { try status().output.contains(sentence) })
         }
 
