@@ -214,7 +214,7 @@ let suites: [Target] = [
 let wanted = Context.environment["CARILLON_TESTS"].map { $0.split(separator: ",").map { $0 + "Tests" } }
 let chosen = suites.filter { suite in wanted?.contains { $0 == suite.name } ?? true }
 
-// The fuzzer is made of the same files as the tests that feed its inputs: `Deploy/fuzz.sh` has it in their place.
+// The fuzzer shares its files with the tests that feed its inputs: `Tests/Scripts/fuzz.sh` has it in their place.
 let fuzzer = Target.executableTarget(
     name: "carillon-fuzzer", dependencies: decoding, path: "Tests/DecoderTests",
     exclude: ["Inputs", "KeptInputTests.swift"], swiftSettings: strict)
@@ -237,8 +237,8 @@ let benchmarks: [Target] =
             path: "Tests/Benchmarks/carillon-bench", swiftSettings: strict),
     ]
 
-// `Deploy/sanitize.sh` has the product compiled for a sanitizer, and not its tests, which takes half the time. Pure
-// modules share nothing between threads, and their simulations would take hours under the thread sanitizer.
+// `Tests/Scripts/sanitize.sh` has the product compiled for a sanitizer, and not its tests, which takes half the time.
+// Pure modules share nothing between threads, and their simulations would take hours under the thread sanitizer.
 if let kind = Context.environment["CARILLON_SANITIZER"] {
     for target in (kind == "thread" ? [] : pure + doubles) + services + shells + composition {
         target.swiftSettings?.append(.unsafeFlags(["-sanitize=\(kind)"]))

@@ -84,7 +84,7 @@ if [ "$mode" = sickness ]; then
 Shown by tests: disks of most voters lost: ClusterRecoverTests; stuck shards: StuckShardTests; old directories of one
 node and of all: DirectoryTests; machines that are paused: freezeOwner; activities with more tokens than a queue holds:
 OfferQueueTests; channels of other systems, and lost answers to creates: ChannelTests; extremes of every field:
-ExtremeTests; tokens that cross with their 410: TokenLifeTests. All together, on seeds: Deploy/soak.sh.
+ExtremeTests; tokens that cross with their 410: TokenLifeTests. All together, on seeds: Tests/Scripts/soak.sh.
 END
 fi
 if [ ${#failed[@]} -gt 0 ] || [ "$passed" -ne "$wanted" ]; then

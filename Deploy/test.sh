@@ -14,7 +14,7 @@ swift format lint --strict --recursive Package.swift Sources Tests
 echo "format: $(git ls-files '*.swift' | wc -l) Swift files"
 
 stage "shell and Python lint"
-Deploy/lint.sh
+Tests/Scripts/lint.sh
 
 stage "alerts"
 promtool test rules Deploy/monitoring/alerts-test.yaml

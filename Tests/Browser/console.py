@@ -1,4 +1,4 @@
-"""Looks at the console with a browser. Started by Deploy/console.sh with the program and a directory for pictures."""
+"""Looks at the console with a browser. Tests/Scripts/console.sh passes the program and a screenshot directory."""
 
 import base64
 import json

@@ -1,7 +1,7 @@
 /// A decoder of bytes that come from outside, from a disk or from a peer, with everything that its values go into.
 ///
 /// The folder is compiled twice: for the ordinary tests, which feed every kept input, and for the fuzzer
-/// (Deploy/fuzz.sh), which looks for new ones.
+/// (Tests/Scripts/fuzz.sh), which looks for new ones.
 struct Decoder: Sendable {
     /// The name of its file of inputs.
     let name: String

@@ -3,7 +3,7 @@ import Codes
 import LocalCluster
 import Loops
 
-/// Hosts as network namespaces on one bridge, made by Deploy/spaces.sh, with cuts between them.
+/// Hosts as network namespaces on one bridge, made by Tests/Scripts/spaces.sh, with cuts between them.
 ///
 /// Nodes are hosts 1…9 by their number; the simulator and the producer have hosts of their own.
 final class NetworkSpaces {
@@ -23,7 +23,7 @@ final class NetworkSpaces {
     init(nodes: Int) throws {
         prefix = "crl-e2e-\(getpid())"
         let root = #filePath.split(separator: "/").dropLast(4).map { "/" + $0 }.joined()
-        script = root + "/Deploy/spaces.sh"
+        script = root + "/Tests/Scripts/spaces.sh"
         try run("down", [])
         try run("up", (Array(1...nodes) + [Self.simulator, Self.producer]).map(String.init))
     }

@@ -9,7 +9,7 @@ import Wire
 
 extension EndToEnd {
     /// What another producer and its phones notice while one attacks for some seconds, what the attacker gets, and what
-    /// the node's memory does. `Deploy/attacks.sh` runs it and prints the table.
+    /// the node's memory does. `Tests/Scripts/attacks.sh` runs it and prints the table.
     @Suite(.enabled(if: getenv("CARILLON_ATTACK_SECONDS") != nil)) struct AttackTests {
         /// Most memory that a node takes under any attack with the limits as they are, in MiB: Docs/Security.md.
         static let megabytesMax = 800

@@ -90,6 +90,7 @@ extension Check {
         "nothing is left to do",
         applies: {
             $0.isSwift || $0.path.hasPrefix("Docs/") || $0.path.hasPrefix("Deploy/") || $0.path.hasPrefix("Sources/")
+                || $0.path.hasPrefix("Tests/Scripts/")
         },
         find: { file in
             let words = ["TO" + "DO", "FIX" + "ME"]

@@ -27,7 +27,7 @@ struct SourceFile: Sendable {
     var isBenchmark: Bool { path.hasPrefix("Tests/Benchmarks/") }
     var isTest: Bool { isSwift && path.hasPrefix("Tests/") && !isBenchmark }
     /// Fixtures, golden files and regressions are data: bytes that must stay as they are.
-    var isFixture: Bool { path.hasPrefix("Tests/") && !isSwift && !isBenchmark }
+    var isFixture: Bool { path.hasPrefix("Tests/") && !isSwift && !isBenchmark && !path.hasPrefix("Tests/Scripts/") }
 
     private static func split(_ text: String) -> [String] {
         text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)

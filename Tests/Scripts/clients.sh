@@ -2,12 +2,12 @@
 # Runs the HTTP clients of Docs/Clients against a node and the simulator: each whose language is there publishes an
 # event, one more while the node is killed, and another when it is back; then it has to say why an old one is refused.
 # Languages are not installed. CARILLON_BINARY names a program that is built already.
-source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 carillon=${CARILLON_BINARY:-}
 if [ -z "$carillon" ]; then build_release; fi
 
-source Deploy/newcomer.sh
+source Tests/Scripts/newcomer.sh
 clients=()
 
 ask() { # PATH [OPTION...]: a request to the interface

@@ -3,7 +3,7 @@
 # block marked `text` after it has to be printed, line by line, with anything in place of "…". What a phone shows is
 # asked for again until it is so. Arguments are pages, all without any. CARILLON_BINARY names a program that is built
 # already.
-source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 need_packages python3 curl jq
 carillon=${CARILLON_BINARY:-}

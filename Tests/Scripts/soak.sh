@@ -6,7 +6,7 @@
 #   --seeds N     how many seeds
 #   --first N     the first seed, to repeat a run; else it is new each time
 # CARILLON_BINARY names the program, otherwise a release build is made.
-source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 minutes= seeds= first=$(($(date +%s) * 100000 + $$ % 100000))
 while [ $# -gt 0 ]; do
@@ -15,7 +15,7 @@ while [ $# -gt 0 ]; do
     "--seeds "[1-9]*) seeds=$2 ;;
     "--first "[0-9]*) first=$2 ;;
     *)
-        echo "usage: Deploy/soak.sh [--minutes N] [--seeds N] [--first N]" >&2
+        echo "usage: Tests/Scripts/soak.sh [--minutes N] [--seeds N] [--first N]" >&2
         exit 64
         ;;
     esac

@@ -3,7 +3,7 @@
 # the keyboard, without scripts, with 10,000 names, and with a dead node while APNs fails; axe looks for what keeps
 # somebody out. Pictures are left in .build/console. Installs what is missing, and says so. CARILLON_BINARY names a
 # program that is built already: without it this takes minutes longer.
-source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 browser() { command -v chromium || command -v chromium-browser || command -v google-chrome; }
 if ! browser >/dev/null; then need_packages chromium fonts-dejavu-core python3-venv; fi

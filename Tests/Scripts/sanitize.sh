@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Runs all tests, and the nodes that they start, under a sanitizer: `Deploy/sanitize.sh thread` or `address`. Further
+# Runs all tests, and the nodes that they start, under a sanitizer: `sanitize.sh thread` or `address`. Further
 # arguments go to `swift test`. Takes an hour or two. Ends with 1 when the sanitizer has reported anything; tests that
 # wait for a slowed node may also fail without a report.
-source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 kind=${1:-thread}
 case $kind in thread | address) ;; *)
-    echo "usage: Deploy/sanitize.sh thread|address [swift test arguments]" >&2
+    echo "usage: Tests/Scripts/sanitize.sh thread|address [swift test arguments]" >&2
     exit 64
     ;;
 esac

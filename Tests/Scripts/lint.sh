@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Runs ShellCheck and ruff on every shell and Python file that Deploy/lint-exempt.txt does not list, and mypy on those
+# Runs ShellCheck and ruff on every shell and Python file that lint-exempt.txt does not list, and mypy on those
 # Python files that are outside Tests/. Installs the tools if they are missing.
-source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 need_packages shellcheck python3-venv
 tools=.build/python-lint
@@ -16,7 +16,7 @@ repository_files() { # NUL-separated; also works in an unpacked source archive
         find . \( -name '.build*' -o -name .git -o -path ./data \) -prune -o -type f -printf '%P\0'
 }
 
-exempt=$'\n'$(<Deploy/lint-exempt.txt)$'\n'
+exempt=$'\n'$(<Tests/Scripts/lint-exempt.txt)$'\n'
 shell=()
 python=()
 while IFS= read -r -d '' file; do

@@ -2,8 +2,8 @@
 # Does what README's first screen says, from `git clone` on, until a simulated phone shows what `curl` has sent, and
 # says how long each step took. An argument is where to clone from; else it is this repository as it was committed last.
 # CARILLON_BINARY names a program that is built already: then only the last steps are timed.
-source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
-source Deploy/newcomer.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
+source Tests/Scripts/newcomer.sh
 
 carillon=${CARILLON_BINARY:-}
 if [ -z "$carillon" ]; then

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Looks for bytes that a decoder, or what its values go into, does not bear (Tests/DecoderTests), with libFuzzer.
-# `Deploy/fuzz.sh [--seconds N] [--skip-build] [NAME...]`: every decoder, or those named, for 600 or N seconds each.
+# `fuzz.sh [--seconds N] [--skip-build] [NAME...]`: every decoder, or those named, for 600 or N seconds each.
 # These are seconds of a processor, so that a run on a busy machine takes longer and finds as much.
 # Each corpus is kept in Tests/DecoderTests/Inputs: whole in Corpora, for the next run, and a sample that the ordinary
 # tests read. An input that ends the program goes to Found, so that they fail until it is mended.
-source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 seconds=600
 build=yes
@@ -12,7 +12,7 @@ while [ $# -gt 0 ]; do
     case $1 in
         --seconds) seconds=${2:?--seconds needs a number} && shift 2 ;;
         --skip-build) build= && shift ;;
-        -*) echo "usage: Deploy/fuzz.sh [--seconds N] [--skip-build] [NAME...]" >&2 && exit 64 ;;
+        -*) echo "usage: Tests/Scripts/fuzz.sh [--seconds N] [--skip-build] [NAME...]" >&2 && exit 64 ;;
         *) break ;;
     esac
 done

@@ -6,7 +6,7 @@
 # ended, or took more memory than it may.
 # Arguments are names of attacks; without arguments all run. CARILLON_ATTACK_SECONDS says how long each takes (10).
 # CARILLON_BINARY names the program, otherwise a release build is made.
-source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 stage "packages"
 need_swift

@@ -2,7 +2,7 @@
 # Checks the HTTP interface against its own description: openapi-spec-validator reads the document, schemathesis makes
 # requests from it, good ones and bad ones, and looks at every answer. A node and the simulator run for it on loopback.
 # Arguments go to schemathesis, for example --max-examples 500. CARILLON_BINARY names a program that is built already.
-source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 python="$PWD/.build/python-api/bin/python"
 if ! "$python" -c 'import schemathesis, openapi_spec_validator' 2>/dev/null; then
@@ -13,7 +13,7 @@ fi
 carillon=${CARILLON_BINARY:-}
 if [ -z "$carillon" ]; then build_release; fi
 
-source Deploy/newcomer.sh
+source Tests/Scripts/newcomer.sh
 
 stage "a node with the simulator"
 new_cluster
