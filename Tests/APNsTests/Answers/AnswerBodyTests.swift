@@ -41,6 +41,18 @@ import Testing
         }
     }
 
+    @Test(arguments: ["", #","detail":"cut"#, "} trailing", #","timestamp":"1"}"#])
+    func keepsTheReasonOfAMalformedBody(rest: String) {
+        let found = AnswerBody.reason(in: Array((#"{"reason":"Unregistered""# + rest).utf8))
+        #expect(found.reason == "Unregistered")
+        #expect(found.timestampMilliseconds == nil)
+    }
+
+    @Test func readsTenThousandChannels() {
+        let list = Array(repeating: #""dHN0LXNyY2gtY2hubA==""#, count: 10_000).joined(separator: ",")
+        #expect(AnswerBody.channels(in: Array(#"{"channels":[\#(list)]}"#.utf8))?.count == 10_000)
+    }
+
     @Test func deepNestingIsRefused() {
         let deep = "{\"a\":" + String(repeating: "[", count: 100_000)
         #expect(AnswerBody.channels(in: Array(deep.utf8)) == nil)
