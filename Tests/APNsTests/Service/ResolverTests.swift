@@ -97,6 +97,22 @@ import Testing
         resolver.stop()
     }
 
+    @Test func aLateResultReplacesTheKnownAddresses() async {
+        let (old, new, release) = (address("127.0.0.1"), address("127.0.0.2"), Wakeup())
+        let script = Lock([new, old])
+        let resolver = Resolver(fallback: Resolver.Fallback(patienceMilliseconds: 0)) { _ in
+            let result = script.withLock { $0.popLast() }
+            if result == new { release.wait(milliseconds: 60_000) }
+            return result ?? .failure(Fault(.resolveFailed))
+        }
+        for _ in 0..<2 { #expect(await resolve(resolver) == old) }
+        release.signal()
+        let deadline = Clock.bootMilliseconds() + 10_000
+        while await resolve(resolver) == old, Clock.bootMilliseconds() < deadline {}
+        #expect(await resolve(resolver) == new)
+        resolver.stop()
+    }
+
     @Test func theLastGoodAnswerStandsInForALookUpThatHangs() async {
         let (known, release, count) = (address("127.0.0.1"), Wakeup(), Lock(0))
         let resolver = Resolver(fallback: Resolver.Fallback(patienceMilliseconds: 0)) { _ in

@@ -2,10 +2,9 @@ internal import Codes
 internal import HTTP2
 internal import Loops
 
-/// Resolves host names, anew for every connection (Docs/APNs.md 1.6). The system's resolver blocks, so each configured
-/// host (usually two per environment) has its own thread, and a slow lookup delays no other host.
+/// Resolves host names, anew for every connection (Docs/APNs.md 1.6).
 ///
-/// Threads: `resolve` and `stop` from any; answers come on the host's thread.
+/// Threads: any, also for the callbacks.
 final class Resolver: Sendable {
     typealias Answer = @Sendable (Result<[SocketAddress], Fault>) -> Void
     typealias LookUp = @Sendable (APNsEndpoint) -> Result<[SocketAddress], Fault>
@@ -14,50 +13,42 @@ final class Resolver: Sendable {
     struct Fallback: Sendable {
         /// How long a lookup may take before it counts as failed.
         var patienceMilliseconds: Int64 = 1000
-        /// Called once per outage and host, on the host's thread.
+        /// Called once per outage and host.
         var warn: @Sendable (Fault) -> Void = { _ in }
-    }
-
-    private struct State {
-        var lanes: [APNsEndpoint: ResolverLane] = [:]
-        var isStopped = false
     }
 
     /// What is known of the addresses that it found.
     let memory = AddressMemory()
-    private let lookUp: LookUp
-    private let fallback: Fallback
-    private let state = Lock(State())
+    private let known: DNSFallback
+    private let pool: LookupPool<APNsEndpoint, DNSFallback.Outcome>
+    private let isStopped: Lock<Bool> = Lock(false)
 
     /// `lookUp` is the blocking lookup; tests replace it.
     init(fallback: Fallback = Fallback(), _ lookUp: @escaping LookUp = Resolver.ask) {
-        self.fallback = fallback
-        self.lookUp = lookUp
-    }
-
-    /// Asks for the addresses of `endpoint`; false when too many questions wait, descriptors or threads have run
-    /// out, or after `stop`.
-    func resolve(_ endpoint: APNsEndpoint, _ answer: @escaping Answer) -> Bool {
-        lane(of: endpoint)?.questions.post(answer) ?? false
-    }
-
-    private func lane(of endpoint: APNsEndpoint) -> ResolverLane? {
-        state.withLock { state in
-            guard !state.isStopped else { return nil }
-            if let lane = state.lanes[endpoint] { return lane }
-            guard let lane = ResolverLane(endpoint, lookUp, fallback), lane.start() else { return nil }
-            state.lanes[endpoint] = lane
-            return lane
+        let wakeup = Wakeup()
+        let known = DNSFallback(lookUp, settings: fallback, wakeup: wakeup)
+        self.known = known
+        // The configured hosts bound the threads. Each connection being opened is one waiter.
+        pool = LookupPool(threadName: "apns-resolver", threadsMax: .max, waitersPerKeyMax: 4096, wakeup: wakeup) {
+            known.resolve($0)
         }
+    }
+
+    /// Asks for the addresses of `endpoint`. Returns false after `stop`, or if no lookup can be started and no earlier
+    /// addresses are known.
+    func resolve(_ endpoint: APNsEndpoint, _ answer: @escaping Answer) -> Bool {
+        guard !isStopped.withLock({ $0 }) else { return false }
+        if pool.submit(endpoint, answer) { return true }
+        let fault = Fault(.resolveFailed, "cannot start a DNS lookup", at: endpoint.host)
+        guard case .success(let addresses) = known.record(.failure(fault), for: endpoint) else { return false }
+        answer(.success(addresses))
+        return true
     }
 
     /// Ends the threads after their current lookups. Does not wait, because a lookup may block for half a minute.
     func stop() {
-        let lanes = state.withLock { state in
-            state.isStopped = true
-            return state.lanes.values.map { $0 }
-        }
-        for lane in lanes { lane.stop() }
+        isStopped.withLock { $0 = true }
+        pool.cancelQueued()
     }
 
     static func ask(_ endpoint: APNsEndpoint) -> Result<[SocketAddress], Fault> {

@@ -1,10 +1,13 @@
 internal import CLinux
 public import Codes
+internal import Loops
 
 /// An IPv4 or IPv6 address with a port.
 public struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
     /// The `sockaddr` as the kernel takes it.
     private let bytes: [UInt8]
+
+    private init(bytes: [UInt8]) { self.bytes = bytes }
 
     private init(_ address: UnsafePointer<sockaddr>, _ length: socklen_t) {
         bytes = [UInt8](UnsafeRawBufferPointer(start: address, count: Int(length)))
@@ -24,23 +27,11 @@ public struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
     }
 
     private static func lookUp(_ host: String, _ port: UInt16, flags: Int32) throws(Fault) -> [SocketAddress] {
-        var hints = addrinfo()
-        hints.ai_family = AF_UNSPEC
-        hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
-        hints.ai_flags = flags | AI_NUMERICSERV
-        var list: UnsafeMutablePointer<addrinfo>?
-        let result = getaddrinfo(host, String(port), &hints, &list)
-        guard result == 0 else {
-            throw Fault(.resolveFailed, String(cString: gai_strerror(result)), at: host)
-        }
-        defer { freeaddrinfo(list) }
-        var found: [SocketAddress] = []
-        var entry = list
-        while let each = entry {
-            if let address = each.pointee.ai_addr {
-                found.append(SocketAddress(address, each.pointee.ai_addrlen))
-            }
-            entry = each.pointee.ai_next
+        let found: [SocketAddress]
+        do throws(SystemResolver.Failure) {
+            found = try SystemResolver.addresses(of: host, port: port, flags: flags).map { SocketAddress(bytes: $0) }
+        } catch {
+            throw Fault(.resolveFailed, error.message, at: host)
         }
         guard !found.isEmpty else { throw Fault(.resolveFailed, "no address", at: host) }
         return found
@@ -72,13 +63,7 @@ public struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
 
     /// `127.0.0.1:443` or `[::1]:443`.
     public var description: String {
-        let host = withUnsafeTemporaryAllocation(of: CChar.self, capacity: Int(NI_MAXHOST)) { buffer in
-            withSockaddr { address, length in
-                getnameinfo(
-                    address, length, buffer.baseAddress, socklen_t(buffer.count), nil, 0, NI_NUMERICHOST) == 0
-                    ? String(cString: buffer.baseAddress!) : "?"
-            }
-        }
+        let host = SystemResolver.numericHost(of: bytes) ?? "?"
         return family == AF_INET6 ? "[\(host)]:\(port)" : "\(host):\(port)"
     }
 }
