@@ -1,3 +1,5 @@
+internal import Telemetry
+
 /// Reads the `Date` header: IMF-fixdate of RFC 9110 5.6.7, the only form that servers may send.
 enum HTTPDate {
     private static let months = [
@@ -17,7 +19,8 @@ enum HTTPDate {
             let minute = number(bytes[20..<22]), let second = number(bytes[23..<25]),
             (1...31).contains(day), hour < 24, minute < 60, second <= 60
         else { return nil }
-        return days(year: year, month: Int64(month) + 1, day: day) * 86_400 + hour * 3600 + minute * 60 + second
+        let days = Timestamp.days(year: year, month: Int64(month) + 1, day: day)
+        return days * 86_400 + hour * 3600 + minute * 60 + second
     }
 
     private static func number(_ digits: ArraySlice<UInt8>) -> Int64? {
@@ -27,15 +30,5 @@ enum HTTPDate {
             value = value * 10 + Int64(digit - 0x30)
         }
         return value
-    }
-
-    /// Days since 1970-01-01 in the Gregorian calendar; years count from March so that the leap day comes last.
-    private static func days(year: Int64, month: Int64, day: Int64) -> Int64 {
-        let shifted = month <= 2 ? year - 1 : year
-        let era = shifted / 400
-        let yearOfEra = shifted % 400
-        let dayOfYear = (153 * ((month + 9) % 12) + 2) / 5 + day - 1
-        let dayOfEra = yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear
-        return era * 146_097 + dayOfEra - 719_468
     }
 }

@@ -29,6 +29,13 @@ public enum Timestamp {
         output.append(UInt8(ascii: "Z"))
     }
 
+    /// Days since 1970-01-01 of a Gregorian date; the year begins in March, so that leap days come last.
+    package static func days(year: Int64, month: Int64, day: Int64) -> Int64 {
+        let shifted = month <= 2 ? year - 1 : year
+        let dayOfYear = (153 * (month + (month > 2 ? -3 : 9)) + 2) / 5 + day - 1
+        return shifted * 365 + shifted / 4 - shifted / 100 + shifted / 400 + dayOfYear - 719_468
+    }
+
     /// Days since 1970 to a date of the proleptic Gregorian calendar, counting in eras of 400 years that begin in
     /// March.
     private static func civil(_ days: Int64) -> (year: Int64, month: Int64, day: Int64) {
