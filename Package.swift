@@ -67,7 +67,7 @@ let pure: [Target] = [
             "Codes", "LiveActivity", "Wire", "Delivery", "CoreTypes", "Membership", "Consensus", "Replication",
             "Coordination", "Activities", "Cluster",
         ]),
-    module("SimulatedAPNs", ["Randomness", "LiveActivity"]),
+    module("SimulatedAPNs", ["Codes", "Randomness", "LiveActivity"]),
     module("Overview", ["Codes", "LiveActivity"]),
     .target(
         name: "Pages", dependencies: ["Codes", "LiveActivity", "Wire", "API", "Overview"],
@@ -161,7 +161,7 @@ let suites: [Target] = [
             "Codes", "LiveActivity", "Wire", "Delivery", "CoreTypes", "Membership", "Consensus", "Replication",
             "Coordination", "Activities", "Cluster",
         ]),
-    tests("SimulatedAPNs", ["Randomness", "LiveActivity"]),
+    tests("SimulatedAPNs", ["Codes", "Randomness", "LiveActivity"]),
     tests(
         "SimulatedCluster",
         [

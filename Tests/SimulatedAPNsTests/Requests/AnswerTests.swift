@@ -1,3 +1,4 @@
+import Codes
 import LiveActivity
 import SimulatedAPNs
 import Testing

@@ -76,39 +76,13 @@ public struct AccessTokens: Sendable {
         guard let value = request.header["authorization"] else { return nil }
         let parts = value.split(separator: " ")
         guard parts.count == 2, parts[0].lowercased() == "basic" else { return token(in: request) }
-        guard let bytes = Base64.decoded(parts[1]), let colon = bytes.firstIndex(of: UInt8(ascii: ":")) else {
+        var digits = ArraySlice(parts[1].utf8)
+        while digits.last == UInt8(ascii: "=") { digits.removeLast() }
+        guard let bytes = Base64.decodeUnpadded(digits, .standard), let colon = bytes.firstIndex(of: UInt8(ascii: ":"))
+        else {
             return nil
         }
         return String(validating: bytes[(colon + 1)...], as: UTF8.self)
-    }
-}
-
-/// Base64 (RFC 4648), read only.
-enum Base64 {
-    /// Nil when there is another character, or something is left over.
-    static func decoded(_ text: Substring) -> [UInt8]? {
-        var bytes: [UInt8] = []
-        var (bits, count): (UInt32, Int) = (0, 0)
-        for byte in text.utf8.reversed().drop(while: { $0 == UInt8(ascii: "=") }).reversed() {
-            guard let value = value(byte) else { return nil }
-            bits = bits << 6 | value
-            count += 6
-            guard count >= 8 else { continue }
-            count -= 8
-            bytes.append(UInt8(truncatingIfNeeded: bits >> UInt32(count)))
-        }
-        return count < 6 ? bytes : nil
-    }
-
-    private static func value(_ byte: UInt8) -> UInt32? {
-        switch byte {
-        case UInt8(ascii: "A")...UInt8(ascii: "Z"): UInt32(byte - UInt8(ascii: "A"))
-        case UInt8(ascii: "a")...UInt8(ascii: "z"): UInt32(byte - UInt8(ascii: "a")) + 26
-        case UInt8(ascii: "0")...UInt8(ascii: "9"): UInt32(byte - UInt8(ascii: "0")) + 52
-        case UInt8(ascii: "+"): 62
-        case UInt8(ascii: "/"): 63
-        default: nil
-        }
     }
 }
 

@@ -21,15 +21,6 @@ extension PayloadRules {
 
     /// RFC 4648 4: the standard alphabet in groups of four, at most two `=` at the end.
     static func isPaddedBase64(_ text: [UInt8]) -> Bool {
-        guard !text.isEmpty, text.count % 4 == 0 else { return false }
-        var digits = text[...]
-        if digits.last == 0x3D { digits.removeLast() }
-        if digits.last == 0x3D { digits.removeLast() }
-        return digits.allSatisfy { byte in
-            switch byte {
-            case 0x30...0x39, 0x41...0x5A, 0x61...0x7A, 0x2B, 0x2F: true
-            default: false
-            }
-        }
+        !text.isEmpty && Base64.isValid(text)
     }
 }

@@ -1,3 +1,4 @@
+internal import Codes
 public import LiveActivity
 
 /// `channel`: asks for a channel by name, or about channels; answered by `channel`.
@@ -70,7 +71,10 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
         channelID =
             action == .discard || action == .restore
             ? try header.requireText("channel_id", limit: ProducerProtocol.channelIDBytesMax) : ""
-        guard Self.isBase64(channelID) else { throw header.fault("channel_id", "must be base64 with padding") }
+        // APNs only accepts base64 IDs, so retrying with any other ID would be futile.
+        guard Base64.isValid(Array(channelID.utf8)) else {
+            throw header.fault("channel_id", "must be base64 with padding")
+        }
         let storage = try header.text("storage", limit: 16)
         guard let known = storage.isEmpty ? .some(nil) : StoragePolicy(word: storage).map(Optional.some) else {
             throw header.fault("storage", "must be none or newest")
@@ -79,20 +83,6 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
         after = try header.text(
             "after", limit: action == .reconcile ? ProducerProtocol.channelIDBytesMax : Key.nameBytesMax)
         limit = try header.integer("limit", in: 1...Int64(ProducerProtocol.channelsPerAnswerMax)).map { Int($0) }
-    }
-
-    /// APNs only accepts base64 IDs, so retrying with any other ID would be futile.
-    private static func isBase64(_ text: String) -> Bool {
-        var digits: [UInt8] = Array(text.utf8)
-        guard digits.count % 4 == 0 else { return false }
-        if digits.last == 0x3D { digits.removeLast() }
-        if digits.last == 0x3D { digits.removeLast() }
-        return digits.allSatisfy { (byte: UInt8) -> Bool in
-            switch byte {
-            case 0x30...0x39, 0x41...0x5A, 0x61...0x7A, 0x2B, 0x2F: true
-            default: false
-            }
-        }
     }
 
     func write(_ header: inout HeaderWriter) {

@@ -16,12 +16,12 @@ struct ProviderTokenSigner: Sendable {
     func sign(issuedAtSeconds: Int64) throws(Fault) -> [UInt8] {
         var token: [UInt8] = []
         token.reserveCapacity(192)
-        Base64URL.encode(Array(#"{"alg":"ES256","kid":"\#(keyID)"}"#.utf8), into: &token)
+        token += Base64.encodeURLSafe(Array(#"{"alg":"ES256","kid":"\#(keyID)"}"#.utf8)).utf8
         token.append(UInt8(ascii: "."))
-        Base64URL.encode(Array(#"{"iss":"\#(teamID)","iat":\#(issuedAtSeconds)}"#.utf8), into: &token)
+        token += Base64.encodeURLSafe(Array(#"{"iss":"\#(teamID)","iat":\#(issuedAtSeconds)}"#.utf8)).utf8
         let signature = try rawSignature(of: token)
         token.append(UInt8(ascii: "."))
-        Base64URL.encode(signature, into: &token)
+        token += Base64.encodeURLSafe(signature).utf8
         return token
     }
 

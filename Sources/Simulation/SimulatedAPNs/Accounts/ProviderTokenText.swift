@@ -1,3 +1,4 @@
+internal import Codes
 internal import LiveActivity
 
 /// A parsed provider token whose signature has not been checked (Docs/APNs.md 2.1, RFC 7515).

@@ -1,3 +1,4 @@
+internal import Codes
 internal import Randomness
 
 private let lowerDigits = [UInt8]("0123456789abcdef".utf8)

@@ -1,3 +1,4 @@
+internal import Codes
 internal import LiveActivity
 
 /// Checks of the channel that a request names, and of requests to create a channel (Docs/APNs.md 3.3).
