@@ -6,14 +6,10 @@ struct MetricPage {
     private static let nameLabels: Set<String> = ["app", "producer", "member", "about", "type"]
 
     private let hasNames: Bool
-    private let registry = MetricRegistry()
-    private let recorder: MetricRecorder
-    /// Gauge values, combined here before they are set, because several sources may map to one series.
-    private var levels: [Gauge: Int64] = [:]
+    private var metrics: MetricSet = MetricSet()
 
     init(hasNames: Bool) {
         self.hasNames = hasNames
-        recorder = registry.recorder()
     }
 
     private func shown(_ labels: [MetricLabel]) -> [MetricLabel] {
@@ -22,36 +18,32 @@ struct MetricPage {
 
     /// Adds to a counter.
     mutating func count(_ name: String, _ help: String, _ value: Int64, _ labels: [MetricLabel] = []) {
-        recorder.add(registry.counter(name, help: help, labels: shown(labels)), UInt64(clamping: value))
+        metrics.update(.counter, name, help: help, labels: shown(labels)) { $0.counter &+= UInt64(clamping: value) }
     }
 
     /// Adds to a gauge.
     mutating func add(_ name: String, _ help: String, _ value: Int64, _ labels: [MetricLabel] = []) {
-        levels[registry.gauge(name, help: help, labels: shown(labels)), default: 0] += value
+        metrics.update(.gauge, name, help: help, labels: shown(labels)) { $0.gauge += value }
     }
 
     /// Sets a gauge to the maximum of the values given for it.
     mutating func worst(_ name: String, _ help: String, _ value: Int64, _ labels: [MetricLabel] = []) {
-        let gauge = registry.gauge(name, help: help, labels: shown(labels))
-        levels[gauge] = max(levels[gauge] ?? 0, value)
+        metrics.update(.gauge, name, help: help, labels: shown(labels)) { $0.gauge = max($0.gauge, value) }
     }
 
     /// Adds buckets to a histogram. Each is a pair of an upper bound in microseconds and a count.
     mutating func record(_ name: String, _ help: String, _ counts: JSONValue?, _ labels: [MetricLabel] = []) {
-        let histogram = registry.histogram(name, help: help, labels: shown(labels))
-        for pair in counts?.array ?? [] {
-            guard let most = pair[0]?.integer, let times = pair[1]?.integer else { continue }
-            let (nanoseconds, overflow) = most.multipliedReportingOverflow(by: 1000)
-            recorder.record(histogram, overflow ? .max : nanoseconds, times: UInt64(clamping: times))
+        metrics.update(.histogram, name, help: help, labels: shown(labels)) { series in
+            for pair in counts?.array ?? [] {
+                guard let most = pair[0]?.integer, let times = pair[1]?.integer else { continue }
+                let (nanoseconds, overflow) = most.multipliedReportingOverflow(by: 1000)
+                series.histogram.record(overflow ? .max : nanoseconds, times: UInt64(clamping: times))
+            }
         }
     }
 
     /// In the text format of Prometheus.
-    var text: String {
-        for (gauge, value) in levels { recorder.set(gauge, value) }
-        recorder.publish()
-        return PrometheusText.render(registry.snapshot())
-    }
+    var text: String { PrometheusText.render(metrics) }
 }
 
 extension MetricLabel {

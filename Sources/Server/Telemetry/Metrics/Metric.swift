@@ -8,26 +8,22 @@ public enum MetricKind: String, Sendable {
     case histogram
 }
 
-/// One time series: a family's name and one combination of label values. Cheap to copy and to pass between threads.
-///
-/// The phantom types `Counter`, `Gauge` and `Histogram` keep kinds apart.
-public struct Metric<Kind>: Sendable, Hashable {
-    let index: Int
+/// A label of a series: a word from a small, closed set.
+public struct MetricLabel: Sendable, Hashable {
+    /// Lower-case words joined by `_`.
+    public let name: String
+    /// Any text from a small set.
+    public let value: String
+
+    /// Makes a label.
+    public init(_ name: String, _ value: String) {
+        self.name = name
+        self.value = value
+    }
+
+    /// The label `stage` with one of the six words.
+    public static func stage(_ stage: Stage) -> MetricLabel { MetricLabel("stage", stage.rawValue) }
 }
-
-/// Marks a series that only grows.
-public enum CounterKind {}
-/// Marks a series that is set.
-public enum GaugeKind {}
-/// Marks a series of distributions.
-public enum HistogramKind {}
-
-/// A series that only grows.
-public typealias Counter = Metric<CounterKind>
-/// A series that is set; the values of all recorders are added.
-public typealias Gauge = Metric<GaugeKind>
-/// A series of durations in nanoseconds (names ending in `_seconds`) or of sizes (names ending in `_bytes`).
-public typealias Histogram = Metric<HistogramKind>
 
 /// The rules that names keep (the naming practices of prometheus.io). Pure.
 enum MetricName {

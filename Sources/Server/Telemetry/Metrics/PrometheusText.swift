@@ -1,5 +1,5 @@
-/// Writes a snapshot in the Prometheus text format 0.0.4. Pure.
-public enum PrometheusText {
+/// Writes metrics in the Prometheus text format 0.0.4. Pure.
+package enum PrometheusText {
     /// Upper bounds of histogram buckets for durations, in nanoseconds: those suggested for messaging by
     /// OpenTelemetry's semantic conventions, and three finer ones below.
     static let durationBounds: [Int64] = [
@@ -11,23 +11,21 @@ public enum PrometheusText {
     static let sizeBounds: [Int64] = [256, 512, 1024, 2048, 4096, 5120, 8192, 16384, 65536, 1_048_576]
 
     /// The whole page. Families in the order of declaration, series likewise.
-    public static func render(_ snapshot: MetricSnapshot) -> String {
+    package static func render(_ metrics: MetricSet) -> String {
         var page = ""
-        for family in snapshot.families where !family.series.isEmpty {
+        for family in metrics.families {
             page += "# HELP \(family.name) \(escapedHelp(family.help))\n# TYPE \(family.name) \(family.kind.rawValue)\n"
-            for index in family.series { append(index, family, snapshot, to: &page) }
+            for series in family.series { append(series, family, to: &page) }
         }
         return page
     }
 
-    private static func append(
-        _ index: Int, _ family: MetricRegistry.Family, _ snapshot: MetricSnapshot, to page: inout String
-    ) {
-        let labels = snapshot.series[index].labels
+    private static func append(_ series: MetricSet.Series, _ family: MetricSet.Family, to page: inout String) {
+        let labels = series.labels
         switch family.kind {
-        case .counter: page += "\(family.name)\(braces(labels)) \(snapshot.value(Counter(index: index)))\n"
-        case .gauge: page += "\(family.name)\(braces(labels)) \(snapshot.value(Gauge(index: index)))\n"
-        case .histogram: append(snapshot.value(Histogram(index: index)), family.name, labels, to: &page)
+        case .counter: page += "\(family.name)\(braces(labels)) \(series.counter)\n"
+        case .gauge: page += "\(family.name)\(braces(labels)) \(series.gauge)\n"
+        case .histogram: append(series.histogram, family.name, labels, to: &page)
         }
     }
 

@@ -1,0 +1,51 @@
+/// The metrics of one scrape, in the order in which they were first given a value.
+package struct MetricSet {
+    /// Most label combinations of one family; further ones are counted in a series whose label values are `other`.
+    static let seriesMax: Int = 256
+
+    /// One combination of labels. The family's kind selects the value that is rendered.
+    package struct Series {
+        let labels: [MetricLabel]
+        package var counter: UInt64 = 0
+        package var gauge: Int64 = 0
+        package var histogram: LatencyHistogram = LatencyHistogram()
+    }
+
+    struct Family {
+        let name: String
+        let help: String
+        let kind: MetricKind
+        var series: [Series] = []
+        var indices: [[MetricLabel]: Int] = [:]
+
+        mutating func index(of labels: [MetricLabel]) -> Int {
+            if let known = indices[labels] { return known }
+            let bounded = series.count < MetricSet.seriesMax ? labels : labels.map { MetricLabel($0.name, "other") }
+            if let other = indices[bounded] { return other }
+            indices[bounded] = series.count
+            series.append(Series(labels: bounded))
+            return series.count - 1
+        }
+    }
+
+    private(set) var families: [Family] = []
+    private var indices: [String: Int] = [:]
+
+    package init() {}
+
+    /// Changes a series, which starts at zero. Traps if the name breaks the naming rules or has another kind.
+    package mutating func update(
+        _ kind: MetricKind, _ name: String, help: String, labels: [MetricLabel], _ change: (inout Series) -> Void
+    ) {
+        let problems = MetricName.problems(name: name, kind: kind, labels: labels.map(\.name))
+        precondition(problems.isEmpty, problems.joined(separator: "; "))
+        let family = indices[name] ?? families.count
+        if family == families.count {
+            indices[name] = family
+            families.append(Family(name: name, help: help, kind: kind))
+        }
+        precondition(families[family].kind == kind, "\(name) was declared as another kind")
+        let series = families[family].index(of: labels)
+        change(&families[family].series[series])
+    }
+}
