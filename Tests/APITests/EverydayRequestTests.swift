@@ -100,4 +100,11 @@ import Wire
             try APIRequest.find(method: method, target: "/v1/apps/a/channels/" + path).get()
         }
     }
+
+    @Test(arguments: ["match/events/1", "m/7/events/a/b"], ["PUT", "DELETE"])
+    func anEventURLDoesNotBecomeAChannelName(path: String, method: String) {
+        #expect(throws: APIRequest.Refused.self) {
+            try APIRequest.find(method: method, target: "/v1/apps/a/channels/" + path).get()
+        }
+    }
 }

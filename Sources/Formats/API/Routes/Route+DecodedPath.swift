@@ -18,7 +18,10 @@ extension Route {
         }
         // A final word such as `events` is never part of a name, or a wrong method would create or delete a channel.
         let endingInAWord = matches.filter { $0.route.parts.last == path.last.map(Part.word) }
-        return endingInAWord.isEmpty ? matches : endingInAWord
+        guard endingInAWord.isEmpty else { return endingInAWord }
+        // The same holds for `events` before an event ID.
+        let eventRoutes = matches.filter { $0.route.parts.contains(.word("events")) }
+        return eventRoutes.isEmpty ? matches : eventRoutes
     }
 
     private static func bind(_ parts: ArraySlice<Part>, to path: ArraySlice<String>) -> [(name: String, value: String)]?
