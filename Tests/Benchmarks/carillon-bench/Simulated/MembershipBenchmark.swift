@@ -9,11 +9,11 @@ import Wire
 enum MembershipBenchmark {
     private struct Profile {
         var name: String
-        var settings: MembershipSettings
+        var settings: GossipSettings
     }
 
     private static let profiles = [
-        Profile(name: "default", settings: MembershipSettings()),
+        Profile(name: "default", settings: GossipSettings()),
         profile("fast: factor 3", factor: 3),
         profile("factor 6", factor: 6),
         profile("factor 7", factor: 7),
@@ -27,7 +27,7 @@ enum MembershipBenchmark {
     private static func profile(_ name: String, probe: Int64 = 500, factor: Int, most: Int = 3) -> Profile {
         Profile(
             name: name,
-            settings: MembershipSettings(
+            settings: GossipSettings(
                 probeMilliseconds: probe, timeoutMilliseconds: probe / 2, suspicionFactor: factor,
                 suspicionMaxFactor: most))
     }
@@ -75,7 +75,7 @@ enum MembershipBenchmark {
         var known: [Double] = []
     }
 
-    private static func detect(_ settings: MembershipSettings, count: Int, crashes: Int) -> Detection {
+    private static func detect(_ settings: GossipSettings, count: Int, crashes: Int) -> Detection {
         var world = formed(settings, count: count, seed: UInt64(count))
         var dice = Dice(seed: 17)
         var figures = Detection()
@@ -108,9 +108,9 @@ enum MembershipBenchmark {
     }
 
     private static func idle(
-        _ settings: MembershipSettings, count: Int
+        _ settings: GossipSettings, count: Int
     ) -> (bytes: Double, messages: Double, bytesWithExchange: Double) {
-        func measure(_ settings: MembershipSettings) -> (Double, Double) {
+        func measure(_ settings: GossipSettings) -> (Double, Double) {
             var world = formed(settings, count: count, seed: 3)
             world.keepsObservations = false
             world.run(milliseconds: 20_000)
@@ -132,7 +132,7 @@ enum MembershipBenchmark {
         (world.nodes.reduce(0) { $0 + $1.bytesSent }, world.nodes.reduce(0) { $0 + $1.messagesSent })
     }
 
-    private static func formed(_ settings: MembershipSettings, count: Int, seed: UInt64) -> MembershipWorld {
+    private static func formed(_ settings: GossipSettings, count: Int, seed: UInt64) -> MembershipWorld {
         var world = MembershipWorld(seed: seed, settings: settings)
         world.startMany(count)
         let all = world.running()
@@ -158,7 +158,7 @@ enum MembershipBenchmark {
     }
 
     private static func stalled(
-        _ settings: MembershipSettings, count: Int, bad: Int, runs: Int
+        _ settings: GossipSettings, count: Int, bad: Int, runs: Int
     ) -> (all: Int, wrong: Int) {
         var all = 0
         var wrong = 0
