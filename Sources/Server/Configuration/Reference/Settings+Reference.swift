@@ -11,8 +11,8 @@ extension Settings {
     private static let referenceOpening = """
         # Configuration
 
-        Generated from `Sources/Server/Configuration`; do not edit. The repository's `cluster.toml` is a short example, and
-        `carillon config default` prints a file with every setting.
+        Generated from `Sources/Server/Configuration`; do not edit. The repository's `cluster.toml` is a short example,
+        and `carillon config default` prints a file with every setting.
 
         - The file starts with `config_version = \(version)`.
         - Flags override environment variables, which override the file. A variable is named `CARILLON_SECTION_KEY`, in
