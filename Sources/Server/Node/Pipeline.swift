@@ -1,66 +1,189 @@
-internal import APNs
 internal import Activities
 internal import Cluster
+internal import Codes
+internal import CoreTypes
 internal import Delivery
 internal import Gateway
 internal import Loops
+internal import Messaging
 internal import Wire
 
-/// The core thread's loop, which takes events through the pipeline. Stages/ connects it with the pure targets that
+/// The core thread's loop, which takes events through the pipeline. Its parts do the I/O for the pure targets that
 /// decide: `Gateway` for Ingest and Route, `Cluster` for Replicate and Settle, `Delivery` for Admit and Dispatch.
 extension CoreLoop {
     /// One turn of the core thread.
     func turn() {
         wait()
-        let now = moment()
+        let now = Moment.now()
         gateway.noteTime(now)
 
-        if controlWaits, takeControl(now: now) { carryOut(now: now) }  // others' pings, votes and leases come first
-        if ingest(now: now) { lookAtControl() }  // Ingest and Route: the gateway gets messages
+        if poll.controlWaits { takeControl(now: now) }  // others' pings, votes and leases come first
+        if ingest(now: now) { takeControl(now: Moment.now()) }  // Ingest and Route: the gateway gets messages
         takeWeb(now: now)  // the same for callers over HTTP
-        watchConnections(now: now)
-        if dataWaits { takeData(now: now) }  // Route and Replicate: what other nodes hand on, and their copies
-        takeCommits(now: now)  // Replicate: what is durable may be acknowledged and released
+        producers.watchConnections(now: now)
+        if poll.dataWaits { takeData(now: now) }  // Route and Replicate: what other nodes hand on, and their copies
+        store.takeCommits { core.handle($0, now: now) }  // Replicate: what is durable may be acknowledged and released
         takeReports(now: now)  // Settle: what lanes report becomes outcomes
-        takeChannelAnswers(now: now)
-        watchReach(now: now)
+        dispatcher.takeChannelAnswers { core.handle($0, now: now) }
+        dispatcher.watchReach { core.handle($0, now: now) }
         gateway.watch(core, now: now)
         core.endTurn(now: now)  // timers and leases; Admit: budgets release keys; the turn's batch is closed
         carryOut(now: now)  // Replicate, Dispatch, Settle: what the core wants done
-        maintainMesh(now: now)
+        mesh.maintain(&gateway, now: now)
         watchHealth(now: now)
-        sampleTraffic(now: now)
+        history.sampleTraffic(now: now)
     }
 
-    func carryOut(now: Moment) {
+    // MARK: Input
+
+    /// Handles and answers control messages, also between large pieces of work, so that pings do not wait behind them.
+    private func takeControl(now: Moment) {
+        if mesh.takeControl(now: now) { carryOut(now: now) }
+    }
+
+    /// Takes messages from the producers' socket; returns true if there were enough to check the control plane again.
+    private func ingest(now: Moment) -> Bool {
+        guard var batch = producers.beginBatch(isReadable: poll.producersWait, &gateway, now: now) else { return false }
+        while producers.receive(&batch, &gateway, now: now) { carryOutGateway(now: now) }
+        return producers.endBatch(batch, &gateway, now: now)
+    }
+
+    /// Takes what callers and probes ask. If requests remain, the next turn starts at once.
+    private func takeWeb(now: Moment) {
+        guard let web else { return }
+        web.takeMail {
+            // While the node shuts down, stopped sending loops are not a liveness failure.
+            (isReady: gateway.isReady(core), isLive: gateway.stage != .serving || dispatcher.sendersAreLive(now: now))
+        } status: {
+            // This needs no authentication, so `DocumentShelf` bounds its cost. It never refuses the status.
+            documents.document(.status, gateway, asker: 0, now: now) ?? []
+        }
+        guard producers.acceptsRequests(now: now), web.hasRequests else { return }
+        var budget = IngestBudget()
+        while web.receive(&budget, &gateway, core, now: now) { carryOutGateway(now: now) }
+        if web.hasRequests { handle.thread.wakeup.signal() }
+    }
+
+    /// Takes data frames up to the turn's budget.
+    private func takeData(now: Moment) {
+        var budget = MeshBudget(forwardsTaken: gateway.counters.forwardsTaken)
+        while budget.hasRoom(forwardsTaken: gateway.counters.forwardsTaken) {
+            let hasMore = mesh.takeData(&budget, now: now) { header, messages in
+                for message in messages {
+                    switch message {
+                    case .replication(let replication):
+                        core.handle(.replication(replication, header), now: now)
+                    case .forward(let forward): gateway.take(forward, header, core, now: now)
+                    case .forwarded(let answer): gateway.take(answer, header, core, now: now)
+                    }
+                }
+                carryOutGateway(now: now)
+            }
+            guard hasMore else { return }
+            takeControl(now: Moment.now())
+        }
+    }
+
+    private func takeReports(now: Moment) {
+        dispatcher.takeReports { batch in
+            history.note(batch)
+            core.handle(.report(batch), now: now)
+        }
+    }
+
+    private func watchHealth(now: Moment) {
+        guard health.isDue(now: now) else { return }
+        audit.tellLeftOut(now: now.bootMilliseconds)
+        health.check(gateway, now: now)
+    }
+
+    // MARK: What the core wants done
+
+    private func carryOut(now: Moment) {
         carryOutGateway(now: now)  // Ingest and Route: what came in goes to the core or to another node
         core.takeEffects(into: &effects)
         for effect in effects {
             switch effect {
-            case .store(let batch, let writes, let isRetry): write(batch, writes, isRetry: isRetry)  // Replicate
+            case .store(let batch, let writes, let isRetry): store.write(batch, writes, isRetry: isRetry)  // Replicate
             case .offer(let item, let destinations):  // Dispatch
-                noteOffer(item, now: now)
-                released.add(item, destinations)
-            case .manage(let intent, let app, let operation): manage(intent, app, operation)  // Dispatch
+                history.noteOffer(item, now: now)
+                dispatcher.add(item, destinations)
+            case .manage(let intent, let app, let operation): dispatcher.manage(intent, app, operation)  // Dispatch
             case .reply(let origin, let reply): self.reply(origin, reply, now: now)  // Settle
             case .receipt(let receipt): gateway.tell(receipt, now: now)  // Settle
-            case .notice(let notice): note(notice)
-            case .clusterNotice(let notice): note(notice)
-            case .stage(let id, let stage): note(id, stage, now: now)
-            case .sendControl(let message, let target): send(message, to: target, now: now)
-            case .sendReplication(let message, let member): send(.replication(message), to: member, now: now)
-            case .lease(let lease): apns.lease(lease)  // Dispatch
-            case .withdraw(let tickets): withdraw(tickets)  // Dispatch
-            case .drained: endHandOver()
-            case .directoryIsOld: giveUpDirectory()
-            case .runIsOver: beginNextRun()
+            case .notice(let notice): notices.note(notice)
+            case .clusterNotice(let notice):
+                notices.note(notice)
+                if case .chartered = notice { health.noteFounding() }
+            case .stage(let id, let stage): history.note(id, stage, now: now)
+            case .sendControl(let message, let target): mesh.send(message, to: target, now: now)
+            case .sendReplication(let message, let member): mesh.send(.replication(message), to: member, now: now)
+            case .lease(let lease): dispatcher.use(lease)  // Dispatch
+            case .withdraw(let tickets): dispatcher.withdraw(tickets)  // Dispatch
+            case .drained: handle.didHandOff(hasLeft: core.hasLeft)
+            case .directoryIsOld:
+                notices.noteOutdatedDirectory()
+                handle.requestRestart(keepsDirectory: false)
+            case .runIsOver:
+                notices.noteSuperseded()
+                handle.requestRestart(keepsDirectory: true)
             }
         }
         if !effects.isEmpty { effects.removeAll(keepingCapacity: true) }
-        withdraw([])
-        dispatch()
+        dispatcher.withdraw([])
+        dispatcher.dispatch(hadBacklog: core.lanesAreFull)
+        core.lanesAreFull = dispatcher.hasBacklog
         gateway.adjustCredit(waiting: core.owner.backlog)
         carryOutGateway(now: now)  // Settle: answers and receipts
-        flushMesh()
+        mesh.flush(&gateway)
+    }
+
+    /// Answers a request. Replies that are JSON documents are rendered here.
+    private func reply(_ origin: UInt64, _ reply: Reply, now: Moment) {
+        switch reply {
+        case .lossAccepted(let stuck): return gateway.finish(origin, document: documents.document(of: stuck))
+        case .memberRemoved(let name): return gateway.finish(origin, document: documents.document(ofRemoved: name))
+        case .acknowledged(let ack): history.note(ack, now: now)
+        case .acknowledgedBoth(let channel, let activity):
+            for ack in [channel, activity] { history.note(ack, now: now) }
+        default: break
+        }
+        gateway.reply(origin, reply)
+    }
+
+    // MARK: What the gateway wants done
+
+    /// Carries out everything that the gateway wants done by now.
+    func carryOutGateway(now: Moment) {
+        gateway.takeEffects(into: &gatewayEffects)
+        for effect in gatewayEffects { carryOut(effect, now: now) }
+    }
+
+    private func carryOut(_ effect: GatewayEffect, now: Moment) {
+        switch effect {
+        case .answer(let response, let connection): producers.send(response.frames, to: connection.route)
+        case .receipt(let response, let connection): producers.sendReceipt(response.frames, to: connection.route)
+        case .input(let input): core.handle(input, now: now)
+        case .send(let message, let member): mesh.send(message, to: member, now: now)
+        case .tell(let answer, let call):
+            guard let member = core.member(of: call) else { return }
+            mesh.send(.forwarded(answer), to: member, now: now)
+        case .served(let taken): history.noteServed(since: taken)
+        case .step(let eventID, let key, let step): history.note(eventID, key, step, now: now)
+        case .session(let who, let client, let refusal): audit.session(who, client: client, refusal: refusal)
+        case .command(let command, let refusal): audit.command(command, refusal: refusal)
+        case .overLimit(let user, let limit): producers.noteOverLimit(user, limit)
+        case .document(let query, let connection):
+            let document = documents.document(query.subject, gateway, asker: connection.number, now: now)
+            producers.send(DocumentShelf.answer(query, with: document).frames(), to: connection.route)
+        case .look(let subject, let origin, let showsPayloads):
+            if let document = documents.document(subject, gateway, asker: 0, showsPayloads: showsPayloads, now: now) {
+                gateway.finish(origin, document: document)
+            } else {
+                gateway.refuse(origin, DocumentShelf.noTime)
+            }
+        case .reload(let origin, let isTrial): reload(for: origin, isTrial: isTrial)
+        case .decision(let word, let user): notices.note(word, by: user)
+        }
     }
 }

@@ -21,6 +21,7 @@ extension CoreLoop {
             ticket: 1, sequence: 1, stampSeconds: 0, event: .update, important: false, quiet: false, priority: 5,
             expirationSeconds: 0, expiresAtMilliseconds: nil, payload: [],
             layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .alone))
+        let reports = dispatcher.reports
         reports.post([LaneReport(item, to: channel, .accepted)])
         finish(withinMilliseconds: 20_000)
         return reports
@@ -45,7 +46,7 @@ extension CoreLoop {
         defer { world.end() }
         let node = try world.start()
         let reports = await node.loop.finishWithAReport()
-        node.loop.thread.join()
+        node.loop.handle.thread.join()
         world.patience = 100
         var left: [[LaneReport]] = []
         reports.take(into: &left)

@@ -54,10 +54,12 @@ final class InProcessNode {
         writer.start()
     }
 
+    var logger: Logger { Logger(writer, level: .warning, component: "node") }
+
     /// Starts the node on what is in its directory.
     func start(readSettings: ReadSettings? = nil) throws -> CarillonNode {
         let node = try CarillonNode.start(
-            settings, name: "n1", log: Logger(writer, level: .warning, component: "node"), readSettings: readSettings)
+            settings, name: "n1", log: logger, readSettings: readSettings)
         self.node = node
         return node
     }

@@ -176,7 +176,7 @@ extension CarillonNode {
         poller.add(done.descriptor, tag: 0)
         poller.wait(milliseconds: 10_000) { _ in }
         apns.stop(deadlineMilliseconds: 0)
-        loop.thread.join()
+        loop.handle.thread.join()
         store.stop()
         authenticator?.stop()
     }

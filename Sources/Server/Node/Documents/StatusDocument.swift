@@ -13,16 +13,48 @@ internal import Wire
 /// What `carillon status` shows: one JSON object, `format` 1. Members are only ever added.
 ///
 /// Its numbers come from the table in `Figures`. This file puts the sections in their places and adds the rest.
-extension CoreLoop {
+struct StatusDocument {
     /// The most producers that are listed, because the document's size is limited.
     private static let producersShown = 1000
 
+    private let core: NodeCore
+    private let reloader: Reloader
+    private let poll: LoopPoll
+    private let producers: ProducerListener
+    private let mesh: MeshTransport
+    private let store: StoreLink
+    private let dispatcher: Dispatcher
+    private let history: EventHistory
+    private let health: HealthMonitor
+    private let log: Logger
+    private let startedAtMilliseconds: Int64
+
+    init(
+        core: NodeCore, reloader: Reloader, poll: LoopPoll, producers: ProducerListener, mesh: MeshTransport,
+        store: StoreLink, dispatcher: Dispatcher, history: EventHistory, health: HealthMonitor, log: Logger,
+        startedAtMilliseconds: Int64
+    ) {
+        self.core = core
+        self.reloader = reloader
+        self.poll = poll
+        self.producers = producers
+        self.mesh = mesh
+        self.store = store
+        self.dispatcher = dispatcher
+        self.history = history
+        self.health = health
+        self.log = log
+        self.startedAtMilliseconds = startedAtMilliseconds
+    }
+
+    private var settings: Settings { reloader.settings }
+
     /// Writes the document.
-    func statusDocument(now: Moment) -> [UInt8] {
+    func bytes(_ gateway: Gateway, now: Moment) -> [UInt8] {
         var json = JSONWriter()
         json.beginObject()
         json.member("format", 1)
-        json.member("node", nodeName)
+        json.member("node", reloader.nodeName)
         json.count("nodes", settings.nodes.count)
         if settings.isClusterOfOne {
             json.member("note", "single-node cluster: data is not replicated")
@@ -31,16 +63,16 @@ extension CoreLoop {
         json.member("phase", gateway.stage == .serving ? "running" : "draining")
         json.member("time_ms", now.wallMilliseconds)
         json.member("uptime_ms", now.bootMilliseconds - startedAtMilliseconds)
-        let readings = readings(now: now)
+        let readings = readings(gateway, now: now)
         Figures.top.writeMembers(readings, &json)
-        configuration.write(settings, &json)
-        let view = ClusterView(core, settings, nodeName, now: now)
-        view.write(core, troubles(view, now: now), peers, &json)
+        reloader.configuration.write(settings, &json)
+        let view = ClusterView(core, settings, reloader.nodeName, now: now)
+        view.write(core, health.troubles(view, gateway, now: now), mesh.peers, &json)
         writeMesh(readings, &json)
         json.object("stages") { json in writeStages(readings, &json) }
         writeStore(readings, &json, now: now)
         writeApps(readings, &json)
-        write(book.withLock { $0.reports }, as: Figures.producers, &json)
+        write(producers.reports, as: Figures.producers, &json)
         Figures.process.write(ProcessUsage.current(), &json)
         json.endObject()
         return json.bytes
@@ -48,12 +80,8 @@ extension CoreLoop {
 
     private func writeMesh(_ readings: Readings, _ json: inout JSONWriter) {
         Figures.mesh.write(readings, &json) { json in
-            if let mesh {
-                Figures.controlPlane.write(mesh.statistics(.control), &json)
-                Figures.dataPlane.write(mesh.statistics(.data), &json)
-            }
-            Figures.pings.write(pingTimes, &json)
-            write(members.withLock { $0.reports.filter { !$0.refused.isEmpty } }, as: Figures.meshRefusals, &json)
+            mesh.writeMetrics(&json)
+            write(mesh.refusals, as: Figures.meshRefusals, &json)
         }
     }
 
@@ -110,6 +138,22 @@ extension CoreLoop {
         _ reports: [ProducerBook.Report], as section: FigureSection<ProducerBook.Report>, _ json: inout JSONWriter
     ) {
         section.write(each: Array(reports.prefix(Self.producersShown)), &json) { $1.member("name", $0.name) }
+    }
+
+    private func readings(_ gateway: Gateway, now: Moment) -> Readings {
+        let age = core.ageOfNewestUnsent(now: now)
+        let counters = LoopCounters(
+            receipts: producers.receipts, receiptsDropped: producers.receiptsDropped, storeFull: store.queueFullCount,
+            dispatchFull: dispatcher.queueFullCount, meshUndecodable: mesh.undecodable, impostors: mesh.impostors,
+            turns: poll.turns)
+        return Readings(
+            ageOfNewestUnsent: age, gateway: gateway.counters, sessions: gateway.sessionCount, credit: gateway.credit,
+            requests: gateway.requestCount, forwards: gateway.forwardCount, port: producers.statistics,
+            owner: core.owner.counters, held: Readings.Held(core.owner), heldBack: core.heldBackCount,
+            admission: core.owner.admissionCounters, node: core.counters, membership: core.membershipCounters,
+            consensus: core.consensusCounters, shards: core.shardCounters, loop: counters,
+            ackNanoseconds: history.answerNanoseconds, apns: dispatcher.statistics(), store: store.statistics(),
+            lostLogLines: log.droppedLines)
     }
 }
 

@@ -47,16 +47,17 @@ struct Readings {
     let lostLogLines: UInt64
 }
 
-extension CoreLoop {
-    func readings(now: Moment) -> Readings {
-        let age = core.ageOfNewestUnsent(now: now)
-        return Readings(
-            ageOfNewestUnsent: age, gateway: gateway.counters, sessions: gateway.sessionCount, credit: gateway.credit,
-            requests: gateway.requestCount, forwards: gateway.forwardCount, port: port.statistics,
-            owner: core.owner.counters, held: Readings.Held(core.owner), heldBack: core.heldBackCount,
-            admission: core.owner.admissionCounters, node: core.counters, membership: core.membershipCounters,
-            consensus: core.consensusCounters, shards: core.shardCounters, loop: counters,
-            ackNanoseconds: answerNanoseconds, apns: apns.statistics(), store: store.statistics(),
-            lostLogLines: log.droppedLines)
-    }
+/// What the loop itself counts; the core counts the rest.
+struct LoopCounters {
+    var receipts: UInt64 = 0
+    /// Receipts that found their producer's queue full.
+    var receiptsDropped: UInt64 = 0
+    var storeFull: UInt64 = 0
+    var dispatchFull: UInt64 = 0
+    /// Mesh messages that could not be read.
+    var meshUndecodable: UInt64 = 0
+    /// Mesh messages whose claimed sender did not match their certificate.
+    var impostors: UInt64 = 0
+    /// Turns of the core thread.
+    var turns: UInt64 = 0
 }

@@ -39,7 +39,8 @@ package final class CarillonNode: Sendable {
     /// Where producers connect, with the port that was chosen.
     package let endpoint: String
     /// The settings of the latest reload that was taken; nil if there was none.
-    package var reloadedSettings: Settings? { loop.reloaded.withLock { $0 } }
+    package var reloadedSettings: Settings? { loop.handle.reloadedSettings }
+    private var tasks: TaskThread { loop.handle.tasks }
 
     private init(
         loop: CoreLoop, store: Store, apns: APNsService, web: WebService?, context: MessagingContext,
@@ -158,7 +159,7 @@ package final class CarillonNode: Sendable {
     /// A summary of the stored data of the shards that the node has served since its start; nil until it serves any.
     package func recovery() -> RecoveryReport? {
         let found = Lock<RecoveryReport?>(nil)
-        loop.tasks.wait(milliseconds: Self.answerMilliseconds) { [loop] in
+        tasks.wait(milliseconds: Self.answerMilliseconds) { [loop] in
             let report = await loop.recovery
             found.withLock { $0 = report }
         }
@@ -166,13 +167,13 @@ package final class CarillonNode: Sendable {
     }
 
     /// Whether the cluster has removed this node, as it does at the end of a `stop` with `isFinal` that had the time.
-    package var hasLeft: Bool { loop.hasLeft.withLock { $0 } }
+    package var hasLeft: Bool { loop.handle.hasLeft }
 
     /// Reads certificates and configuration again, as on SIGHUP, and logs the result.
     @discardableResult
     package func reload() -> ReloadReport {
         let done = Lock(ReloadReport())
-        loop.reloads.wait(milliseconds: Self.answerMilliseconds) { [loop] in
+        loop.handle.reloads.wait(milliseconds: Self.answerMilliseconds) { [loop] in
             let report = await loop.reloadBySignal()
             done.withLock { $0 = report }
         }
@@ -181,11 +182,11 @@ package final class CarillonNode: Sendable {
 
     /// Lets other nodes take over this node's shards. Returns when they have done so, or when none can.
     private func handOver(isFinal: Bool, patience: Int64) -> Bool {
-        guard loop.tasks.wait(milliseconds: patience, { [loop] in await loop.handOver(isFinal: isFinal) }) else {
+        guard tasks.wait(milliseconds: patience, { [loop] in await loop.handOver(isFinal: isFinal) }) else {
             return false
         }
         // The core gives up earlier; this is for a core thread that is stuck.
-        loop.handedOver.wait(milliseconds: Int64(isFinal ? Self.leaveMilliseconds : Self.handOverMilliseconds))
+        loop.handle.waitForHandoff(milliseconds: Int64(isFinal ? Self.leaveMilliseconds : Self.handOverMilliseconds))
         return true
     }
 
@@ -203,7 +204,7 @@ package final class CarillonNode: Sendable {
     func stop(withinMilliseconds milliseconds: Int64, isFinal: Bool, patience: Int64) -> Bool {
         log.notice(isFinal ? "node leaving the cluster" : "node stopping")
         var isWell = handOver(isFinal: isFinal, patience: patience)
-        if isWell { isWell = loop.tasks.wait(milliseconds: patience) { [loop] in await loop.refuseEvents() } }
+        if isWell { isWell = tasks.wait(milliseconds: patience) { [loop] in await loop.refuseEvents() } }
         apns.stop(deadlineMilliseconds: milliseconds)
         if isWell { isWell = endLoop(within: 5000, patience: patience) }
         guard isWell else { return giveUp("core") }
@@ -214,19 +215,15 @@ package final class CarillonNode: Sendable {
 
     /// A hanging disk can block the store's thread and the threads that look for new tokens and certificates.
     private func endOtherThreads(patience: Int64) -> Bool {
-        guard loop.tasks.wait(milliseconds: patience, { [web] in web?.stop() }) else { return giveUp("web") }
-        guard loop.tasks.wait(milliseconds: patience, { [store] in store.stop() }) else { return giveUp("store") }
-        return loop.tasks.wait(milliseconds: patience) { [authenticator] in authenticator?.stop() }
+        guard tasks.wait(milliseconds: patience, { [web] in web?.stop() }) else { return giveUp("web") }
+        guard tasks.wait(milliseconds: patience, { [store] in store.stop() }) else { return giveUp("store") }
+        return tasks.wait(milliseconds: patience) { [authenticator] in authenticator?.stop() }
             || giveUp("authenticator")
     }
 
     private func endLoop(within milliseconds: Int64, patience: Int64) -> Bool {
-        guard
-            loop.tasks.wait(milliseconds: patience, { [loop] in await loop.finish(withinMilliseconds: milliseconds) }),
-            loop.ended.wait(milliseconds: milliseconds + patience)
-        else { return false }
-        loop.thread.join()
-        return true
+        tasks.wait(milliseconds: patience) { [loop] in await loop.finish(withinMilliseconds: milliseconds) }
+            && loop.handle.join(milliseconds: milliseconds + patience)
     }
 
     /// Logs a stuck thread, and leaks the node so that nothing which the thread may still use is freed.

@@ -1,4 +1,6 @@
 internal import API
+internal import Cluster
+internal import Codes
 internal import Delivery
 internal import Gateway
 internal import Loops
@@ -10,19 +12,19 @@ internal import Wire
 ///
 /// Threads: the core's.
 final class WebEnd {
-    let asked: Mailbox<DoorRequest>
-    let answers: Mailbox<DoorAnswer>
+    private let asked: Mailbox<DoorRequest>
+    private let answers: Mailbox<DoorAnswer>
     /// A random prefix for the identities of HTTP sessions. ZeroMQ clients choose their own and cannot guess it.
     private let mark: [UInt8]
     private var batch: [DoorRequest] = []
     /// Requests that wait for their turn, by their caller's name. Bounded by what callers may have under way.
-    var waiting = FairQueue<String, (message: ProducerMessage, caller: DoorCaller)>()
+    private var waiting = FairQueue<String, (message: ProducerMessage, caller: DoorCaller)>()
     /// Access tokens that expire soon, as last reported by the web loop.
-    var endingTokens: [AccessTokens.End] = []
+    private var endingTokens: [AccessTokens.End] = []
     /// Why the TLS files cannot be used, if they cannot.
-    var identityFault: String?
+    private var identityFault: String?
     /// When the certificate in use is valid, in milliseconds since 1970.
-    var certificateValidity: ClosedRange<Int64>?
+    private var certificateValidity: ClosedRange<Int64>?
     /// One gateway connection per access token, however many HTTP connections use it; keyed by credential.
     private var callers: [String: (connection: Connection, role: Role?)] = [:]
     private var lastConnection: UInt64 = 0
@@ -32,15 +34,57 @@ final class WebEnd {
         mark = (0..<16).map { _ in UInt8.random(in: 0...255) }
     }
 
-    /// Hands over what was asked since the last time.
-    func take(_ body: (DoorRequest) -> Void) {
+    var hasRequests: Bool { !waiting.isEmpty }
+
+    /// Empties the mailbox: queues callers' requests, and responds to probes with `probe` and `status`.
+    func takeMail(probe: () -> (isReady: Bool, isLive: Bool), status: () -> [UInt8]) {
         asked.take(into: &batch)
-        for request in batch { body(request) }
+        for request in batch {
+            switch request {
+            case .message(let message, let caller): waiting.append((message, caller), from: caller.owner.name)
+            case .pulse(let number):
+                let (isReady, isLive) = probe()
+                answers.post(.pulse(number: number, isReady: isReady, isLive: isLive))
+            case .endingTokens(let tokens): endingTokens = tokens
+            case .identityFault(let fault): identityFault = fault.map { $0.detail }
+            case .certificateValidity(let validity): certificateValidity = validity
+            case .status(let number): answers.post(.status(number: number, document: status()))
+            }
+        }
         batch.removeAll(keepingCapacity: true)
     }
 
+    /// Passes the next request to the gateway, where it has the same rights and limits as one over ZeroMQ. Returns
+    /// false once the queue is empty or the budget is spent.
+    func receive(_ budget: inout IngestBudget, _ gateway: inout Gateway, _ core: NodeCore, now: Moment) -> Bool {
+        guard budget.taken == 0 || budget.hasRoom, let (message, caller) = waiting.removeFirst() else { return false }
+        // The process may have been stopped in the middle of this turn.
+        if budget.isBetweenSteps { gateway.noteTime(Moment.now()) }
+        budget.spend(1)
+        let connection = connection(of: caller) { gateway.hasSession($0) }
+        gateway.nanoseconds = Clock.monotonicNanoseconds()
+        let visitor = Visitor(
+            user: caller.owner.name, credential: caller.credential, role: Role(rawValue: caller.owner.role),
+            address: caller.address)
+        if gateway.greet(visitor, on: connection, client: "HTTP", sequence: message.sequence, now: now) {
+            gateway.take(.success(message), from: connection, core, since: caller.sinceMilliseconds, now: now) {
+                visitor
+            }
+        }
+        return true
+    }
+
+    /// Sends a response to a caller; returns false if the web thread's mailbox is full.
+    func send(_ frames: [[UInt8]], to name: String) -> Bool { answers.post(.frames(frames, to: name)) }
+
+    func addFacts(to facts: inout NodeFacts, now: Moment) {
+        facts.endingTokens = endingTokens.map { ($0.name, $0.atMilliseconds - now.wallMilliseconds) }
+        facts.identityFault = identityFault
+        facts.certificate = certificateValidity.map { CertificateAge($0, now: now.wallMilliseconds) }
+    }
+
     /// The gateway connection for a caller. A known one is reused while `hasSession` is true for it.
-    func connection(of caller: DoorCaller, _ hasSession: (UInt64) -> Bool) -> Connection {
+    private func connection(of caller: DoorCaller, _ hasSession: (UInt64) -> Bool) -> Connection {
         let role = Role(rawValue: caller.owner.role)
         if let known = callers[caller.credential], hasSession(known.connection.number) {
             callers[caller.credential]?.role = role

@@ -9,11 +9,25 @@ internal import Telemetry
 internal import Wire
 
 /// The documents about names and phones. Payloads are shown only to callers with that right, and tokens never in full.
-extension CoreLoop {
+struct ActivityDocuments {
     /// Most names in a list.
     private static let namesShown = 50
     /// Most followers on a page.
     private static let followersShown = 20
+
+    private let core: NodeCore
+    private let gateway: Gateway
+    private let history: EventHistory
+    private let settings: Settings
+    private let nodeName: String
+
+    init(core: NodeCore, gateway: Gateway, history: EventHistory, settings: Settings, nodeName: String) {
+        self.core = core
+        self.gateway = gateway
+        self.history = history
+        self.settings = settings
+        self.nodeName = nodeName
+    }
 
     /// The names whose devices have lacked their newest state for longest.
     func waitingDocument(now: Moment) -> [UInt8] {
@@ -26,15 +40,17 @@ extension CoreLoop {
             json.count("tokenless_count", core.owner.tokenlessCount)
             json.array("tokenless", core.owner.tokenlessNames(atMost: 8, now: now)) { write($0, &$1) }
             writeBusiest(&json, now: now)
-            traffic.write(&json)
+            history.traffic.write(&json)
             json.object("stages") { json in
-                for (stage, times) in trace.stageTimes(ofLast: 6_000) { json.counts(stage.rawValue, times.counts) }
+                for (stage, times) in history.trace.stageTimes(ofLast: 6_000) {
+                    json.counts(stage.rawValue, times.counts)
+                }
             }
         }
     }
 
     private func writeBusiest(_ json: inout JSONWriter, now: Moment) {
-        let busiest = eventLog.busiest(now: now.wallMilliseconds)
+        let busiest = history.eventLog.busiest(now: now.wallMilliseconds)
         var rows: [(view: NameView, events: Int)] = []
         for (ticket, events) in busiest.counts where rows.count < 8 {
             guard let key = core.owner.key(ofTicket: ticket), let view = core.owner.view(of: key, now: now) else {
@@ -74,7 +90,7 @@ extension CoreLoop {
                 json.object("newest") { json in write(record, showsPayloads, &json) }
             }
             json.member("shows_payloads", showsPayloads)
-            if showsPayloads, let sent = sentStates.last(of: view.ticket) {
+            if showsPayloads, let sent = history.sentStates.last(of: view.ticket) {
                 json.object("taken") { json in write(sent, &json) }
             }
             write(states: view, at: time, showsPayloads: showsPayloads, &json)
@@ -177,9 +193,11 @@ extension CoreLoop {
         write(startCounts: starts, &json)
         if let fault = core.owner.tokenFault(of: row.key) { json.member("quarantine", fault.name) }
         if core.owner.startsOnUnknownChannel(row.key) { json.member("is_input_channel_unknown", true) }
-        guard row.isTokenless, starts.isEmpty, let view = core.owner.view(of: row.key, now: moment()) else { return }
+        guard row.isTokenless, starts.isEmpty, let view = core.owner.view(of: row.key, now: Moment.now()) else {
+            return
+        }
         let superseded = view.events.filter { $0.outcome == .superseded && $0.instance == row.key.instance }.map(\.mark)
-        let isLost: Bool = eventLog.records(of: row.key, atMost: view.events.count).contains {
+        let isLost: Bool = history.eventLog.records(of: row.key, atMost: view.events.count).contains {
             $0.event == .start && superseded.contains(EventID.mark(of: $0.eventID))
         }
         if isLost { json.member("is_start_superseded", true) }
@@ -213,7 +231,7 @@ extension CoreLoop {
 
     /// What the phones showed before, as far as that is remembered.
     private func write(states view: NameView, at time: Int64?, showsPayloads: Bool, _ json: inout JSONWriter) {
-        let states = sentStates.states(of: view.ticket)
+        let states = history.sentStates.states(of: view.ticket)
         json.name("states")
         json.beginArray()
         for state in states { json.integer(state.atMilliseconds) }
@@ -229,8 +247,9 @@ extension CoreLoop {
     }
 
     private func write(events view: NameView, showsPayloads: Bool, _ json: inout JSONWriter) {
-        let times = trace.times(of: view.row.key)
-        let records = (view.record.map { [$0] } ?? []) + eventLog.records(of: view.row.key, atMost: view.events.count)
+        let times = history.trace.times(of: view.row.key)
+        let records =
+            (view.record.map { [$0] } ?? []) + history.eventLog.records(of: view.row.key, atMost: view.events.count)
         json.array("events", view.events) { event, json in
             json.count("instance", event.instance)
             json.member("outcome", event.outcome.name)

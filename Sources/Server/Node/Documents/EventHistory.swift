@@ -2,11 +2,41 @@ internal import APNs
 internal import Activities
 internal import Cluster
 internal import Delivery
+internal import Gateway
+internal import Loops
 internal import Telemetry
 internal import Wire
 
 /// Feeds the in-memory histories behind traces, timelines and charts.
-extension CoreLoop {
+final class EventHistory {
+    private let core: NodeCore
+    private let apns: APNsService
+    private(set) var trace = EventTrace()
+    private(set) var eventLog: EventLog = EventLog()
+    private(set) var traffic: TrafficHistory = TrafficHistory()
+    private(set) var sentStates = SentStates()
+    private(set) var answerNanoseconds = LatencyHistogram()
+
+    init(core: NodeCore, apns: APNsService) {
+        self.core = core
+        self.apns = apns
+    }
+
+    func note(_ eventID: [UInt8], _ key: Key, _ step: EventStep, now: Moment) {
+        trace.note(eventID, key, step, at: now.wallMilliseconds)
+    }
+
+    func note(_ ack: Acknowledgement, now: Moment) { trace.note(ack, at: now.wallMilliseconds) }
+
+    func note(_ reports: [LaneReport]) {
+        for report in reports where report.outcome == .accepted {
+            sentStates.taken(ticket: report.ticket, sequence: report.sequence)
+        }
+    }
+
+    /// Records the latency of a request that arrived at `nanoseconds` on the monotonic clock.
+    func noteServed(since nanoseconds: Int64) { answerNanoseconds.record(Clock.monotonicNanoseconds() - nanoseconds) }
+
     func note(_ id: TraceID, _ stage: TraceStage, now: Moment) {
         if case .accepted(let record, let ticket) = stage {
             eventLog.add(record, id: id, ticket: ticket, at: now.wallMilliseconds)
@@ -37,7 +67,7 @@ extension CoreLoop {
         return totals
     }
 
-    func traceDocument(of id: EventID) -> [UInt8] {
+    func traceDocument(of id: EventID, nodeName: String) -> [UInt8] {
         TraceDocument(
             trace.notesByKey(of: id.bytes), responses: { apns.responses(tickets: $0) },
             key: { core.owner.key(ofTicket: $0) }

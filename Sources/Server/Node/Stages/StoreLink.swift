@@ -9,35 +9,57 @@ internal import Wire
 
 /// Replicate: passes the core's rows to the store and reports back when they are durable. Each turn is one batch, and
 /// the store writes all waiting batches in one transaction (group commit).
-extension CoreLoop {
+final class StoreLink {
+    private let store: Store
+    private let commits: Mailbox<Commit>
+    private let log: Logger
+    private var commitBatch: [Commit] = []
+    private var lastBatch: UInt64 = 0
+    private var durableBatch: UInt64 = 0
+    /// The newest batch that the store has reported on, durable or not.
+    private var reportedBatch: UInt64 = 0
+    /// Batches that were rejected because the store's queue was full.
+    private(set) var queueFullCount: UInt64 = 0
+
+    init(store: Store, commits: Mailbox<Commit>, log: Logger) {
+        self.store = store
+        self.commits = commits
+        self.log = log
+    }
+
+    /// Whether every batch is durable and the last turn took no commit.
+    var isIdle: Bool { commitBatch.isEmpty && durableBatch >= lastBatch }
+
+    func statistics() -> StoreStatistics { store.statistics() }
+
     /// Hands a turn's rows to the store. A full store is a failed batch: its events are refused, never half accepted.
     func write(_ batch: UInt64, _ writes: [StoreWrite], isRetry: Bool) {
         let rows = writes.map { RawWrite($0) }
         lastBatch = batch
         if !store.submit(StoreBatch(number: batch, writes: rows, isRetry: isRetry)) {
-            counters.storeFull += 1
+            queueFullCount += 1
             commits.post(.refused(batch: batch))
         }
     }
 
     /// Tells the core what became durable, in the order of the commits.
-    func takeCommits(now: Moment) {
+    func takeCommits(_ handle: (NodeInput) -> Void) {
         commits.take(into: &commitBatch)
         for commit in commitBatch {
             switch commit {
             case .transaction(let upTo, nil):
                 durableBatch = upTo
                 reportedBatch = upTo
-                core.handle(.stored(batch: upTo), now: now)
+                handle(.stored(batch: upTo))
             case .transaction(let upTo, .some(let failure)):
                 let first = reportedBatch + 1
                 reportedBatch = upTo
                 log.error(
                     "disk write failed", stage: .replicate,
                     ["batch": .count(first), "code": .string(failure.code.id), "error": .text(failure)])
-                core.handle(.storeFailed(batch: first, DiskState(failure.code)), now: now)
+                handle(.storeFailed(batch: first, DiskState(failure.code)))
             case .refused(let batch):
-                core.handle(.storeFailed(batch: batch, .hanging), now: now)
+                handle(.storeFailed(batch: batch, .hanging))
             }
         }
     }

@@ -5,9 +5,21 @@ internal import Messaging
 
 /// The document that lists a name's allowed keys and the connections using each. `carillon keys rotate` reads it before
 /// it withdraws a key.
-extension CoreLoop {
+struct KeysDocument {
+    private let port: ProducerPort
+    private let book: Lock<ProducerBook>
+    private let ownKey: PublicKey?
+    private let allowLists: [AllowList]
+
+    init(port: ProducerPort, book: Lock<ProducerBook>, ownKey: PublicKey?, allowLists: [AllowList]) {
+        self.port = port
+        self.book = book
+        self.ownKey = ownKey
+        self.allowLists = allowLists
+    }
+
     /// Writes the document. The connection `asker` is not counted, because it closes after this query.
-    func keysDocument(of name: String, asker: UInt64) -> [UInt8] {
+    func bytes(of name: String, asker: UInt64, nodeName: String) -> [UInt8] {
         var connections: [String: Int] = [:]
         for load in port.loads() {
             guard let connection = load.connection, connection.number != asker else { continue }
@@ -16,11 +28,10 @@ extension CoreLoop {
         var json = JSONWriter()
         json.beginObject()
         json.member("node", nodeName)
-        json.member("own_key", identity?.own.description ?? "")
+        json.member("own_key", ownKey?.description ?? "")
         json.name("keys")
         json.beginArray()
-        let lists = [allowList, identity?.nodes]
-        for certificate in lists.compactMap({ $0 }).flatMap({ $0.snapshot.certificates(of: name) }) {
+        for certificate in allowLists.flatMap({ $0.snapshot.certificates(of: name) }) {
             json.beginObject()
             json.member("role", certificate.role.rawValue)
             json.member("public_key", certificate.publicKey.description)

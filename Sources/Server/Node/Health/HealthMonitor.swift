@@ -15,9 +15,43 @@ internal import Telemetry
 internal import Wire
 
 /// Finds and logs the troubles that this node can see.
-extension CoreLoop {
+final class HealthMonitor {
+    private let core: NodeCore
+    private let reloader: Reloader
+    private let producers: ProducerListener
+    private let mesh: MeshTransport
+    private let store: Store
+    private let apns: APNsService
+    private let allowLists: [AllowList]
+    private let log: Logger
+    /// When the node restarted after moving an outdated data directory aside, in milliseconds since boot.
+    private let begunAnewAt: Int64?
+    private var troubleWatch = TroubleWatch()
+    /// The last logged fault of the database's housekeeping, kept so that it is logged only once.
+    private var housekeepingTold: Code?
+    /// When this node founded a cluster although its key is old, which suggests a lost disk. In milliseconds since
+    /// boot.
+    private var refoundedAt: Int64?
+
+    init(
+        core: NodeCore, reloader: Reloader, producers: ProducerListener, mesh: MeshTransport, store: Store,
+        apns: APNsService, allowLists: [AllowList], log: Logger, begunAnewAt: Int64?
+    ) {
+        self.core = core
+        self.reloader = reloader
+        self.producers = producers
+        self.mesh = mesh
+        self.store = store
+        self.apns = apns
+        self.allowLists = allowLists
+        self.log = log
+        self.begunAnewAt = begunAnewAt
+    }
+
+    private var settings: Settings { reloader.settings }
+
     /// Everything that this node finds wrong.
-    func troubles(_ view: ClusterView, now: Moment) -> [Trouble] {
+    func troubles(_ view: ClusterView, _ gateway: Gateway, now: Moment) -> [Trouble] {
         var facts = view.facts(core)
         facts.apps = appFacts(now: now)
         let descriptors = DescriptorUsage.current()
@@ -32,9 +66,6 @@ extension CoreLoop {
         facts.commitMilliseconds = store.statistics().usualCommitMicroseconds / 1000
         facts.directoryIsGone = !store.statistics().isInPlace
         facts.room = (store.statistics().freeBytes, store.statistics().volumeBytes)
-        facts.endingTokens = (web?.endingTokens ?? []).map { ($0.name, $0.atMilliseconds - now.wallMilliseconds) }
-        facts.identityFault = web?.identityFault
-        facts.certificate = web?.certificateValidity.map { CertificateAge($0, now: now.wallMilliseconds) }
         facts.tokens = core.owner.settings.apps.enumerated().compactMap { index, app in
             let (all, refused) = core.owner.tokenCounts(app: UInt16(index))
             return all > 0 ? (app, refused, all) : nil
@@ -47,21 +78,20 @@ extension CoreLoop {
         facts.fillings = core.owner.fillings
         facts.clockSkewSeconds = apns.statistics().clockSkewSeconds
         facts.stampsAhead = core.owner.stampsAhead(now: now)
-        facts.shutOut = shutOutNames
-        facts.floods = book.withLock { $0.recentFloods(now: now.bootMilliseconds) }
-        facts.keysFaults = [allowList, identity?.nodes].compactMap { $0?.unreadable?.description }
-        facts.mistakes = configuration.refusal?.faults.count ?? 0
-        facts.waitingSettings = configuration.waiting
+        producers.addFacts(to: &facts, now: now)
+        facts.keysFaults = allowLists.compactMap { $0.unreadable?.description }
+        facts.mistakes = reloader.configuration.refusal?.faults.count ?? 0
+        facts.waitingSettings = reloader.configuration.waiting
         facts.isRestored = core.settings.isRestored
         facts.givenUp = givenUp(now: now)
         for index in facts.members.indices {
             let name = facts.members[index].name
             facts.members[index].isConnected = !gateway.gaps.contains(name, now: now.bootMilliseconds)
         }
-        facts.stuck = StuckGroup.groups(core.stuckShards(now: now), describe).map { group in
+        facts.stuck = StuckGroup.groups(core.stuckShards(now: now), core.describe).map { group in
             (group.shards.count, group.missing)
         }
-        facts.unknownNames = mesh?.unknownNames(now: now.bootMilliseconds) ?? []
+        mesh.addFacts(to: &facts, now: now)
         facts.refoundedMilliseconds = refoundedAt.map { now.bootMilliseconds - $0 }
         noteRefusal(in: &facts, now: now)
         return NodeHealth.troubles(facts)
@@ -77,7 +107,7 @@ extension CoreLoop {
     /// Notes that the cluster was founded on empty directories although this node's key is old. An earlier cluster may
     /// exist whose disks are not mounted.
     func noteFounding() {
-        guard let node = settings.node(nodeName), !settings.cluster.insecure else { return }
+        guard let node = settings.node(reloader.nodeName), !settings.cluster.insecure else { return }
         var status = stat()
         guard stat(settings.secretKeyFile(of: node), &status) == 0 else { return }
         let age = Clock.wallMilliseconds() / 1000 - Int64(status.st_mtim.tv_sec)
@@ -87,14 +117,14 @@ extension CoreLoop {
     /// A key older than this was not made for the cluster that is being founded.
     private static let oldKeySeconds: Int64 = 86_400
 
+    func isDue(now: Moment) -> Bool { troubleWatch.isDue(now: now.bootMilliseconds) }
+
     /// Logs the troubles that persist and those that have ended.
-    func watchHealth(now: Moment) {
+    func check(_ gateway: Gateway, now: Moment) {
         let boot = now.bootMilliseconds
-        guard troubleWatch.isDue(now: boot) else { return }
-        audit.tellLeftOut(now: boot)
         watchStore()
-        let view = ClusterView(core, settings, nodeName, now: now)
-        let (begun, ended) = troubleWatch.look(troubles(view, now: now), now: boot)
+        let view = ClusterView(core, settings, reloader.nodeName, now: now)
+        let (begun, ended) = troubleWatch.look(troubles(view, gateway, now: now), now: boot)
         for trouble in begun {
             log.log(
                 trouble.code.isUnhealthy ? .error : .warning, "health condition raised",
@@ -129,7 +159,7 @@ extension CoreLoop {
         if let gaveWay = core.gaveWayAt, isRecent(gaveWay) {
             return "discarded its changes since recovery because another node was also recovered"
         }
-        return hasBegunAnew && isRecent(startedAtMilliseconds)
+        return begunAnewAt.map(isRecent) == true
             ? "set aside its data directory, which conflicted with its peers' data" : nil
     }
 

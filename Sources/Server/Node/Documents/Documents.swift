@@ -1,0 +1,113 @@
+internal import Cluster
+internal import Configuration
+internal import Coordination
+internal import CoreTypes
+internal import Delivery
+internal import Gateway
+internal import LiveActivity
+internal import Loops
+internal import Replication
+internal import Wire
+
+/// Renders the JSON documents that admins may ask for, caches them, and limits their share of the core's time.
+final class Documents {
+    private let core: NodeCore
+    private let reloader: Reloader
+    private let history: EventHistory
+    private let status: StatusDocument
+    private let keys: KeysDocument
+    private var shelf: DocumentShelf = DocumentShelf()
+
+    init(core: NodeCore, reloader: Reloader, history: EventHistory, status: StatusDocument, keys: KeysDocument) {
+        self.core = core
+        self.reloader = reloader
+        self.history = history
+        self.status = status
+        self.keys = keys
+    }
+
+    private var nodeName: String { reloader.nodeName }
+
+    func clearCache() { shelf.clear() }
+
+    /// The document for a query from connection `asker`; nil if queries have used up their share of the core's time.
+    func document(
+        _ subject: DocumentQuery.Subject, _ gateway: Gateway, asker: UInt64, showsPayloads: Bool = false, now: Moment
+    ) -> [UInt8]? {
+        let start = Clock.monotonicNanoseconds()
+        if let recent = shelf.recent(subject, now: start) { return recent }
+        guard shelf.claimTurn(subject, now: start) else { return nil }
+        let document = write(subject, gateway, asker: asker, showsPayloads: showsPayloads, now: now)
+        shelf.wrote(subject, document, from: start, to: Clock.monotonicNanoseconds())
+        return document
+    }
+
+    private func write(
+        _ subject: DocumentQuery.Subject, _ gateway: Gateway, asker: UInt64, showsPayloads: Bool, now: Moment
+    ) -> [UInt8] {
+        let activities = ActivityDocuments(
+            core: core, gateway: gateway, history: history, settings: reloader.settings, nodeName: nodeName)
+        return switch subject {
+        case .status: status.bytes(gateway, now: now)
+        case .shards(let target): shardsDocument(of: target, now: now)
+        case .trace(let id): history.traceDocument(of: id, nodeName: nodeName)
+        case .keys(let name): keys.bytes(of: name, asker: asker, nodeName: nodeName)
+        case .waiting: activities.waitingDocument(now: now)
+        case .names(let text, let after): activities.namesDocument(holding: text, after: after, now: now)
+        case .name(let target, let time, let text, let after):
+            activities.nameDocument(
+                of: target.name, at: time, holding: text, after: after, showsPayloads: showsPayloads, now: now)
+        case .phone(let text): activities.phoneDocument(of: text, now: now)
+        }
+    }
+
+    private func shardsDocument(of target: Target?, now: Moment) -> [UInt8] {
+        let rows = (0...Shard.registry).map { shard in
+            let entry = core.state.placement[shard]
+            return ShardsDocument.Row(
+                shard: shard, epoch: entry.epoch, owner: entry.owner.map(core.displayName) ?? "",
+                replicas: entry.replicas.map(core.displayName), state: ShardsDocument.State(core, shard))
+        }
+        let stuck = StuckGroup.groups(core.stuckShards(now: now), core.describe)
+        let document = ShardsDocument(
+            node: nodeName, seedIsKnown: core.charter != nil, rows: rows,
+            stuck: core.coordinatorID == core.identity?.id ? stuck : nil)
+        return document.bytes(keyShard: target.flatMap { core.shard(of: $0.name) })
+    }
+
+    /// The shards whose loss was accepted, as a JSON object.
+    func document(of accepted: [StuckShard]) -> [UInt8] {
+        var json = JSONWriter()
+        json.beginObject()
+        json.member("node", nodeName)
+        json.name("accepted")
+        json.beginArray()
+        for group in StuckGroup.groups(accepted, core.describe) { group.write(&json) }
+        json.endArray()
+        json.endObject()
+        return json.bytes
+    }
+
+    /// The member that is about to be removed, as a JSON object.
+    func document(ofRemoved name: String) -> [UInt8] {
+        var json = JSONWriter()
+        json.beginObject()
+        json.member("node", nodeName)
+        json.member("removed", name)
+        json.endObject()
+        return json.bytes
+    }
+}
+
+extension ShardsDocument.State {
+    init(_ core: NodeCore, _ shard: UInt16) {
+        switch core.role(of: shard) {
+        case .none: self = .elsewhere
+        case .learner, .replica: self = core.isValid(shard) ? .copy : .behind
+        case .owner(.active) where !core.state.placement[shard].isAfterLoss: self = .active
+        case .owner(.closed): self = .closed
+        case .owner(.asking): self = .waiting
+        case .owner: self = .opening
+        }
+    }
+}

@@ -1,0 +1,16 @@
+internal import Cluster
+internal import Coordination
+internal import CoreTypes
+internal import Wire
+
+extension NodeCore {
+    /// A node's name, marked if the node was removed.
+    func describe(_ id: NodeID) -> String {
+        state.members[id]?.isRemoved ?? true ? NodeLabel.removed(displayName(of: id)) : displayName(of: id)
+    }
+
+    /// A node's name, or its ID if the name is unknown.
+    func displayName(of id: NodeID) -> String {
+        state.members[id]?.member.name ?? member(id)?.member.name ?? "\(id)"
+    }
+}

@@ -1,0 +1,73 @@
+internal import APNs
+internal import Codes
+internal import Configuration
+
+/// Reads and validates the configuration for one reload, without changing the node. Threads: any.
+struct ConfigurationReader: Sendable {
+    /// A configuration that was read and found consistent.
+    struct Reading: Sendable {
+        /// How many apps the node had when the reading began.
+        let appsBefore: Int
+        let change: SettingsChange
+        let schemas: AppSchemas
+        let keys: APNsService.Keys
+        let appFiles: StartFiles
+    }
+
+    private let running: Settings
+    private let nodeName: String
+    private let startFiles: StartFiles
+    private let filesBefore: StartFiles
+    private let apns: APNsService
+    private let readSettings: ReadSettings
+
+    init(
+        running: Settings, nodeName: String, startFiles: StartFiles, filesBefore: StartFiles, apns: APNsService,
+        readSettings: @escaping ReadSettings
+    ) {
+        self.running = running
+        self.nodeName = nodeName
+        self.startFiles = startFiles
+        self.filesBefore = filesBefore
+        self.apns = apns
+        self.readSettings = readSettings
+    }
+
+    /// Fills in the report; returns nil if the configuration has errors.
+    func read(_ report: inout ReloadReport) -> Reading? {
+        switch readSettings() {
+        case .failure(let problems):
+            (report.faults, report.warnings) = (problems.faults, problems.warnings)
+            return nil
+        case .success(let loaded):
+            report.warnings = loaded.warnings
+            report.faults = AppSchemas.faults(loaded.settings)
+            let change = SettingsChange(from: running, to: loaded.settings, node: nodeName)
+            let heldKeys = change.moving.map { "app.\($0.name).key_file" }
+            let filesNow = StartFiles(appsOf: change.settings).keeping(heldKeys, of: filesBefore)
+            let replaced = filesBefore.changed().filter { !change.changed.contains($0) }
+            let files = startFiles.changed() + replaced.filter(heldKeys.contains)
+            report.changed = change.changed + replaced.filter { !heldKeys.contains($0) }
+            report.waiting = change.waiting + files.filter { !change.waiting.contains($0) }
+            do throws(Fault) {
+                let keys = try readKeys(change)
+                guard report.isTaken else { return nil }
+                return Reading(
+                    appsBefore: running.apps.count, change: change, schemas: try AppSchemas(change.settings),
+                    keys: keys, appFiles: filesNow
+                )
+            } catch {
+                report.faults.append(error)
+                return nil
+            }
+        }
+    }
+
+    /// An app that moves to another environment keeps its loaded key, because its file may hold the next one.
+    private func readKeys(_ change: SettingsChange) throws(Fault) -> APNsService.Keys {
+        // The keys that wait are checked all the same, because the node could not restart without them.
+        for app in change.moving { _ = try ProviderKey.load(for: APNsApp(app, change.settings)) }
+        let kept = change.moving.compactMap { app in change.settings.apps.firstIndex { $0.name == app.name } }
+        return try apns.readKeys(APNsSettings(change.settings).apps, keeping: Set(kept))
+    }
+}

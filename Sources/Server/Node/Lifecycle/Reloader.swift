@@ -1,0 +1,89 @@
+internal import APNs
+internal import Codes
+internal import Configuration
+internal import Gateway
+internal import Loops
+internal import Telemetry
+
+/// Reloads the configuration while the node runs. Apps, rights, limits, schemas and provider keys take effect at once.
+/// A reload applies either completely or not at all.
+final class Reloader {
+    /// The settings from start-up, plus the reloaded ones that need no restart.
+    private(set) var settings: Settings
+    /// Reads the configuration again.
+    private let readSettings: ReadSettings
+    private let startFiles: StartFiles
+    /// The provider keys and schemas as they were last taken, so that a reload can name those that were replaced.
+    private var appFiles: StartFiles
+    private(set) var configuration: ConfigurationState
+    let nodeName: String
+    private let log: Logger
+    private let apns: APNsService
+    /// The gateway's settings, shared with the web thread, which also lints payloads.
+    private let rules: Lock<GatewaySettings>
+
+    init(
+        settings: Settings, schemas: AppSchemas, nodeName: String, rules: Lock<GatewaySettings>, apns: APNsService,
+        log: Logger, readSettings: @escaping ReadSettings
+    ) {
+        self.settings = settings
+        self.nodeName = nodeName
+        self.rules = rules
+        self.apns = apns
+        self.log = log
+        self.readSettings = readSettings
+        appFiles = StartFiles(appsOf: settings)
+        startFiles = StartFiles(settings, node: nodeName)
+        configuration = ConfigurationState(schemaMarks: schemas.marks)
+    }
+
+    var gatewaySettings: GatewaySettings { rules.withLock { $0 } }
+
+    /// Starts a reload. Run the reader off the core thread, then pass its result and the number to `finishReading`.
+    func beginReading() -> (number: UInt64, reader: ConfigurationReader) {
+        configuration.readingsBegun += 1
+        let reader = ConfigurationReader(
+            running: settings, nodeName: nodeName, startFiles: startFiles, filesBefore: appFiles, apns: apns,
+            readSettings: readSettings)
+        return (configuration.readingsBegun, reader)
+    }
+
+    /// Records a reload's result, unless a later reload has finished. `apply` runs once new settings are in effect.
+    /// Returns false when the files must be read again, because another reload has numbered new apps meanwhile.
+    func finishReading(
+        _ number: UInt64, _ reading: ConfigurationReader.Reading?, _ report: ReloadReport,
+        apply: (APNsService.Keys) -> Void
+    ) -> Bool {
+        guard number > configuration.readingTaken else { return true }
+        if let reading, reading.appsBefore != settings.apps.count { return false }
+        configuration.readingTaken = number
+        let now = Clock.wallMilliseconds()
+        guard let reading else {
+            configuration.refusal = (now, report.faults)
+            for fault in report.faults {
+                log.error("configuration refused", ["code": .string(fault.code.id), "error": .text(fault)])
+            }
+            return true
+        }
+        settings = reading.change.settings
+        configuration.schemaMarks = reading.schemas.marks
+        let new = GatewaySettings(settings, node: nodeName, reading.schemas)
+        rules.withLock { $0 = new }
+        apply(reading.keys)
+        // Nodes may differ for a while after this time, so a reload that finds nothing new must not prolong that.
+        if !report.changed.isEmpty || report.waiting != configuration.waiting { configuration.sinceMilliseconds = now }
+        configuration.refusal = nil
+        appFiles = reading.appFiles
+        configuration.waiting = report.waiting
+        for warning in report.warnings {
+            log.warning("configuration", ["code": .string(warning.code.id), "text": .text(warning)])
+        }
+        log.notice(
+            "configuration reloaded",
+            [
+                "changed": .string(report.changed.joined(separator: ", ")),
+                "needs_restart": .string(report.waiting.joined(separator: ", ")),
+            ])
+        return true
+    }
+}

@@ -1,0 +1,52 @@
+internal import Configuration
+internal import Loops
+
+/// The core loop's threads, and the results that other threads wait for. They stay readable when the loop is stuck or
+/// has ended. Threads: any.
+final class LoopHandle: Sendable {
+    let thread: LoopThread
+    /// Runs the requests about channels, and the steps of a stop.
+    let tasks = TaskThread(name: "tasks")
+    /// Runs reloads, which a slow file system may hold up for long.
+    let reloads = TaskThread(name: "reload")
+    /// Called when the node must restart; the argument says whether it keeps its data directory.
+    private let whenOver: CarillonNode.WhenOver
+    /// Signalled when the hand-over of shards is complete or impossible.
+    private let handedOver = Wakeup()
+    /// Whether the cluster had removed this node by then.
+    private let wasRemoved = Lock(false)
+    /// The settings of the latest reload that was taken.
+    private let reloaded = Lock<Settings?>(nil)
+    /// Signalled when the loop has ended.
+    private let ended = Wakeup()
+
+    init(thread: LoopThread, whenOver: @escaping CarillonNode.WhenOver) {
+        self.thread = thread
+        self.whenOver = whenOver
+    }
+
+    var hasLeft: Bool { wasRemoved.withLock { $0 } }
+    var reloadedSettings: Settings? { reloaded.withLock { $0 } }
+
+    func waitForHandoff(milliseconds: Int64) { handedOver.wait(milliseconds: milliseconds) }
+
+    /// Waits for the loop's thread to exit; returns false on a timeout.
+    func join(milliseconds: Int64) -> Bool {
+        guard ended.wait(milliseconds: milliseconds) else { return false }
+        thread.join()
+        return true
+    }
+
+    // MARK: From the core thread
+
+    func didReload(_ settings: Settings) { reloaded.withLock { $0 = settings } }
+
+    func didHandOff(hasLeft: Bool) {
+        wasRemoved.withLock { $0 = hasLeft }
+        handedOver.signal()
+    }
+
+    func didEnd() { ended.signal() }
+
+    func requestRestart(keepsDirectory: Bool) { whenOver(keepsDirectory) }
+}

@@ -1,0 +1,9 @@
+internal import Delivery
+internal import Loops
+
+extension Moment {
+    /// Reads the system's wall and boot clocks.
+    static func now() -> Moment {
+        Moment(wallMilliseconds: Clock.wallMilliseconds(), bootMilliseconds: Clock.bootMilliseconds())
+    }
+}

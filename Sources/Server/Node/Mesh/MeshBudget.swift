@@ -1,0 +1,24 @@
+internal import Loops
+
+/// Limits the data frames that a turn reads from other nodes.
+struct MeshBudget {
+    /// Most bytes of data frames in one turn.
+    private static let dataBytesPerTurn = 2 << 20
+    /// The time limit for data frames in one turn, because a request's size does not show its cost.
+    private static let dataNanoseconds: Int64 = 20_000_000
+    /// After this many forwarded requests a turn takes no more frames, so that commits and answers are not delayed.
+    private static let forwardsPerTurn = 1024
+
+    private let deadline: Int64 = Clock.monotonicNanoseconds() + Self.dataNanoseconds
+    private let forwardsMax: UInt64
+    private var bytes: Int = 0
+
+    /// `forwardsTaken` is the gateway's running count of forwarded requests.
+    init(forwardsTaken: UInt64) { forwardsMax = forwardsTaken &+ UInt64(Self.forwardsPerTurn) }
+
+    func hasRoom(forwardsTaken: UInt64) -> Bool {
+        bytes < Self.dataBytesPerTurn && forwardsTaken < forwardsMax && Clock.monotonicNanoseconds() < deadline
+    }
+
+    mutating func spend(bytes count: Int) { bytes += count }
+}

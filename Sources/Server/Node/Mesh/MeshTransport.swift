@@ -1,0 +1,266 @@
+internal import Cluster
+internal import Codes
+internal import Configuration
+internal import Delivery
+internal import Gateway
+internal import LiveActivity
+internal import Loops
+internal import Messaging
+internal import Telemetry
+internal import Wire
+
+/// Exchanges messages with other nodes: maintains the connections, encodes and decodes frames, and checks each sender
+/// against its connection's certificate. In a cluster of one it has no port and does nothing.
+final class MeshTransport {
+    /// Control messages between two looks at the time.
+    private static let controlStep = 64
+    /// The time limit for one run of control messages, during which callers wait. Only a misbehaving peer reaches it.
+    private static let controlNanoseconds: Int64 = 5_000_000
+    /// Data frames between two looks at the control plane; a frame has about 128 KiB.
+    private static let dataFrames = 2
+    /// How often connections to former members are closed, in milliseconds.
+    private static let sweepMilliseconds: Int64 = 5000
+
+    private let mesh: MeshPort?
+    /// The resource use and limits of other nodes' connections.
+    private let members: Lock<ProducerBook>
+    private let core: NodeCore
+    private let log: Logger
+    private var isInsecure: Bool
+    /// The minor version of the mesh protocol in which this node writes and reads.
+    private var meshMinor: UInt8
+    private var outbox = MeshOutbox()
+    private(set) var peers = MeshPeers()
+    private var pingTimes = PingTimes()
+    private var meshSweepAt: Int64 = 0
+    /// Mesh messages that could not be read.
+    private(set) var undecodable: UInt64 = 0
+    /// Mesh messages whose claimed sender did not match their certificate.
+    private(set) var impostors: UInt64 = 0
+
+    init(mesh: MeshPort?, members: Lock<ProducerBook>, core: NodeCore, log: Logger, settings: Settings) {
+        self.mesh = mesh
+        self.members = members
+        self.core = core
+        self.log = log
+        (isInsecure, meshMinor) = (settings.cluster.insecure, settings.cluster.meshProtocol.minor)
+    }
+
+    func use(_ settings: Settings) {
+        (isInsecure, meshMinor) = (settings.cluster.insecure, settings.cluster.meshProtocol.minor)
+    }
+
+    func close() { mesh?.close() }
+
+    // MARK: Receiving
+
+    /// Handles waiting control messages; returns whether there were any.
+    func takeControl(now: Moment) -> Bool {
+        guard let mesh else { return false }
+        let end = Clock.monotonicNanoseconds() + Self.controlNanoseconds
+        var taken = 0
+        while true {
+            let count = takeControlStep(of: mesh, now: now)
+            taken += count
+            guard count == Self.controlStep, Clock.monotonicNanoseconds() < end else { return taken > 0 }
+        }
+    }
+
+    private func takeControlStep(of mesh: MeshPort, now: Moment) -> Int {
+        mesh.receiveControl(budget: Self.controlStep) { message in
+            switch MeshFrame.decodeControl(message.bytes, as: meshMinor) {
+            case .failure(let fault): complain(fault, about: message.name, now: now)
+            case .success(let (header, control)):
+                guard isSender(message.name, header, control) else {
+                    return noteImpostor(message.name, header, now: now)
+                }
+                peers.heard(header, from: core.knownName(of: header.sender))
+                let (leaps, unheard) = (core.counters.leaps, core.counters.unheard)
+                core.handle(.control(control, header), now: now)
+                if core.counters.leaps != leaps { noteLeap(message.name, now: now) }
+                if core.counters.unheard != unheard { noteUnheard(message.name, now: now) }
+                if case .membership(.ack(let sequence, _)) = control {
+                    pingTimes.answered(sequence, by: header.sender, now: Clock.monotonicNanoseconds() / 1000)
+                }
+            }
+        }
+    }
+
+    /// Passes the next few data frames to `handle`; returns whether more may be waiting.
+    func takeData(_ budget: inout MeshBudget, now: Moment, _ handle: (MeshHeader, [DataMessage]) -> Void) -> Bool {
+        guard let mesh else { return false }
+        let taken = mesh.receiveData(budget: Self.dataFrames) { message in
+            budget.spend(bytes: message.bytes.count)
+            switch MeshFrame.decodeData(message.bytes, as: meshMinor) {
+            case .failure(let fault): complain(fault, about: message.name, now: now)
+            case .success(let (header, messages)):
+                guard isSender(message.name, header, nil) else { return noteImpostor(message.name, header, now: now) }
+                handle(header, messages)
+            }
+        }
+        return taken == Self.dataFrames
+    }
+
+    // MARK: Checking the sender
+
+    /// Asks the core whether a connection's name fits its message. On an insecure mesh no certificate proves the name.
+    private func isSender(_ name: String, _ header: MeshHeader, _ message: ControlMessage?) -> Bool {
+        core.isSender(isInsecure ? nil : name, of: message, header)
+    }
+
+    private func noteImpostor(_ name: String, _ header: MeshHeader, now: Moment) {
+        impostors += 1
+        guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
+        log.warning(
+            "dropped peer message: sender does not match its key",
+            ["member": .string(name), "claimed": .string(core.knownName(of: header.sender) ?? "\(header.sender)")])
+    }
+
+    private func noteLeap(_ name: String, now: Moment) {
+        guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
+        log.warning("dropped peer message: implausibly large counter", ["member": .string(name)])
+    }
+
+    private func noteUnheard(_ name: String, now: Moment) {
+        guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
+        log.warning(
+            "dropped Raft message: sender is not a voter", ["member": .string(name)])
+    }
+
+    private func complain(_ fault: WireFault, about name: String, now: Moment) {
+        undecodable += 1
+        guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
+        // The advice of the other codes is meant for producers.
+        let text = fault.code == .peerTooOld ? "\(fault.code.meaning) \(fault.code.action)" : fault.detail
+        log.warning(
+            "dropped peer message: cannot decode",
+            ["member": .string(name), "code": .string(fault.code.id), "text": .string(text)])
+    }
+
+    // MARK: Sending
+
+    /// Sends a control message, now or not at all.
+    func send(_ message: ControlMessage, to target: MeshTarget, now: Moment) {
+        guard let mesh, core.identity != nil else { return }
+        let (name, addressee): (String, Member?)
+        switch target {
+        case .member(let member):
+            guard connect(member, now: now) else { return }
+            (name, addressee) = (member.name, member)
+            notePing(message, to: member.id)
+        case .seed(let seed, let control):
+            connect(seed: seed, control: control, now: now)
+            (name, addressee) = (seed, nil)
+        case .twin(let twin): (name, addressee) = (connect(twin: twin, now: now), twin)
+        }
+        let header = core.header(to: addressee, minor: meshMinor)
+        _ = mesh.sendControl(MeshFrame.encode(message, header), to: name)
+    }
+
+    /// Times pings to alive or suspect members only: dead ones are pinged indefinitely and would skew the figures.
+    private func notePing(_ message: ControlMessage, to node: NodeID) {
+        guard case .membership(.ping(let sequence, _)) = message, let state = core.member(node)?.state,
+            state == .alive || state == .suspect
+        else { return }
+        pingTimes.sent(sequence, to: node, now: Clock.monotonicNanoseconds() / 1000)
+    }
+
+    /// Adds a message to the turn's frame for a member.
+    func send(_ message: DataMessage, to member: Member, now: Moment) {
+        guard let mesh, core.identity != nil, core.charter != nil, connect(member, now: now) else { return }
+        outbox.add(message, to: member, header: core.header(to: member, minor: meshMinor)) { member, bytes in
+            mesh.sendData(bytes, to: member.name) == .sent
+        }
+    }
+
+    /// Sends the turn's frames. Requests that could not be sent are refused at once, so that their callers can retry.
+    func flush(_ gateway: inout Gateway) {
+        guard let mesh else { return }
+        outbox.flush { member, bytes in mesh.sendData(bytes, to: member.name) == .sent }
+        guard !outbox.unsent.isEmpty else { return }
+        gateway.unsent(outbox.takeUnsent())
+    }
+
+    // MARK: Connections
+
+    /// Ensures that the mesh knows a member's address; returns false if its name now belongs to another node.
+    private func connect(_ member: Member, now: Moment) -> Bool {
+        guard peers.isNew(member) else { return true }
+        switch core.dial(member) {
+        case .namesake: return false
+        case .seed(let control): connect(member.name, control: control, data: nil, now: now)
+        case .own:
+            connect(member.name, control: member.control, data: member.data, now: now)
+            if peers.connected(member) { mesh?.dialAgain(member.name, now: now.bootMilliseconds) }
+        }
+        return true
+    }
+
+    /// Connects to a seed's configured address, if the core wants it dialled there.
+    private func connect(seed name: String, control: String, now: Moment) {
+        guard let address = core.dial(seed: name, control: control) else { return }
+        peers.forget(name)
+        connect(name, control: address.control, data: address.data, now: now)
+    }
+
+    /// Connects separately to a twin, a second process using a member's name. Returns the connection's name, which
+    /// cannot clash with a node's.
+    private func connect(twin: Member, now: Moment) -> String {
+        let name = "\(twin.name) at \(twin.control)"
+        if peers.twins.count < MeshPeers.twinsMax || peers.twins[name] != nil {
+            peers.twins[name] = now.bootMilliseconds
+            connect(name, certificate: twin.name, control: twin.control, data: nil, now: now)
+        }
+        return name
+    }
+
+    private func connect(_ name: String, certificate: String? = nil, control: String, data: String?, now: Moment) {
+        do throws(Fault) {
+            try mesh?.connect(
+                name, certificate: certificate, control: control, data: data, now: now.bootMilliseconds)
+        } catch {
+            guard peers.claimComplaint(about: name, now: now.bootMilliseconds) else { return }
+            log.warning(
+                "peer unreachable", ["member": .string(name), "code": .string(error.code.id), "error": .text(error)])
+        }
+    }
+
+    private func lookForGaps(_ mesh: MeshPort, _ gateway: inout Gateway, now: Moment) {
+        let names = peers.names.filter { name in
+            core.isOutOfReach(name) { mesh.isReachable(name, .control) && mesh.isReachable(name, .data) }
+        }
+        gateway.gaps.look(names, now: now.bootMilliseconds)
+    }
+
+    /// Maintains connections, and closes those to former members and idle twins.
+    func maintain(_ gateway: inout Gateway, now: Moment) {
+        guard let mesh else { return }
+        mesh.maintain(now: now.bootMilliseconds)
+        if gateway.gaps.isDue(now: now.bootMilliseconds) { lookForGaps(mesh, &gateway, now: now) }
+        guard now.bootMilliseconds >= meshSweepAt else { return }
+        meshSweepAt = now.bootMilliseconds + Self.sweepMilliseconds
+        for name in peers.names where core.member(named: name) == nil {
+            peers.remove(name)
+            mesh.disconnect(name)
+        }
+        for name in peers.takeSilentTwins(now: now.bootMilliseconds) { mesh.disconnect(name) }
+        outbox.keep { core.member($0) != nil }
+    }
+
+    // MARK: Status
+
+    /// The nodes that have exceeded a limit.
+    var refusals: [ProducerBook.Report] { members.withLock { $0.reports.filter { !$0.refused.isEmpty } } }
+
+    func addFacts(to facts: inout NodeFacts, now: Moment) {
+        facts.unknownNames = mesh?.unknownNames(now: now.bootMilliseconds) ?? []
+    }
+
+    func writeMetrics(_ json: inout JSONWriter) {
+        if let mesh {
+            Figures.controlPlane.write(mesh.statistics(.control), &json)
+            Figures.dataPlane.write(mesh.statistics(.data), &json)
+        }
+        Figures.pings.write(pingTimes, &json)
+    }
+}

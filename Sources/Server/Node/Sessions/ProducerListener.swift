@@ -1,0 +1,217 @@
+internal import Cluster
+internal import Codes
+internal import Configuration
+internal import Delivery
+internal import Gateway
+internal import LiveActivity
+internal import Loops
+internal import Messaging
+internal import Telemetry
+internal import Wire
+
+/// Ingest: reads the ZeroMQ requests of producers and admins into the gateway, and sends responses over ZeroMQ or HTTP.
+///
+/// Watches the connections of producers and admins: ends their sessions when they close, and cuts those for which
+/// libzmq buffers too much. `ProducerBook` decides what is too much.
+final class ProducerListener {
+    /// The progress of one turn's reading.
+    struct Batch {
+        fileprivate let allowed: AllowList.Snapshot?
+        fileprivate let isLookDue: Bool
+        fileprivate var budget: IngestBudget = IngestBudget()
+        fileprivate var waitsMore: Bool = true
+    }
+
+    /// The interval between checks of libzmq's buffers. The shorter one applies while a connection has sent no message,
+    /// because only this check can notice what such a connection does.
+    private static let connectionLookMilliseconds: Int64 = 100
+    private static let strangerLookMilliseconds: Int64 = 10
+
+    private let port: ProducerPort
+    private let web: WebEnd?
+    private let allowList: AllowList?
+    /// Each producer's resource use and limits on this node.
+    private let book: Lock<ProducerBook>
+    private let core: NodeCore
+    private let log: Logger
+    /// The generation of the allow-list that the gateway's sessions were last checked against.
+    private var judgedGeneration: UInt64 = 0
+    private var connectionsLookedAt: Int64 = 0
+    /// Decides when the loop begins to read callers' requests.
+    private var startGate: StartGate
+    /// Whether the last wait has left the producers' messages to gather.
+    private var isGathering = false
+    private(set) var receipts: UInt64 = 0
+    /// Receipts that found their producer's queue full.
+    private(set) var receiptsDropped: UInt64 = 0
+
+    init(
+        port: ProducerPort, web: WebEnd?, allowList: AllowList?, book: Lock<ProducerBook>, core: NodeCore, log: Logger,
+        startedAtMilliseconds: Int64
+    ) {
+        self.port = port
+        self.web = web
+        self.allowList = allowList
+        self.book = book
+        self.core = core
+        self.log = log
+        startGate = StartGate(startedAtMilliseconds: startedAtMilliseconds)
+    }
+
+    func use(_ settings: Settings) { book.withLock { $0.use(DoorLimits.byName(settings.producers)) } }
+
+    func close() { port.close() }
+
+    // MARK: Requests
+
+    /// Whether the node has begun to read requests, over either transport.
+    func acceptsRequests(now: Moment) -> Bool { startGate.opens(core, now: now) }
+
+    /// Decides whether the next wait lets requests accumulate, and returns for how many milliseconds.
+    func gather(until: Int64, isServing: Bool, now: Moment) -> Int? {
+        isGathering = until > now.bootMilliseconds && isServing
+        return isGathering ? Int(until - now.bootMilliseconds) : nil
+    }
+
+    /// Starts the turn's reading; nil if there is nothing to read yet.
+    func beginBatch(isReadable: Bool, _ gateway: inout Gateway, now: Moment) -> Batch? {
+        let isLookDue = now.bootMilliseconds >= connectionsLookedAt + connectionLook
+        // Connections are judged, and their sessions ended, only after their messages have been read.
+        if isGathering, now.bootMilliseconds < gateway.gathering.until, !isLookDue, port.isCalm { return nil }
+        guard startGate.opens(core, now: now), isReadable || isGathering else {
+            followConnections(&gateway, now: now)
+            return nil
+        }
+        let allowed = allowList?.snapshot
+        judgeAgain(allowed, &gateway)
+        return Batch(allowed: allowed, isLookDue: isLookDue)
+    }
+
+    /// Passes the next few requests to the gateway; returns false once the socket is empty or the budget is spent.
+    func receive(_ batch: inout Batch, _ gateway: inout Gateway, now: Moment) -> Bool {
+        guard batch.waitsMore, batch.budget.hasRoom else { return false }
+        // The process may have been stopped in the middle of this turn.
+        gateway.noteTime(Moment.now())
+        let count = port.receive(budget: IngestBudget.step) { message in
+            gateway.nanoseconds = Clock.monotonicNanoseconds()
+            let connection = Connection(number: message.connection, route: message.identity)
+            gateway.take(ProducerMessage.decode(message.frames), from: connection, core, now: now) {
+                visitor(message, batch.allowed)
+            }
+        }
+        batch.budget.spend(count)
+        batch.waitsMore = count == IngestBudget.step
+        return true
+    }
+
+    /// Ends the turn's reading; returns true if there were enough requests to check the control plane again.
+    func endBatch(_ batch: Batch, _ gateway: inout Gateway, now: Moment) -> Bool {
+        // Read a closed connection's last messages before ending its session, unless the socket never runs empty.
+        if !batch.waitsMore || batch.isLookDue { followConnections(&gateway, now: now) }
+        gateway.gathering.took(batch.budget.taken, isAll: !batch.waitsMore, now: now.bootMilliseconds)
+        return batch.budget.isLargeBatch
+    }
+
+    /// Makes the gateway recheck its sessions' roles when the allow list has changed.
+    private func judgeAgain(_ allowed: AllowList.Snapshot?, _ gateway: inout Gateway) {
+        guard let allowed, allowed.generation != judgedGeneration else { return }
+        judgedGeneration = allowed.generation
+        gateway.judgeAgain { web?.role(of: $0) ?? Standing(of: $0, in: allowed).role }
+    }
+
+    /// The sender of a message; nil when the connection is gone.
+    private func visitor(_ message: Multipart, _ allowed: AllowList.Snapshot?) -> Visitor? {
+        guard port.isOpen(message.connection) else { return nil }
+        return Visitor(
+            user: Certificate.name(ofUserID: message.userID), credential: message.userID,
+            role: Standing(of: message.userID, in: allowed).role,
+            address: port.address(of: message.connection))
+    }
+
+    // MARK: Responses
+
+    /// Sends a message to the caller with this identity, over HTTP or ZeroMQ.
+    @discardableResult
+    func send(_ frames: [[UInt8]], to identity: [UInt8]) -> Socket.SendResult {
+        guard let web, let name = web.name(identity) else { return port.send(frames, to: identity) }
+        return web.send(frames, to: name) ? .sent : .full
+    }
+
+    func sendReceipt(_ frames: [[UInt8]], to identity: [UInt8]) {
+        if send(frames, to: identity) == .sent { receipts += 1 } else { receiptsDropped += 1 }
+    }
+
+    func noteOverLimit(_ user: String, _ limit: CallerLimit) { book.withLock { $0.refused(user, limit) } }
+
+    // MARK: Connections
+
+    /// The current check interval, in milliseconds. It grows with the number of connections, which makes a check more
+    /// expensive, but is capped because a flood fills memory quickly.
+    var connectionLook: Int64 {
+        let counts = port.connectionCounts
+        guard counts.unheard > 0 else { return Self.connectionLookMilliseconds }
+        return min(max(Self.strangerLookMilliseconds, Int64(counts.open / 10)), Self.connectionLookMilliseconds)
+    }
+
+    /// Ends the sessions of connections that are gone.
+    private func followConnections(_ gateway: inout Gateway, now: Moment) {
+        port.takeChanges { change in
+            switch change {
+            case .heard(let connection):
+                book.withLock {
+                    $0.heard(connection.number, of: Certificate.name(ofUserID: connection.userID))
+                    $0.hidden.heard(connection.number, with: connection.userID)
+                }
+            case .wasHidden(let connection): book.withLock { $0.hidden.noteHidden(with: connection.userID) }
+            case .hidden(let count): book.withLock { $0.hidden.counted(count, now: now.bootMilliseconds) }
+            case .ended(let connection):
+                book.withLock { $0.ended(Certificate.name(ofUserID: connection.userID)) }
+                gateway.ended(connection.number)
+            case .claimed(let connection):
+                let user = Certificate.name(ofUserID: connection.userID)
+                log.warning("producer suspended: routing ID not allowed", ["user": .string(user)])
+                book.withLock { $0.suspend(user, now: now.bootMilliseconds) }
+            }
+        }
+    }
+
+    /// Cuts connections whose certificate was withdrawn, and those that fill memory.
+    func watchConnections(now: Moment) {
+        guard now.bootMilliseconds >= connectionsLookedAt + connectionLook else { return }
+        connectionsLookedAt = now.bootMilliseconds
+        guard startGate.isOpen else { return }
+        if book.withLock({ $0.hidden.isCountDue(now: now.bootMilliseconds) }) { port.countHidden() }
+        let allowed = allowList?.snapshot
+        var connections: [ProducerBook.Connection] = []
+        for load in port.loads() {
+            if let userID = load.connection?.userID, !Standing(of: userID, in: allowed).keepsConnection {
+                log.notice("connection closed: key revoked", ["user": .string(name(userID))])
+                port.cut(load.descriptor)
+                continue
+            }
+            connections.append(
+                ProducerBook.Connection(
+                    descriptor: load.descriptor, name: (load.connection?.userID).map(name),
+                    acceptedAt: load.acceptedAt, waitingBytes: load.waitingBytes))
+        }
+        for descriptor in book.withLock({ $0.excess(connections, now: now.bootMilliseconds) }) { port.cut(descriptor) }
+    }
+
+    /// The names with a key that is shut out and has not been withdrawn yet.
+    private var shutOutNames: [String] {
+        book.withLock { $0.shutOut }.filter { allowList?.snapshot.role(of: $0) != nil }.map(name)
+    }
+
+    private func name(_ userID: String) -> String { Certificate.name(ofUserID: userID) }
+
+    // MARK: Status
+
+    var statistics: ProducerPort.Statistics { port.statistics }
+    var reports: [ProducerBook.Report] { book.withLock { $0.reports } }
+
+    func addFacts(to facts: inout NodeFacts, now: Moment) {
+        web?.addFacts(to: &facts, now: now)
+        facts.shutOut = shutOutNames
+        facts.floods = book.withLock { $0.recentFloods(now: now.bootMilliseconds) }
+    }
+}

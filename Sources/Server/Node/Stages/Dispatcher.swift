@@ -1,0 +1,134 @@
+internal import APNs
+internal import Activities
+internal import Cluster
+internal import Codes
+internal import Configuration
+internal import Delivery
+internal import LiveActivity
+internal import Loops
+
+/// Dispatch: what Admit released goes to the lanes of the APNs loops; what channels need is asked of APNs' management
+/// host.
+final class Dispatcher {
+    /// The most offers per batch and the most batches per turn: together a few milliseconds of work.
+    private static let pieceMax = 4_096
+    private static let piecesPerTurn = 16
+
+    private let apns: APNsService
+    /// Where the sending threads post their results.
+    let reports: Mailbox<[LaneReport]>
+    private let tasks: TaskThread
+    private let channelAnswers: Mailbox<ChannelResult>
+    private var queueLimit: Int
+    private var released = OfferQueue()
+    /// The next piece of `released` to hand to the APNs loops.
+    private var offers: [LaneOffer] = []
+    /// Withdrawn tickets that could not be passed to the APNs loops yet.
+    private var withdrawn: [UInt64] = []
+    private var reportBatch: [[LaneReport]] = []
+    private var channelBatch: [ChannelResult] = []
+    /// The reachability of APNs as last reported to the core.
+    private var reach = Reach.idle
+    /// How often offers began to back up because a sending thread's mailbox was full.
+    private(set) var queueFullCount: UInt64 = 0
+
+    init(apns: APNsService, reports: Mailbox<[LaneReport]>, tasks: TaskThread, wakeup: Wakeup, settings: Settings) {
+        self.apns = apns
+        self.reports = reports
+        self.tasks = tasks
+        channelAnswers = Mailbox(capacity: 65_536, wakeup: wakeup)
+        queueLimit = settings.limits.dispatchQueue
+    }
+
+    /// Whether the last turn took no result from APNs.
+    var isIdle: Bool { reportBatch.isEmpty && channelBatch.isEmpty }
+
+    /// Whether offers wait for the sending threads.
+    var hasBacklog: Bool { !(offers.isEmpty && released.isEmpty) }
+
+    func sendersAreLive(now: Moment) -> Bool { apns.loopsTurn(nowMilliseconds: now.bootMilliseconds) }
+
+    func statistics() -> APNsStatistics { apns.statistics() }
+
+    func use(_ settings: Settings, _ keys: APNsService.Keys) {
+        queueLimit = settings.limits.dispatchQueue
+        apns.use(keys)
+    }
+
+    func use(_ lease: SendingLease) { apns.lease(lease) }
+
+    /// Queues an item for the next `dispatch`.
+    func add(_ item: PushItem, _ destinations: [Destination]) { released.add(item, destinations) }
+
+    /// Hands released offers to the sending threads in batches that fit their mailboxes. Offers that do not fit go
+    /// first in the next turn. Until then Admit releases nothing, so new events are conflated in the core.
+    func dispatch(hadBacklog: Bool) {
+        let size = min(Self.pieceMax, queueLimit)
+        for _ in 0..<Self.piecesPerTurn {
+            if offers.isEmpty {
+                released.take(atMost: size) { offers.append(LaneOffer(item: $0, destination: $1)) }
+            }
+            guard !offers.isEmpty else { break }
+            let rest = apns.offer(offers)
+            guard rest.isEmpty else {
+                if !hadBacklog { queueFullCount += 1 }
+                offers = rest
+                break
+            }
+            offers.removeAll(keepingCapacity: true)
+        }
+    }
+
+    /// Drops the offers of keys that this node no longer owns. Retried next turn if a loop's mailbox is full.
+    func withdraw(_ tickets: [UInt64]) {
+        if !tickets.isEmpty {
+            let gone = Set(tickets)
+            released.withdraw(gone)
+            offers.removeAll { gone.contains($0.item.ticket) }
+            withdrawn += tickets
+        }
+        guard !withdrawn.isEmpty else { return }
+        if apns.withdraw(tickets: withdrawn) { withdrawn = [] }
+    }
+
+    /// Asks APNs about a channel, off this thread; the answer comes back through a mailbox.
+    func manage(_ intent: UInt64, _ app: UInt16, _ operation: ChannelOperation) {
+        let (apns, answers) = (apns, channelAnswers)
+        Task.detached(executorPreference: tasks) {
+            let answer: ChannelAnswer
+            do throws(Fault) {
+                answer = try await apns.manage(operation, app: app)
+            } catch {
+                answer = ChannelAnswer(error, to: operation)
+            }
+            answers.post(ChannelResult(intent: intent, answer: answer))
+        }
+    }
+
+    /// Passes on what the lanes report, one batch at a time.
+    func takeReports(_ handle: ([LaneReport]) -> Void) {
+        reports.take(into: &reportBatch)
+        for batch in reportBatch { handle(batch) }
+    }
+
+    /// Gives the core what APNs said about channels.
+    func takeChannelAnswers(_ handle: (NodeInput) -> Void) {
+        channelAnswers.take(into: &channelBatch)
+        for result in channelBatch { handle(.channel(.answered(intent: result.intent, answer: result.answer))) }
+    }
+
+    /// Tells the core when APNs becomes unreachable or reachable. Checking once a turn is enough, because lease
+    /// renewals keep turns frequent.
+    func watchReach(_ handle: (NodeInput) -> Void) {
+        let current = apns.reach
+        guard current != reach else { return }
+        reach = current
+        handle(.reach(current))
+    }
+}
+
+/// What APNs said to a `manage` effect.
+private struct ChannelResult: Sendable {
+    let intent: UInt64
+    let answer: ChannelAnswer
+}

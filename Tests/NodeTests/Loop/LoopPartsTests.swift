@@ -1,0 +1,131 @@
+import APNs
+import Cluster
+import Codes
+import Configuration
+import Delivery
+import Gateway
+import LiveActivity
+import Loops
+import Messaging
+import Storage
+import Telemetry
+import Testing
+import Wire
+
+@testable import Node
+
+/// The parts of the core loop, each without a running node.
+@Suite(.timeLimit(.minutes(1))) final class LoopPartsTests {
+    private let world: InProcessNode
+
+    init() throws { world = try InProcessNode() }
+
+    deinit { world.end() }
+
+    private func makeCore() -> NodeCore {
+        let (settings, node) = (world.settings, world.settings.nodes[0])
+        let description = NodeDescription(node, producers: node.producers, speaks: settings.cluster.meshProtocol)
+        return NodeCore(settings: NodeCoreSettings(settings, node), description: description, random: 1)
+    }
+
+    @Test func storeLinkReportsDurableAndRejectedBatches() throws {
+        let store = try Store.open(directory: world.directory + "/n1")
+        let commits = Mailbox<Commit>(capacity: 8)
+        store.start { commits.post(.transaction(upTo: $0, failure: $1)) }
+        let link = StoreLink(store: store, commits: commits, log: world.logger)
+        var results: [String] = []
+        func take() {
+            link.takeCommits { input in
+                if case .stored(let batch) = input { results.append("stored \(batch)") }
+                if case .storeFailed(let batch, _) = input { results.append("failed \(batch)") }
+            }
+        }
+        link.write(1, [], isRetry: false)
+        #expect(!link.isIdle)
+        store.stop()
+        take()
+        #expect(!link.isIdle, "a commit may cause another write")
+        take()
+        #expect(link.isIdle)
+
+        link.write(2, [], isRetry: false)
+        take()
+        #expect(results == ["stored 1", "failed 2"])
+        #expect(link.queueFullCount == 1)
+    }
+
+    @Test func dispatcherKeepsOffersThatDoNotFitUntilTheyAreWithdrawn() throws {
+        var settings = world.settings
+        (settings.limits.dispatchQueue, settings.delivery.loops) = (2, 1)
+        // The service is not started, so nothing empties its mailbox.
+        let dispatcher = Dispatcher(
+            apns: try APNsService(settings: APNsSettings(settings)), reports: Mailbox(capacity: 1),
+            tasks: TaskThread(name: "tasks"), wakeup: Wakeup(), settings: settings)
+        let item = PushItem(
+            ticket: 7, sequence: 1, stampSeconds: 0, event: .update, important: false, quiet: false, priority: 5,
+            expirationSeconds: 0, expiresAtMilliseconds: nil, payload: [],
+            layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .alone))
+        dispatcher.add(item, Array("ABCDE".utf8).map { Destination(kind: .channel, app: 0, address: [$0]) })
+        dispatcher.dispatch(hadBacklog: false)
+        dispatcher.dispatch(hadBacklog: true)
+        #expect(dispatcher.queueFullCount == 1)
+        dispatcher.withdraw([8])
+        #expect(dispatcher.hasBacklog)
+        dispatcher.withdraw([7])
+        #expect(!dispatcher.hasBacklog)
+    }
+
+    @Test func reloaderIgnoresAReloadThatALaterOneOvertook() throws {
+        let (settings, schemas, file) = (world.settings, try AppSchemas(world.settings), Lock(world.settings))
+        let reloader = Reloader(
+            settings: settings, schemas: schemas, nodeName: "n1",
+            rules: Lock(GatewaySettings(settings, node: "n1", schemas)),
+            apns: try APNsService(settings: APNsSettings(settings)), log: world.logger,
+            readSettings: { .success(LoadedSettings(settings: file.withLock { $0 })) })
+        var applied: [UInt64] = []
+        for (number, reader) in [reloader.beginReading(), reloader.beginReading()].reversed() {
+            file.withLock { $0.apps[0].exclusiveChannels.toggle() }
+            var report = ReloadReport()
+            let reading = reader.read(&report)
+            let isDone = reloader.finishReading(number, reading, report) { _ in applied.append(number) }
+            #expect(isDone)
+        }
+        #expect(applied == [2])
+        #expect(reloader.settings.apps[0].exclusiveChannels != settings.apps[0].exclusiveChannels)
+    }
+
+    @Test func producerListenerWaitsForTheStartGateAndCountsDroppedReceipts() throws {
+        let port = try ProducerPort(context: MessagingContext(), endpoint: "tcp://127.0.0.1:*", security: .insecure)
+        let listener = ProducerListener(
+            port: port, web: nil, allowList: nil, book: Lock(ProducerBook([])), core: makeCore(), log: world.logger,
+            startedAtMilliseconds: 0)
+        defer { listener.close() }
+        var gateway = Gateway(GatewaySettings(world.settings, node: "n1", try AppSchemas(world.settings)))
+        let reads = [Int64(1_000), 4_000].map { time in
+            let now = Moment(wallMilliseconds: time, bootMilliseconds: time)
+            return listener.beginBatch(isReadable: true, &gateway, now: now) != nil
+        }
+        #expect(reads == [false, true])
+        listener.sendReceipt([[1]], to: Array("gone".utf8))
+        #expect(listener.receipts == 0 && listener.receiptsDropped == 1)
+    }
+
+    @Test func meshTransportDropsAndCountsAnUndecodableFrame() throws {
+        let endpoints = MeshSettings(control: "tcp://127.0.0.1:*", data: "tcp://127.0.0.1:*", security: nil)
+        let port = try MeshPort(context: MessagingContext(), settings: endpoints)
+        let transport = MeshTransport(
+            mesh: port, members: Lock(ProducerBook([])), core: makeCore(), log: world.logger, settings: world.settings)
+        defer { transport.close() }
+        let poll = SocketPoll()
+        _ = port.add(to: poll)
+        let start = Clock.bootMilliseconds()
+        try port.connect("n1", certificate: nil, control: port.endpoint(.control), data: nil, now: start)
+        var isSent = false
+        while !transport.takeControl(now: Moment.now()), Clock.bootMilliseconds() < start + 30_000 {
+            port.maintain(now: Clock.bootMilliseconds())
+            if !isSent { isSent = port.sendControl(Array("not a frame".utf8), to: "n1") == .sent }
+            poll.wait(milliseconds: 10, ignoring: nil)
+        }
+        #expect(transport.undecodable == 1 && transport.impostors == 0)
+    }
+}
