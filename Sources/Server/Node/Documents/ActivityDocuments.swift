@@ -83,9 +83,10 @@ struct ActivityDocuments {
     ) -> [UInt8] {
         document { json in
             guard let view = core.owner.view(of: name, now: now) else { return }
-            json.object("name") { json in writeJudged(view.row, &json) }
+            let starts = core.owner.startCounts(of: name)
+            json.object("name") { json in writeJudged(view.row, starts: starts, &json) }
             writeMembers(of: name, &json)
-            write(startCounts: core.owner.startCounts(of: name), &json)
+            write(startCounts: starts, &json)
             if let record = view.record {
                 json.object("newest") { json in write(record, showsPayloads, &json) }
             }
@@ -113,15 +114,22 @@ struct ActivityDocuments {
     /// What is known here of a token, a user, a device or a name.
     func phoneDocument(of text: String, now: Moment) -> [UInt8] {
         let found = core.owner.phones(text, now: now)
+        // Counting scans a key's starts, and many rows may have the same key.
+        var startCounts: [Key: [String: Int]] = [:]
+        func writeName(_ row: NameRow, _ json: inout JSONWriter) {
+            let starts = startCounts[row.key] ?? core.owner.startCounts(of: row.key)
+            startCounts[row.key] = starts
+            writeJudged(row, starts: starts, &json)
+        }
         return document { json in
             json.member("time_ms", now.wallMilliseconds)
             json.member("is_whole", found.isWhole)
             // A node searches only the shards that it serves, so the reader must see whether any were left out.
             Figures.shards.write(ClusterView(core, settings, nodeName, now: now), &json)
-            json.array("names", core.owner.names(called: text, now: now)) { writeJudged($0, &$1) }
+            json.array("names", core.owner.names(called: text, now: now)) { writeName($0, &$1) }
             json.array("found", found.rows) { row, json in
                 json.member("app", settings.apps[Int(row.app)].name)
-                if let name = row.name { json.object("name") { json in writeJudged(name, &json) } }
+                if let name = row.name { json.object("name") { json in writeName(name, &json) } }
                 if let token = row.token { json.object("token") { json in write(token, &json) } }
                 if let start = row.start { json.object("start") { json in write(start, &json) } }
             }
@@ -160,13 +168,13 @@ struct ActivityDocuments {
     }
 
     /// A name, and whether the app's type decodes its newest state.
-    private func writeJudged(_ row: NameRow, _ json: inout JSONWriter) {
+    private func writeJudged(_ row: NameRow, starts: [String: Int], _ json: inout JSONWriter) {
         writeFields(of: row, &json)
         if let record = core.owner.newestRecord(of: row.key) {
             json.member("event_id", String(decoding: record.eventID, as: UTF8.self))
             json.count("priority", record.priority)
         }
-        writeAudience(of: row, &json)
+        writeAudience(of: row, starts: starts, &json)
         guard let linter = gateway.currentLinter(of: row.key), let schema = linter.onlyType,
             let record = core.owner.newestRecord(of: row.key)
         else { return }
@@ -188,8 +196,7 @@ struct ActivityDocuments {
     }
 
     /// The reasons why an activity's devices can lack a state although no event has failed.
-    private func writeAudience(of row: NameRow, _ json: inout JSONWriter) {
-        let starts = core.owner.startCounts(of: row.key)
+    private func writeAudience(of row: NameRow, starts: [String: Int], _ json: inout JSONWriter) {
         write(startCounts: starts, &json)
         if let fault = core.owner.tokenFault(of: row.key) { json.member("quarantine", fault.name) }
         if core.owner.startsOnUnknownChannel(row.key) { json.member("is_input_channel_unknown", true) }
