@@ -137,7 +137,7 @@ extension EndToEnd {
             let left = try stuck(cluster)
             #expect(left.count == Self.shards - 1 && !left.contains(17))
             let log = NodeLog(path: cluster.nodeLog)
-            let line = log.lines("an admin accepts loss").first
+            let line = log.lines("shard recovery requested").first
             #expect(line?["admin"]?.string == "ops" && line?["shard"]?.string == "17")
             #expect(log.count("data loss accepted") == 1)
         }

@@ -238,9 +238,9 @@ final class NoticeLog {
         switch word {
         case .recover(let recovery):
             let shard = recovery.shard.map { "\($0)" } ?? "all stuck shards"
-            log.warning("an admin accepts loss", stage: .replicate, ["admin": admin, "shard": .string(shard)])
+            log.warning("shard recovery requested", stage: .replicate, ["admin": admin, "shard": .string(shard)])
         case .remove(let removal):
-            log.warning("an admin removes a member", ["admin": admin, "member": .string(removal.node)])
+            log.warning("member removal requested", ["admin": admin, "member": .string(removal.node)])
         default: break
         }
     }
