@@ -1,6 +1,7 @@
 import CoreTypes
 import Delivery
 import LiveActivity
+import Replication
 import Wire
 
 @testable import Activities
@@ -64,9 +65,9 @@ final class LoneNode {
     private func withPeer(_ body: () -> Void) {
         guard hasPeer else { return body() }
         let state = core.state
-        _ = core.state.apply(ClusterCommand.encode([.enrol(other)]))
+        _ = core.log.apply(ClusterCommand.encode([.enrol(other)]))
         body()
-        core.state = state
+        _ = core.log.install(state, now: 0)
     }
 
     /// APNs makes the channels that it was asked for while `makesChannels` was false.
@@ -179,8 +180,10 @@ final class LoneNode {
     func move(_ key: Key) {
         let shard = core.owner.shard(of: key)
         let epoch = core.state.placement[shard].epoch
-        _ = core.owner.adopt([Adoption(shard: shard, epoch: epoch, rows: core.rows(of: shard))], now: now)
-        core.translateOwner(now: now)
+        let rows = core.shards?.rows(of: shard).map(\.content) ?? []
+        _ = core.owner.adopt([Adoption(shard: shard, epoch: epoch, rows: rows)], now: now)
+        // Any input for the owner makes the core collect its effects.
+        core.handle(.report([]), now: now)
         carryOut()
     }
 

@@ -9,6 +9,63 @@ package import Wire
 
 /// Read-only views of the core, for operators and the shell.
 extension NodeCore {
+    var membership: Membership? { run?.membership }
+    var shards: ShardSet? { run?.shards }
+    var consensus: Consensus? { log.consensus }
+    var coordinator: Coordinator? { run?.leadership.coordinator }
+    var coordinatesTerm: UInt64? { run?.leadership.coordinatesTerm }
+
+    func maySend(now: Moment) -> Bool { run?.lease.maySend(now: now) ?? false }
+
+    /// The node's stored identity; nil until `finishRestore`.
+    package var identity: NodeIdentity? { run?.directory.identity }
+
+    /// The cluster's identity, shard seed and first voters; nil until the node belongs to a cluster.
+    package var charter: Charter? { log.charter }
+
+    /// What the log has built so far: members, placement, channels.
+    package var state: ClusterState { log.state }
+
+    /// A summary of the contents of all shards taken over since the start.
+    package var adopted: RecoverySummary { run?.failover.adopted ?? RecoverySummary() }
+
+    /// A coordinator with newer software sent a snapshot or an entry that this version cannot decode.
+    package var isLeftBehind: Bool { log.isLeftBehind }
+
+    /// Whether a coordinator lacks entries that this node holds as committed.
+    package var isContradicted: Bool { log.isContradicted }
+
+    /// When this node's recovered log was replaced by that of another recovered node, in milliseconds since boot.
+    package var gaveWayAt: Int64? { log.gaveWayAt }
+
+    /// The cluster has removed this node for good, which it learns from others: its own log may end before that.
+    package var isRemoved: Bool { run?.removal.isRemoved ?? false }
+
+    /// Whether the cluster has removed this node, so that nothing counts on its data directory any more.
+    package var hasLeft: Bool { run?.removal.hasLeft ?? false }
+
+    /// Whether the node is kept out because its directory belongs to another history, or to another process.
+    package var isKeptWaiting: Bool { run?.directory.isKeptWaiting ?? false }
+
+    /// Whether callers should be sent to this node. The answer does not depend on whether peers are up, so that their
+    /// failure does not take this node out of service too.
+    package var isReadyForCallers: Bool { !isRemoved && !isKeptWaiting && !isLeftBehind }
+
+    /// Extra processes that use the name of a running member.
+    package var twins: [Twin] { membership?.provenTwins ?? [] }
+
+    /// Why peers refuse to accept this node; nil if it is accepted or was not refused recently.
+    package func refusal(now: Moment) -> (reason: RefusalReason, detail: String)? { run?.twins.refusal(now: now) }
+
+    /// Whether the shard is active here, but not served until its rows have been read ahead.
+    package func isReadingAhead(_ shard: UInt16) -> Bool { run?.loader.isReadingAhead(shard) ?? false }
+
+    /// The shards that nobody can serve at the moment; empty on a node that does not coordinate.
+    package func stuckShards(now: Moment) -> [StuckShard] { run?.leadership.stuckShards(now: now) ?? [] }
+
+    /// The voters that are joining, leaving or not alive; empty on a node that does not coordinate.
+    package func unsettledVoters(now: Moment) -> [NodeID] { run?.leadership.unsettledVoters(now: now) ?? [] }
+
     /// This node's ID; nil until `finishRestore`.
     package var id: NodeID? { identity?.id }
 
@@ -22,16 +79,13 @@ extension NodeCore {
     package var cluster: NodeID? { charter?.cluster }
 
     /// The members that the log names.
-    package var present: [EnrolledMember] { state.present }
+    package var present: [EnrolledMember] { log.state.present }
 
     /// Whether the log counts a node among the members.
-    package func isPresent(_ node: NodeID) -> Bool { state.members[node]?.isRemoved == false }
+    package func isPresent(_ node: NodeID) -> Bool { log.isPresent(node) }
 
     /// A shard's entry in the placement.
-    package func entry(of shard: UInt16) -> ShardEntry { state.placement[shard] }
-
-    /// Effects that wait for disk and copies.
-    package var heldBackCount: Int { owner.heldBackCount + disk.heldCount }
+    package func entry(of shard: UInt16) -> ShardEntry { log.state.placement[shard] }
 
     /// The longest time for which the devices of a key owned here have lacked its newest state, in milliseconds.
     package func ageOfNewestUnsent(now: Moment) -> Int64 { owner.ageOfNewestUnsent(now: now) }
@@ -48,13 +102,10 @@ extension NodeCore {
 
     /// The disk state reported to peers and when the trouble began, in milliseconds since boot; nil while the disk
     /// counts as well.
-    package var diskTrouble: (state: DiskState, since: Int64)? {
-        guard diskWatch.state != .well, let since = diskWatch.since else { return nil }
-        return (diskWatch.state, since)
-    }
+    package var diskTrouble: (state: DiskState, since: Int64)? { run?.health.diskTrouble }
 
     /// The fault on the link to a member's data port; nil while messages get through.
-    package func linkTrouble(with node: NodeID) -> LinkTrouble? { linkWatch.trouble(with: node) }
+    package func linkTrouble(with node: NodeID) -> LinkTrouble? { run?.links.linkTrouble(with: node) }
 
     // MARK: Members
 
@@ -68,10 +119,7 @@ extension NodeCore {
     package func member(named name: String) -> Member? { membership?.member(named: name) }
 
     /// A node's name, taken from the log or the charter if possible and otherwise from gossip.
-    package func knownName(of id: NodeID) -> String? {
-        state.members[id]?.member.name ?? charter?.voters.first { $0.id == id }?.name
-            ?? membership?.row(id)?.member.name
-    }
+    package func knownName(of id: NodeID) -> String? { run?.trust.knownName(of: id) }
 
     /// A node's clock minus this node's, in milliseconds; nil until it was measured.
     package func clockOffset(of id: NodeID) -> Int64? { membership?.clockOffset(of: id) }
@@ -83,7 +131,9 @@ extension NodeCore {
     package var isVoteDamaged: Bool { consensus?.isDamaged ?? false }
 
     /// The nodes that do not join because they know a newer data directory of this node than the one it is using.
-    package func witnessesOfOldDirectory(now: Moment) -> [NodeID] { directory.witnesses(now: now.bootMilliseconds) }
+    package func witnessesOfOldDirectory(now: Moment) -> [NodeID] {
+        run?.directory.witnessesOfOldDirectory(now: now) ?? []
+    }
 
     /// What the coordinator knows of a member's clock; nil on other nodes, or if the member has not asked for a lease
     /// lately.
@@ -93,7 +143,7 @@ extension NodeCore {
 
     /// A jump of this machine's wall clock that the coordinator has not accepted yet, or nil. The node has no lease
     /// meanwhile.
-    package var clockStep: ClockStep? { clock.step }
+    package var clockStep: ClockStep? { run?.lease.clock.step }
 
     /// What membership counted.
     package var membershipCounters: MembershipCounters { membership?.counters ?? MembershipCounters() }
@@ -101,10 +151,10 @@ extension NodeCore {
     // MARK: Coordinator
 
     /// The coordinator, as far as this node knows.
-    package var coordinatorID: NodeID? { isContradicted ? nil : consensus?.leader }
+    package var coordinatorID: NodeID? { log.coordinatorID }
 
     /// Whether this node leads, and is certain that no other does. Without that it reads no requests for leases.
-    package func hasQuorum(now: Moment) -> Bool { consensus?.hasQuorum(now: now.bootMilliseconds) ?? false }
+    package func hasQuorum(now: Moment) -> Bool { log.hasQuorum(now: now) }
 
     /// The coordinator's term; 0 before there is a cluster.
     package var term: UInt64 { consensus?.term ?? 0 }
@@ -116,14 +166,14 @@ extension NodeCore {
     }
 
     /// The members that vote.
-    package var voters: [NodeID] { consensus?.voters.voters ?? [] }
+    package var voters: [NodeID] { log.voters }
 
     /// The last entry of the coordinator's log that is applied here.
-    package var stateIndex: UInt64 { consensus?.applied ?? 0 }
+    package var stateIndex: UInt64 { log.stateIndex }
 
     /// When this node's lease ends, in milliseconds since boot; a past time when there is none. A lease from the
     /// coordinator of another history is none, because that has given the shards to others.
-    package var leaseUntil: Int64 { isContradicted ? .min : lease?.until ?? .min }
+    package var leaseUntil: Int64 { run?.lease.leaseUntil ?? .min }
 
     /// What consensus counted.
     package var consensusCounters: ConsensusCounters { consensus?.counters ?? ConsensusCounters() }

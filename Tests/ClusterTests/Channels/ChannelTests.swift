@@ -125,7 +125,7 @@ import Wire
         var pauses: [Int64] = []
         for _ in 0..<10 {
             #expect(answer(&driver, asked[0].intent, lost).operations.isEmpty)
-            let due = driver.core.channels.nextDeadline ?? .max
+            let due = driver.core.run!.channels.nextDeadline ?? .max
             pauses.append(due - driver.now.bootMilliseconds)
             asked = driver.wait(milliseconds: pauses.last ?? 0).operations
         }
@@ -192,7 +192,7 @@ import Wire
         let out = answer(&driver, asked[0].intent, .unavailable(reason: "TooManyRequests"))
         #expect(out.refusals == ["channel-failed"])
         #expect(out.operations.isEmpty)
-        #expect(driver.core.channels.nextDeadline != nil)
+        #expect(driver.core.run!.channels.nextDeadline != nil)
         let again = driver.wait(milliseconds: 1_000).operations
         #expect(again.map(\.operation) == [.create(.none)])
         _ = answer(&driver, again[0].intent, .created(channelID: id))

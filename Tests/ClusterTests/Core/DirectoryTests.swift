@@ -189,7 +189,7 @@ import Wire
         net.start("n3")
         net.advance(5_000)
         let witnesses = net.nodes["n1"]!.core.witnessesOfOldDirectory(now: net.now)
-        let (id, takesPart) = (net.nodes["n3"]!.core.id, net.nodes["n3"]!.core.takesPart)
+        let (id, takesPart) = (net.nodes["n3"]!.core.id, net.nodes["n3"]!.core.run!.directory.takesPart)
         #expect(witnesses.first == id && !takesPart && net.begunAnew == 0)
         for (name, _) in old { net.start(name) }
         #expect(net.until(10_000) { $0.begunAnew == 1 }, "its history is put aside, and never mixed into theirs")

@@ -6,7 +6,7 @@ import Testing
 @Suite struct HandingTests {
     private func draining() -> Handing {
         var handing = Handing()
-        handing.drain(isFinal: false, announceUntil: 0, giveUpAt: .max, now: 0)
+        handing.drain(giveUpAt: .max, now: 0)
         return handing
     }
 

@@ -108,7 +108,7 @@ import Wire
             term: term, previousIndex: last, previousTerm: core.logTerm(at: last) ?? 0, entries: entries,
             committed: last + 2, round: 1)
         say(net.nodes[leader]!.core.identity!.id, [append], to: "n4", &net)
-        #expect(core.isLeftBehind == isNewer && core.takesPart != isNewer)
+        #expect(core.isLeftBehind == isNewer && core.run!.directory.takesPart != isNewer)
         #expect((core.state.channels[[1]] == nil) == isNewer, "nothing is applied behind what was not understood")
         #expect(net.maySend("n4") != isNewer, "its lease ends at once")
         let seen = net.nodes[leader]!.core.member(core.identity!.id)?.state

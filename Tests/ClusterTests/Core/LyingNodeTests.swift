@@ -125,8 +125,12 @@ import Wire
         #expect(net.until(30_000) { $0.isWhole })
         let node = try #require(net.nodes["n1"])
         let known = node.core.state.placement[7].epoch
+        let (run, me) = (try #require(node.core.run), try #require(node.core.identity))
+        let receiver = ReplicationReceiver(
+            me.id, me.generation, run.shards, node.core.log, Outbox(node.core.settings), run.trust, run.directory,
+            run.links)
         func isHeard(_ epoch: UInt64) -> Bool {
-            node.core.credible(.promise([PromiseRequest(shard: 7, epoch: epoch)])) != nil
+            receiver.credible(.promise([PromiseRequest(shard: 7, epoch: epoch)])) != nil
         }
         #expect(isHeard(known) && isHeard(known + 1))
         #expect(!isHeard(known + 2) && !isHeard(.max))
@@ -134,7 +138,7 @@ import Wire
         let piece = RowsPiece(
             shard: 7, epoch: known, from: .zero, to: far, base: .zero, isWhole: true, piece: 0, isLast: true,
             purge: .zero, rows: [])
-        #expect(node.core.credible(.rows(piece)) == nil)
+        #expect(receiver.credible(.rows(piece)) == nil)
     }
 
     /// The next epoch can be promised before the log has given it to anybody: that closes the shard for those who have

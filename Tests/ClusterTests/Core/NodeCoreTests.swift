@@ -153,12 +153,12 @@ import Wire
         var entry = node.core.state.placement[shard]
         entry.epoch += 1
         entry.replicas = [me] + entry.replicas.filter { $0 != me }
-        _ = node.core.state.apply(ClusterCommand.encode([.place([PlacedShard(shard: shard, entry: entry)])]))
-        let batch = node.core.disk.openBatch
+        _ = node.core.log.apply(ClusterCommand.encode([.place([PlacedShard(shard: shard, entry: entry)])]))
+        let batch = node.core.owner.batchNumber
         node.core.shards?.place(shard, entry, batch: batch, now: net.now.bootMilliseconds)
         #expect(node.core.role(of: shard) == .owner(.promising))
-        node.core.hand([Progress.ShardEpoch(shard: shard, epoch: entry.epoch)], now: net.now)
-        node.core.watchHanding(now: net.now)
+        node.core.run?.handoff.hand([Progress.ShardEpoch(shard: shard, epoch: entry.epoch)], now: net.now)
+        node.core.run?.turns.watchHanding(now: net.now)
         #expect(node.core.role(of: shard) == .owner(.closed))
     }
 

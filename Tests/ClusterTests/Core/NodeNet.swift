@@ -261,7 +261,7 @@ struct NodeNet {
 
     private mutating func endTurn(_ name: String) {
         nodes[name]!.core.endTurn(now: moment(name))
-        mostHanded = max(mostHanded, nodes[name]!.core.handing.names)
+        mostHanded = max(mostHanded, nodes[name]!.core.run?.handoff.namesInTransit ?? 0)
         carryOut(name)
     }
 

@@ -56,7 +56,7 @@ import Wire
         var driver = NodeDriver()
         driver.makeChannel()
         driver.core.owner.appIndex = [:]
-        driver.core.showChannel(Array(CoreDriver.channel().nameBytes), now: driver.now)
+        driver.core.run?.channels.showChannel(Array(CoreDriver.channel().nameBytes), now: driver.now)
         #expect(driver.core.owner.appsWithoutSettings(now: driver.now).map(\.channels) == [1])
     }
 }

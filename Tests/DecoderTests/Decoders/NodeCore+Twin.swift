@@ -1,3 +1,4 @@
+import Delivery
 @_spi(Reflection) import Swift
 import Wire
 
@@ -11,49 +12,19 @@ import Wire
 
 extension NodeCore {
     /// A second one that stands where this one does between two turns. This one must have no names yet.
-    func twin() -> NodeCore {
+    func twin(hasCoordinator: Bool) -> NodeCore {
         let twin = NodeCore(settings: settings, description: description, random: 1)
-        twin.identity = identity
-        twin.charter = charter
-        twin.state = state
-        twin.membership = membership.map {
-            Membership(settings: $0.settings, clusterName: $0.clusterName, me: $0.me, seeds: $0.seeds, random: 1)
-                .takingFields(of: $0)
-        }
-        twin.consensus = consensus.map {
-            Consensus(
-                settings: $0.settings, me: $0.me, voters: VoterSet(voters: []), stored: StoredLog(), random: 1, now: 0
-            )
-            .takingFields(of: $0)
-        }
-        twin.shards = shards?.twin(generation: generation)
-        twin.lease = lease.map { LeaseClient(settings: settings.lease, random: 1).takingFields(of: $0) }
-        twin.clock = clock
-        twin.coordinator = coordinator.map {
-            Coordinator(settings: $0.settings, me: $0.me, shardSeed: $0.seed).takingFields(of: $0)
-        }
-        twin.coordinatesTerm = coordinatesTerm
-        if coordinatesTerm != nil { twin.channels.lead(state.channels, appIndex: owner.appIndex) }
-        twin.disk = disk
-        twin.directory = directory
-        twin.keptBatch = keptBatch
-        twin.markAt = markAt
-        twin.marked = marked
-        twin.handing = handing
-        twin.reachWatch = reachWatch
-        twin.diskWatch = diskWatch
-        twin.messageAges = messageAges
-        twin.resignAt = resignAt
-        twin.loading = nil
-        twin.random = random
-        twin.taken = taken
-        twin.placedAt = placedAt
-        twin.clusterOf = clusterOf
-        twin.announcedLease = announcedLease
-        twin.hadLease = hadLease
-        twin.promisedBefore = promisedBefore
-        twin.laterRun = laterRun
-        twin.knownCoordinator = knownCoordinator
+        twin.restore(kind: StoredKind.charter.rawValue, key: [], value: charter!.encoded())
+        // A new node takes its ID from the random bytes and its generation from the clock.
+        let start = Moment(wallMilliseconds: Int64(generation), bootMilliseconds: 0)
+        _ = twin.finishRestore(randomBytes: id!.bytes, now: start)
+        precondition(twin.id == id && twin.generation == generation)
+        var copier = PartCopier(keepsCoordinator: hasCoordinator)
+        copier.copy(consensus!, to: twin.consensus!)
+        copier.copy(coordinator!, to: twin.coordinator!)
+        copier.copy(run!, to: twin.run!)
+        shards!.copy(to: twin.shards!)
+        if coordinatesTerm != nil { twin.run!.channels.lead() }
         precondition(owner.keyCount == 0, "names are references, which the twins would share")
         twin.owner.shardSeed = owner.shardSeed
         twin.owner.shards = owner.shards
@@ -63,36 +34,41 @@ extension NodeCore {
     }
 }
 
-/// A state machine whose fields are all values.
-private protocol Machine: AnyObject {}
+/// Copies the state of a node's parts into the corresponding parts of another node.
+private struct PartCopier {
+    let keepsCoordinator: Bool
+    var visited: Set<ObjectIdentifier> = []
 
-extension Machine {
-    /// Overwrites every field with that of `other`, the private ones too, which no test can name.
-    func takingFields(of other: Self) -> Self {
-        let (to, from) = (Unmanaged.passUnretained(self).toOpaque(), Unmanaged.passUnretained(other).toOpaque())
-        func copy<Field>(_: Field.Type, at offset: Int) {
+    /// Overwrites every field, the private ones too, which no test can name. It follows references to other parts,
+    /// except for those that `twin` copies itself.
+    mutating func copy(_ source: AnyObject, to target: AnyObject) {
+        guard visited.insert(ObjectIdentifier(source)).inserted else { return }
+        let (to, from) = (Unmanaged.passUnretained(target).toOpaque(), Unmanaged.passUnretained(source).toOpaque())
+        func assign<Field>(_: Field.Type, at offset: Int) {
             (to + offset).assumingMemoryBound(to: Field.self).pointee = from.load(
                 fromByteOffset: offset, as: Field.self)
         }
         // This is `.classType`, which the library declares as a variable, so that Swift 6 does not let it be read.
         let ofClass = _EachFieldOptions(rawValue: 1)
-        _forEachField(of: Self.self, options: ofClass) { _, offset, type, _ in
-            copy(type, at: offset)
+        _forEachField(of: Swift.type(of: source), options: ofClass) { name, offset, type, _ in
+            if type == OwnerCore.self || type == ShardSet.self || type == ChannelDesk.self { return true }
+            if source is ClusterLog, String(cString: name) == "phase" { return true }
+            if type == Coordinator?.self {
+                if !keepsCoordinator { (to + offset).assumingMemoryBound(to: Coordinator?.self).pointee = nil }
+            } else if type is AnyClass {
+                copy((from + offset).load(as: AnyObject.self), to: (to + offset).load(as: AnyObject.self))
+            } else {
+                assign(type, at: offset)
+            }
             return true
         }
-        return withExtendedLifetime(other) { self }
+        withExtendedLifetime((source, target)) {}
     }
 }
 
-extension Membership: Machine {}
-extension Consensus: Machine {}
-extension LeaseClient: Machine {}
-extension Coordinator: Machine {}
-
 extension ShardSet {
     /// The same for shards that are at rest: nothing is under way to or from a peer.
-    fileprivate func twin(generation: UInt64) -> ShardSet {
-        let twin = ShardSet(settings: settings, me: me, generation: generation)
+    fileprivate func copy(to twin: ShardSet) {
         for peer in peers {
             let copy = twin.peer(peer.node)
             (copy.generation, copy.stream, copy.received) = (peer.generation, peer.stream, peer.received)
@@ -110,7 +86,6 @@ extension ShardSet {
             }
         }
         (twin.retryAt, twin.repeatAt, twin.sweepAt, twin.digestAt) = (retryAt, repeatAt, sweepAt, digestAt)
-        return twin
     }
 }
 
@@ -129,5 +104,5 @@ extension NodeTwin {
     }
 
     /// The log has come to this state.
-    func become(_ state: ClusterState) { change { core, _ in core.state = state } }
+    func become(_ state: ClusterState) { change { core, _ in _ = core.log.install(state, now: 0) } }
 }

@@ -99,9 +99,8 @@ final class SmallCluster {
 
     /// A node as it stands now, as often as wanted.
     func twin(of name: String) -> NodeTwin {
-        let core = nodes[name]!.core.twin()
         // A single node needs no placement plans, which take longer than everything else.
-        if names.count == 1 { core.coordinator = nil }
+        let core = nodes[name]!.core.twin(hasCoordinator: names.count > 1)
         return NodeTwin(core, now: now)
     }
 

@@ -36,21 +36,12 @@ struct Handing: Sendable {
     private var unserved: [UInt16: Item] = [:]
     /// Whether the node is handing over all its shards.
     private(set) var isDraining = false
-    /// The node leaves for good: it stays until its copies are elsewhere, too.
-    private(set) var isFinal = false
     private(set) var isDone = false
-    /// The coordinator says that this node is no member any more.
-    private(set) var isRemoved = false
     private var lookAt: Int64 = .min
     /// When draining began.
     private(set) var drainsSince: Int64 = .max
     /// When draining is given up.
     private(set) var giveUpAt: Int64 = .max
-    /// A drain releases no shard until the coordinator knows of the drain or this time has passed.
-    private(set) var announceUntil: Int64 = .min
-
-    /// The shards with unfinished starts that are still here when the drain is over, and how long they are waited for.
-    var kept: (shards: [UInt16], until: Int64)?
 
     var nextDeadline: Int64? {
         let isIdle = wanted.isEmpty && count == 0 && (!isDraining || isDone)
@@ -101,13 +92,11 @@ struct Handing: Sendable {
         for (shard, item) in unserved where now >= item.until { noteServed(shard) }
     }
 
-    mutating func drain(isFinal: Bool, announceUntil: Int64, giveUpAt: Int64, now: Int64) {
+    mutating func drain(giveUpAt: Int64, now: Int64) {
         guard !isDraining else { return }
         wanted = [:]
         isDraining = true
         drainsSince = now
-        self.isFinal = isFinal
-        self.announceUntil = announceUntil
         self.giveUpAt = giveUpAt
     }
 
@@ -121,5 +110,4 @@ struct Handing: Sendable {
 
     mutating func finish() { isDone = true }
 
-    mutating func noteRemoved() { isRemoved = true }
 }

@@ -1,6 +1,4 @@
 import Consensus
-import Coordination
-import CoreTypes
 import Wire
 
 /// Decides whose consensus messages a node accepts. A follower at once appends and commits what the leader of a higher
@@ -72,37 +70,5 @@ struct LogSpeakers: Sendable {
         laterTermAt = laterTermAt.filter { now - $0.value < Self.laterTermMilliseconds }
         laterTermAt[node] = now
         return true
-    }
-}
-
-extension NodeCore {
-    /// Whether to accept a consensus message from this sender.
-    func hears(_ message: ConsensusMessage, from node: NodeID, now: Int64) -> Bool {
-        guard let consensus else { return false }
-        let (speaker, isRecovered) = (speaker(node), isRecovered)
-        return speakers.hears(message, from: speaker, consensus, isRecovered: isRecovered, now: now)
-    }
-
-    /// Whether a node could legitimately lead the coordinator's log.
-    func speaksForLog(_ node: NodeID, now: Int64) -> Bool {
-        guard let consensus else { return false }
-        return speakers.mayLead(speaker(node), consensus, now: now)
-    }
-
-    /// Whether to trust a peer's report on this node's data directory. With a single voter, any node that was not
-    /// removed is trusted, since only non-voters can check that voter.
-    func knowsDirectories(_ node: NodeID, now: Int64) -> Bool {
-        speaksForLog(node, now: now) || voters.count == 1 && state.members[node]?.isRemoved != true
-    }
-
-    private func speaker(_ node: NodeID) -> LogSpeakers.Speaker {
-        LogSpeakers.Speaker(node: node, name: knownName(of: node), isRemoved: state.members[node]?.isRemoved == true)
-    }
-
-    private var isRecovered: Bool { state.members[ShardEntry.lost] != nil }
-
-    /// Takes note of whether anybody leads.
-    func watchLeader(now: Int64) {
-        if consensus?.leader != nil { speakers.noteLeader(now: now) }
     }
 }

@@ -1,0 +1,181 @@
+import Activities
+import Codes
+import Consensus
+import Coordination
+import Delivery
+import Wire
+
+/// Channels: the coordinator makes and removes them, every node sends to them.
+final class ChannelService {
+    private let settings: NodeCoreSettings
+    private let owner: OwnerCore
+    private let log: ClusterLog
+    private let outbox: Outbox
+    private let bridge: OwnerBridge
+
+    private var desk: ChannelDesk
+    private var earlyEvents: EarlyEvents = EarlyEvents()
+    /// Whether this node is the coordinator.
+    private var isLeading: Bool = false
+
+    init(_ settings: NodeCoreSettings, _ owner: OwnerCore, _ log: ClusterLog, _ outbox: Outbox, _ bridge: OwnerBridge) {
+        self.settings = settings
+        self.owner = owner
+        self.log = log
+        self.outbox = outbox
+        self.bridge = bridge
+        desk = ChannelDesk(settings: settings.core)
+    }
+
+    var nextDeadline: Int64? { desk.nextDeadline }
+    var earlyEventsDeadline: Int64? { earlyEvents.nextDeadline }
+
+    // MARK: On the coordinator
+
+    func lead() {
+        isLeading = true
+        desk.lead(log.state.channels, appIndex: owner.appIndex)
+    }
+
+    func stepDown() {
+        isLeading = false
+        outbox.collect { desk.stepDown(into: &$0) }
+    }
+
+    /// Releases the effects that waited for these log entries.
+    func applied(upTo index: UInt64) { outbox.collect { desk.applied(upTo: index, into: &$0) } }
+
+    /// Starts the channel operations that are due.
+    func advance(now: Moment) {
+        resumeChannels()
+        desk.advance(now: now.bootMilliseconds, isLeading: isLeading)
+        carryOutChannels(now: now)
+    }
+
+    func channel(_ request: ChannelInput, now: Moment) {
+        guard isLeading, desk.handle(request, now: now) else {
+            if let origin = request.origin { outbox.emit(ChannelDesk.moved(origin)) }
+            return
+        }
+        carryOutChannels(now: now)
+    }
+
+    private func carryOutChannels(now: Moment) {
+        let wanted = desk.takeWanted()
+        for (position, effect) in wanted.enumerated() {
+            switch effect {
+            case .write(let key, let value):
+                guard propose([.channel(key: Array(key.nameBytes), value: value)], now: now) else {
+                    return pause(dropping: wanted[position...])
+                }
+            case .writeBoth(let key, let value, let formers):
+                let name = Array(key.nameBytes)
+                let rows: [ClusterCommand] = [
+                    .channel(key: FormerChannels.key(beside: name), value: formers), .channel(key: name, value: value),
+                ]
+                guard propose(rows, now: now) else {
+                    return pause(dropping: wanted[position...])
+                }
+            case .writeScope(let app, let row):
+                guard propose([.channel(key: ChannelScope.key(app: app), value: row)], now: now) else {
+                    return pause(dropping: wanted[position...])
+                }
+            case .manage(let intent, let app, let operation):
+                emitWhenApplied(.manage(intent: intent, app: app, operation))
+            case .answer(let origin, let reply):
+                emitWhenApplied(.reply(origin: origin, reply))
+            case .changed: break
+            case .notice(let notice): outbox.emit(.notice(notice))
+            }
+        }
+    }
+
+    private func pause(dropping rest: ArraySlice<ChannelCatalogue.Effect>) {
+        outbox.collect { desk.pause(untilApplied: log.consensus?.lastIndex ?? 0, dropping: rest, into: &$0) }
+    }
+
+    private func emitWhenApplied(_ effect: NodeEffect) {
+        outbox.collect { desk.after(effect, applied: log.stateIndex, into: &$0) }
+    }
+
+    /// Proposes channel rows to the log as one entry; false if the log rejects it.
+    private func propose(_ rows: [ClusterCommand], now: Moment) -> Bool {
+        let index = log.consensus?.propose(ClusterCommand.encode(rows), now: now.bootMilliseconds)
+        if let index { desk.proposed(index) }
+        return index != nil
+    }
+
+    /// Rebuilds the catalogue from the log after one of its rows was rejected.
+    private func resumeChannels() {
+        // The log rejects proposals during a leadership transfer, so a channel created now could not be recorded.
+        guard isLeading, log.consensus?.isTransferring != true, desk.resumes(applied: log.stateIndex) else {
+            return
+        }
+        desk.lead(log.state.channels, appIndex: owner.appIndex)
+    }
+
+    // MARK: On every node
+
+    /// Apps were added or changed.
+    func use(_ new: OwnerSettings) { desk.use(new) }
+
+    func showChannels(of apps: Set<String>, now: Moment) {
+        let names: [[UInt8]] = log.state.channels.keys.filter { name in
+            guard let key = Key(nameBytes: name) else { return false }
+            return apps.contains(key.app)
+        }
+        for name in names.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
+            showChannel(name, now: now)
+        }
+        guard !names.isEmpty, isLeading else { return }
+        // The catalogue has left these channels out and would make them a second time, so it reads the log again.
+        pause(dropping: [])
+    }
+
+    /// Passes a channel's state from the log to `OwnerCore`, followed by the events that waited for the channel.
+    func showChannel(_ row: [UInt8], now: Moment) {
+        let name = FormerChannels.name(besideKey: row) ?? row
+        guard let key = Key(nameBytes: name) else { return }
+        guard let app = owner.appIndex[key.app] else {
+            return owner.noteUnconfiguredChannel(key, exists: log.state.channels[name] != nil)
+        }
+        var entry = log.state.channels[name].flatMap { ChannelEntry(row: $0, app: app) }
+        let former = log.state.channels[FormerChannels.key(beside: name)].flatMap { FormerChannels(row: $0) }
+        entry?.alsoServed = former?.served ?? []
+        bridge.tellOwner(.channelChanged(key: key, entry), now: now)
+        if entry?.takesEvents == true, earlyEvents.nextDeadline != nil { serveEarlyEvents(now: now) }
+    }
+
+    // MARK: Events that come before their channel
+
+    /// Holds an event whose channel may yet appear in the log, or refuses it if too many wait. Returns false if the
+    /// request should be handled now. The coordinator never waits: it knows every channel whose creation was confirmed.
+    func waitsForChannel(_ request: OwnerInput, now: Moment) -> Bool {
+        guard !isLeading && lacksChannel(request) || earlyEvents.holdsUp(request),
+            let origin = owner.subject(of: request)?.origin
+        else { return false }
+        if !earlyEvents.add(request, now: now.bootMilliseconds) {
+            let fault = Fault(.overloaded, "too many events are waiting for their channels to be created")
+            let pause = settings.core.overloadRetryMilliseconds
+            outbox.emit(.reply(origin: origin, .refused(fault, retryMilliseconds: pause)))
+        }
+        return true
+    }
+
+    /// Answers events whose channel has not come.
+    func answerOverdue(now: Moment) {
+        guard let deadline = earlyEvents.nextDeadline, deadline <= now.bootMilliseconds else { return }
+        serveEarlyEvents(now: now)
+    }
+
+    private func serveEarlyEvents(now: Moment) {
+        for event in earlyEvents.takeDue(now: now.bootMilliseconds, lacksChannel: lacksChannel) {
+            bridge.tellOwner(event, now: now)
+        }
+    }
+
+    private func lacksChannel(_ request: OwnerInput) -> Bool {
+        guard let key = request.firstKey, key.kind == .channel else { return false }
+        return !owner.hasChannel(key)
+    }
+}

@@ -1,0 +1,189 @@
+import CoreTypes
+import Delivery
+import Membership
+import Wire
+
+/// Owns the node's stored identity. It runs the `DirectoryCheck`, which keeps a node from running on an old copy of
+/// its data directory, and then marks the directory regularly.
+final class DataDirectory {
+    private let settings: NodeCoreSettings
+    private let membership: Membership
+    private let log: ClusterLog
+    private let outbox: Outbox
+    private let peers: PeerSender
+    private let trust: PeerTrust
+    private let backup: BackupRestore
+
+    private(set) var identity: NodeIdentity
+    /// Whether the data directory is the newest that the cluster has seen of this node.
+    private var check: DirectoryCheck = DirectoryCheck()
+    /// The batch that marks the directory with this run's generation.
+    private var keptBatch: UInt64 = 0
+    /// When the directory is marked next, in milliseconds since boot, and the mark that is on its way to disk.
+    private(set) var markAt: Int64 = .max
+    private var marked: (batch: UInt64, mark: UInt32)?
+    /// The highest generation above its own by which peers have addressed this node; 0 if none.
+    private(set) var laterRun: UInt64 = 0
+    /// The run has ended and ignores all input: its directory is an old copy, or a later run superseded it.
+    private(set) var isOver: Bool = false
+
+    init(
+        _ settings: NodeCoreSettings, _ membership: Membership, _ log: ClusterLog, _ outbox: Outbox,
+        _ peers: PeerSender, _ trust: PeerTrust, _ backup: BackupRestore, identity: NodeIdentity
+    ) {
+        self.settings = settings
+        self.membership = membership
+        self.log = log
+        self.outbox = outbox
+        self.peers = peers
+        self.trust = trust
+        self.backup = backup
+        self.identity = identity
+    }
+
+    private var me: NodeID { identity.id }
+    var nextCheckDeadline: Int64? { check.nextDeadline }
+
+    var isConfirmed: Bool { check.isDone }
+
+    /// Whether the node takes part in the cluster: its data directory is confirmed, its run is not over, and it can
+    /// decode the cluster state and agrees with it.
+    var takesPart: Bool { isConfirmed && !isOver && !log.isLeftBehind && !log.isContradicted }
+
+    /// Whether the node is kept out because its directory belongs to another history, or to another process.
+    var isKeptWaiting: Bool { log.isContradicted || !isConfirmed && identity.kept.generation == 0 }
+
+    /// False until the directory's mark of this run is durable (`keepDirectory`).
+    var mayAskForLease: Bool { log.charter != nil && outbox.disk.durableBatch >= keptBatch }
+
+    /// The nodes that do not join because they know a newer data directory of this node than the one it is using.
+    func witnessesOfOldDirectory(now: Moment) -> [NodeID] { check.witnesses(now: now.bootMilliseconds) }
+
+    /// Ends the run with the effect that tells the shell how to restart.
+    func endRun(_ effect: NodeEffect) {
+        isOver = true
+        outbox.emit(effect)
+    }
+
+    /// Stores a generation above which the next run must start.
+    func store(laterRun generation: UInt64) {
+        laterRun = generation
+        writeIdentity()
+    }
+
+    func peerChanged(to state: MemberState, now: Int64) {
+        // Copies of the directory from before a member went away must be recognisable; `watchDirectory` says why.
+        if state == .dead || state == .left, check.isDone, markAt != .max { markAt = now }
+        if state == .alive { check.hurry() }
+    }
+
+    /// Starts the check once the charter is known, from disk or from a peer. A directory of an earlier run is checked
+    /// in both cases, because a copy made before the node joined has the same node ID.
+    func beginDirectoryCheck(among voters: VoterSet, now: Int64) {
+        if identity.kept.generation != identity.generation {
+            check = DirectoryCheck(
+                kept: identity.kept, isRestored: settings.isRestored, voters: voters, me: me, now: now)
+        }
+        if check.isDone { keepDirectory(now: now) }
+    }
+
+    /// Asks peers about the directory until the check is done, and then marks the directory every minute.
+    func watchDirectory(now: Moment) {
+        guard outbox.disk.durableBatch > 0 else { return }
+        let boot = now.bootMilliseconds
+        guard check.isDone else {
+            if check.beginRound(now: boot) { askAboutDirectory() }
+            if check.isDone { keepDirectory(now: boot) }
+            return
+        }
+        if let marked, outbox.disk.durableBatch >= marked.batch {
+            self.marked = nil
+            membership.describe({ $0.mark = marked.mark }, now: now)
+        }
+        guard boot >= markAt else { return }
+        // While a voter is away, an old copy of this directory and that voter's would make a majority that lacks
+        // acknowledged states. So the directory is marked when it goes, and then often.
+        let isVoterAway = log.voters.contains { membership.row($0)?.state != .alive }
+        markAt = boot + (isVoterAway ? min(settings.markMilliseconds, 5_000) : settings.markMilliseconds)
+        identity.mark()
+        writeIdentity()
+        marked = (outbox.disk.openBatch, identity.kept.counter)
+    }
+
+    /// From now on, and after every restart, this directory counts as an old copy. Only a recovery undoes that.
+    func distrustDirectory() {
+        check.distrust()
+        guard identity.kept.generation != 0 else { return }
+        identity.distrust()
+        writeIdentity()
+    }
+
+    /// Answers a starting node with its mark from the local log, or with `diverged` if it is a witness.
+    func answerDirectory(_ node: NodeID, now: Moment) {
+        guard witnessesOfOldDirectory(now: now).contains(node) else { return tellDirectory(of: node) }
+        peers.send(.coordination(.directoryKnown(Incarnation(generation: 0), .diverged)), to: node)
+    }
+
+    /// Handles a peer's report of this node's mark. With an old directory the node could vote twice, break promises and
+    /// count as a replica of rows that it lacks, so the run ends and the node restarts with an empty directory.
+    func hearOfDirectory(_ known: Incarnation, _ standing: DirectoryStanding, from node: NodeID, now: Moment) -> Verdict
+    {
+        guard !check.isDone else {
+            let run = identity.generation
+            guard membership.row(node) != nil else { return .carryOn }
+            check.hearLate(known, standing, from: node, generation: run, now: now.bootMilliseconds)
+            return .carryOn
+        }
+        guard trust.knowsDirectories(node, now: now.bootMilliseconds) else {
+            outbox.counters.unheard += 1
+            return .carryOn
+        }
+        // Store the distrust: the peers forget the divergence when they restart, and this node's rows must never be
+        // merged with theirs.
+        if standing == .diverged { distrustDirectory() }
+        let living = log.voters.filter { $0 != me && membership.row($0)?.state == .alive }
+        let mayDecide = check.collect(standing, from: node, living: living, now: now.bootMilliseconds)
+        guard mayDecide || check.isOutdated(by: known, standing) else { return .carryOn }
+        let isOld = check.hear(known, standing, from: node)
+        if isOld, settings.mutant == .oldDirectoryTrusted { check = DirectoryCheck() }
+        if check.isDone {
+            backup.spareWhatIsNewer(than: (living + [node]).compactMap { membership.row($0)?.member })
+            keepDirectory(now: now.bootMilliseconds)
+            return .carryOn
+        }
+        return isOld ? .outdated : .carryOn
+    }
+
+    /// What a peer's report means for this run.
+    enum Verdict { case carryOn, outdated }
+
+    private func askAboutDirectory() {
+        for row in membership.rows where row.member.id != me && row.state == .alive {
+            // Send the peer its own mark unasked: it may be running on an old directory and have stopped asking.
+            tellDirectory(of: row.member.id)
+            peers.send(.coordination(.directoryAsked), to: row.member.id)
+        }
+    }
+
+    /// Marks the directory with this run's generation. No lease is requested until that is durable; otherwise the log
+    /// could record a newer run than the directory does.
+    private func keepDirectory(now: Int64) {
+        identity.keep()
+        writeIdentity()
+        keptBatch = outbox.disk.openBatch
+        markAt = now + settings.markMilliseconds
+    }
+
+    private func tellDirectory(of node: NodeID) {
+        let mark = max(log.appliedMark(of: node), log.laterMark(of: node))
+        peers.send(.coordination(.directoryKnown(mark, standing)), to: node)
+    }
+
+    private var standing: DirectoryStanding {
+        settings.isRestored ? .restored : isConfirmed ? .confirmed : .unconfirmed
+    }
+
+    private func writeIdentity() {
+        outbox.write([identity.write(generation: max(identity.generation, laterRun))])
+    }
+}

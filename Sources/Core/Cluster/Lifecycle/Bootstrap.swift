@@ -1,0 +1,142 @@
+import Activities
+import Consensus
+import Coordination
+import CoreTypes
+import Delivery
+import Membership
+import Randomness
+import Wire
+
+/// Makes the node a member of a cluster: the stored one, one whose charter a peer sends, or a new one.
+final class Bootstrap {
+    private let settings: NodeCoreSettings
+    private let description: NodeDescription
+    private let me: NodeID
+    private let owner: OwnerCore
+    private let membership: Membership
+    private let log: ClusterLog
+    private let outbox: Outbox
+    private let peers: PeerSender
+    private let trust: PeerTrust
+    private let directory: DataDirectory
+    private let leadership: Leadership
+
+    private var random: SplitMix64
+    /// Random bytes for the cluster's ID and shard seed, in case this node bootstraps it.
+    private var seedBytes: [UInt8] = []
+    /// Which clusters the nodes that were heard of belong to.
+    private var clusterOf: [NodeID: NodeID] = [:]
+
+    init(
+        _ settings: NodeCoreSettings, _ description: NodeDescription, _ me: NodeID, _ owner: OwnerCore,
+        _ membership: Membership, _ log: ClusterLog, _ outbox: Outbox, _ peers: PeerSender, _ trust: PeerTrust,
+        _ directory: DataDirectory, _ leadership: Leadership, random: SplitMix64
+    ) {
+        self.settings = settings
+        self.description = description
+        self.me = me
+        self.owner = owner
+        self.membership = membership
+        self.log = log
+        self.outbox = outbox
+        self.peers = peers
+        self.trust = trust
+        self.directory = directory
+        self.leadership = leadership
+        self.random = random
+    }
+
+    /// Rejoins the stored cluster. Without one, a sole voter that has no seeds creates a cluster at once.
+    func start(charter: Charter?, stored: StoredLog, randomBytes: [UInt8], now: Moment) {
+        if let charter {
+            begin(charter, stored, now: now)
+        } else if settings.voters == [description.name], settings.seeds.isEmpty {
+            charterCluster([Charter.Voter(id: me, name: description.name)], randomBytes, now: now)
+        } else {
+            seedBytes = randomBytes
+        }
+    }
+
+    /// Creates the cluster if this node is the first configured voter, all voters are alive, and no live node already
+    /// belongs to a cluster.
+    ///
+    /// A sole voter may have lost its disk while the cluster survives on other nodes, and has no other voter to ask. It
+    /// therefore waits until every seed has reported that it belongs to no cluster.
+    func tryBootstrap(now: Moment) {
+        guard log.charter == nil, settings.voters.first == description.name, outbox.disk.durableBatch > 0, !meetsCluster
+        else {
+            return
+        }
+        if settings.voters.count == 1 {
+            guard settings.seeds.allSatisfy({ newcomer(named: $0.name) != nil }) else { return }
+        }
+        let voters = settings.voters.compactMap { name in
+            newcomer(named: name).map { Charter.Voter(id: $0, name: name) }
+        }
+        guard voters.count == settings.voters.count else { return }
+        charterCluster(voters, seedBytes, now: now)
+    }
+
+    func noteCluster(of header: MeshHeader) {
+        guard clusterOf[header.sender] != nil || clusterOf.count < settings.membership.membersMax else { return }
+        clusterOf[header.sender] = header.cluster
+    }
+
+    /// Sends the charter to a node that is configured with this cluster's name but has not joined yet.
+    func greet(_ header: MeshHeader, now: Moment) {
+        guard let charter = log.charter, header.cluster == .none, membership.row(header.sender) != nil else { return }
+        // The cluster may have been given another name since it was made.
+        let known = Charter(
+            cluster: charter.cluster, name: settings.clusterName, shardSeed: charter.shardSeed, voters: charter.voters)
+        peers.send(.coordination(.charter(known)), to: header.sender)
+    }
+
+    /// Joins the cluster of this charter. Only wiping the data directory undoes that.
+    func adopt(_ charter: Charter, now: Moment) {
+        guard log.charter == nil else { return }
+        outbox.write([StoreWrite(kind: .charter, key: [], value: charter.encoded())])
+        begin(charter, StoredLog(), now: now)
+    }
+
+    /// Whether a live node already belongs to a cluster of this name. That node will send its charter shortly.
+    private var meetsCluster: Bool {
+        membership.rows.contains { row in
+            row.state == .alive && clusterOf[row.member.id].map { $0 != NodeID.none } ?? false
+        }
+    }
+
+    /// The only living node of that name, when it belongs to no cluster.
+    private func newcomer(named name: String) -> NodeID? {
+        let found = membership.rows.filter { $0.member.name == name && $0.state == .alive }
+        guard found.count == 1, let node = found.first?.member.id else { return nil }
+        return node == me || clusterOf[node] == NodeID.none ? node : nil
+    }
+
+    private func charterCluster(_ voters: [Charter.Voter], _ randomBytes: [UInt8], now: Moment) {
+        guard randomBytes.count >= 48, let cluster = NodeID(bytes: randomBytes[16..<32]) else { return }
+        var seed: [UInt64] = []
+        guard Coder.decode(Array(randomBytes[32..<48]), { seed = [$0.read(), $0.read()] }) else { return }
+        let charter = Charter(
+            cluster: cluster, name: settings.clusterName, shardSeed: seed, voters: voters)
+        outbox.emit(.clusterNotice(.chartered(cluster: cluster, voters: voters.count)))
+        adopt(charter, now: now)
+    }
+
+    private func begin(_ charter: Charter, _ stored: StoredLog, now: Moment) {
+        membership.setCluster(charter.cluster)
+        owner.setShardSeed((charter.shardSeed[0], charter.shardSeed[1]))
+        let consensus = Consensus(
+            settings: settings.consensus, me: me, voters: VoterSet(voters: charter.voters.map(\.id)),
+            stored: stored, random: random.next(), now: now.bootMilliseconds)
+        if settings.isRestored { consensus.beginAgain() }
+        consensus.start()
+        log.join(charter, consensus: consensus)
+        let voters = settings.voters.isEmpty ? charter.voters.map(\.name) : settings.voters
+        trust.begin(voters: voters, now: now.bootMilliseconds)
+        var coordination = settings.coordinator
+        coordination.voters = settings.voters
+        leadership.join(
+            Coordinator(settings: coordination, me: me, shardSeed: (charter.shardSeed[0], charter.shardSeed[1])))
+        directory.beginDirectoryCheck(among: consensus.voters, now: now.bootMilliseconds)
+    }
+}

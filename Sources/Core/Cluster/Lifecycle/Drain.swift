@@ -1,0 +1,140 @@
+import Activities
+import Consensus
+import Coordination
+import CoreTypes
+import Delivery
+import Membership
+import Wire
+
+/// Drains a node before it stops: announces the drain, waits for `Handoff` to move the shards, and leaves the cluster.
+final class Drain {
+    private let settings: NodeCoreSettings
+    private let me: NodeID
+    private let owner: OwnerCore
+    private let membership: Membership
+    private let log: ClusterLog
+    private let outbox: Outbox
+    private let removal: Removal
+    private let lease: LeaseKeeper
+    private let bridge: OwnerBridge
+    private let leadership: Leadership
+    private let handoff: Handoff
+    private let loop: EffectLoop
+
+    /// Times are in milliseconds since boot.
+    private struct Plan {
+        /// The node leaves for good: it stays until its copies are elsewhere, too.
+        let isFinal: Bool
+        /// A drain releases no shard until the coordinator knows of the drain or this time has passed.
+        let announceUntil: Int64
+        let giveUpAt: Int64
+    }
+
+    /// Nil until a drain begins.
+    private var plan: Plan?
+    /// The shards with unfinished starts that are still here when the drain is over, and how long they are waited for.
+    private var kept: (shards: [UInt16], until: Int64)?
+    private var isDone: Bool = false
+
+    init(
+        _ settings: NodeCoreSettings, _ me: NodeID, _ owner: OwnerCore, _ membership: Membership, _ log: ClusterLog,
+        _ outbox: Outbox, _ removal: Removal, _ lease: LeaseKeeper, _ bridge: OwnerBridge, _ leadership: Leadership,
+        _ handoff: Handoff, _ loop: EffectLoop
+    ) {
+        self.settings = settings
+        self.me = me
+        self.owner = owner
+        self.membership = membership
+        self.log = log
+        self.outbox = outbox
+        self.removal = removal
+        self.lease = lease
+        self.bridge = bridge
+        self.leadership = leadership
+        self.handoff = handoff
+        self.loop = loop
+    }
+
+    func beginDrain(isFinal: Bool, now: Moment) {
+        if plan == nil {
+            let boot = now.bootMilliseconds
+            let giveUpAt = boot + (isFinal ? settings.leaveMilliseconds : 10 * settings.drainMilliseconds)
+            plan = Plan(isFinal: isFinal, announceUntil: boot + settings.drainMilliseconds, giveUpAt: giveUpAt)
+            handoff.beginDrain(giveUpAt: giveUpAt, now: boot)
+            removal.noteDrain()
+        }
+        owner.prepareToStop()
+        lease.hurry()
+        membership.describe({ $0.drain(forGood: isFinal) }, now: now)
+    }
+
+    /// Returns whether shards may be released in this round. Ends a drain if no other node can take over.
+    func beginRound(now: Moment) -> Bool {
+        guard let plan else { return true }
+        guard hasSomeoneElse else {
+            endDrain(now: now)
+            return false
+        }
+        return isKnownToDrain || now.bootMilliseconds >= plan.announceUntil
+    }
+
+    /// Ends a drain when it is complete, times out, or no other node can take over.
+    func endRound(now: Moment) {
+        guard let plan else { return }
+        let hasMore = log.state.placement.entries.contains {
+            $0.owner == me && (plan.isFinal || handoff.hasSuccessor($0))
+        }
+        let hasHanded = !hasMore && handoff.shardsInTransit == 0 && !(plan.isFinal && holdsCopies)
+        if hasHanded, plan.isFinal { resign(now: now) }
+        let isOut = hasHanded && (!plan.isFinal || removal.hasLeft)
+        let isOver = isOut || now.bootMilliseconds >= plan.giveUpAt || !hasSomeoneElse
+        if isOver { endDrain(now: now) }
+    }
+
+    /// Transfers leadership, because a node that leaves for good must be removed by another coordinator. Repeated calls
+    /// during the transfer have no effect.
+    private func resign(now: Moment) {
+        guard leadership.coordinatesTerm != nil else { return }
+        log.consensus?.transfer(to: nil, now: now.bootMilliseconds)
+        loop.settle(now: now)
+    }
+
+    /// Whether anybody is there who could take over.
+    private var hasSomeoneElse: Bool {
+        log.state.present.contains { $0.member.id != me && membership.row($0.member.id)?.state == .alive }
+    }
+
+    /// Whether this node is still a replica or former replica of any shard.
+    private var holdsCopies: Bool {
+        guard log.state.members[me]?.isRemoved == false else { return false }
+        return log.state.placement.entries.contains { $0.replicas.contains(me) || $0.former.contains(me) }
+    }
+
+    /// Whether the log shows that this node takes no more shards.
+    private var isKnownToDrain: Bool {
+        log.state.members[me].map { $0.member.isDraining || !$0.takesShards } ?? false
+    }
+
+    /// Pauses the shards that nobody has taken over and whose starts APNs has put off, so that the next run sends those
+    /// starts. Returns whether that is done or has taken too long.
+    private func putStartsBack(now: Moment) -> Bool {
+        let kept = self.kept ?? (owner.shardsWithStarts, now.bootMilliseconds + settings.drainMilliseconds)
+        if self.kept == nil {
+            self.kept = kept
+            for shard in kept.shards { owner.pause(shard) }
+            bridge.translateOwner(now: now)
+        }
+        return kept.shards.allSatisfy { handoff.hasWaited(for: $0, until: kept.until, now: now) || handoff.isQuiet($0) }
+    }
+
+    private func endDrain(now: Moment) {
+        guard !isDone, putStartsBack(now: now) else { return }
+        isDone = true
+        handoff.endDrain()
+        log.consensus?.transfer(to: nil, now: now.bootMilliseconds)
+        loop.settle(now: now)
+        membership.leave(now: now)
+        loop.settle(now: now)
+        outbox.emit(.drained)
+    }
+}

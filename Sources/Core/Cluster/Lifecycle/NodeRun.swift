@@ -1,0 +1,90 @@
+import Activities
+import Delivery
+import Membership
+import Randomness
+import Replication
+import Wire
+
+/// Builds and starts the parts of one run of a node. Each part refers only to parts that are built before it.
+final class NodeRun {
+    let inputs: InputDispatcher
+    let turns: TurnScheduler
+    let router: RequestRouter
+
+    // The parts that `NodeCore` reads to report the node's status.
+    let membership: Membership
+    let shards: ShardSet
+    let trust: PeerTrust
+    let removal: Removal
+    let lease: LeaseKeeper
+    let directory: DataDirectory
+    let twins: TwinDetector
+    let links: LinkProber
+    let health: HealthMonitor
+    let channels: ChannelService
+    let leadership: Leadership
+    let handoff: Handoff
+    let loader: ShardLoader
+    let failover: Failover
+
+    init(
+        settings: NodeCoreSettings, description: NodeDescription, identity: NodeIdentity, store: StoreLoader,
+        owner: OwnerCore, log: ClusterLog, outbox: Outbox, seed: UInt64, randomBytes: [UInt8], now: Moment
+    ) {
+        let (me, generation) = (identity.id, identity.generation)
+        var random = SplitMix64(seed: seed)
+        shards = ShardSet(settings: settings.shards, me: me, generation: generation, loaded: store.takeShards())
+        outbox.write([identity.write] + shards.finishRestore())
+        membership = Membership(
+            settings: settings.membership, clusterName: settings.clusterName, me: description.member(identity),
+            seeds: settings.seeds, random: random.next())
+        let peers = PeerSender(me, membership, log, outbox)
+        trust = PeerTrust(membership, log)
+        removal = Removal(outbox)
+        let backup = BackupRestore(owner, isRestored: settings.isRestored, now: now.bootMilliseconds)
+        lease = LeaseKeeper(
+            settings, me, membership, log, outbox, peers, removal, backup, random: random.next(), now: now)
+        directory = DataDirectory(settings, membership, log, outbox, peers, trust, backup, identity: identity)
+        twins = TwinDetector(settings, membership, log, outbox, directory, lease)
+        links = LinkProber(settings, me, membership, shards, log, outbox, peers, lease, now: now.bootMilliseconds)
+        let bridge = OwnerBridge(settings, owner, shards, log, outbox, peers)
+        health = HealthMonitor(settings, membership, shards, log, outbox, lease, links, bridge)
+        channels = ChannelService(settings, owner, log, outbox, bridge)
+        leadership = Leadership(me, membership, shards, log, outbox, peers, lease, health, channels)
+        handoff = Handoff(settings, me, owner, membership, shards, log, lease, health, bridge)
+        loader = ShardLoader(settings, owner, shards, log)
+        router = RequestRouter(me, owner, membership, shards, log, trust, removal, lease, leadership, handoff, loader)
+        let intake = RequestIntake(owner, removal, bridge, channels, loader, router)
+        failover = Failover(settings, owner, membership, shards, log, outbox, peers, lease, bridge, loader, intake)
+        let applier = LogApplier(
+            me, owner, membership, shards, log, outbox, peers, lease, links, channels, leadership, handoff, failover)
+        let gossip = MembershipEffects(me, membership, shards, outbox, removal, directory, twins, links)
+        let replicas = ReplicationEffects(owner, shards, log, outbox, peers, bridge, loader, failover)
+        let coordination = CoordinationReceiver(
+            settings, owner, membership, shards, log, outbox, trust, lease, bridge, channels, leadership, handoff)
+        let loop = EffectLoop(
+            me, generation, membership, shards, log, peers, leadership, applier, gossip, replicas, coordination)
+        let drain = Drain(
+            settings, me, owner, membership, log, outbox, removal, lease, bridge, leadership, handoff, loop)
+        let bootstrap = Bootstrap(
+            settings, description, me, owner, membership, log, outbox, peers, trust, directory, leadership,
+            random: random)
+        let control = ControlReceiver(
+            settings, me, generation, membership, log, outbox, trust, lease, directory, twins, coordination, loop,
+            bootstrap)
+        let replication = ReplicationReceiver(me, generation, shards, log, outbox, trust, directory, links)
+        inputs = InputDispatcher(
+            owner, lease, bridge, health, channels, leadership, intake, loop, drain, control, replication)
+        let timers = NodeTimers(
+            membership, shards, log, outbox, trust, lease, directory, links, health, channels, leadership, handoff,
+            loop, bootstrap)
+        turns = TurnScheduler(
+            owner, shards, outbox, peers, lease, links, bridge, health, channels, handoff, failover, applier, loop,
+            drain, timers)
+        // The registry's owner sends only changes, so the stored copy is loaded first.
+        loader.observeRegistry()
+        bridge.alignBatches()
+        bootstrap.start(charter: store.charter, stored: store.log, randomBytes: randomBytes, now: now)
+        loop.settle(now: now)
+    }
+}

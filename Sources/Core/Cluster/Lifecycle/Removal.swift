@@ -1,0 +1,27 @@
+import CoreTypes
+
+/// Tracks whether the cluster has removed this node, and whether the node expected that.
+final class Removal {
+    private let outbox: Outbox
+
+    /// The cluster has removed this node for good, which it learns from others: its own log may end before that.
+    private(set) var isRemoved: Bool = false
+    /// The node was removed, during a drain or otherwise.
+    private(set) var hasLeft: Bool = false
+    private var isDraining: Bool = false
+
+    init(_ outbox: Outbox) {
+        self.outbox = outbox
+    }
+
+    func noteDrain() { isDraining = true }
+
+    /// Records that the cluster has removed this node. Logs it once, unless the node is draining and about to stop
+    /// anyway.
+    func noteOwnRemoval() {
+        hasLeft = true
+        guard !isRemoved, !isDraining else { return }
+        isRemoved = true
+        outbox.emit(.clusterNotice(.removed))
+    }
+}

@@ -1,0 +1,63 @@
+import Codes
+import Consensus
+import CoreTypes
+import Delivery
+import Replication
+import Wire
+
+/// Decodes the stored rows at startup, and decides whether the node may start with them.
+final class StoreLoader {
+    private(set) var charter: Charter?
+    private(set) var log: StoredLog = StoredLog()
+    /// One fault for each corrupt row that was skipped.
+    private(set) var faults: [Fault] = []
+    private var identity: NodeIdentity?
+    private var shards: LoadedShards = LoadedShards()
+    /// Why this program must not start with the data directory.
+    private var obstacle: Fault?
+
+    /// Takes one stored row; any order.
+    func restore(kind: UInt8, key: [UInt8], value: [UInt8]) {
+        guard let known = StoredKind(rawValue: kind) else {
+            obstacle = StoredLayout.unknown("kind \(kind)")
+            return
+        }
+        let isRead = restore(known, key, value)
+        obstacle = obstacle ?? StoredLayout.obstacle(known, key: key, value: value, isRead: isRead)
+        if !isRead { faults.append(Fault(.rowUnreadable, "kind \(kind)")) }
+    }
+
+    /// The identity of the new run, or why the node must not start.
+    func nextIdentity(randomBytes: [UInt8], now: Moment) -> Result<NodeIdentity, Fault> {
+        if let obstacle { return .failure(obstacle) }
+        if var identity {
+            identity.startRun(wallMilliseconds: now.wallMilliseconds)
+            return .success(identity)
+        }
+        guard let new = NodeIdentity(randomBytes: randomBytes[...], wallMilliseconds: now.wallMilliseconds) else {
+            return .failure(Fault(.noRandomness, "too few random bytes"))
+        }
+        return .success(new)
+    }
+
+    /// Moves the shards' rows out, so that changing them does not copy them.
+    func takeShards() -> LoadedShards {
+        defer { shards = LoadedShards() }
+        return shards
+    }
+
+    /// Returns whether the row could be read.
+    private func restore(_ kind: StoredKind, _ key: [UInt8], _ value: [UInt8]) -> Bool {
+        switch kind {
+        case .node:
+            identity = NodeIdentity(row: value)
+            return identity != nil
+        case .charter:
+            charter = try? Charter.decode(value).get()
+            return charter != nil
+        case .consensus, .logEntry, .logSnapshot:
+            return log.restore(kind: kind, key: key, value: value)
+        default: return shards.restore(kind: kind, key: key, value: value)
+        }
+    }
+}

@@ -1,0 +1,121 @@
+import Consensus
+import Coordination
+import Delivery
+import Wire
+
+/// This node's replica of the consensus log, and the cluster state built from it. It is empty until the node joins.
+final class ClusterLog {
+    private enum Phase {
+        case joining
+        case member(Joined)
+    }
+
+    /// A class, so that reading one field does not copy the charter.
+    private final class Joined {
+        let charter: Charter
+        let consensus: Consensus
+
+        init(charter: Charter, consensus: Consensus) {
+            self.charter = charter
+            self.consensus = consensus
+        }
+    }
+
+    private let entriesKept: Int
+    private var phase: Phase = .joining
+    /// What the log has built so far: members, placement, channels.
+    private(set) var state: ClusterState = ClusterState()
+    /// A coordinator with newer software sent a snapshot or an entry that this version cannot decode.
+    private(set) var isLeftBehind: Bool = false
+    /// When this node's recovered log was replaced by that of another recovered node, in milliseconds since boot.
+    private(set) var gaveWayAt: Int64?
+
+    init(entriesKept: Int) {
+        self.entriesKept = entriesKept
+    }
+
+    private var joined: Joined? { if case .member(let joined) = phase { joined } else { nil } }
+    var charter: Charter? { joined?.charter }
+    var consensus: Consensus? { joined?.consensus }
+
+    /// The members that vote.
+    var voters: [NodeID] { consensus?.voters.voters ?? [] }
+
+    /// The last entry of the coordinator's log that is applied here.
+    var stateIndex: UInt64 { consensus?.applied ?? 0 }
+
+    /// The coordinator, as far as this node knows.
+    var coordinatorID: NodeID? { isContradicted ? nil : consensus?.leader }
+
+    /// Whether a coordinator lacks entries that this node holds as committed. The others have then gone on from old
+    /// copies of their directories. This node's rows must not be mixed with theirs, and may be the only good ones, so
+    /// it stays out for the rest of its run and an operator chooses.
+    var isContradicted: Bool { consensus?.isContradicted == true }
+
+    /// Whether the log counts a node among the members.
+    func isPresent(_ node: NodeID) -> Bool { state.members[node]?.isRemoved == false }
+
+    /// Whether this node leads, and is certain that no other does. Without that it reads no requests for leases.
+    func hasQuorum(now: Moment) -> Bool { consensus?.hasQuorum(now: now.bootMilliseconds) ?? false }
+
+    /// The shard of a key; nil while the node belongs to no cluster.
+    func shard(of key: Key) -> UInt16? {
+        guard let seed = joined?.charter.shardSeed, seed.count == 2 else { return nil }
+        return Wire.shard(of: key, seed: (seed[0], seed[1]))
+    }
+
+    // MARK: Changes
+
+    func join(_ charter: Charter, consensus: Consensus) {
+        phase = .member(Joined(charter: charter, consensus: consensus))
+    }
+
+    /// Applies the commands of a committed entry.
+    func apply(_ payload: [UInt8]) -> [ClusterChange] { state.apply(payload) }
+
+    /// Replaces the state with a snapshot. Returns true if that replaces this node's recovered log with another.
+    func install(_ snapshot: ClusterState, now: Int64) -> Bool {
+        let givesWay = snapshot.wasRecovered(besides: state)
+        state = snapshot
+        if givesWay { gaveWayAt = now }
+        return givesWay
+    }
+
+    /// Records that an entry or snapshot needs newer software.
+    func noteUnreadable() { isLeftBehind = true }
+
+    /// Takes a snapshot when the log is long. `consensus.applied` also counts entries that are still queued as
+    /// effects; waiting for the last of them makes one snapshot instead of one for each.
+    func compactLog(upTo index: UInt64) {
+        guard let consensus, index == consensus.applied, consensus.logEntries > entriesKept
+        else { return }
+        consensus.compact(upTo: index, state: state.encode())
+    }
+
+    // MARK: Directory marks
+
+    func appliedMark(of node: NodeID) -> Incarnation {
+        state.members[node]?.mark ?? Incarnation(generation: 0)
+    }
+
+    /// A node's newest mark in the entries that are not applied yet. Uncommitted entries count too, because a node
+    /// announces a mark only once it is durable in its directory.
+    func laterMark(of node: NodeID) -> Incarnation {
+        var newest = Incarnation(generation: 0)
+        guard let consensus else { return newest }
+        var index = consensus.applied + 1
+        while let entry = consensus.log.entry(at: index) {
+            index += 1
+            guard entry.kind == .command else { continue }
+            for command in ClusterCommand.decode(entry.payload) ?? [] {
+                switch command {
+                case .enrol(let member) where member.id == node, .describe(let member) where member.id == node:
+                    newest = max(newest, member.directoryMark)
+                case .generation(node, let generation): newest = max(newest, Incarnation(generation: generation))
+                default: break
+                }
+            }
+        }
+        return newest
+    }
+}

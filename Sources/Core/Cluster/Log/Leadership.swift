@@ -1,0 +1,155 @@
+import Activities
+import Codes
+import Consensus
+import Coordination
+import CoreTypes
+import Delivery
+import Membership
+import Replication
+import Wire
+
+/// Runs the `Coordinator` while this node leads the log, and passes it operators' commands.
+final class Leadership {
+    private let me: NodeID
+    private let membership: Membership
+    private let shards: ShardSet
+    private let log: ClusterLog
+    private let outbox: Outbox
+    private let peers: PeerSender
+    private let lease: LeaseKeeper
+    private let health: HealthMonitor
+    private let channels: ChannelService
+
+    /// How often a coordinator that cannot serve looks whether another voter should lead, in milliseconds.
+    private static let resignMilliseconds: Int64 = 1_000
+    /// Nil until the node belongs to a cluster.
+    private(set) var coordinator: Coordinator?
+    private(set) var coordinatesTerm: UInt64?
+    private var knownCoordinator: NodeID?
+    /// When a coordinator that cannot serve looks next whether another voter should lead.
+    private var resignAt: Int64 = .min
+
+    init(
+        _ me: NodeID, _ membership: Membership, _ shards: ShardSet, _ log: ClusterLog, _ outbox: Outbox,
+        _ peers: PeerSender, _ lease: LeaseKeeper, _ health: HealthMonitor, _ channels: ChannelService
+    ) {
+        self.me = me
+        self.membership = membership
+        self.shards = shards
+        self.log = log
+        self.outbox = outbox
+        self.peers = peers
+        self.lease = lease
+        self.health = health
+        self.channels = channels
+    }
+
+    func join(_ coordinator: Coordinator) { self.coordinator = coordinator }
+
+    /// Starts or stops coordinating when leadership changes. A leader coordinates once it has applied an entry of its
+    /// own term, because only then is its state known to be current.
+    func watchRole(now: Moment) {
+        guard let consensus = log.consensus else { return }
+        if consensus.leader != knownCoordinator {
+            knownCoordinator = consensus.leader
+            let name = consensus.leader.flatMap {
+                log.state.members[$0]?.member.name ?? membership.row($0)?.member.name
+            }
+            outbox.emit(.clusterNotice(.coordinator(name: name, term: consensus.term)))
+            shards.reportAll()
+            coordinator?.know(coordinator: consensus.leader)
+            lease.know(coordinator: consensus.leader, now: now.bootMilliseconds)
+        }
+        let term = consensus.isEstablished && !log.isLeftBehind ? consensus.term : nil
+        guard term != coordinatesTerm else { return }
+        if coordinatesTerm != nil {
+            coordinator?.end()
+            channels.stepDown()
+        }
+        coordinatesTerm = term
+        guard let term else { return }
+        coordinator?.begin(term: term, formerLease: lease.longestLease(now: now.bootMilliseconds), now: now)
+        // Ask for a lease again at once. This node's request at the election came too early, and the coordinator needs
+        // this node's clock to decide between two others that disagree.
+        lease.know(coordinator: me, now: now.bootMilliseconds)
+        lease.hurry()
+        channels.lead()
+    }
+
+    func coordinate(now: Moment) {
+        guard coordinatesTerm != nil else { return }
+        resignIfHindered(now: now)
+        guard coordinator?.nextDeadline ?? .max <= now.bootMilliseconds, let consensus = log.consensus,
+            let charter = log.charter
+        else { return }
+        coordinator?.tick(
+            state: log.state, view: membership.rows, voters: consensus.voters, charter: charter,
+            hasQuorum: consensus.hasQuorum(now: now.bootMilliseconds), now: now)
+    }
+
+    /// Transfers leadership from a hindered coordinator to a healthy voter, once its own shards have moved away. A
+    /// coordinator needs APNs to manage channels, and one with a sick disk depends on the other voters' copies of the
+    /// log.
+    private func resignIfHindered(now: Moment) {
+        guard health.isHindered, now.bootMilliseconds >= resignAt, let consensus = log.consensus else { return }
+        resignAt = now.bootMilliseconds + Self.resignMilliseconds
+        guard !log.state.placement.entries.contains(where: { $0.owner == me }) else { return }
+        let heir = consensus.voters.voters.first { voter in
+            guard voter != me, let row = membership.row(voter) else { return false }
+            return row.state == .alive && !row.member.isDraining && !row.member.isHindered
+        }
+        guard let heir else { return }
+        consensus.transfer(to: heir, now: now.bootMilliseconds)
+    }
+
+    func settleCoordinator(now: Moment) {
+        for effect in coordinator?.takeEffects() ?? [] {
+            switch effect {
+            case .propose(let commands):
+                _ = log.consensus?.propose(
+                    ClusterCommand.encode(commands), now: now.bootMilliseconds)
+            case .changeVoters(let voters):
+                _ = log.consensus?.changeVoters(voters, now: now.bootMilliseconds)
+            case .send(let message, let node): peers.send(.coordination(message), to: node)
+            case .notice(let notice): outbox.emit(.clusterNotice(notice))
+            }
+        }
+    }
+
+    // MARK: Operators
+
+    /// The shards that nobody can serve at the moment; empty on a node that does not coordinate.
+    func stuckShards(now: Moment) -> [StuckShard] {
+        guard coordinatesTerm != nil, let coordinator else { return [] }
+        return coordinator.stuckShards(state: log.state, view: membership.rows, now: now)
+    }
+
+    /// The voters that are joining, leaving or not alive; empty on a node that does not coordinate.
+    func unsettledVoters(now: Moment) -> [NodeID] {
+        guard coordinatesTerm != nil, let coordinator, let consensus = log.consensus, let charter = log.charter else {
+            return []
+        }
+        return coordinator.unsettledVoters(
+            state: log.state, view: membership.rows, voters: consensus.voters, charter: charter, now: now)
+    }
+
+    func acceptLoss(of shards: Set<UInt16>?, for origin: UInt64, now: Moment) {
+        guard coordinatesTerm != nil else { return outbox.emit(ChannelDesk.moved(origin)) }
+        let stuck =
+            coordinator?.acceptLoss(of: shards, state: log.state, view: membership.rows, now: now) ?? []
+        outbox.emit(.reply(origin: origin, .lossAccepted(stuck)))
+        if !stuck.isEmpty { outbox.emit(.clusterNotice(.lossAccepted(shards: stuck.map(\.shard)))) }
+    }
+
+    func remove(named name: String, acceptsLoss: Bool, for origin: UInt64, now: Moment) {
+        guard coordinatesTerm != nil else { return outbox.emit(ChannelDesk.moved(origin)) }
+        let fault = coordinator?.remove(
+            named: name, acceptsLoss: acceptsLoss, state: log.state, view: membership.rows, now: now)
+        if let fault {
+            return outbox.emit(
+                .reply(origin: origin, .refused(fault, retryMilliseconds: fault.code.retryable ? 1000 : nil)))
+        }
+        outbox.emit(.reply(origin: origin, .memberRemoved(name: name)))
+        outbox.emit(.clusterNotice(.memberRemoved(name: name)))
+    }
+}

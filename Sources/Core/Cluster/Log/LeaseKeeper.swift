@@ -1,0 +1,137 @@
+import Consensus
+import Coordination
+import CoreTypes
+import Delivery
+import Membership
+import Wire
+
+/// Renews the lease that lets this node send, and gives it up when the wall clock jumps.
+final class LeaseKeeper {
+    private let settings: NodeCoreSettings
+    private let me: NodeID
+    private let membership: Membership
+    private let log: ClusterLog
+    private let outbox: Outbox
+    private let peers: PeerSender
+    private let removal: Removal
+    private let backup: BackupRestore
+
+    private let client: LeaseClient
+    private(set) var clock: NodeClock
+    private(set) var hadLease: Bool = false
+    private var announcedLease: SendingLease = SendingLease(untilBootMilliseconds: .min)
+
+    init(
+        _ settings: NodeCoreSettings, _ me: NodeID, _ membership: Membership, _ log: ClusterLog, _ outbox: Outbox,
+        _ peers: PeerSender, _ removal: Removal, _ backup: BackupRestore, random: UInt64, now: Moment
+    ) {
+        self.settings = settings
+        self.me = me
+        self.membership = membership
+        self.log = log
+        self.outbox = outbox
+        self.peers = peers
+        self.removal = removal
+        self.backup = backup
+        client = LeaseClient(settings: settings.lease, random: random)
+        clock = NodeClock(isCareless: settings.mutant == .clockStepIgnored)
+        _ = clock.read(now)
+    }
+
+    var nextDeadline: Int64 { client.nextDeadline }
+
+    /// When this node's lease ends, in milliseconds since boot; a past time when there is none. A lease from the
+    /// coordinator of another history is none, because that has given the shards to others.
+    var leaseUntil: Int64 { log.isContradicted ? .min : client.until }
+
+    /// Whether versions may be given and records may go to lanes.
+    func maySend(now: Moment) -> Bool { sendingLease.isHeld(at: now) }
+
+    /// Looks at the clocks before anything is done, and returns the moment with the right time. A node whose wall clock
+    /// was set has no lease until the coordinator has seen the new time.
+    func look(at now: Moment) -> Moment {
+        switch clock.read(now) {
+        case .none: break
+        case .moved(let milliseconds): if milliseconds > 0 { client.shorten(byMilliseconds: milliseconds) }
+        case .stepped(let milliseconds):
+            client.startAnew()
+            if milliseconds > 0 { log.consensus?.doubtQuorum(now: now.bootMilliseconds) }
+            outbox.counters.clockSteps += 1
+            outbox.emit(.clusterNotice(.clockStepped(milliseconds: milliseconds)))
+        }
+        return clock.corrected(now)
+    }
+
+    /// Makes the next request due at once.
+    func hurry() { client.hurry() }
+
+    func know(coordinator: NodeID?, now: Int64) { client.know(coordinator: coordinator, now: now) }
+
+    func longestLease(now: Int64) -> Int64 { client.longestLease(now: now) }
+
+    func end() { client.end() }
+
+    /// Handles a response to a lease request. Returns true if it is from a new term.
+    func handle(_ message: CoordinationMessage, from node: NodeID, now: Int64) -> Bool {
+        let term = client.term
+        client.handle(message, from: node, now: now)
+        carryOutLease()
+        return client.term != term
+    }
+
+    /// Sends a lease request. Call it when `nextDeadline` has passed.
+    func askForLease(now: Moment) {
+        guard let consensus = log.consensus else { return }
+        let voters = whoMayCoordinate(consensus)
+        client.tick(
+            me: membership.me, voters: voters, wallMilliseconds: clock.uncorrected(now).wallMilliseconds,
+            isProven: clock.isProven, now: now.bootMilliseconds)
+        carryOutLease()
+    }
+
+    /// Tells the sending loops how long they may send. Returns true if the node has just gained its lease.
+    func announce(now: Moment) -> Bool {
+        client.applied(upTo: log.stateIndex)
+        carryOutLease()
+        let isHeld = sendingLease.isHeld(at: now)
+        if sendingLease != announcedLease {
+            announcedLease = sendingLease
+            outbox.emit(.lease(sendingLease))
+        }
+        guard isHeld != hadLease else { return false }
+        hadLease = isHeld
+        outbox.emit(.clusterNotice(.lease(isHeld: isHeld)))
+        return isHeld
+    }
+
+    private var sendingLease: SendingLease {
+        let until = settings.mutant == .sendWithoutLease ? Int64.max : leaseUntil
+        return SendingLease(untilBootMilliseconds: until, clockMilliseconds: clock.right)
+    }
+
+    /// The nodes to ask when looking for the coordinator: normally the voters. A non-voter that knows no live voter
+    /// asks all live members, as when it joins a cluster whose first voters were all replaced.
+    private func whoMayCoordinate(_ consensus: Consensus) -> [NodeID] {
+        let voters = consensus.voters.voters
+        guard !voters.contains(me) else { return voters }
+        func lives(_ row: MemberRow?) -> Bool { row?.state == .alive || row?.state == .suspect }
+        guard !voters.contains(where: { lives(membership.row($0)) }) else { return voters }
+        return membership.rows.filter { $0.member.id != me && lives($0) }.map(\.member.id)
+    }
+
+    private func carryOutLease() {
+        for effect in client.takeEffects() {
+            switch effect {
+            case .send(let message, let node): peers.send(.coordination(message), to: node)
+            case .refused(.removed): removal.noteOwnRemoval()
+            case .refused(.clockOff): clock.disprove()
+            case .renewed:
+                if let step = clock.prove() {
+                    outbox.emit(.clusterNotice(.clockAccepted(milliseconds: step.milliseconds)))
+                }
+                backup.dateRestoredStart(clockMilliseconds: clock.right)
+            case .refused: break
+            }
+        }
+    }
+}

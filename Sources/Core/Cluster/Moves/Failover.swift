@@ -1,0 +1,119 @@
+import Activities
+import Coordination
+import CoreTypes
+import Delivery
+import Membership
+import Replication
+import Wire
+
+/// Puts the shards that this node has taken over into service, and reports that to their former owners.
+final class Failover {
+    private let settings: NodeCoreSettings
+    private let owner: OwnerCore
+    private let membership: Membership
+    private let shards: ShardSet
+    private let log: ClusterLog
+    private let outbox: Outbox
+    private let peers: PeerSender
+    private let lease: LeaseKeeper
+    private let bridge: OwnerBridge
+    private let loader: ShardLoader
+    private let intake: RequestIntake
+
+    /// A summary of the contents of all shards taken over since the start.
+    private(set) var adopted: RecoverySummary = RecoverySummary()
+    /// Shards given to the owner since the last notice of that, and how long the slowest took.
+    private var takingOver: (shards: Int, milliseconds: Int64) = (0, 0)
+    /// Shards that are being taken over, and from whom.
+    private var taken: [UInt16: NodeID] = [:]
+    /// When shards were given to this node, for the notice.
+    private var placedAt: [UInt16: Int64] = [:]
+
+    init(
+        _ settings: NodeCoreSettings, _ owner: OwnerCore, _ membership: Membership, _ shards: ShardSet,
+        _ log: ClusterLog, _ outbox: Outbox, _ peers: PeerSender, _ lease: LeaseKeeper, _ bridge: OwnerBridge,
+        _ loader: ShardLoader, _ intake: RequestIntake
+    ) {
+        self.settings = settings
+        self.owner = owner
+        self.membership = membership
+        self.shards = shards
+        self.log = log
+        self.outbox = outbox
+        self.peers = peers
+        self.lease = lease
+        self.bridge = bridge
+        self.loader = loader
+        self.intake = intake
+    }
+
+    /// Whether the next turn has rows to load.
+    var hasWork: Bool { !loader.activated.isEmpty && mayAdopt || loader.isReading }
+
+    /// Whether shards may be given to the owner. Adopting decides for good what is due and what comes from a backup, so
+    /// it waits until the coordinator has accepted the node's clock. The mutant could write nothing if it waited too.
+    private var mayAdopt: Bool { lease.clock.isProven || settings.shards.mutant == .countReusedAfterRestart }
+
+    /// The log has given this node a shard. `former` is its last owner, if that was another node.
+    func notePlaced(_ shard: UInt16, from former: NodeID?, now: Int64) {
+        if let former { taken[shard] = former }
+        placedAt[shard] = now
+    }
+
+    /// The shard has stayed in service across a change of epoch, so nothing is loaded.
+    func noteRenewed(_ shard: UInt16) { placedAt[shard] = nil }
+
+    /// Gives shards whose take-over is done to the owner: as many in one turn as take some ten milliseconds, so that
+    /// pings are answered meanwhile.
+    func adoptActivated(now: Moment) {
+        loader.readRegistry()
+        loader.readAudience()
+        guard !loader.activated.isEmpty, mayAdopt else { return }
+        var adoptions: [Adoption] = []
+        var formers: [NodeID: [Progress.ShardEpoch]] = [:]
+        var waiting: [OwnerInput] = []
+        var rowCount = 0
+        while rowCount + waiting.count < settings.adoptedRowsPerTurn, let step = loader.nextStep() {
+            if let request = step.request { waiting.append(request) }
+            for shard in step.shards where shards.isActive(shard) {
+                guard let rows = loader.takeRows(of: shard, now: now) else {
+                    rowCount += settings.adoptedRowsPerTurn
+                    continue
+                }
+                rowCount += rows.count
+                let epoch = log.state.placement[shard].epoch
+                let former = taken.removeValue(forKey: shard)
+                if let former { formers[former, default: []].append(Progress.ShardEpoch(shard: shard, epoch: epoch)) }
+                adoptions.append(
+                    Adoption(
+                        shard: shard, epoch: epoch, copies: log.state.placement[shard].copiesNeeded, rows: rows,
+                        isReassertion: former != nil, isPartial: log.state.placement[shard].isAfterLoss))
+                shards.noteAdopted(shard)
+                if let since = placedAt.removeValue(forKey: shard) {
+                    takingOver.milliseconds = max(takingOver.milliseconds, now.bootMilliseconds - since)
+                }
+            }
+        }
+        if !adoptions.isEmpty {
+            outbox.counters.takeOvers += UInt64(adoptions.count)
+            takingOver.shards += adoptions.count
+            let summary = owner.adopt(adoptions, now: now)
+            adopted.add(summary)
+            outbox.counters.alertsCutShort += UInt64(summary.quieted)
+            bridge.translateOwner(now: now)
+            tellFormerOwners(formers)
+        }
+        for request in waiting { intake.resume(request, now: now) }
+        guard loader.activated.isEmpty, takingOver.shards > 0 else { return }
+        outbox.emit(.clusterNotice(.tookOver(shards: takingOver.shards, milliseconds: takingOver.milliseconds)))
+        takingOver = (0, 0)
+    }
+
+    /// Tells former owners which shards are served now. They pace their hand-overs by these confirmations.
+    private func tellFormerOwners(_ formers: [NodeID: [Progress.ShardEpoch]]) {
+        for (node, shards) in formers.sorted(by: { $0.key < $1.key })
+        where membership.row(node)?.state == .alive {
+            peers.send(.coordination(.served(shards)), to: node)
+        }
+    }
+}

@@ -1,0 +1,169 @@
+import Activities
+import Coordination
+import CoreTypes
+import Delivery
+import Membership
+import Replication
+import Wire
+
+/// Hands shards over to other nodes, at the coordinator's request or during a drain.
+final class Handoff {
+    private let settings: NodeCoreSettings
+    private let me: NodeID
+    private let owner: OwnerCore
+    private let membership: Membership
+    private let shards: ShardSet
+    private let log: ClusterLog
+    private let lease: LeaseKeeper
+    private let health: HealthMonitor
+    private let bridge: OwnerBridge
+
+    private var handing: Handing = Handing()
+
+    init(
+        _ settings: NodeCoreSettings, _ me: NodeID, _ owner: OwnerCore, _ membership: Membership, _ shards: ShardSet,
+        _ log: ClusterLog, _ lease: LeaseKeeper, _ health: HealthMonitor, _ bridge: OwnerBridge
+    ) {
+        self.settings = settings
+        self.me = me
+        self.owner = owner
+        self.membership = membership
+        self.shards = shards
+        self.log = log
+        self.lease = lease
+        self.health = health
+        self.bridge = bridge
+    }
+
+    var nextDeadline: Int64? { handing.nextDeadline }
+    var shardsInTransit: Int { handing.count }
+    var namesInTransit: Int { handing.names }
+
+    /// Whether the shard is paused for its handoff.
+    func contains(_ shard: UInt16) -> Bool { handing.contains(shard) }
+
+    func cancel(_ shard: UInt16) { handing.forget(shard) }
+
+    /// Hands off every shard from now on, without limits shortly before `giveUpAt`.
+    func beginDrain(giveUpAt: Int64, now: Int64) { handing.drain(giveUpAt: giveUpAt, now: now) }
+
+    func endDrain() { handing.finish() }
+
+    /// Queues the shards that the coordinator wants released, if this node owns them at the given epochs. A draining
+    /// node ignores the request, since it releases all its shards anyway.
+    func hand(_ items: [Progress.ShardEpoch], now: Moment) {
+        guard !handing.isDraining else { return }
+        for item in items where isMine(item) { handing.want(item.shard, epoch: item.epoch, now: now.bootMilliseconds) }
+    }
+
+    /// Handles a new owner's confirmation that it serves shards that this node handed over.
+    func hearServed(_ items: [Progress.ShardEpoch], now: Moment) {
+        for item in items where item.epoch >= log.state.placement[item.shard].epoch {
+            if log.state.placement[item.shard].owner != me {
+                handing.moveOn(item.shard, now: now.bootMilliseconds)
+            }
+            handing.noteServed(item.shard)
+        }
+    }
+
+    /// Begins the next round of handoffs if one is due, and returns whether it did.
+    func beginRound(now: Int64) -> Bool { handing.beginLook(now: now) }
+
+    /// Pauses more shards and releases the quiet ones. Returns those, to be reported to the coordinator.
+    func releaseQuietShards(now: Moment) -> [Progress.ShardEpoch] {
+        beginHanding(now: now)
+        var released: [Progress.ShardEpoch] = []
+        for (shard, item) in handing.shards.sorted(by: { $0.key < $1.key }) {
+            guard log.state.placement[shard].owner == me else {
+                handing.moveOn(shard, now: now.bootMilliseconds)
+                continue
+            }
+            guard mayGo(shard, item, now: now) else { continue }
+            // Release a shard that is still being taken over too, or it would become active later.
+            released.append(Progress.ShardEpoch(shard: shard, epoch: log.state.placement[shard].epoch))
+        }
+        if !released.isEmpty { shards.release(released.map(\.shard)) }
+        return released
+    }
+
+    /// Whether the shard can be let go without losing anything. The writes of a renewal are not in its table yet.
+    func isQuiet(_ shard: UInt16) -> Bool { owner.isQuiet(shard) && !shards.isRenewing(shard) }
+
+    /// Whether a paused shard's time is up. A node that cannot serve grants no more time for recalled records.
+    func hasWaited(for shard: UInt16, until: Int64, now: Moment) -> Bool {
+        let overdue = now.bootMilliseconds - until
+        return overdue >= 0
+            && (overdue >= settings.recallMilliseconds || health.isHindered || !owner.awaitsRecalled(in: shard))
+    }
+
+    /// Whether a live replica that is not draining can take the shard. Without this check, nodes that all drain at once
+    /// would pass it back and forth until they time out.
+    func hasSuccessor(_ entry: ShardEntry) -> Bool {
+        entry.replicas.contains { node in
+            guard node != me, let row = membership.row(node) else { return false }
+            return row.state == .alive && !row.member.isDraining
+        }
+    }
+
+    private func isMine(_ item: Progress.ShardEpoch) -> Bool {
+        log.state.placement[item.shard].owner == me && log.state.placement[item.shard].epoch == item.epoch
+    }
+
+    /// Whether a paused shard is let go now. Its alerts are passed on at the last moment, because a recall holds up the
+    /// phones that this node could still reach.
+    private func mayGo(_ shard: UInt16, _ item: Handing.Item, now: Moment) -> Bool {
+        let isQuiet = isQuiet(shard)
+        guard isQuiet || now.bootMilliseconds >= item.until else { return false }
+        if item.passesOnUntil == nil {
+            let passesOn = !health.isHindered && owner.passOnAlerts(of: shard)
+            handing.notePassingOn(shard, until: passesOn ? now.bootMilliseconds + settings.passOnMilliseconds : .min)
+            if passesOn {
+                bridge.translateOwner(now: now)
+                return false
+            }
+        }
+        return isQuiet
+            || now.bootMilliseconds >= item.passesOnUntil ?? .min && hasWaited(for: shard, until: item.until, now: now)
+    }
+
+    /// Starts handing over as many shards as the limits allow.
+    private func beginHanding(now: Moment) {
+        guard handing.isDraining else {
+            for (shard, request) in handing.wanted.sorted(by: { $0.key < $1.key }) {
+                guard hasRoom(now: now) else { return }
+                guard !lingers(shard, since: request.since, now: now) else { continue }
+                handing.removeRequest(shard)
+                if isMine(Progress.ShardEpoch(shard: shard, epoch: request.epoch)) { begin(shard, now: now) }
+            }
+            return
+        }
+        for shard in 0...Shard.registry where log.state.placement[shard].owner == me && !handing.contains(shard) {
+            guard hasRoom(now: now) else { return }
+            guard hasSuccessor(log.state.placement[shard]), !lingers(shard, since: handing.drainsSince, now: now)
+            else { continue }
+            begin(shard, now: now)
+        }
+    }
+
+    /// Whether a shard waits for a better moment. Unlike a wait after its pause, this keeps no name from being served.
+    private func lingers(_ shard: UInt16, since: Int64, now: Moment) -> Bool {
+        now.bootMilliseconds - since < settings.lingerMilliseconds && !health.isHindered && lease.maySend(now: now)
+            && owner.isSendingFragile(in: shard)
+    }
+
+    /// The limits do not apply to a hindered node, whose shards are not being served anyway, nor to the last seconds of
+    /// a drain: a shard that is left over is not served until the lease lapses.
+    private func hasRoom(now: Moment) -> Bool {
+        health.isHindered || shardsInTransit < settings.handedShardsMax && namesInTransit < settings.handedNamesMax
+            || now.bootMilliseconds >= handing.giveUpAt - settings.drainMilliseconds - settings.recallMilliseconds
+    }
+
+    /// Pauses a shard for its hand-over. A node that is cut off from APNs has no answers to wait for, only the
+    /// records that its lanes give back.
+    private func begin(_ shard: UInt16, now: Moment) {
+        let awaitsRecalled = owner.pause(shard)
+        bridge.translateOwner(now: now)
+        let patience = health.reachWatch.isCutOff && !awaitsRecalled ? 0 : settings.drainMilliseconds
+        handing.add(shard, names: owner.nameCount(of: shard), until: now.bootMilliseconds + patience)
+    }
+}

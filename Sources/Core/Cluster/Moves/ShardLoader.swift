@@ -1,0 +1,140 @@
+import Activities
+import Coordination
+import CoreTypes
+import Delivery
+import Replication
+import Wire
+
+/// The rows of the registry between its take-over and its adoption. Nothing writes to it in that time.
+struct RegistryRows {
+    var unread: [RowContent]
+    /// Rows that `OwnerCore` could not use. The adoption reports them.
+    var refused: [RowContent] = []
+}
+
+/// The rows of a shard with a large audience, between its take-over and its adoption.
+struct AudienceRows {
+    /// Rows of update tokens that `OwnerCore` has not seen yet.
+    var unread: [RowContent]
+    /// The rows that are left for the adoption.
+    var rest: [RowContent]
+}
+
+/// Queues the shards that `OwnerCore` has yet to load, and reads the large ones ahead over many turns.
+///
+/// The registry is one shard with the tokens of all devices, and all tokens of an activity lie in one shard. Reading a
+/// million in one turn would cost each owner in turn the lease. Requests for such a shard are told to retry meanwhile,
+/// and starts go by the tokens that were known before.
+final class ShardLoader {
+    private let settings: NodeCoreSettings
+    private let owner: OwnerCore
+    private let shards: ShardSet
+    private let log: ClusterLog
+
+    /// Shards whose take-over is done, not yet given to the owner.
+    private(set) var activated: ShardQueue = ShardQueue()
+    private var registryRows: RegistryRows?
+    private var audienceRows: [UInt16: AudienceRows] = [:]
+
+    init(_ settings: NodeCoreSettings, _ owner: OwnerCore, _ shards: ShardSet, _ log: ClusterLog) {
+        self.settings = settings
+        self.owner = owner
+        self.shards = shards
+        self.log = log
+    }
+
+    /// Whether rows are left to be read ahead.
+    var isReading: Bool { isReadingRegistry || nextAudience != nil }
+
+    func isReadingAudience(of shard: UInt16) -> Bool { !audienceRows.isEmpty && audienceRows[shard] != nil }
+
+    /// Whether the shard is active here, but not served until its rows have been read ahead.
+    func isReadingAhead(_ shard: UInt16) -> Bool {
+        shard == Shard.registry ? isReadingRegistry : isReadingAudience(of: shard)
+    }
+
+    func activate(_ shard: UInt16) {
+        if shard == Shard.registry { beginReadingRegistry() } else { activated.add(shard) }
+    }
+
+    func deactivate(_ shard: UInt16) {
+        if shard == Shard.registry { stopReadingRegistry() } else { stopReadingAudience(of: shard) }
+    }
+
+    /// Holds a request until its shards are loaded, which then go first.
+    func hold(_ request: OwnerInput, for shards: [UInt16]) { activated.hold(request, for: shards) }
+
+    func nextStep() -> ShardQueue.Step? { activated.next() }
+
+    /// The rows to adopt a shard with; nil if it has too many tokens for one turn, whose reading then begins.
+    func takeRows(of shard: UInt16, now: Moment) -> [RowContent]? {
+        guard shard != Shard.registry else { return takeRegistryRows() }
+        if let read = audienceRows.removeValue(forKey: shard) { return read.rest }
+        let (rows, token) = (rows(of: shard), StoredKind.token.rawValue)
+        guard rows.count(where: { $0.kind == token }) > settings.adoptedTokensPerTurn else { return rows }
+        audienceRows[shard] = AudienceRows(
+            unread: rows.filter { $0.kind == token }, rest: rows.filter { $0.kind != token })
+        let entry = log.state.placement[shard]
+        owner.beginAdopting(Adoption(shard: shard, epoch: entry.epoch, copies: entry.copiesNeeded, rows: []), now: now)
+        return nil
+    }
+
+    private func rows(of shard: UInt16) -> [RowContent] { shards.rows(of: shard).map(\.content) }
+
+    // MARK: Audiences
+
+    /// Reads one turn's tokens.
+    func readAudience() {
+        guard let shard = nextAudience, var rows = audienceRows.removeValue(forKey: shard) else { return }
+        let piece = min(settings.adoptedTokensPerTurn, rows.unread.count)
+        rows.rest += owner.readAhead(tokens: rows.unread.suffix(piece), of: shard)
+        rows.unread.removeLast(piece)
+        audienceRows[shard] = rows
+        if rows.unread.isEmpty { activated.add(shard) }
+    }
+
+    /// The shard whose tokens are read next.
+    private var nextAudience: UInt16? {
+        audienceRows.isEmpty ? nil : audienceRows.filter { !$1.unread.isEmpty }.keys.min()
+    }
+
+    private func stopReadingAudience(of shard: UInt16) {
+        if audienceRows.removeValue(forKey: shard) != nil { activated.remove(shard) }
+    }
+
+    // MARK: The registry
+
+    /// Gives `OwnerCore` the whole local copy of the registry to look up tokens in, at the start.
+    func observeRegistry() {
+        owner.observe(
+            registry: rows(of: Shard.registry), isWhole: true)
+    }
+
+    /// Reads one turn's rows.
+    func readRegistry() {
+        guard isReadingRegistry, var rows = registryRows.take() else { return }
+        rows.refused += owner.readAhead(registry: rows.unread.suffix(settings.adoptedRowsPerTurn))
+        rows.unread.removeLast(settings.adoptedRowsPerTurn)
+        registryRows = rows
+        if !isReadingRegistry { activated.add(Shard.registry) }
+    }
+
+    private func beginReadingRegistry() {
+        let rows = rows(of: Shard.registry)
+        owner.beginReadingAhead(rowCount: rows.count)
+        registryRows = RegistryRows(unread: rows)
+        if !isReadingRegistry { activated.add(Shard.registry) }
+    }
+
+    private func stopReadingRegistry() {
+        registryRows = nil
+        owner.beginReadingAhead(rowCount: 0)
+        activated.remove(Shard.registry)
+    }
+
+    /// Whether more of its rows are unread than the adoption takes in its one turn. It is not served meanwhile.
+    private var isReadingRegistry: Bool { registryRows?.unread.count ?? 0 > settings.adoptedRowsPerTurn }
+
+    /// The rows that are left for the adoption.
+    private func takeRegistryRows() -> [RowContent] { registryRows.take().map { $0.unread + $0.refused } ?? [] }
+}

@@ -1,0 +1,95 @@
+import Consensus
+import CoreTypes
+import Delivery
+import Membership
+import Wire
+
+/// Validates messages on the control plane and dispatches them to the parts of the core.
+final class ControlReceiver {
+    private let settings: NodeCoreSettings
+    private let me: NodeID
+    private let generation: UInt64
+    private let membership: Membership
+    private let log: ClusterLog
+    private let outbox: Outbox
+    private let trust: PeerTrust
+    private let lease: LeaseKeeper
+    private let directory: DataDirectory
+    private let twins: TwinDetector
+    private let coordination: CoordinationReceiver
+    private let loop: EffectLoop
+    private let bootstrap: Bootstrap
+
+    init(
+        _ settings: NodeCoreSettings, _ me: NodeID, _ generation: UInt64, _ membership: Membership, _ log: ClusterLog,
+        _ outbox: Outbox, _ trust: PeerTrust, _ lease: LeaseKeeper, _ directory: DataDirectory, _ twins: TwinDetector,
+        _ coordination: CoordinationReceiver, _ loop: EffectLoop, _ bootstrap: Bootstrap
+    ) {
+        self.settings = settings
+        self.me = me
+        self.generation = generation
+        self.membership = membership
+        self.log = log
+        self.outbox = outbox
+        self.trust = trust
+        self.lease = lease
+        self.directory = directory
+        self.twins = twins
+        self.coordination = coordination
+        self.loop = loop
+        self.bootstrap = bootstrap
+    }
+
+    func receive(_ message: ControlMessage, _ header: MeshHeader, now: Moment) {
+        guard header.sender != me else { return }
+        guard header.target == .none || header.target == me else { return outbox.counters.misaddressed += 1 }
+        guard header.generation <= Incarnation.generationMax else { return outbox.counters.leaps += 1 }
+        if header.target == me, header.targetGeneration != 0, header.targetGeneration != generation {
+            outbox.counters.misaddressed += 1
+            twins.noteLaterRun(header.targetGeneration, now: now)
+            membership.wronglyAddressed(message, header)
+            return
+        }
+        bootstrap.noteCluster(of: header)
+        if case .membership(let message) = message {
+            guard isBelieved(message, header, now: now) else { return outbox.counters.unheard += 1 }
+            membership.handle(message, header, now: lease.clock.uncorrected(now))
+            bootstrap.greet(header, now: now)
+            return
+        }
+        if case .coordination(.charter(let charter)) = message, log.charter == nil {
+            guard charter.name == settings.clusterName, charter.cluster == header.cluster else { return }
+            bootstrap.adopt(charter, now: now)
+            return outbox.emit(.clusterNotice(.joined(cluster: charter.cluster)))
+        }
+        guard let charter = log.charter, header.cluster == charter.cluster, !trust.isOutdated(header) else {
+            return outbox.counters.misaddressed += 1
+        }
+        switch message {
+        case .membership: break
+        case .consensus where !directory.takesPart: break
+        case .consensus(let message):
+            guard log.consensus?.canBe(message, wallMilliseconds: now.wallMilliseconds) != false else {
+                return outbox.counters.leaps += 1
+            }
+            guard trust.hears(message, from: header.sender, now: now.bootMilliseconds) else {
+                return outbox.counters.unheard += 1
+            }
+            log.consensus?.handle(message, from: header.sender, now: now.bootMilliseconds)
+        case .coordination(.directoryAsked): directory.answerDirectory(header.sender, now: now)
+        case .coordination(.directoryKnown(let mark, let standing)):
+            guard directory.hearOfDirectory(mark, standing, from: header.sender, now: now) == .outdated else { return }
+            membership.leave(now: now)
+            loop.settle(now: now)
+            directory.endRun(.directoryIsOld)
+        case .coordination(let message): coordination.hear(message, header, now: now)
+        }
+    }
+
+    /// Two refusals take a node out of service or cost it its data directory, so not every node's key may send them.
+    private func isBelieved(_ message: MembershipMessage, _ header: MeshHeader, now: Moment) -> Bool {
+        guard case .refused(let reason, _) = message, let charter = log.charter else { return true }
+        guard reason == .removed || reason == .running && !directory.isConfirmed else { return true }
+        return header.cluster == charter.cluster && trust.knowsDirectories(header.sender, now: now.bootMilliseconds)
+    }
+}

@@ -1,0 +1,116 @@
+import Activities
+import Consensus
+import Coordination
+import Delivery
+import Membership
+import Replication
+import Wire
+
+/// Handles messages about leases, placement, channels and tokens, from peers and from this node itself.
+final class CoordinationReceiver {
+    private let settings: NodeCoreSettings
+    private let owner: OwnerCore
+    private let membership: Membership
+    private let shards: ShardSet
+    private let log: ClusterLog
+    private let outbox: Outbox
+    private let trust: PeerTrust
+    private let lease: LeaseKeeper
+    private let bridge: OwnerBridge
+    private let channels: ChannelService
+    private let leadership: Leadership
+    private let handoff: Handoff
+
+    init(
+        _ settings: NodeCoreSettings, _ owner: OwnerCore, _ membership: Membership, _ shards: ShardSet,
+        _ log: ClusterLog, _ outbox: Outbox, _ trust: PeerTrust, _ lease: LeaseKeeper, _ bridge: OwnerBridge,
+        _ channels: ChannelService, _ leadership: Leadership, _ handoff: Handoff
+    ) {
+        self.settings = settings
+        self.owner = owner
+        self.membership = membership
+        self.shards = shards
+        self.log = log
+        self.outbox = outbox
+        self.trust = trust
+        self.lease = lease
+        self.bridge = bridge
+        self.channels = channels
+        self.leadership = leadership
+        self.handoff = handoff
+    }
+
+    func hear(_ message: CoordinationMessage, _ header: MeshHeader, now: Moment) {
+        switch message {
+        // `ControlReceiver` handles these, which only peers send.
+        case .charter, .directoryAsked, .directoryKnown: break
+        case .leaseRequest(_, _, let wall, let isProven) where isDeaf(header):
+            // The sender gets no lease, but its clock may outvote a wrong one.
+            guard log.isPresent(header.sender) else { return }
+            leadership.coordinator?.noteClock(of: header.sender, wallMilliseconds: wall, isProven: isProven, now: now)
+        case .leaseRequest, .progress, .waiting:
+            meet(message, header, now: now)
+            leadership.coordinator?.handle(
+                message, header, state: log.state, lastIndex: log.consensus?.lastIndex ?? 0,
+                voters: log.consensus?.voters.voters ?? [],
+                hasQuorum: log.hasQuorum(now: now), now: now)
+        case .lease(_, let term, _, _) where !canBe(term: term, now): outbox.counters.leaps += 1
+        case .leaseRefused(_, let term, _) where !canBe(term: term, now): outbox.counters.leaps += 1
+        case .lease, .leaseRefused, .notCoordinator:
+            let isNewTerm = lease.handle(message, from: header.sender, now: now.bootMilliseconds)
+            // The report sent at the election may have arrived before the new leader began to coordinate.
+            if isNewTerm { shards.reportAll() }
+        case .handOver(let term, let shards):
+            guard term == log.consensus?.term, trust.mayCoordinate(header.sender, now) else { return }
+            handoff.hand(shards, now: now)
+        case .acceptLoss(let term, let items):
+            guard term == log.consensus?.term, trust.mayCoordinate(header.sender, now) else { return }
+            beginWithLoss(items)
+        case .served(let shards): handoff.hearServed(shards, now: now)
+        case .channelLost(let name):
+            guard let key = Key(nameBytes: name) else { return }
+            channels.channel(.lost(key), now: now)
+        case .channelOver(let name):
+            // A name that had ended in a backup may have begun again since.
+            guard !settings.isRestored, let key = Key(nameBytes: name) else { return }
+            channels.channel(.over(key), now: now)
+        case .tokenRefused(let kind, let app, let address, let fault):
+            guard let kind = Destination.Kind(rawValue: kind), let app = owner.appIndex[app],
+                owner.owns(Shard.registry)
+            else { return }
+            let destination = Destination(kind: kind, app: app, address: address)
+            bridge.tellOwner(.deviceTokenRefused(destination, TokenFault(rawValue: fault)), now: now)
+        case .tokenUsed(let kind, let app, let address):
+            guard let kind = Destination.Kind(rawValue: kind), let app = owner.appIndex[app],
+                owner.owns(Shard.registry)
+            else { return }
+            bridge.tellOwner(
+                .deviceTokenUsed(Destination(kind: kind, app: app, address: address)), now: now)
+        }
+    }
+
+    /// Opens shards with whatever copies could be read.
+    private func beginWithLoss(_ items: [Progress.ShardEpoch]) {
+        for item in items where shards.epoch(item.shard) == item.epoch { shards.acceptLoss(item.shard) }
+    }
+
+    /// Introduces the sender of a lease request to membership. Gossip does not introduce newcomers, and an unknown node
+    /// cannot be answered.
+    private func meet(_ message: CoordinationMessage, _ header: MeshHeader, now: Moment) {
+        guard case .leaseRequest(_, let member, _, _) = message, member.id == header.sender,
+            membership.row(member.id) == nil
+        else { return }
+        membership.meet(member, cluster: header.cluster, now: lease.clock.uncorrected(now))
+    }
+
+    private func canBe(term: UInt64, _ now: Moment) -> Bool {
+        log.consensus?.canBe(term: term, wallMilliseconds: now.wallMilliseconds) ?? true
+    }
+
+    /// Whether membership considers the sender dead although its messages arrive. A node that gets no pings would not
+    /// get its lease either, so its shards are better served by others.
+    private func isDeaf(_ header: MeshHeader) -> Bool {
+        guard let row = membership.row(header.sender), row.state == .dead else { return false }
+        return row.member.incarnation.generation == header.generation
+    }
+}

@@ -1,0 +1,133 @@
+import Coordination
+import CoreTypes
+import Delivery
+import Membership
+import Replication
+import Wire
+
+/// Sends and answers the probes of `LinkWatch` on the data plane, and uses them to date peers' messages.
+final class LinkProber {
+    private let settings: NodeCoreSettings
+    private let me: NodeID
+    private let membership: Membership
+    private let shards: ShardSet
+    private let log: ClusterLog
+    private let outbox: Outbox
+    private let peers: PeerSender
+    private let lease: LeaseKeeper
+
+    /// Larger than any packet that a machine sends.
+    private static let largeBytes = 10_000
+    private var linkWatch: LinkWatch = LinkWatch()
+    private var messageAges: MessageAges
+
+    init(
+        _ settings: NodeCoreSettings, _ me: NodeID, _ membership: Membership, _ shards: ShardSet, _ log: ClusterLog,
+        _ outbox: Outbox, _ peers: PeerSender, _ lease: LeaseKeeper, now: Int64
+    ) {
+        self.settings = settings
+        self.me = me
+        self.membership = membership
+        self.shards = shards
+        self.log = log
+        self.outbox = outbox
+        self.peers = peers
+        self.lease = lease
+        messageAges = MessageAges(startedAt: now)
+    }
+
+    var nextDeadline: Int64? { linkWatch.nextDeadline }
+    var isStranded: Bool { linkWatch.isStranded }
+
+    /// Makes the next round of probes due at once.
+    func hurry() { linkWatch.hurry() }
+
+    /// The fault on the link to a member's data port; nil while messages get through.
+    func linkTrouble(with node: NodeID) -> LinkTrouble? { linkWatch.trouble(with: node) }
+
+    /// Whether a request that a peer has forwarded may have been held up for so long that its caller has gone on
+    /// through another node. It would then undo a later one.
+    func mayBeOutdated(_ header: MeshHeader, now: Moment) -> Bool {
+        settings.mutant != .outdatedRequestTaken && messageAges.mayBeOutdated(header, now: now.bootMilliseconds)
+    }
+
+    /// The time before which the registry's changes have arrived here, in milliseconds since 1970. Its owner sends each
+    /// change before acknowledging it, in one stream with its answers to probes, so the last answer dates the copy.
+    func registryHeardUntil(now: Moment) -> Int64 {
+        guard !shards.isActive(Shard.registry) else { return .max }
+        let entry = log.state.placement[Shard.registry]
+        // A new owner answers probes before it has brought the copies into its epoch.
+        guard shards.watermark(Shard.registry).epoch >= entry.epoch,
+            let heard = entry.owner.flatMap(messageAges.heardUntil)
+        else { return .min }
+        return now.wallMilliseconds - (now.bootMilliseconds - heard)
+    }
+
+    /// Probes the other members and announces whether this node is stranded. The coordinator decides whether to move
+    /// its shards.
+    func watchLinks(now: Moment) {
+        guard log.charter != nil, outbox.disk.durableBatch > 0, linkWatch.isDue(now: now.bootMilliseconds)
+        else { return }
+        let members = Set(log.state.present.map(\.member.id)).subtracting([me])
+        let rows = members.compactMap { membership.row($0) }.filter { $0.state == .alive }
+        let living = rows.map(\.member.id).sorted()
+        messageAges.keep(members, now: now.bootMilliseconds)
+        for question in linkWatch.ask(living, of: members, now: now.bootMilliseconds) {
+            let padding = [UInt8](repeating: 0, count: question.isLarge ? Self.largeBytes : 0)
+            peers.replicate(
+                .linkAsked(number: question.number, padding: padding), to: question.node, isAfterStored: false)
+        }
+        guard linkWatch.judge(lacksCopies: lacksCopies(), now: now.bootMilliseconds),
+            settings.mutant != .strandingHidden
+        else { return }
+        let isStranded = linkWatch.isStranded
+        lease.hurry()
+        membership.describe({ $0.isStranded = isStranded }, now: now)
+        outbox.emit(.clusterNotice(.stranded(isStranded)))
+    }
+
+    /// Answers probes and records answers as proof of a working link. Returns true if the message needs no further
+    /// handling.
+    func hearLink(_ message: ReplicationMessage, _ header: MeshHeader, now: Moment) -> Bool {
+        switch message {
+        case .linkAsked(let number, let padding):
+            peers.replicate(
+                .linkHeard(number: number, padding: padding), to: header.sender, isAfterStored: false)
+            // A run's first probe is large. If small ones counted, a slow link would keep both nodes asking.
+            if !padding.isEmpty { probeIfOutdated(header, now: now) }
+            return true
+        case .linkHeard(let number, let padding):
+            linkWatch.answered(number, isLarge: !padding.isEmpty, by: header.sender, now: now.bootMilliseconds)
+            if log.isPresent(header.sender) { messageAges.answered(number, header, now: now.bootMilliseconds) }
+            return true
+        case .copied, .promised, .rowsTaken: linkWatch.heard(header.sender)
+        case .copies, .promise, .rows, .rowsWanted, .digests: break
+        }
+        probeIfOutdated(header, now: now)
+        return false
+    }
+
+    /// Whether link trouble leaves a shard of which this node is a replica with too few reachable replicas to commit.
+    /// Dead nodes alone do not count, since another owner would do no better.
+    private func lacksCopies() -> Bool {
+        let troubled = linkWatch.troubled
+        guard !troubled.isEmpty else { return false }
+        let dead = Set(log.state.present.map(\.member.id).filter { !lives($0) })
+        return log.state.placement.entries.contains { entry in
+            guard entry.replicas.contains(me), entry.replicas.contains(where: troubled.contains) else { return false }
+            return entry.replicas.count { !troubled.contains($0) && !dead.contains($0) } < entry.copiesNeeded
+        }
+    }
+
+    private func lives(_ node: NodeID) -> Bool {
+        guard node != me, let state = membership.row(node)?.state else { return node == me }
+        return state == .alive || state == .suspect
+    }
+
+    /// Probes a member whose requests would be refused as outdated, because it has just come back.
+    private func probeIfOutdated(_ header: MeshHeader, now: Moment) {
+        guard log.isPresent(header.sender), messageAges.claimProbe(header, now: now.bootMilliseconds) else { return }
+        let probe = ReplicationMessage.linkAsked(number: UInt64(clamping: now.bootMilliseconds), padding: [])
+        peers.replicate(probe, to: header.sender, isAfterStored: false)
+    }
+}

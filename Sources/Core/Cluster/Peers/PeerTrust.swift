@@ -1,0 +1,75 @@
+import Consensus
+import Coordination
+import CoreTypes
+import Delivery
+import Membership
+import Wire
+
+/// Decides which peers may lead the log, give the coordinator's orders or judge this node's data directory.
+final class PeerTrust {
+    private let membership: Membership
+    private let log: ClusterLog
+
+    private var speakers: LogSpeakers = LogSpeakers(names: [], now: 0)
+
+    init(_ membership: Membership, _ log: ClusterLog) {
+        self.membership = membership
+        self.log = log
+    }
+
+    /// When a leader was last known, in milliseconds since boot.
+    var ledAt: Int64 { speakers.ledAt }
+
+    /// Sets the names of the configured voters, when the node joins its cluster.
+    func begin(voters: [String], now: Int64) { speakers = LogSpeakers(names: voters, now: now) }
+
+    /// Takes note of whether anybody leads.
+    func watchLeader(now: Int64) {
+        if log.consensus?.leader != nil { speakers.noteLeader(now: now) }
+    }
+
+    /// Whether to accept a consensus message from this sender.
+    func hears(_ message: ConsensusMessage, from node: NodeID, now: Int64) -> Bool {
+        guard let consensus = log.consensus else { return false }
+        let (speaker, isRecovered) = (speaker(node), isRecovered)
+        return speakers.hears(message, from: speaker, consensus, isRecovered: isRecovered, now: now)
+    }
+
+    /// Whether to accept a node as the coordinator: it is the known leader or, if there is none, it could lead.
+    func mayCoordinate(_ node: NodeID, _ now: Moment) -> Bool {
+        log.consensus?.leader.map { $0 == node } ?? speaksForLog(node, now: now.bootMilliseconds)
+    }
+
+    /// Whether to trust a peer's report on this node's data directory. With a single voter, any node that was not
+    /// removed is trusted, since only non-voters can check that voter.
+    func knowsDirectories(_ node: NodeID, now: Int64) -> Bool {
+        speaksForLog(node, now: now) || log.voters.count == 1 && log.state.members[node]?.isRemoved != true
+    }
+
+    /// Whether the message is from a superseded run of the sender, or from a twin process that is kept waiting.
+    func isOutdated(_ header: MeshHeader) -> Bool {
+        guard let known = membership.row(header.sender)?.member.incarnation.generation else {
+            return false
+        }
+        return header.generation < known || membership.isWaiting(header.sender, generation: header.generation)
+    }
+
+    /// A node's name, taken from the log or the charter if possible and otherwise from gossip.
+    func knownName(of id: NodeID) -> String? {
+        log.state.members[id]?.member.name ?? log.charter?.voters.first { $0.id == id }?.name
+            ?? membership.row(id)?.member.name
+    }
+
+    /// Whether a node could legitimately lead the coordinator's log.
+    private func speaksForLog(_ node: NodeID, now: Int64) -> Bool {
+        guard let consensus = log.consensus else { return false }
+        return speakers.mayLead(speaker(node), consensus, now: now)
+    }
+
+    private func speaker(_ node: NodeID) -> LogSpeakers.Speaker {
+        LogSpeakers.Speaker(
+            node: node, name: knownName(of: node), isRemoved: log.state.members[node]?.isRemoved == true)
+    }
+
+    private var isRecovered: Bool { log.state.members[ShardEntry.lost] != nil }
+}

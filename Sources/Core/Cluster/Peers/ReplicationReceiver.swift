@@ -1,0 +1,89 @@
+import Coordination
+import CoreTypes
+import Delivery
+import Replication
+import Wire
+
+/// Validates messages on the data plane and passes them to `ShardSet`.
+///
+/// Their epochs are checked against the coordinator's log, which alone assigns them. A promise or row with an epoch far
+/// in the future would be stored on every replica and lock out all later owners for good.
+final class ReplicationReceiver {
+    private let me: NodeID
+    private let generation: UInt64
+    private let shards: ShardSet
+    private let log: ClusterLog
+    private let outbox: Outbox
+    private let trust: PeerTrust
+    private let directory: DataDirectory
+    private let links: LinkProber
+
+    /// How far a sender's epoch may be ahead, since the local log may lag. If it lags further, the sender retries.
+    private static let epochsAhead: UInt64 = 1
+    /// The promised epoch of each shard at startup. Until the log is applied, peers' epochs are checked against these.
+    private let promisedBefore: [UInt64]
+
+    init(
+        _ me: NodeID, _ generation: UInt64, _ shards: ShardSet, _ log: ClusterLog, _ outbox: Outbox, _ trust: PeerTrust,
+        _ directory: DataDirectory, _ links: LinkProber
+    ) {
+        self.me = me
+        self.generation = generation
+        self.shards = shards
+        self.log = log
+        self.outbox = outbox
+        self.trust = trust
+        self.directory = directory
+        self.links = links
+        promisedBefore = (0...Shard.registry).map(shards.promised)
+    }
+
+    func receive(_ message: ReplicationMessage, _ header: MeshHeader, now: Moment) {
+        guard let charter = log.charter, header.cluster == charter.cluster, header.target == me,
+            header.targetGeneration == generation || header.targetGeneration == 0, !trust.isOutdated(header)
+        else { return outbox.counters.misaddressed += 1 }
+        guard header.generation <= Incarnation.generationMax, let message = credible(message) else {
+            return outbox.counters.leaps += 1
+        }
+        if links.hearLink(message, header, now: now) { return }
+        // Dropping is safe: peers repeat unanswered requests, and gaps are detected once the disk takes writes again.
+        guard directory.takesPart, !(outbox.disk.isCongested && message.isToBeWritten) else {
+            return outbox.counters.notTaken += 1
+        }
+        shards.handle(
+            message, from: header.sender, generation: header.generation, batch: outbox.disk.openBatch,
+            now: now.bootMilliseconds)
+    }
+
+    /// The message without its implausible parts; nil when nothing is left.
+    func credible(_ message: ReplicationMessage) -> ReplicationMessage? {
+        switch message {
+        case .promise(let requests):
+            let known = requests.filter { canBe($0.epoch, of: $0.shard) }
+            return known.isEmpty ? nil : .promise(known)
+        case .promised(let answers):
+            let known = answers.filter { canBe($0.epoch, of: $0.shard) }
+            return known.isEmpty ? nil : .promised(known)
+        case .rows(let piece):
+            let isPossible = piece.to.epoch <= piece.epoch && piece.rows.allSatisfy { $0.version <= piece.to }
+            return isPossible ? message : nil
+        case .copies, .copied, .rowsTaken, .rowsWanted, .digests, .linkAsked, .linkHeard: return message
+        }
+    }
+
+    private func canBe(_ epoch: UInt64, of shard: UInt16) -> Bool {
+        let before = Int(shard) < promisedBefore.count ? promisedBefore[Int(shard)] : 0
+        let known = max(log.state.placement[shard].epoch, before)
+        return epoch <= known || epoch - known <= Self.epochsAhead
+    }
+}
+
+extension ReplicationMessage {
+    /// Whether taking it means writing rows.
+    fileprivate var isToBeWritten: Bool {
+        switch self {
+        case .copies, .promise, .rows: true
+        case .copied, .promised, .rowsTaken, .rowsWanted, .digests, .linkAsked, .linkHeard: false
+        }
+    }
+}

@@ -1,0 +1,80 @@
+import Delivery
+import Membership
+import Wire
+
+/// Handles twins: two processes with one node's identity, as when a cloned disk or a second container is started.
+final class TwinDetector {
+    private let settings: NodeCoreSettings
+    private let membership: Membership
+    private let log: ClusterLog
+    private let outbox: Outbox
+    private let directory: DataDirectory
+    private let lease: LeaseKeeper
+
+    /// How long a refusal stays current. Peers repeat it every minute.
+    private static let refusalMilliseconds: Int64 = 70_000
+    /// The batch that stores `laterRun`.
+    private var laterRunBatch: UInt64 = 0
+    /// Why and when a peer last refused to accept this node.
+    private var refusal: (reason: RefusalReason, detail: String, bootMilliseconds: Int64)?
+
+    init(
+        _ settings: NodeCoreSettings, _ membership: Membership, _ log: ClusterLog, _ outbox: Outbox,
+        _ directory: DataDirectory, _ lease: LeaseKeeper
+    ) {
+        self.settings = settings
+        self.membership = membership
+        self.log = log
+        self.outbox = outbox
+        self.directory = directory
+        self.lease = lease
+    }
+
+    /// Why peers refuse to accept this node; nil if it is accepted or was not refused recently.
+    func refusal(now: Moment) -> (reason: RefusalReason, detail: String)? {
+        guard let refusal, !directory.takesPart || log.charter == nil || isShutOut(now: now),
+            now.bootMilliseconds - refusal.bootMilliseconds < Self.refusalMilliseconds
+        else { return nil }
+        if refusal.reason == .nameTaken, isAmongMembers, directory.laterRun == 0 { return nil }
+        return (refusal.reason, refusal.detail)
+    }
+
+    /// Records a peer's refusal to accept this node.
+    ///
+    /// If another process is running as this node and the directory check is not done, this directory is an outdated
+    /// copy. That is stored, so that later starts distrust it too. The node keeps asking to join, so peers see it
+    /// waiting.
+    func hearRefusal(_ reason: RefusalReason, _ detail: String, now: Moment) {
+        refusal = (reason, detail, now.bootMilliseconds)
+        guard reason == .running, !directory.isConfirmed else { return }
+        directory.distrustDirectory()
+    }
+
+    /// Handles a message addressed to a later generation of this node, which means that a copy of its directory was
+    /// started or the number is forged. The highest generation wins, so the number is stored and the next run starts
+    /// above it. If this run has no lease, it ends as soon as that is durable.
+    func noteLaterRun(_ generation: UInt64, now: Moment) {
+        guard generation > directory.identity.generation, membership.canHaveBegun(generation, now: now)
+        else {
+            return
+        }
+        if generation > directory.laterRun {
+            laterRunBatch = outbox.disk.openBatch
+            directory.store(laterRun: generation)
+        }
+        // Peers ignore this run, so they would never answer its questions about the directory either. A twin first
+        // gives its member time to come back. A restored node is left to its operator, because only the first run of a
+        // process counts as restored.
+        let isAsking = !directory.isConfirmed && !settings.isRestored && (!directory.isKeptWaiting || isAmongMembers)
+        guard outbox.disk.durableBatch >= laterRunBatch, directory.takesPart || isAsking, log.charter != nil,
+            isShutOut(now: now)
+        else {
+            return
+        }
+        directory.endRun(.runIsOver)
+    }
+
+    private var isAmongMembers: Bool { !membership.isTwin }
+
+    private func isShutOut(now: Moment) -> Bool { !lease.maySend(now: now) }
+}

@@ -1,0 +1,120 @@
+import Activities
+import Codes
+import Consensus
+import Coordination
+import CoreTypes
+import Delivery
+import Membership
+import Replication
+import Wire
+
+/// Decides which node serves a request, or why none can.
+final class RequestRouter {
+    private let me: NodeID
+    private let owner: OwnerCore
+    private let membership: Membership
+    private let shards: ShardSet
+    private let log: ClusterLog
+    private let trust: PeerTrust
+    private let removal: Removal
+    private let lease: LeaseKeeper
+    private let leadership: Leadership
+    private let handoff: Handoff
+    private let loader: ShardLoader
+
+    /// An election is over sooner than this, in milliseconds.
+    private static let electionMillisecondsMax: Int64 = 3_000
+
+    init(
+        _ me: NodeID, _ owner: OwnerCore, _ membership: Membership, _ shards: ShardSet, _ log: ClusterLog,
+        _ trust: PeerTrust, _ removal: Removal, _ lease: LeaseKeeper, _ leadership: Leadership, _ handoff: Handoff,
+        _ loader: ShardLoader
+    ) {
+        self.me = me
+        self.owner = owner
+        self.membership = membership
+        self.shards = shards
+        self.log = log
+        self.trust = trust
+        self.removal = removal
+        self.lease = lease
+        self.leadership = leadership
+        self.handoff = handoff
+        self.loader = loader
+    }
+
+    /// The refusal of a node that belongs to no cluster.
+    static var beforeJoining: Routing { .nowhere(Fault(.shardMoves, "the node has not joined a cluster yet")) }
+
+    /// The refusal of a removed node. Its code is retryable, because another node will take the same request.
+    private static var afterRemoval: Routing {
+        .nowhere(Fault(.shardMoves, "this node was removed from its cluster; use another node"))
+    }
+
+    /// The refusal of a request whose shard is not served. Without a coordinator no shard moves, so a caller is told
+    /// when there has been none for a while.
+    func unserved(_ detail: String, now: Moment) -> Fault {
+        let time = now.bootMilliseconds - trust.ledAt
+        guard log.consensus?.leader == nil, time >= Self.electionMillisecondsMax else {
+            return Fault(.shardMoves, detail)
+        }
+        let cause = "this node has seen no coordinator for \(time / 1000) s, so failover is blocked"
+        return Fault(.shardMoves, "\(detail); \(cause): a majority of voters may be down or unreachable")
+    }
+
+    /// Where to send a request about a key.
+    func route(_ key: Key, now: Moment) -> Routing {
+        guard !removal.isRemoved else { return Self.afterRemoval }
+        guard let shard = log.shard(of: key) else { return Self.beforeJoining }
+        return route(shard: shard, now: now)
+    }
+
+    /// Where to ask for a name's document. Unlike a request it cannot wait until the name's shard has been read.
+    func routeLook(_ key: Key, now: Moment) -> Routing {
+        let way = route(key, now: now)
+        guard way == .here, let shard = log.shard(of: key), !owner.serves(shard) else { return way }
+        return .nowhere(Fault(.shardMoves, "shard \(shard) is loading"))
+    }
+
+    /// Where to send a request about the tokens of devices: to the registry's owner.
+    func routeRegistry(now: Moment) -> Routing {
+        guard !removal.isRemoved else { return Self.afterRemoval }
+        return route(shard: Shard.registry, now: now)
+    }
+
+    func route(shard: UInt16, now: Moment) -> Routing {
+        guard let owner = log.state.placement.owner(of: shard) else {
+            return .nowhere(unserved("shard \(shard) has no owner yet", now: now))
+        }
+        guard owner == me else {
+            let way = route(to: owner)
+            guard case .nowhere(let fault) = way else { return way }
+            return .nowhere(unserved(fault.detail, now: now))
+        }
+        guard shards.isActive(shard), !shards.isAfterLoss(shard), !loader.isReadingAudience(of: shard) else {
+            return .nowhere(unserved("failover of shard \(shard) is in progress", now: now))
+        }
+        guard !handoff.contains(shard) else {
+            return .nowhere(Fault(.shardMoves, "handoff of shard \(shard) is in progress"))
+        }
+        guard lease.maySend(now: now) else { return .nowhere(unserved("the node has no lease", now: now)) }
+        return .here
+    }
+
+    /// Where to send a request for the coordinator, such as one about channels.
+    func routeCoordinator() -> Routing {
+        guard !removal.isRemoved else { return Self.afterRemoval }
+        if leadership.coordinatesTerm != nil { return .here }
+        guard let leader = log.coordinatorID, leader != me else {
+            return .nowhere(Fault(.noCoordinator))
+        }
+        return route(to: leader)
+    }
+
+    private func route(to node: NodeID) -> Routing {
+        guard let row = membership.row(node), row.state != .dead, row.state != .left else {
+            return .nowhere(Fault(.shardMoves, "the responsible node is not responding"))
+        }
+        return .node(row.member)
+    }
+}

@@ -1,0 +1,70 @@
+import Activities
+import Delivery
+
+/// Gives each input to the part that handles it, and carries out the effects.
+final class InputDispatcher {
+    private let owner: OwnerCore
+    private let lease: LeaseKeeper
+    private let bridge: OwnerBridge
+    private let health: HealthMonitor
+    private let channels: ChannelService
+    private let leadership: Leadership
+    private let intake: RequestIntake
+    private let loop: EffectLoop
+    private let drain: Drain
+    private let control: ControlReceiver
+    private let replication: ReplicationReceiver
+
+    init(
+        _ owner: OwnerCore, _ lease: LeaseKeeper, _ bridge: OwnerBridge, _ health: HealthMonitor,
+        _ channels: ChannelService, _ leadership: Leadership, _ intake: RequestIntake, _ loop: EffectLoop,
+        _ drain: Drain, _ control: ControlReceiver, _ replication: ReplicationReceiver
+    ) {
+        self.owner = owner
+        self.lease = lease
+        self.bridge = bridge
+        self.health = health
+        self.channels = channels
+        self.leadership = leadership
+        self.intake = intake
+        self.loop = loop
+        self.drain = drain
+        self.control = control
+        self.replication = replication
+    }
+
+    /// Takes one input.
+    func handle(_ input: NodeInput, now: Moment) {
+        let now = lease.look(at: now)
+        switch input {
+        case .request(let request): intake.request(request, now: now)
+        case .channel(let request): channels.channel(request, now: now)
+        case .control(let message, let header): control.receive(message, header, now: now)
+        case .replication(let message, let header): replication.receive(message, header, now: now)
+        case .stored(let batch): health.stored(upTo: batch, now: now)
+        case .storeFailed(let batch, let cause): health.storeFailed(batch, cause, now: now)
+        case .report(let reports): bridge.tellOwner(.report(reports), now: now)
+        case .acceptLoss(let origin, let shards): leadership.acceptLoss(of: shards, for: origin, now: now)
+        case .remove(let origin, let name, let acceptsLoss):
+            leadership.remove(named: name, acceptsLoss: acceptsLoss, for: origin, now: now)
+        case .drain(let isFinal): drain.beginDrain(isFinal: isFinal, now: now)
+        case .reach(let reach): health.take(reach, now: now.bootMilliseconds)
+        case .tick: break
+        }
+        loop.settle(now: now)
+    }
+
+    /// Takes what `new` says of apps, and serves what the cluster already has of new ones. The apps known so far must
+    /// come first in it, in their order.
+    func useApps(of new: OwnerSettings, now: Moment) {
+        let now = lease.look(at: now)
+        let known = owner.settings.apps.count
+        owner.useApps(of: new, now: now)
+        channels.use(owner.settings)
+        guard new.apps.count > known else { return }
+        channels.showChannels(of: Set(new.apps.dropFirst(known)), now: now)
+        owner.adoptUnread(firstApp: known, now: now)
+        bridge.translateOwner(now: now)
+        loop.settle(now: now)
+    }
+}

@@ -1,0 +1,58 @@
+import Activities
+import CoreTypes
+
+/// Collects the node's output in order: effects, the rows of the open batch, and effects that wait for those rows.
+final class Outbox {
+    var counters: NodeCounters = NodeCounters()
+    private(set) var disk: Disk
+    /// What the caller has not taken yet.
+    private var effects: [NodeEffect] = []
+
+    init(_ settings: NodeCoreSettings) {
+        disk = Disk(
+            retryMilliseconds: settings.core.storeRetryMilliseconds, hangMilliseconds: settings.hangMilliseconds,
+            isCareless: settings.mutant == .retryLacksRows)
+    }
+
+    func emit(_ effect: consuming NodeEffect) { effects.append(effect) }
+
+    /// Emits the effect once everything written so far is durable.
+    func emitWhenDurable(_ effect: NodeEffect) { disk.after(effect, into: &effects) }
+
+    /// Lets `body` append effects. It must not use the outbox itself.
+    func collect(_ body: (inout [NodeEffect]) -> Void) { body(&effects) }
+
+    /// Appends what is to be done, in order, and forgets it.
+    func takeEffects(into taken: inout [NodeEffect]) {
+        guard !taken.isEmpty else { return swap(&taken, &effects) }
+        taken += effects
+        effects.removeAll(keepingCapacity: true)
+    }
+
+    // MARK: Batches
+
+    func write(_ writes: [StoreWrite]) { disk.write(writes) }
+
+    /// Writes rows of the consensus log. `takeDurableMark` returns the mark once they are durable.
+    func write(_ writes: [StoreWrite], mark: UInt64) {
+        disk.write(writes)
+        disk.note(mark: mark)
+    }
+
+    func takeDurableMark() -> UInt64? { disk.takeMark() }
+
+    func open(batch: UInt64) { disk.open(batch: batch) }
+
+    func closeBatch() { disk.close(into: &effects) }
+
+    func retryWrites(now: Int64) { disk.retry(now: now) }
+
+    /// Releases the effects that waited for these batches. Returns false if they were durable already.
+    func stored(upTo batch: UInt64, now: Int64) -> Bool { disk.stored(upTo: batch, now: now, into: &effects) }
+
+    /// Queues a failed batch for a retry. Returns false if it was not in flight.
+    func failed(_ batch: UInt64, now: Int64) -> Bool { disk.failed(batch, now: now) }
+
+    /// Returns true when the oldest batch first counts as hanging.
+    func detectHang(now: Int64) -> Bool { disk.look(now: now) }
+}

@@ -1,0 +1,93 @@
+import Activities
+import Delivery
+import Replication
+import Wire
+
+/// Orders the work at the end of a turn, and knows when the next turn is due.
+final class TurnScheduler {
+    private let owner: OwnerCore
+    private let shards: ShardSet
+    private let outbox: Outbox
+    private let peers: PeerSender
+    private let lease: LeaseKeeper
+    private let links: LinkProber
+    private let bridge: OwnerBridge
+    private let health: HealthMonitor
+    private let channels: ChannelService
+    private let handoff: Handoff
+    private let failover: Failover
+    private let applier: LogApplier
+    private let loop: EffectLoop
+    private let drain: Drain
+    private let timers: NodeTimers
+
+    init(
+        _ owner: OwnerCore, _ shards: ShardSet, _ outbox: Outbox, _ peers: PeerSender, _ lease: LeaseKeeper,
+        _ links: LinkProber, _ bridge: OwnerBridge, _ health: HealthMonitor, _ channels: ChannelService,
+        _ handoff: Handoff, _ failover: Failover, _ applier: LogApplier, _ loop: EffectLoop, _ drain: Drain,
+        _ timers: NodeTimers
+    ) {
+        self.owner = owner
+        self.shards = shards
+        self.outbox = outbox
+        self.peers = peers
+        self.lease = lease
+        self.links = links
+        self.bridge = bridge
+        self.health = health
+        self.channels = channels
+        self.handoff = handoff
+        self.failover = failover
+        self.applier = applier
+        self.loop = loop
+        self.drain = drain
+        self.timers = timers
+    }
+
+    /// Ends a turn: advances everything that waits for time, releases what is due, sends the copies that are due
+    /// and closes its batch. Call it after the inputs of every turn, and when `nextDeadline` passes.
+    func endTurn(now: Moment) {
+        let now = lease.look(at: now)
+        outbox.retryWrites(now: now.bootMilliseconds)
+        health.watchDisk(now: now)
+        timers.advance(now: now)
+        loop.settle(now: now)
+        if lease.announce(now: now) { applier.noteMembers() }
+        failover.adoptActivated(now: now)
+        channels.answerOverdue(now: now)
+        serve(now: now)
+        loop.settle(now: now)
+        shards.endTurn(batch: outbox.disk.openBatch, now: now.bootMilliseconds)
+        loop.settle(now: now)
+        outbox.closeBatch()
+        bridge.alignBatches()
+    }
+
+    func forEachDeadline(_ consider: (StaticString, Int64?) -> Void) {
+        guard !failover.hasWork else { return consider("adoption", .min) }
+        consider("owner", owner.nextDeadline)
+        timers.forEachDeadline(consider)
+    }
+
+    /// Lets the owner release what is due, and gives its changes of this turn to the shards' tables.
+    private func serve(now: Moment) {
+        owner.maySend = lease.maySend(now: now)
+        owner.knowsDevices = owner.owns(Shard.registry) || shards.isValid(Shard.registry)
+        owner.devicesKnownUntil = links.registryHeardUntil(now: now)
+        owner.endTurn(now: now)
+        bridge.translateOwner(now: now)
+        watchHanding(now: now)
+    }
+
+    /// Releases quiet shards and reports them to the coordinator. Ends a drain when it is complete, times out, or no
+    /// other node can take over.
+    func watchHanding(now: Moment) {
+        guard handoff.beginRound(now: now.bootMilliseconds), drain.beginRound(now: now) else { return }
+        let released = handoff.releaseQuietShards(now: now)
+        if !released.isEmpty {
+            loop.settle(now: now)
+            peers.tellCoordinator(.progress(Progress(released: released)))
+        }
+        drain.endRound(now: now)
+    }
+}
