@@ -142,17 +142,24 @@ let decoding: [Target.Dependency] = [
     "APNs", "APNsSimulator", "API", "Gateway", "Overview", "Pages", "Storage", "CLinux",
 ]
 
+/// The drivers that ActivitiesTests and ClusterTests share.
+let fixtures: Target = .target(
+    name: "CoreFixtures",
+    dependencies: ["Codes", "Randomness", "LiveActivity", "Wire", "Delivery", "CoreTypes", "Activities"],
+    path: "Tests/CoreFixtures", swiftSettings: strict)
+
 let suites: [Target] = [
     tests("Codes"),
     tests("LiveActivity", ["Codes", "Randomness"]),
     tests("Wire", ["Codes", "Randomness", "LiveActivity"], resources: [.copy("Golden"), .copy("Regressions")]),
     tests("API", ["Codes", "Randomness", "LiveActivity", "Wire"]),
     tests("Pages", ["Codes", "LiveActivity", "Wire", "API", "Overview"]),
+    tests("Activities", ["Codes", "LiveActivity", "Wire", "Delivery", "CoreTypes", "CoreFixtures"]),
     tests(
         "Cluster",
         [
             "CoreTypes", "Membership", "Consensus", "Replication", "Coordination", "Activities", "Codes", "Randomness",
-            "LiveActivity", "Wire", "Delivery",
+            "LiveActivity", "Wire", "Delivery", "CoreFixtures",
         ], resources: [.copy("Golden")]),
     tests("Delivery", ["Codes", "Randomness", "LiveActivity"]),
     tests(
@@ -218,7 +225,7 @@ let chosen = suites.filter { suite in wanted?.contains { $0 == suite.name } ?? t
 let fuzzer = Target.executableTarget(
     name: "carillon-fuzzer", dependencies: decoding, path: "Tests/DecoderTests",
     exclude: ["Inputs", "KeptInputTests.swift"], swiftSettings: strict)
-let tested = Context.environment["CARILLON_FUZZER"] == nil ? chosen : [fuzzer]
+let tested = Context.environment["CARILLON_FUZZER"] == nil ? chosen + [fixtures] : [fuzzer]
 
 // Benchmarks need rapidjson and a C server that no user needs; `Deploy/bench.sh` switches them on.
 let benchmarks: [Target] =

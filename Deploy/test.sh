@@ -49,7 +49,8 @@ else
     bundle=("$PWD/.build/debug/carillonPackageTests.xctest" --testing-library swift-testing)
     end_to_end='^EndToEndTests\.'
     node='^NodeTests\.'
-    pure='^(API|Cluster|Codes|Decoder|Delivery|Gateway|LiveActivity|Pages|Simulated(APNs|Cluster)|Tidy|Wire)Tests\.'
+    pure='^(Activities|API|Cluster|Codes|Decoder|Delivery|Gateway|'
+    pure+='LiveActivity|Pages|Simulated(APNs|Cluster)|Tidy|Wire)Tests\.'
     start_tests end-to-end "${bundle[@]}" --no-parallel --filter "$end_to_end"
     start_tests node "${bundle[@]}" --no-parallel --filter "$node"
     start_tests integration "${bundle[@]}" --no-parallel --skip "$end_to_end|$node|$pure"

@@ -1,4 +1,5 @@
 import Codes
+import CoreFixtures
 import Delivery
 import LiveActivity
 import Testing

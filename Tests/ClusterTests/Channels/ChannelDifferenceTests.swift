@@ -1,4 +1,5 @@
 import Codes
+import CoreFixtures
 import Delivery
 import LiveActivity
 import Testing
@@ -292,7 +293,7 @@ import Wire
         #expect(Set(offers.flatMap(\.destinations)) == Set(place("CH1") + place("CH2")))
         #expect(offers.allSatisfy { $0.item.eventName == "b" })
         #expect(live(&driver, seconds: 100, ["CH1"]).isEmpty)
-        #expect(driver.core.owner.channels.destinations(of: key, app: 0) == place("CH1"))
+        #expect(driver.core.owner.keys.channels.destinations(of: key, app: 0) == place("CH1"))
     }
 
     /// APNs denies every channel for minutes, new ones as well: each one more would be left over there.

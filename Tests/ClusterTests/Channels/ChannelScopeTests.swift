@@ -1,3 +1,4 @@
+import CoreFixtures
 import LiveActivity
 import Testing
 import Wire

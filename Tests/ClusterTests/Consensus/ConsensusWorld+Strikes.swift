@@ -1,4 +1,5 @@
 import Consensus
+import CoreFixtures
 import Wire
 
 /// Callers, and whatever goes wrong.

@@ -1,3 +1,4 @@
+import CoreFixtures
 import Wire
 
 @testable import Consensus

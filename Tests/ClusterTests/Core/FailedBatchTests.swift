@@ -1,5 +1,6 @@
 import Activities
 import Cluster
+import CoreFixtures
 import Delivery
 import Testing
 import Wire

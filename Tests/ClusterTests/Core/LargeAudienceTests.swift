@@ -1,3 +1,4 @@
+import CoreFixtures
 import Delivery
 import LiveActivity
 import Testing

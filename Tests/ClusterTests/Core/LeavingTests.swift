@@ -1,4 +1,5 @@
 import Codes
+import CoreFixtures
 import Testing
 
 @testable import Cluster

@@ -1,3 +1,4 @@
+import CoreFixtures
 import Delivery
 import Testing
 import Wire

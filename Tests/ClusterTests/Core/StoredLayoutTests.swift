@@ -1,4 +1,5 @@
 import Codes
+import CoreFixtures
 import Delivery
 import Testing
 import Wire
@@ -60,10 +61,12 @@ import Wire
     private func isRead(_ kind: StoredKind, _ shard: UInt16, _ key: [UInt8], _ value: [UInt8]) -> Bool {
         let apps = StoredRows.apps
         return switch kind {
-        case .record, .beside: Record.decode(value: value) != nil
+        case .record, .beside: Record.decode(RowContent(kind: kind.rawValue, key: key, value: value)) != nil
         case .intent: SmallRows.decodeIntent(value) != nil
         case .settlement: SmallRows.decodeSettlement(value) != nil
-        case .token: TokenRow(bytes: value) != nil && TokenRow.destination(key: key, apps: apps) != nil
+        case .token:
+            TokenRow(RowContent(kind: kind.rawValue, key: key, value: value)) != nil
+                && TokenRow.destination(key: key, apps: apps) != nil
         case .behind:
             TokenRow.destination(key: key, apps: apps) != nil
                 && (value.count < 2 || TokenDoubt(bytes: value) != nil || UnrungRow(bytes: value) != nil)

@@ -106,7 +106,8 @@ enum StoredRows {
         row.fault = .wrongTopic
         let start = DeviceStart(name: device, instance: 2, state: .pending, sinceMilliseconds: 6, reason: "why")
         let doubt = TokenDoubt(fault: .wrongTopic, appChecksum: 7, sinceMilliseconds: 8)
-        let unrung = UnrungRow(Record.decode(value: record(.update))!.record, wasServed: true, besideIn: 3)
+        let alert = RowContent(kind: StoredKind.record.rawValue, key: [1], value: record(.update))
+        let unrung = UnrungRow(Record.decode(alert)!.record, wasServed: true, besideIn: 3)
         let rows: [(String, StoredKind, [UInt8], [UInt8]?)] = [
             ("record", .record, name, record(.update)), ("record-start", .record, name, record(.start)),
             ("beside", .beside, name, record(.end)), ("intent", .intent, name, SmallRows.encodeIntent(born: 4)),
@@ -168,6 +169,7 @@ enum StoredRows {
             layout: PayloadLayout(
                 stampOffset: 1, stampLength: 1, stampInsertion: .replace, alertOffset: 2, alertLength: 1),
             payload: [123, 48, 49, 125])
-        return Record(fields).value(recent: recent)
+        var (stored, recent) = (Record(fields), Self.recent)
+        return stored.moveIntoRow(.record, key: [1], recent: &recent).value!
     }
 }

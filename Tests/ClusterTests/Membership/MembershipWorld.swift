@@ -1,3 +1,4 @@
+import CoreFixtures
 import CoreTypes
 import Delivery
 import Membership

@@ -1,3 +1,4 @@
+import CoreFixtures
 import CoreTypes
 import Replication
 import Testing

@@ -1,3 +1,4 @@
+import CoreFixtures
 import Testing
 import Wire
 

@@ -1,5 +1,3 @@
-import Randomness
-
 /// Things to happen, by time and then in the order in which they were planned.
 struct Agenda<Item> {
     private struct Node {
@@ -46,19 +44,4 @@ struct Agenda<Item> {
             index = least
         }
     }
-}
-
-/// The seeded generator, with the draws that these tests need.
-struct Dice: RandomNumberGenerator {
-    private var random: SplitMix64
-
-    init(seed: UInt64) { random = SplitMix64(seed: seed &* 0x9e37_79b9_7f4a_7c15 &+ 1) }
-
-    mutating func next() -> UInt64 { random.next() }
-
-    mutating func below(_ bound: Int64) -> Int64 { random.below(bound) }
-
-    mutating func between(_ low: Int64, _ high: Int64) -> Int64 { low + below(high - low + 1) }
-
-    mutating func chance(percent: Int64) -> Bool { below(100) < percent }
 }

@@ -26,10 +26,8 @@ extension NodeCore {
         shards!.copy(to: twin.shards!)
         if coordinatesTerm != nil { twin.run!.channels.lead() }
         precondition(owner.keyCount == 0, "names are references, which the twins would share")
-        twin.owner.shardSeed = owner.shardSeed
-        twin.owner.shards = owner.shards
-        twin.owner.openBatch = owner.openBatch
-        twin.owner.membersCount = owner.membersCount
+        copier.copy(owner.shards, to: twin.owner.shards)
+        twin.owner.raiseBatchNumber(to: owner.batchNumber)
         return twin
     }
 }

@@ -7,11 +7,9 @@ import Delivery
 /// and each one that APNs accepts allows two more. If APNs refuses them, trials nearly stop until it accepts some push
 /// again, because it penalizes senders of many bad tokens.
 struct StartTrials: Sendable {
-    /// Most trials allowed at once.
-    private static let placesMax = 1_000
     /// The pause before the next scouts, when the ones before were refused.
     private static let pauses: ClosedRange<Int64> = 10_000...60_000
-    /// Unused `places` expire after this time, because old successes say nothing about APNs now.
+    /// Unused places expire after this time, because old successes say nothing about APNs now.
     private static let idleMilliseconds: Int64 = 60_000
     /// How long an answer to a trial is expected.
     private static let answerMilliseconds: Int64 = 2_000
@@ -19,16 +17,15 @@ struct StartTrials: Sendable {
     static let waitMilliseconds: Int64 = 10_000
 
     /// How many more trials are allowed. It can be negative, because a start goes to all of its devices or to none.
-    private var places = TokenTrials.scouts
+    private var window = ProbeWindow(pauses: pauses)
     private var leftAt: Int64 = 0
     private var openAt = Int64.min
-    private var failures: Int64 = 0
     /// How many trials are unanswered.
     private var awaited = 0
     /// Tokens that were part of a mass refusal and have not been accepted since.
     private(set) var doubted: Set<Destination> = []
 
-    private func hasPlaces(_ now: Int64) -> Bool { places > 0 && now - leftAt < Self.idleMilliseconds }
+    private func hasPlaces(_ now: Int64) -> Bool { window.size > 0 && now - leftAt < Self.idleMilliseconds }
 
     /// Whether answers are still expected. After `answerMilliseconds` they count as lost.
     private func hasAwaited(_ now: Int64) -> Bool { awaited > 0 && now - leftAt < Self.answerMilliseconds }
@@ -41,8 +38,11 @@ struct StartTrials: Sendable {
 
     /// Records that a trial is sent.
     mutating func leave(now: Int64) {
-        if !hasPlaces(now), !hasAwaited(now) { (places, awaited) = (TokenTrials.scouts, 0) }
-        places -= 1
+        if !hasPlaces(now), !hasAwaited(now) {
+            window.resetSize()
+            awaited = 0
+        }
+        window.spend(1)
         awaited += 1
         leftAt = now
     }
@@ -51,11 +51,10 @@ struct StartTrials: Sendable {
     mutating func answered(isTaken: Bool, now: Int64) {
         awaited = max(0, awaited - 1)
         if isTaken {
-            places = min(max(places, 0) + 2, Self.placesMax)
-            failures = 0
-        } else if places <= 0, awaited == 0 {
-            openAt = now + min(Self.pauses.lowerBound << failures, Self.pauses.upperBound)
-            failures = min(failures + 1, 10)
+            window.grow(successes: 1)
+            window.resetBackoff()
+        } else if window.size <= 0, awaited == 0 {
+            openAt = now + window.backOff()
         }
     }
 

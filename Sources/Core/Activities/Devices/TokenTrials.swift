@@ -13,9 +13,9 @@ struct TokenTrials: Sendable {
     }
 
     /// How many tokens the first batch tries.
-    static let scouts = 3
+    static let scouts = ProbeWindow.initialSize
     /// Most tokens tried within a second.
-    static let batchMax = 1_000
+    static let batchMax = ProbeWindow.sizeMax
     /// The pause before the next scouts, when the ones before were refused.
     static let pauses: ClosedRange<Int64> = 10_000...600_000
     /// The wait before a token that is not hopeful is tried, by number of earlier tries.
@@ -38,8 +38,7 @@ struct TokenTrials: Sendable {
     private var latest: [Destination] = []
     private var nextAt = Int64.min
     private var nextWaitingAt = Int64.min
-    private var batch = scouts
-    private var failures = 0
+    private var window = ProbeWindow(pauses: pauses)
     /// Answers since the last batch left.
     private var taken = 0
     private var refused = 0
@@ -59,7 +58,7 @@ struct TokenTrials: Sendable {
     mutating func retrySoon(_ destination: Destination, after wait: Int64, now: Int64, until end: Int64 = .max) {
         if hopeful.isEmpty {
             // Where scouts have just been refused, the pause goes on growing.
-            if now >= nextAt { (failures, batch) = (0, Self.scouts) }
+            if now >= nextAt { window = ProbeWindow(pauses: Self.pauses) }
             nextAt = max(nextAt, now + wait)
         }
         hopeful.append(Entry(destination: destination, dueAt: end))
@@ -97,9 +96,9 @@ struct TokenTrials: Sendable {
         }
         taken += 1
         nextAt = min(nextAt, now + 1_000)
-        defer { failures = 0 }
+        defer { window.resetBackoff() }
         // Tokens refused at about the same time, including earlier scouts, become hopeful too.
-        let isFirst = failures > 0 || !waiting[0].isEmpty || !waiting[1].isEmpty
+        let isFirst = window.isBackingOff || !waiting[0].isEmpty || !waiting[1].isEmpty
         for level in 0..<2 {
             while let entry = waiting[level].removeFirst() {
                 hopeful.append(Entry(destination: entry.destination, dueAt: .max))
@@ -122,15 +121,14 @@ struct TokenTrials: Sendable {
         var due = takeWaiting(now, where: waits)
         guard now >= nextAt, !hopeful.isEmpty else { return due }
         if taken > 0 {
-            if taken >= refused { batch = min(batch * 2, Self.batchMax) }
+            if taken >= refused { window.double() }
             nextAt = now + 1_000
         } else {
-            if refused > 0 { batch = Self.scouts }
-            nextAt = now + min(Self.pauses.lowerBound << Int64(min(failures, 10)), Self.pauses.upperBound)
-            failures += 1
+            if refused > 0 { window.resetSize() }
+            nextAt = now + window.backOff()
         }
         (taken, refused) = (0, 0)
-        var places = batch
+        var places = window.size
         while places > 0, let next = hopeful.removeFirst() {
             guard waits(next.destination) else { continue }
             due.append(next.destination)

@@ -33,14 +33,3 @@ struct Expiries {
         return nil
     }
 }
-
-extension OwnerCore {
-    /// Settles the events that have expired while they waited for a first follower.
-    func settleExpired() {
-        for _ in 0..<settings.releasesPerTurn {
-            guard let name = expiries.takeDue(now: now) else { return }
-            review(name)
-            expiries.watch(name)
-        }
-    }
-}

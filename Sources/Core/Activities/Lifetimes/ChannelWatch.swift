@@ -1,4 +1,4 @@
-package import Delivery
+import Delivery
 package import Wire
 
 /// The lost and recently replaced channels of one app.
@@ -105,12 +105,5 @@ struct ChannelWatch: Sendable {
     private static func isBefore(_ one: (key: Key, value: Note), _ other: (key: Key, value: Note)) -> Bool {
         guard one.value.at == other.value.at else { return one.value.at < other.value.at }
         return one.key.nameBytes.lexicographicallyPrecedes(other.key.nameBytes)
-    }
-}
-
-extension OwnerCore {
-    /// What is wrong with the cluster's channels, by app.
-    package func channelTroubles(now: Moment) -> [ChannelTroubles] {
-        channels.watch.troubles(now: now.bootMilliseconds)
     }
 }

@@ -44,22 +44,3 @@ package enum OwnerInput: Sendable {
     /// Time has passed.
     case tick
 }
-
-extension OwnerCore {
-    /// The caller of a request, and the one or two shards that it is about.
-    package func subject(of input: OwnerInput) -> (origin: UInt64, first: UInt16, second: UInt16?)? {
-        switch input {
-        case .publish(let event): (event.origin, shard(of: event.key), nil)
-        case .publishToBoth(let channel, let activity):
-            (channel.origin, shard(of: channel.key), shard(of: activity.key))
-        case .register(let input), .unregister(let input, _): (input.origin, shard(of: input.key), nil)
-        case .registerDevice(let input), .unregisterDevice(let input): (input.origin, Shard.registry, nil)
-        case .get(let origin, let key, _), .showActivity(let origin, let key), .forget(let origin, let key):
-            (origin, shard(of: key), nil)
-        case .status(let origin, _, let key, _): key.map { (origin, shard(of: $0), nil) }
-        case .deviceTokenRefused, .deviceTokenUsed, .channelChanged, .committed, .storeFailed, .storeRecovered,
-            .report, .tick:
-            nil
-        }
-    }
-}

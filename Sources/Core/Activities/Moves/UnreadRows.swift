@@ -21,7 +21,7 @@ package struct UnknownApp: Hashable, Sendable {
 
 /// The rows that this node cannot use, kept for when their app is added. They are counted by app as they come, so that
 /// a look at the node's health decodes none.
-struct UnreadRows {
+final class UnreadRows {
     /// What one shard has of one app.
     private struct Share {
         var names = 0
@@ -71,7 +71,7 @@ struct UnreadRows {
     // MARK: Rows of shards
 
     /// Keeps the rows of a shard that were left out.
-    mutating func keep(_ unread: Adoption, now: Moment) {
+    func keep(_ unread: Adoption, now: Moment) {
         adoptions[unread.shard] = unread
         var settlements: [[UInt8]: [UInt8]] = [:]
         for row in unread.rows where row.kind == StoredKind.settlement.rawValue { settlements[row.key] = row.value }
@@ -89,12 +89,12 @@ struct UnreadRows {
         self.shares[unread.shard] = shares
     }
 
-    mutating func countNewerRow(of shard: UInt16) { newerCounts[shard, default: 0] += 1 }
+    func countNewerRow(of shard: UInt16) { newerCounts[shard, default: 0] += 1 }
 
-    mutating func letGo(of shard: UInt16) { (adoptions[shard], shares[shard], newerCounts[shard]) = (nil, nil, nil) }
+    func letGo(of shard: UInt16) { (adoptions[shard], shares[shard], newerCounts[shard]) = (nil, nil, nil) }
 
     /// Removes and returns the rows of all shards, in the order of their numbers.
-    mutating func takeAdoptions() -> [Adoption] {
+    func takeAdoptions() -> [Adoption] {
         defer { (adoptions, shares) = ([:], [:]) }
         return adoptions.values.sorted { $0.shard < $1.shard }
     }
@@ -115,22 +115,22 @@ struct UnreadRows {
     // MARK: Devices and channels
 
     /// Keeps a row of the registry, or drops it if `value` is nil.
-    mutating func keepDevice(_ key: [UInt8], _ value: [UInt8]?) {
+    func keepDevice(_ key: [UInt8], _ value: [UInt8]?) {
         let before = devices.count
         devices[key] = value
         if let app = DeviceRows.app(tokenKey: key) { deviceCounts[app, default: 0] += devices.count - before }
     }
 
-    mutating func dropDevices() { (devices, deviceCounts) = ([:], [:]) }
+    func dropDevices() { (devices, deviceCounts) = ([:], [:]) }
 
     /// Removes and returns the rows of the registry, in the order of their keys.
-    mutating func takeDevices() -> [(key: [UInt8], value: [UInt8])] {
+    func takeDevices() -> [(key: [UInt8], value: [UInt8])] {
         defer { dropDevices() }
         return devices.sorted { $0.key.lexicographicallyPrecedes($1.key) }
     }
 
     /// Notes whether the cluster has a channel whose app is not configured here.
-    mutating func noteChannel(_ key: Key, exists: Bool) {
+    func noteChannel(_ key: Key, exists: Bool) {
         if exists {
             channels[key.app, default: []].insert(Array(key.nameBytes))
         } else {
@@ -138,5 +138,5 @@ struct UnreadRows {
         }
     }
 
-    mutating func dropChannels(of app: String) { channels[app] = nil }
+    func dropChannels(of app: String) { channels[app] = nil }
 }

@@ -5,7 +5,7 @@ struct Lifetime: Sendable {
     /// The last event or registration in milliseconds: since boot if `wasUsedHere`, else since 1970, from stored rows.
     private var usedAt = Int64.min
     private(set) var wasUsedHere = false
-    /// Whether an age check is scheduled in `OwnerCore.aging`.
+    /// Whether an age check is scheduled in `Retention.aging`.
     var isWatched = false
 
     /// How long ago the name had its last event or registration, here or elsewhere.

@@ -17,30 +17,3 @@ struct Stragglers: Sendable {
         if since[destination] == nil { since[destination] = now }
     }
 }
-
-extension OwnerCore {
-    /// Adds a report's destination to the name's stragglers, or removes it.
-    func watchStragglers(_ report: LaneReport, _ name: Name) {
-        switch report.outcome {
-        case .deferred(let reason):
-            let time = now.bootMilliseconds
-            stragglers.change(name, from: Stragglers()) { $0.add(report.destination, reason: reason, now: time) }
-        case .accepted, .failed, .gone:
-            stragglers.change(name) { $0.since[report.destination] = nil }
-            stragglers.removeValue(forKey: name, if: \.since.isEmpty)
-        case .superseded, .expired, .unknown, .stale, .overloaded: break
-        }
-    }
-
-    /// Keeps a name late after `event` has concluded, for the stragglers that still follow it.
-    func keepLateForStragglers(_ name: Name, after event: Sending) {
-        guard event.tally.superseded > 0, var found = stragglers.removeValue(forKey: name) else { return }
-        found.since = found.since.filter {
-            tokens[$0.key]?.name == name && tokens[$0.key]?.instance == event.record.instance
-        }
-        guard let oldest = found.since.values.min() else { return }
-        found.areOvertaken = true
-        stragglers.updateValue(found, forKey: name)
-        noteUnsent(name, since: oldest)
-    }
-}

@@ -24,14 +24,3 @@ package struct TraceID: Hashable, Sendable {
         nameBytes.withUnsafeBytes { RecentEvents.mix(0, $0[...]) }
     }
 }
-
-/// Finds the key behind a ticket. Each returns nil if the key has moved away or was forgotten.
-extension OwnerCore {
-    /// The trace ID of an event that is offered to the lanes under this ticket.
-    package func traceID(eventMark: UInt64, ticket: UInt64) -> TraceID? {
-        names[ticket: ticket].map { TraceID(event: eventMark, key: TraceID.hash($0.stem.bytes)) }
-    }
-
-    /// The key of a ticket.
-    package func key(ofTicket ticket: UInt64) -> Key? { names[ticket: ticket]?.key }
-}

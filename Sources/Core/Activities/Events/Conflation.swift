@@ -1,0 +1,59 @@
+import Delivery
+
+/// Decides what becomes of a key's pending events when a newer one arrives.
+final class Conflation {
+    private let context: OwnerContext
+    private let outbox: OwnerOutbox
+    private let buffer: WriteBuffer
+    private let settler: Settler
+
+    init(context: OwnerContext, outbox: OwnerOutbox, buffer: WriteBuffer, settler: Settler) {
+        self.context = context
+        self.outbox = outbox
+        self.buffer = buffer
+        self.settler = settler
+    }
+
+    private var now: Moment { context.now }
+
+    /// Moves or drops the record that is about to be replaced. Returns a stamp that the new record may reuse, if any.
+    func makeWay(_ name: Name, for next: PublishInput) -> Int64? {
+        guard let old = name.newest else { return nil }
+        // An instance that ends before its start has left is not started.
+        if next.endsAtOnce(now), let beside = name.beside, beside.isStart, !beside.isReleased {
+            settler.dropBeside(name)
+        }
+        var freed = next.waits(now) ? nil : endStanding(name)
+        if let alert = name.beside, next.replacesAlert(alert, now) {
+            freed = alert.unusedStamp
+            if !alert.isReleased { outbox.counters.conflated += 1 }
+            settler.dropBeside(name)
+        }
+        let fate = name.fateOfNewest(before: next, now: now)
+        guard fate == .replaced else {
+            settler.dropBeside(name)
+            name.moveAside(stands: fate == .stands)
+            buffer.writeBeside(name)
+            return nil
+        }
+        let unused = old.unusedStamp
+        if !old.isReleased { outbox.counters.conflated += 1 }
+        settler.giveUp(old, of: name, as: .superseded)
+        // Reuse the stamp of a record that was never sent, or a fast producer would push stamps ahead of the clock.
+        guard let unused else { return nil }
+        if let freed { name.lastStamp = freed }
+        return freed ?? unused
+    }
+
+    /// Ends the standing state, because the newest record is due or an unscheduled one replaces it. Returns the
+    /// standing record's stamp for reuse if the record is dropped unsent.
+    @discardableResult func endStanding(_ name: Name) -> Int64? {
+        guard let standing = name.standing else { return nil }
+        standing.stands = false
+        // An important record or an alert keeps its place until it has reached its followers.
+        if standing.keepsPlace, name.isAwaited(standing) { return nil }
+        let unused = standing.unusedStamp
+        settler.dropBeside(name)
+        return unused
+    }
+}

@@ -1,0 +1,214 @@
+import Codes
+import CoreTypes
+import Delivery
+import LiveActivity
+import Wire
+
+/// Checks an event and makes it the newest record of its key.
+final class Publisher {
+    private let context: OwnerContext
+    private let outbox: OwnerOutbox
+    private let shards: OwnedShards
+    private let buffer: WriteBuffer
+    private let keys: KeyStore
+    private let access: RightsCheck
+    private let monitor: DeliveryMonitor
+    private let starts: PushToStart
+    private let scheduler: SendScheduler
+    private let settler: Settler
+    private let conflation: Conflation
+    private let deduplication: Deduplication
+    private let dispatcher: Dispatcher
+    private let retention: Retention
+
+    init(
+        context: OwnerContext, outbox: OwnerOutbox, shards: OwnedShards, buffer: WriteBuffer, keys: KeyStore,
+        access: RightsCheck, monitor: DeliveryMonitor, starts: PushToStart, scheduler: SendScheduler, settler: Settler,
+        conflation: Conflation, deduplication: Deduplication, dispatcher: Dispatcher, retention: Retention
+    ) {
+        self.context = context
+        self.outbox = outbox
+        self.shards = shards
+        self.buffer = buffer
+        self.keys = keys
+        self.access = access
+        self.monitor = monitor
+        self.starts = starts
+        self.scheduler = scheduler
+        self.settler = settler
+        self.conflation = conflation
+        self.deduplication = deduplication
+        self.dispatcher = dispatcher
+        self.retention = retention
+    }
+
+    private var now: Moment { context.now }
+
+    func publish(_ event: PublishInput) {
+        let key = event.key.base
+        let name = keys.names[key]
+        if let name, let known = deduplication.repeated(event, name) {
+            guard case .success(let answer) = known else {
+                return outbox.refuse(event.origin, .reusedID, at: "id")
+            }
+            outbox.counters.repeated += 1
+            guard !buffer.storeIsFailing else { return outbox.refuseNotStored(event.origin) }
+            return buffer.afterWrites(of: name, .reply(origin: event.origin, .acknowledged(answer)))
+        }
+        switch check(event, key, name) {
+        case .failure(let fault): outbox.refuse(event.origin, fault.code, fault.detail, at: fault.place)
+        case .success(let instance):
+            guard let name = name ?? keys.makeName(key, app: event.app) else {
+                return outbox.refuseAtKeyLimit(event.origin)
+            }
+            let answer = accept(event, name, instance: instance)
+            buffer.answerAfterWrites(name.shard, event.origin, .acknowledged(answer))
+        }
+    }
+
+    /// Publishes one event to two names. Both are checked before either accepts it, and the reply waits for both
+    /// commits.
+    func publish(_ channel: PublishInput, and activity: PublishInput) {
+        var answers: [Acknowledgement] = []
+        var halves: [(event: PublishInput, name: Name?, instance: UInt32)] = []
+        for event in [channel, activity] {
+            let key = event.key.base
+            let name = keys.names[key]
+            if let name, let known = deduplication.repeated(event, name) {
+                guard case .success(let answer) = known else {
+                    return outbox.refuse(channel.origin, .reusedID, at: "id")
+                }
+                answers.append(answer)
+                continue
+            }
+            switch check(event, key, name) {
+            case .failure(let fault):
+                let place = fault.place.isEmpty ? key.kind.name : fault.place
+                return outbox.refuse(channel.origin, fault.code, fault.detail, at: place)
+            case .success(let instance): halves.append((event, name, instance))
+            }
+        }
+        guard !buffer.storeIsFailing else { return outbox.refuseNotStored(channel.origin) }
+        guard keys.names.count + halves.count(where: { $0.name == nil }) <= context.settings.keysMax else {
+            return outbox.refuseAtKeyLimit(channel.origin)
+        }
+        outbox.counters.repeated += UInt64(answers.count)
+        for half in halves {
+            guard let name = half.name ?? keys.makeName(half.event.key.base, app: half.event.app) else { continue }
+            let answer = accept(half.event, name, instance: half.instance)
+            if half.event.key.kind == .channel { answers.insert(answer, at: 0) } else { answers.append(answer) }
+        }
+        guard answers.count == 2, let first = keys.names[channel.key], let second = keys.names[activity.key] else {
+            return
+        }
+        for name in [first, second] { buffer.awaitSettlement(of: name) }
+        let reply = Reply.acknowledgedBoth(channel: answers[0], activity: answers[1])
+        if context.mutant == .secondHalfNotAwaited {
+            return buffer.afterWrites(first.shard, .reply(origin: channel.origin, reply))
+        }
+        buffer.afterWrites(
+            first.shard, and: second.shard, .reply(origin: channel.origin, reply))
+    }
+
+    /// Why an event is refused, or which instance takes it.
+    private func check(_ event: PublishInput, _ key: Key, _ name: Name?) -> Result<UInt32, Fault> {
+        guard (1...RecordFields.nameBytesMax).contains(event.eventID.count),
+            event.producer.count <= RecordFields.nameBytesMax, event.payload.count <= RecordFields.payloadBytesMax
+        else { return .failure(Fault(.badField, "event ID, producer or payload is too long")) }
+        guard !buffer.storeIsFailing else { return .failure(Fault(.notStored, "disk writes are failing")) }
+        let shard = name.map { $0.shard } ?? shards.shard(of: key)
+        guard shards.serves(shard), name?.isLeavingWithAlert != true else { return .failure(Fault(.shardMoves)) }
+        guard buffer.backlog < context.settings.pendingRepliesMax,
+            buffer.heldCount(of: shard) < context.settings.pendingRepliesPerShardMax
+        else {
+            return .failure(Fault(.overloaded, "too many requests are waiting for disk writes"))
+        }
+        guard Int(event.app) < context.settings.apps.count else { return .failure(Fault(.unknownApp)) }
+        if name == nil, let fault = keys.refusalToBegin(event.producer, event.namesMax) { return .failure(fault) }
+        if key.kind == .channel, keys.channels[key]?.takesEvents != true { return .failure(Fault(.unknownChannel)) }
+        if let name, name.deletion.isUnderWay(now: now) {
+            return .failure(Fault(.overloaded, "the channel is being deleted"))
+        }
+        if let fault = EventTimes.fault(event, now: now.wallMilliseconds) { return .failure(fault) }
+        if let audience = event.audience, !audience.isShort {
+            return .failure(Fault(.badField, "has more than \(DeviceName.bytesMax) bytes", at: "attributes-type"))
+        }
+        if event.event == .start, shards.hasReached(event.startsMax, starts.startCount(of: event.producer, name)) {
+            let detail = "this node holds the producer's maximum of start records (update_tokens = \(event.startsMax))"
+            return .failure(Fault(.producerLimit, detail, at: "update_tokens"))
+        }
+        return instance(for: event, name)
+    }
+
+    /// The instance that an event is for, or why it is refused.
+    private func instance(for event: PublishInput, _ name: Name?) -> Result<UInt32, Fault> {
+        if let asked = event.instance, asked == 0 {
+            return .failure(Fault(.badField, "must be 1 or higher", at: "instance"))
+        }
+        guard let name else { return .success(event.instance ?? 1) }
+        if context.mutant == .endNotFinal, name.hasEnded { return .success(name.instance) }
+        switch name.chooseInstance(for: event) {
+        case .refused(let fault): return .failure(fault)
+        case .startedAlready:
+            if starts.wasDismissed(name, event) { return .failure(Fault(.dismissed)) }
+            guard starts.reachedNobody(name) else {
+                return .failure(Fault(.superseded, "the activity is already running; send an update, or end it first"))
+            }
+            return .failure(
+                Fault(
+                    .superseded,
+                    "an earlier event began this activity, but no device was started; end it, then start again"))
+        case .first(let instance): return .success(instance)
+        case .next(let instance), .running(let instance):
+            let lack = name.lackOfPlace(for: event, beginsInstance: instance != name.instance, now: now)
+            return lack.map { .failure(Fault(.overloaded, $0)) } ?? .success(instance)
+        }
+    }
+
+    private func accept(_ event: PublishInput, _ name: Name, instance: UInt32) -> Acknowledgement {
+        let isNext = instance != name.instance && name.newest != nil
+        if isNext {
+            retention.forgetOldQuarantined(name)
+            retention.forgetStarts(name)
+        }
+        access.endHold(of: name)
+        settler.settleWhatIsOver(name)
+        let (beside, newest) = (name.beside.flatMap(ifUrgent), name.newest.flatMap(ifUrgent))
+        let stamp = dispatcher.nextStamp(name, unused: conflation.makeWay(name, for: event))
+        let replacesUrgent = beside != nil && beside !== name.beside || newest != nil && newest !== name.beside
+        let priority = replacesUrgent && !event.waits(now) ? 10 : event.priority
+        outbox.counters.accepted += 1
+        starts.noteCreator(name, event.producer)
+        if isNext { name.closeInstance(nextTicket: keys.makeTicket(for: name), now: now) }
+        let (epoch, copies) = (shards[name.shard].epoch, shards[name.shard].copies)
+        let sending = name.accept(event, instance: instance, epoch: epoch, stamp: stamp, priority: priority, now: now)
+        sending.firstBatch = buffer.batchNumber
+        // The name remembers no more events than these, so it cannot follow more either.
+        if name.unsettled.count > RecentEvents.countMax,
+            let oldest = name.unsettled.first(where: { $0 !== name.beside })
+        {
+            outbox.counters.followingDropped += 1
+            settler.conclude(oldest, of: name, .unknown)
+        }
+        buffer.touchRecord(name)
+        if context.mutant != .eventIsNoUse { retention.noteUse(name, notBefore: event.notBeforeMilliseconds) }
+        monitor.noteUnsent(name, since: now.bootMilliseconds)
+        scheduler.requestTurn(name)
+        var answer = Acknowledgement(
+            eventID: event.eventID, version: sending.record.version, instance: instance, copies: copies,
+            isRepeated: false, outcome: .accepted)
+        if context.settings.traces {
+            let id = TraceID(sending, of: name)
+            answer.keyHash = id.key
+            outbox.emit(.stage(id, .accepted(sending.record, ticket: name.tickets.first)))
+        }
+        return answer
+    }
+
+    private func ifUrgent(_ sending: Sending) -> Sending? { sending.passesOnPriority(now: now) ? sending : nil }
+}
+
+extension Moment {
+    /// The wall clock in whole seconds.
+    var wallSeconds: Int64 { wallMilliseconds / 1000 }
+}

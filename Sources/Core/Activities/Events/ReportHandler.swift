@@ -1,0 +1,135 @@
+import CoreTypes
+import Delivery
+
+/// Applies the lanes' reports to followers, tokens and events.
+final class ReportHandler {
+    private let context: OwnerContext
+    private let outbox: OwnerOutbox
+    private let buffer: WriteBuffer
+    private let keys: KeyStore
+    private let tokens: UpdateTokens
+    private let monitor: DeliveryMonitor
+    private let starts: PushToStart
+    private let settler: Settler
+    private let rejections: TokenRejections
+    private let handoff: ShardHandoff
+
+    init(
+        context: OwnerContext, outbox: OwnerOutbox, buffer: WriteBuffer, keys: KeyStore, tokens: UpdateTokens,
+        monitor: DeliveryMonitor, starts: PushToStart, settler: Settler, rejections: TokenRejections,
+        handoff: ShardHandoff
+    ) {
+        self.context = context
+        self.outbox = outbox
+        self.buffer = buffer
+        self.keys = keys
+        self.tokens = tokens
+        self.monitor = monitor
+        self.starts = starts
+        self.settler = settler
+        self.rejections = rejections
+        self.handoff = handoff
+    }
+
+    private var now: Moment { context.now }
+
+    func settle(_ report: LaneReport) {
+        outbox.counters.reports += 1
+        guard let name = keys.names[ticket: report.ticket] else { return outbox.counters.reportsUnmatched += 1 }
+        monitor.watchStragglers(report, name)
+        var report = report
+        // The destination still lacks the record. Reporting it as stale resends it as a new version.
+        if rejections.disputeDeath(report, name) { report.outcome = .stale }
+        let token = report.destination.kind == .token ? tokens.active[report.destination, likelyOf: name] : nil
+        if report.outcome == .accepted { rejections.noteServed(report.destination, token) }
+        guard report.destination.kind != .ordinaryToken else {
+            rejections.noteDeath(report, name)
+            return starts.settleFallback(report)
+        }
+        let follower = follower(of: report, token, name)
+        if name.isReplayRecalled(report, from: follower, now: now) {
+            (report.outcome, report.mayHaveArrived) = (.superseded, true)
+        }
+        if context.mutant == .givenBackForgotten, report.isGivenBack { follower?.has = report.offer.event }
+        let sending = name.take(report, from: follower, now: now)
+        if let follower { noteAnswer(report, of: follower, name) }
+        rejections.noteDeath(report, name)
+        if let follower, let sending, sending.isStart { starts.noteStart(report, on: follower, sending, name) }
+        if let sending, !sending.isSettled {
+            advance(sending, by: report, name)
+        } else {
+            outbox.counters.reportsUnmatched += 1
+        }
+        if let follower, sending?.isPassedOn == true { handoff.noteUnrung(follower, of: name) }
+        handoff.putBack(name)
+        settler.review(name)
+    }
+
+    /// The follower that an offer was made to; nil if it has left since, even if its destination has come back.
+    private func follower(of report: LaneReport, _ token: TokenEntry?, _ name: Name) -> Follower? {
+        let follower: Follower? =
+            switch report.destination.kind {
+            case .channel: name.followers.channel(report.destination)
+            case .token: token.flatMap { $0.name === name ? $0 : nil }
+            case .startToken, .ordinaryToken:
+                name.sending(born: report.offer.event)?.devices.first { $0.destination == report.destination }
+            }
+        return follower.flatMap { $0.since < report.offer.number ? $0 : nil }
+    }
+
+    /// What a report means for its event, whose tally has counted it already.
+    private func advance(_ sending: Sending, by report: LaneReport, _ name: Name) {
+        switch report.outcome {
+        case .deferred(let reason) where report.offer.counts: noteDeferred(sending, reason, name)
+        case .failed(let status, let reason) where report.offer.counts && sending.tally.failed == 1:
+            outbox.emit(.notice(.refused(app: report.destination.app, status: status, reason: reason)))
+        // Otherwise an event that found only tokens that were replaced since would not count as sent.
+        case .accepted where !report.offer.counts && sending.tally.accepted == 0:
+            sending.tally.offered += 1
+            sending.tally.accepted += 1
+        default: break
+        }
+        if name.maySettle(sending) { settler.conclude(sending, of: name, sending.outcome) }
+    }
+
+    private func noteDeferred(_ sending: Sending, _ reason: String, _ name: Name) {
+        let isKnown = sending.isDeferred
+        sending.deferral = reason
+        // Only the first is noted: thousands of tokens would push all other events out of the trace.
+        guard !isKnown else { return }
+        if context.settings.traces { outbox.emit(.stage(TraceID(sending, of: name), .retried(reason: reason))) }
+        if sending.wantsReceipts { outbox.emit(.receipt(name.receipt(for: sending, .deferred))) }
+    }
+
+    /// What an answer means for the follower's row and for the name's status, whether or not it counts for a receipt.
+    private func noteAnswer(_ report: LaneReport, of follower: Follower, _ name: Name) {
+        let isNewest = report.offer.event == name.newest?.born
+        switch report.outcome {
+        case .accepted:
+            monitor.clearMiss(name, upTo: report.sequence)
+            if isNewest { monitor.unmarkTokenless(name) }
+            // An event that failed because APNs did not know its channel is sent again when there is one.
+            guard name.isChannel else { break }
+            // The event may have got a new version for another channel while this request was out.
+            let sequence = name.sending(born: report.offer.event)?.sequence ?? report.sequence
+            guard name.recent.outcome(ofSequence: sequence)?.isFailure == true else { break }
+            name.recent.settle(sequence, .apnsAccepted)
+            buffer.touchSettlement(name)
+        case .failed(_, let reason) where !report.offer.counts:
+            monitor.noteOutcome(name, report.sequence, .failed(reason: reason))
+        // The answer was lost, so the report on the newer record decides.
+        case .unknown where !isNewest && follower.instance == name.instance: return
+        case .gone where name.isChannel: return
+        case .failed, .unknown, .expired, .gone: break
+        case .superseded, .stale, .overloaded, .deferred: return
+        }
+        // An event may be settled before it reaches the devices, as while APNs does not know their channel.
+        if isNewest, name.newest?.isSettled == true { name.unsentSinceMilliseconds = nil }
+        // The row may say that the token lacks a passed-on alert, which an answer about an older event does not change.
+        if follower.isBehind, !name.hasPassedOn(after: report.offer.event) {
+            name.followers.setBehind(follower, false)
+            buffer.write(name, .behind, tokens.tokenKey(follower.destination), nil)
+        }
+        if isNewest { monitor.noteTokensBehind(name) }
+    }
+}

@@ -1,0 +1,130 @@
+import CoreTypes
+import Delivery
+import Wire
+
+/// Gives events their outcomes and receipts after a key or its followers have changed, and schedules its next send.
+final class Settler {
+    private(set) var expiries = Expiries()
+
+    private let context: OwnerContext
+    private let outbox: OwnerOutbox
+    private let buffer: WriteBuffer
+    private let tokens: UpdateTokens
+    private let monitor: DeliveryMonitor
+    private let starts: PushToStart
+    private let scheduler: SendScheduler
+
+    init(
+        context: OwnerContext, outbox: OwnerOutbox, buffer: WriteBuffer, tokens: UpdateTokens, monitor: DeliveryMonitor,
+        starts: PushToStart, scheduler: SendScheduler
+    ) {
+        self.context = context
+        self.outbox = outbox
+        self.buffer = buffer
+        self.tokens = tokens
+        self.monitor = monitor
+        self.starts = starts
+        self.scheduler = scheduler
+    }
+
+    private var now: Moment { context.now }
+
+    /// Settles the events that have expired while they waited for a first follower.
+    func settleExpired() {
+        for _ in 0..<context.settings.releasesPerTurn {
+            guard let name = expiries.takeDue(now: now) else { return }
+            review(name)
+            expiries.watch(name)
+        }
+    }
+
+    /// Notes, also on disk, that a token which has just joined lacks the state. It gets that at the name's next turn.
+    func welcome(_ token: TokenEntry) {
+        let name = token.name
+        if let state = token.instance == name.instance ? name.newest : name.beside, token.follows(state),
+            !state.isExpired(now: now)
+        {
+            name.followers.setBehind(token, true)
+            buffer.write(name, .behind, token.stored.key, [1])
+            if state === name.newest, token.doubt == nil { monitor.noteUnsent(name, since: now.bootMilliseconds) }
+        }
+        name.owe(token, now: now)
+        scheduler.requestTurn(name)
+    }
+
+    /// Removes a token and reviews its key; nothing when it is not known.
+    func removeToken(_ destination: Destination) {
+        if let name = tokens.remove(destination) { review(name) }
+    }
+
+    /// Draws the consequences of whatever has changed in a name: settles events, frees the place beside the newest,
+    /// and asks for the next turn.
+    func review(_ name: Name) {
+        guard name.isUsed else { return }
+        settleWhatIsOver(name)
+        scheduler.requestTurn(name)
+    }
+
+    func settleWhatIsOver(_ name: Name) {
+        if !name.unsettled.isEmpty {
+            if let beside = name.beside, !beside.isReleased, beside.isExpired(now: now) {
+                dropBeside(name, as: .expired)
+            }
+            if let beside = name.beside { settleIfOver(beside, of: name) }
+            if let newest = name.newest { settleIfOver(newest, of: name) }
+        }
+        if let beside = name.beside, !beside.stands, !name.isAwaited(beside) { dropBeside(name) }
+    }
+
+    private func settleIfOver(_ sending: Sending, of name: Name) {
+        if name.maySettle(sending) { conclude(sending, of: name, sending.outcome) }
+        if sending.isExpired(now: now) { giveUp(sending, of: name, as: .expired) }
+    }
+
+    /// Offers an event to nobody any more. It is settled once the lanes have reported on the offers that they have.
+    func giveUp(_ sending: Sending, of name: Name, as outcome: EventOutcome) {
+        guard !sending.isSettled else { return }
+        guard !sending.isUnoffered, !sending.isDeserted else { return conclude(sending, of: name, outcome) }
+        if sending.isStart { starts.giveUpStarts(of: sending, name, as: outcome) }
+        sending.giveUpWaiting(as: outcome)
+        if sending.isAnswered { conclude(sending, of: name, sending.outcome) }
+    }
+
+    /// Gives up the record beside the newest, and deletes its row.
+    func dropBeside(_ name: Name, as outcome: EventOutcome = .superseded) {
+        guard let beside = name.beside else { return }
+        giveUp(beside, of: name, as: outcome)
+        name.clearBeside(now: now)
+        guard beside.isStored else { return }
+        buffer.writeNamed(name, .beside, nil)
+        // From now on the newest record gets no intent, so it must not leave while a restart would still find this row.
+        name.queueOffer(after: buffer.batchNumber)
+    }
+
+    /// Settles an event.
+    func conclude(_ sending: Sending, of name: Name, _ found: EventOutcome) {
+        let outcome = name.allowingForLostAnswers(found, of: sending)
+        name.settle(sending, outcome)
+        // Devices may lack a state that has expired or failed, whatever its producer is told.
+        monitor.noteOutcome(name, sending.sequence, found, isRefusal: sending.tally.failed > 0)
+        if outcome == .apnsAccepted { monitor.notePartialMiss(name, sending) }
+        buffer.touchSettlement(name)
+        if sending.wantsReceipts, context.mutant != .receiptWithheld || outcome != .superseded {
+            let told = context.mutant == .receiptUntrue && sending !== name.newest ? .superseded : outcome
+            let receipt = OwnerEffect.receipt(name.receipt(for: sending, told))
+            // Until such an outcome is committed, the next owner could send the event after all.
+            if outcome.deniesArrival, sending.origin != nil {
+                buffer.afterWrites(of: name, receipt)
+            } else {
+                outbox.emit(receipt)
+            }
+        }
+        if context.settings.traces { outbox.emit(.stage(TraceID(sending, of: name), .settled(outcome))) }
+        // The devices go on waiting for the event that replaces this one, whatever its producer is told.
+        monitor.noteSettled(sending, of: name, found == .superseded ? found : outcome)
+    }
+
+    func watchExpiry(of name: Name) { expiries.watch(name) }
+
+    func unwatchExpiry(of name: Name) { expiries.remove(name) }
+}

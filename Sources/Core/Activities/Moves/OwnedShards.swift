@@ -1,0 +1,127 @@
+import Delivery
+import Wire
+
+/// The shards that this node owns: their epochs, their keys and how far their writes are committed.
+final class OwnedShards {
+    /// A forgotten name's stamp is not kept if it is more than this many seconds ahead of the clock. Forgetting a name
+    /// is thus the way to recover from a stamp far in the future.
+    private static let keptStampLead: Int64 = 20
+
+    /// How many nodes share the shards, including nodes that are down.
+    var membersCount = 1
+    private var shardSeed: (UInt64, UInt64)
+    private var places = [ShardPlace](repeating: ShardPlace(), count: Int(Shard.registry) + 1)
+
+    init(seed: (UInt64, UInt64)) {
+        shardSeed = seed
+    }
+
+    /// Shards that are served here, the registry among them.
+    var shardCount: Int { places.count { $0.isOwned } }
+
+    subscript(shard: UInt16) -> ShardPlace { _read { yield places[Int(shard)] } }
+
+    /// Sets the seed that hashes keys to shards, for a node that started without the cluster's charter. Ignored once a
+    /// shard is owned.
+    func setShardSeed(_ seed: (UInt64, UInt64)) {
+        guard !places.contains(where: \.isOwned) else { return }
+        shardSeed = seed
+    }
+
+    /// The shard of a key.
+    func shard(of key: Key) -> UInt16 { Wire.shard(of: key, seed: shardSeed) }
+
+    /// Whether the shard is served here.
+    func owns(_ shard: UInt16) -> Bool { Int(shard) < places.count && places[Int(shard)].isOwned }
+
+    /// Whether nothing of the shard waits for copies.
+    func isCommitted(_ shard: UInt16) -> Bool { places[Int(shard)].written <= places[Int(shard)].committed }
+
+    /// Whether a producer's `count` has reached its limit `most`. The limit assumes an even share of the shards, so it
+    /// grows in proportion while this node also serves the shards of nodes that are down.
+    func hasReached(_ most: Int, _ count: Int) -> Bool {
+        guard count >= most else { return false }
+        let share = Int(Shard.count)
+        return count >= most * max(share, shardCount * membersCount) / share
+    }
+
+    /// Whether an event of the name may still wait for its copies. It would be acknowledged when it is gone already.
+    func mayAwaitCopies(_ name: Name) -> Bool {
+        name.lifetime.wasUsedHere && name.newest?.batch ?? 0 > places[Int(name.shard)].committed
+    }
+
+    func keepStamp(_ name: Name, now: Moment) {
+        let (shard, stamp) = (Int(name.shard), name.lastStamp)
+        guard stamp <= now.wallMilliseconds / 1000 + Self.keptStampLead else { return }
+        places[shard].forgottenStamp = max(places[shard].forgottenStamp, stamp)
+    }
+
+    /// Whether the shard is owned and all its rows are loaded.
+    func serves(_ shard: UInt16) -> Bool { owns(shard) && !places[Int(shard)].isReadAhead }
+
+    /// Takes ownership of a shard, or ends its read-ahead. Returns whether its rows are to be loaded.
+    func open(_ adoption: Adoption) -> Bool {
+        guard Int(adoption.shard) < places.count else { return false }
+        guard !owns(adoption.shard) else {
+            defer { places[Int(adoption.shard)].isReadAhead = false }
+            return places[Int(adoption.shard)].isReadAhead
+        }
+        let earlier = places[Int(adoption.shard)].adoption
+        places[Int(adoption.shard)] = ShardPlace(
+            isOwned: true, epoch: adoption.epoch, copies: adoption.copies, adoption: earlier + 1)
+        return true
+    }
+
+    /// Goes on with a served shard in its next epoch, in which an acknowledged event has so many copies.
+    func renew(_ shard: UInt16, epoch: UInt64, copies: Int) {
+        guard owns(shard) else { return }
+        (places[Int(shard)].epoch, places[Int(shard)].copies) = (epoch, copies)
+    }
+
+    /// Whether this run has acknowledged an event. One that is not committed is refused when its shard goes; its
+    /// producer sends it again, and may get receipts for that.
+    func isAcknowledged(_ origin: UInt64?, _ firstBatch: UInt64, in shard: UInt16) -> Bool {
+        origin != nil && firstBatch <= places[Int(shard)].committed
+    }
+
+    /// Whether the shard is served here and not paused.
+    func releases(_ shard: UInt16) -> Bool { serves(shard) && !places[Int(shard)].isPaused }
+
+    /// How many names the shard has here.
+    func nameCount(of shard: UInt16) -> Int { owns(shard) ? places[Int(shard)].names.count : 0 }
+
+    func beginReadAhead(of shard: UInt16) { places[Int(shard)].isReadAhead = true }
+
+    func pause(_ shard: UInt16) { places[Int(shard)].isPaused = true }
+
+    /// Gives up a shard, and returns its keys.
+    func close(_ shard: UInt16) -> [Name] {
+        places[Int(shard)].isOwned = false
+        defer { places[Int(shard)].names = [] }
+        return places[Int(shard)].names
+    }
+
+    /// Lists a new key, whose timestamps continue after those of the shard's forgotten keys.
+    func add(_ name: Name) {
+        let shard = Int(name.shard)
+        name.lastStamp = places[shard].forgottenStamp
+        name.position = Int32(truncatingIfNeeded: places[shard].names.count)
+        places[shard].names.append(name)
+    }
+
+    func remove(_ name: Name) { places[Int(name.shard)].remove(name) }
+
+    func noteWrite(to shard: UInt16, batch: UInt64) { places[Int(shard)].written = batch }
+
+    func noteCommit(of shard: UInt16, upTo batch: UInt64) { places[Int(shard)].committed = batch }
+
+    func notePutBack(in shard: UInt16, batch: UInt64) { places[Int(shard)].putBack = batch }
+
+    /// Remembers the deletion if the channel's shard is still loading.
+    func noteDeletedChannel(_ key: Key) {
+        let shard = shard(of: key)
+        if owns(shard), !serves(shard) { places[Int(shard)].deletedChannels.append(key) }
+    }
+
+    func takeDeletedChannel(of shard: UInt16) -> Key? { places[Int(shard)].deletedChannels.popLast() }
+}

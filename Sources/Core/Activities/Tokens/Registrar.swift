@@ -1,0 +1,331 @@
+import Codes
+import CoreTypes
+import Delivery
+import Wire
+
+/// Checks and answers requests to register and unregister update tokens and device tokens.
+final class Registrar {
+    private let context: OwnerContext
+    private let outbox: OwnerOutbox
+    private let shards: OwnedShards
+    private let buffer: WriteBuffer
+    private let keys: KeyStore
+    private let access: RightsCheck
+    private let registry: DeviceRegistry
+    private let tokens: UpdateTokens
+    private let starts: PushToStart
+    private let settler: Settler
+    private let retention: Retention
+
+    init(
+        context: OwnerContext, outbox: OwnerOutbox, shards: OwnedShards, buffer: WriteBuffer, keys: KeyStore,
+        access: RightsCheck, registry: DeviceRegistry, tokens: UpdateTokens, starts: PushToStart, settler: Settler,
+        retention: Retention
+    ) {
+        self.context = context
+        self.outbox = outbox
+        self.shards = shards
+        self.buffer = buffer
+        self.keys = keys
+        self.access = access
+        self.registry = registry
+        self.tokens = tokens
+        self.starts = starts
+        self.settler = settler
+        self.retention = retention
+    }
+
+    private var now: Moment { context.now }
+
+    /// Whether the token follows a name that another producer may use and the caller may not. Each activity on a phone
+    /// has its own token, so a token never needs to change producers. Without this check, any caller that learned a
+    /// token could take the phone over.
+    private func belongsToOtherProducer(_ destination: Destination, for producer: [UInt8]) -> Bool {
+        let held = tokens.quarantine[destination]
+        guard let name = tokens.active[destination]?.name ?? held?.name else { return false }
+        return access.isOfOtherProducer(
+            name, registrant: tokens.active[destination]?.producer ?? held?.row.producer, for: producer)
+    }
+
+    /// Applies registry changes on a node that does not own the registry. With `isWhole` the rows replace the whole
+    /// table. Unusable rows are reported as notices.
+    func observe(registry rows: [RowContent], isWhole: Bool = false) {
+        guard !shards.owns(Shard.registry), context.mutant != .registryNotHeard else { return }
+        if isWhole { registry.removeAll() }
+        let hasUnderWay = starts.table.isSending || !starts.fallbacks.isEmpty
+        let deleted =
+            !hasUnderWay ? [] : rows.filter { !$0.hasValue }.compactMap { registry.registration(ofRow: $0.key) }
+        let written = deleted.isEmpty ? [] : rows.filter(\.hasValue)
+        defer {
+            for former in deleted where registry.hasLost(former, written: written.lazy.map(\.key)) {
+                starts.recallStarts(from: former.token, changed: settler.review)
+            }
+        }
+        for row in rows {
+            let isToken = row.kind == StoredKind.deviceToken.rawValue
+            guard let fault = isToken ? registry.observe(row.key, row.value) : Fault(.rowUnknown, "kind \(row.kind)")
+            else {
+                continue
+            }
+            outbox.emit(.notice(.rowLeftOut(shard: Shard.registry, fault)))
+        }
+    }
+
+    // MARK: Device tokens
+
+    func registerDevice(_ input: DeviceTokenInput) {
+        guard isWellFormed(input) else {
+            return outbox.refuse(
+                input.origin, .badField, "a device token needs a user or device, and a start token an attributes type",
+                at: "device")
+        }
+        guard !buffer.storeIsFailing else { return outbox.refuseNotStored(input.origin) }
+        guard shards.owns(Shard.registry) else { return outbox.refuseMoved(input.origin) }
+        guard !access.belongsToOtherUser(input, holder: registry.table.owner(of: input.destination)) else {
+            let detail = "the token belongs to a user of another producer"
+            return outbox.refuse(input.origin, .notAllowed, detail, at: "token")
+        }
+        // iOS may give all types of an app the same token, so one that a device names for a second type serves all.
+        let held =
+            registry.table.owner(of: input.destination) == input.name ? registry.table.token(input.destination) : nil
+        let isShared = held.map { $0.attributesType != input.attributesType } ?? false
+        let type = isShared ? DeviceToken.anyType : input.attributesType
+        let current = registry.table.token(of: input.name, input.destination.kind, type)
+        let isKnown = current?.destination == input.destination && current?.fault == nil
+        if !isKnown {
+            guard admit(input, replacing: current, isHeld: held != nil) else { return }
+            // The device's old token of this kind is invalid now, and the token may have been another device's.
+            if let current {
+                if current.destination != input.destination { outbox.counters.tokensReplaced += 1 }
+                registry.removeDeviceToken(current.destination)
+            }
+            let formerUser = registry.table.owner(of: input.destination)?.user
+            registry.removeDeviceToken(input.destination)
+            if let formerUser, formerUser != input.name.user {
+                starts.recallStarts(from: input.destination, changed: settler.review)
+            }
+            registry.add(input, attributesType: type)
+        } else {
+            registry.renew(input.destination, of: input.name)
+        }
+        // The type's own token would be preferred to the shared one, which has just replaced it.
+        let replaced = isShared ? registry.table.token(of: input.name, .startToken, input.attributesType) : nil
+        if let replaced {
+            outbox.counters.tokensReplaced += 1
+            registry.removeDeviceToken(replaced.destination)
+        }
+        let count = registry.table.tokens(of: input.name).count
+        buffer.answerAfterWrites(
+            Shard.registry, input.origin, .registered(isNew: !isKnown || replaced != nil, instance: 0, tokens: count))
+    }
+
+    /// Whether the limits allow a new device token. Refuses the request if they do not.
+    private func admit(_ input: DeviceTokenInput, replacing current: DeviceToken?, isHeld: Bool) -> Bool {
+        let isMoving = registry.table.owner(of: input.destination) != nil || current != nil
+        guard isMoving || registry.table.count < context.settings.deviceTokensMax else {
+            let limit = "\(context.settings.deviceTokensMax) device tokens"
+            outbox.refuseAtLimit(input.origin, "the cluster", limit, setting: "device_tokens")
+            return false
+        }
+        let isAdded = current == nil && !isHeld
+        if isAdded, let obstacle = registry.table.obstacle(to: input.name) {
+            outbox.refuse(input.origin, .badField, obstacle, at: "device")
+            return false
+        }
+        guard !isAdded || registry.table.holdings[input.producer] < input.tokensMax else {
+            outbox.refuse(
+                input.origin, .producerLimit,
+                "the producer has its maximum of device tokens (device_tokens = \(input.tokensMax))",
+                at: "device_tokens")
+            return false
+        }
+        return true
+    }
+
+    private func isWellFormed(_ input: DeviceTokenInput) -> Bool {
+        let kind = input.destination.kind
+        return Int(input.name.app) < context.settings.apps.count && input.destination.app == input.name.app
+            && input.name.isNamed && input.name.isShort
+            && (1...TokenRow.addressBytesMax).contains(input.destination.address.count)
+            && (kind == .ordinaryToken && input.attributesType.isEmpty
+                || kind == .startToken && (1...DeviceName.bytesMax).contains(input.attributesType.count))
+    }
+
+    func unregisterDevice(_ input: DeviceTokenInput) {
+        guard !buffer.storeIsFailing else { return outbox.refuseNotStored(input.origin) }
+        guard shards.owns(Shard.registry) else { return outbox.refuseMoved(input.origin) }
+        // Leave the token alone if it now belongs to another user's device.
+        let name = registry.table.owner(of: input.destination).flatMap {
+            input.name.user.isEmpty || $0.user == input.name.user ? $0 : nil
+        }
+        if name != nil {
+            registry.removeDeviceToken(input.destination)
+            starts.recallStarts(from: input.destination, changed: settler.review)
+        }
+        let count = name.map { registry.table.tokens(of: $0).count } ?? 0
+        buffer.answerAfterWrites(
+            Shard.registry, input.origin, .unregistered(wasKnown: name != nil, instance: 0, tokens: count))
+    }
+
+    // MARK: Update tokens
+
+    func register(_ input: RegisterInput) {
+        let key = input.key.base
+        let destination = input.destination
+        guard key.kind == .activity, destination.kind == .token, Int(destination.app) < context.settings.apps.count,
+            (1...TokenRow.addressBytesMax).contains(destination.address.count),
+            input.deviceName.isShort
+        else { return outbox.refuse(input.origin, .badField, "not a valid update token of an activity") }
+        guard !buffer.storeIsFailing else { return outbox.refuseNotStored(input.origin) }
+        guard shards.serves(shards.shard(of: key)) else { return outbox.refuseMoved(input.origin) }
+        guard let instance = instance(for: input, keys.names[key]) else {
+            return refuseInstance(input, keys.names[key])
+        }
+        if let detail = confusion(of: destination) {
+            return outbox.refuse(input.origin, .badField, detail, at: "token")
+        }
+        if let known = tokens.active[destination], known.name == keys.names[key], known.instance == instance {
+            registerAgain(known)
+            let reply = registered(false, known.name, instance)
+            return buffer.answerAfterWrites(known.name.shard, input.origin, reply)
+        }
+        let mayBeLate = tokens.mayBeLate(input, keys.names[key], instance)
+        if keys.names[key] == nil, let fault = keys.refusalToBegin(input.producer, input.namesMax) {
+            return outbox.refuse(input.origin, fault.code, fault.detail, at: fault.place)
+        }
+        guard
+            !shards.hasReached(input.tokensMax, tokens.tokenCount(of: input.producer))
+                || !mayBeLate && tokens.replaces(input, keys.names[key], instance)
+        else {
+            let detail = "this node holds the producer's maximum of update tokens (update_tokens = \(input.tokensMax))"
+            return outbox.refuse(input.origin, .producerLimit, detail, at: "update_tokens")
+        }
+        guard !belongsToOtherProducer(destination, for: input.producer) else {
+            let detail = "the token is registered for an activity of another producer"
+            return outbox.refuse(input.origin, .notAllowed, detail, at: "token")
+        }
+        if let name = keys.names[key] { retention.evictOldestInstance(name, for: instance) }
+        guard tokens.hasRoom(for: destination, keys.names[key], instance) else {
+            return refuseForLackOfRoom(input, instance)
+        }
+        guard let name = keys.names[key] ?? keys.makeName(key, app: destination.app) else {
+            return outbox.refuseAtKeyLimit(input.origin)
+        }
+        tokens.leaveQuarantine(destination)
+        starts.noteCreator(name, input.producer)
+        if let moved = tokens.active[destination] { buffer.recall(from: moved, of: moved.name) }
+        settler.removeToken(destination)
+        let owner = TokenOwner(name: name, instance: instance, user: input.user, device: input.device)
+        if !mayBeLate { replaceToken(of: owner) }
+        name.noteToken(of: instance)
+        var row = TokenRow(
+            activity: name.rowKey, instance: instance, registeredAtMilliseconds: now.wallMilliseconds,
+            user: input.user, device: input.device)
+        row.producer = input.producer
+        let token = tokens.addToken(destination, name, row)
+        retention.noteUse(name)
+        starts.joinStart(token, of: instance, input)
+        buffer.write(name.shard, token.stored)
+        settler.welcome(token)
+        settler.settleWhatIsOver(name)
+        buffer.answerAfterWrites(name.shard, input.origin, registered(true, name, instance))
+    }
+
+    /// Explains the mistake if the supposed update token is a known token of another kind. APNs accepts updates for a
+    /// push-to-start token, and the phone drops them.
+    private func confusion(of token: Destination) -> String? {
+        func isKnown(as kind: Destination.Kind) -> Bool {
+            registry.table.owner(of: Destination(kind: kind, app: token.app, address: token.address)) != nil
+        }
+        guard registry.table.count > 0 else { return nil }
+        let kind = isKnown(as: .startToken) ? "push-to-start" : isKnown(as: .ordinaryToken) ? "notification" : nil
+        return kind.map { "this is the device's \($0) token; register the token from activity.pushTokenUpdates" }
+    }
+
+    /// An app that registers a token after the end still shows the activity: APNs stores only one push for an offline
+    /// phone, and may have dropped the end. So the token rejoins as a late subscriber and gets the end without alert.
+    private func registerAgain(_ known: TokenEntry) {
+        let name = known.name
+        known.renew(now: now)
+        retention.noteUse(name)
+        guard let end = known.instance == name.instance ? name.newest : name.beside, end.isEnd, known.has >= end.born,
+            !end.isExpired(now: now)
+        else { return buffer.write(name.shard, known.stored) }
+        tokens.remove(known.destination)
+        let token = tokens.addToken(known.destination, name, known.row)
+        buffer.write(name.shard, token.stored)
+        settler.welcome(token)
+    }
+
+    private func refuseForLackOfRoom(_ input: RegisterInput, _ instance: UInt32) {
+        if keys.names[input.key]?.followers.tokenCount(of: instance) ?? 0 >= context.settings.tokensPerActivityMax {
+            let limit = "\(context.settings.tokensPerActivityMax) tokens"
+            outbox.refuseAtLimit(input.origin, "activity \(input.key.name)", limit, setting: "tokens_per_activity")
+        } else if tokens.active.count + tokens.quarantine.count >= context.settings.tokensMax {
+            outbox.refuseAtLimit(
+                input.origin, "this node", "\(context.settings.tokensMax) update tokens", setting: "update_tokens")
+        } else {
+            outbox.refuse(input.origin, .overloaded, "the tokens of an earlier instance are still being removed")
+        }
+    }
+
+    private func registered(_ isNew: Bool, _ name: Name, _ instance: UInt32) -> Reply {
+        .registered(isNew: isNew, instance: instance, tokens: name.followers.tokenCount(of: instance))
+    }
+
+    /// The instance that a token belongs to; nil if it takes no tokens. A known token keeps its instance: each activity
+    /// on a phone has its own token, and a late repeat must not replace the device's current one.
+    private func instance(for input: RegisterInput, _ name: Name?) -> UInt32? {
+        guard let name else { return input.instance ?? 1 }
+        guard let asked = input.instance ?? tokens.knownInstance(input.destination, name) else { return name.instance }
+        return name.takesTokens(of: asked) ? asked : nil
+    }
+
+    private func refuseInstance(_ input: RegisterInput, _ name: Name?) {
+        // A future instance is not called `ended`, because the app would end the activity that it has just started.
+        if let newest = name?.instance, input.instance ?? 0 > newest {
+            let detail = "the current instance is \(newest); register again after the first event of the next one"
+            return outbox.refuse(input.origin, .badField, detail, at: "instance")
+        }
+        let detail = "the token's instance has ended and gets no more pushes; the app must end that activity itself"
+        outbox.refuse(input.origin, .ended, detail)
+    }
+
+    /// A new token of a device makes the one before invalid (Docs/APNs.md 4.5), also one in quarantine.
+    private func replaceToken(of owner: TokenOwner) {
+        guard !owner.device.isEmpty else { return }
+        if let old = tokens.active[owner] {
+            outbox.counters.tokensReplaced += 1
+            // The name is reviewed once the new token has joined, which may yet take what the old one was owed.
+            tokens.remove(old.destination)
+        }
+        for old in tokens.quarantine.destinations(of: owner) { tokens.removeQuarantined(old) }
+    }
+
+    func unregister(_ input: RegisterInput, _ end: ActivityEnd?) {
+        guard !buffer.storeIsFailing else { return outbox.refuseNotStored(input.origin) }
+        let shard = shards.shard(of: input.key)
+        guard shards.serves(shard) else { return outbox.refuseMoved(input.origin) }
+        // Leave the token alone if it now follows another activity: the request is late, or the caller has no right to
+        // that activity.
+        let name = keys.names[input.key]
+        let known = tokens.active[input.destination].flatMap { $0.name == name ? $0 : nil }
+        let isQuarantined = tokens.quarantine[input.destination].map { $0.name == name } ?? false
+        let owner = known?.owner ?? (isQuarantined ? tokens.quarantine[input.destination]?.owner : nil)
+        if let known {
+            buffer.recall(from: known, of: known.name)
+            settler.removeToken(input.destination)
+        }
+        if isQuarantined { tokens.removeQuarantined(input.destination) }
+        if let end { starts.noteEnd(end, input, owner) }
+        let reply = Reply.unregistered(
+            wasKnown: known != nil || isQuarantined, instance: known?.instance ?? 0,
+            tokens: known.map { $0.name.followers.tokenCount(of: $0.row.instance) } ?? 0)
+        buffer.answerAfterWrites(shard, input.origin, reply)
+    }
+}
+
+extension RegisterInput {
+    /// The device that the token is on.
+    var deviceName: DeviceName { DeviceName(app: destination.app, user: user, device: device) }
+}

@@ -1,0 +1,348 @@
+import CoreFixtures
+import Delivery
+import LiveActivity
+import Wire
+
+@testable import Activities
+@testable import CoreTypes
+
+/// One activity whose shard is handed over again and again while real lanes send its alerts. Each step does one thing,
+/// so a crash can fall between any two. Every owner has a new core and new lanes.
+struct HandOverWorld {
+    /// How many alerts have rung at a later owner than the one that passed them on.
+    struct Figures {
+        var newest = 0
+        var beside = 0
+        /// Those of them that had to ring.
+        var owed = 0
+    }
+
+    private enum Phase { case serving, paused, passingOn }
+
+    private struct Phone {
+        var shows = 0
+        var stamp = Int64.min
+        var rung: Set<Int> = []
+    }
+
+    private struct Flight {
+        let id: SendID
+        let destination: Destination
+        let item: PushItem
+        let epoch: UInt64
+        let at: Int64
+    }
+
+    private let key = CoreDriver.activity()
+    private let shard: UInt16
+    /// Whether the seed has crashes and lost answers. The others hold more alerts to the promise that they ring.
+    private let isRough: Bool
+    private let tokenCount: Int64
+    private var driver = OwnerDriver()
+    private var lanes = LaneTable(seed: 0)
+    private var dice: Dice
+    private var epoch: UInt64 = 0
+    private var phase = Phase.serving
+    private var stepsLeft: Int64 = 0
+    private var isKind = false
+    private var flights: [Flight] = []
+    private var phones: [Destination: Phone] = [:]
+    /// Events are numbered in the order of their publication.
+    private var published = 0
+    private var acknowledged = 0
+    /// The tokens on which each important alert has yet to ring. Events up to `excused` need not ring.
+    private var owed: [Int: Set<Destination>] = [:]
+    private var excused = 0
+    /// The events of which it is decided whether they are owed.
+    private var judged: Set<Int> = []
+    private var passedOn: [Int: (epoch: UInt64, isBeside: Bool)] = [:]
+    private(set) var figures = Figures()
+    private(set) var problems: [String] = []
+    private(set) var trace: [String] = []
+
+    init(seed: UInt64) {
+        dice = Dice(seed: seed)
+        shard = driver.shard(key)
+        isRough = seed % 2 == 0
+        // An alert for a single token is put back instead of being passed on.
+        tokenCount = seed % 5 == 0 ? 2 : 5
+        adopt(skipsEpoch: false, isReassertion: false)
+        for number in 0..<tokenCount { toggleToken(number) }
+    }
+
+    private var time: Int64 { driver.now.bootMilliseconds }
+    private var name: Name? { driver.core.keys.names[key] }
+    private var records: [Sending] { [name?.beside, name?.newest].compactMap { $0 } }
+
+    mutating func live(steps: Int) {
+        for step in 0..<steps where problems.isEmpty {
+            if isRough, dice.chance(percent: phase == .serving ? 1 : 4) { crash() }
+            switch dice.below(40) {
+            case 0..<7: publish(mayEnd: 4 * step > 3 * steps)
+            case 7: toggleToken(dice.below(tokenCount))
+            case 8..<14: commitBatch()
+            default:
+                if dice.chance(percent: 70) { commitAll() }
+                pass(dice.between(10, phase == .serving ? 600 : 200))
+            }
+            moveOn()
+        }
+        if problems.isEmpty { comeToRest() }
+    }
+
+    private mutating func note(_ line: String) { trace.append("\(time) ms, epoch \(epoch): \(line)") }
+
+    // MARK: Producers and phones
+
+    private mutating func publish(mayEnd: Bool) {
+        guard name?.hasEnded != true else { return }
+        published += 1
+        let kind: EventKind = mayEnd && dice.chance(percent: 15) ? .end : .update
+        let (rings, important) = (dice.chance(percent: 65), dice.chance(percent: 45))
+        note("publish \(published), \(kind), alert \(rings), important \(important)")
+        let before = records.filter { !$0.isSettled }
+        let sequence = name?.lastSequence
+        let effects = driver.publish(CoreDriver.event("\(published)", key, kind, rings: rings, important: important))
+        guard name?.lastSequence != sequence else {
+            note("refused")
+            published -= 1
+            return take(effects)
+        }
+        // An end waits for nothing, and a name has two places only.
+        if kind == .end { excuse(upTo: published - 1) }
+        for old in before where !records.contains(where: { $0 === old }) { owed[old.eventNumber] = nil }
+        take(effects)
+    }
+
+    private mutating func toggleToken(_ number: Int64) {
+        let token = CoreDriver.token("t\(number)")
+        guard driver.core.tokens.active[token] != nil else {
+            note("t\(number) registers")
+            return take(driver.register("t\(number)", key))
+        }
+        note("t\(number) leaves")
+        excuse(token)
+        let input = RegisterInput(origin: driver.origin(), key: key, destination: token)
+        take(driver.send(.unregister(input, end: nil)))
+    }
+
+    // MARK: Hand-overs
+
+    /// Takes the next step of a hand-over when its time has come, in the order of `NodeCore.mayGo`.
+    private mutating func moveOn() {
+        stepsLeft -= 1
+        let isQuiet = phase != .serving && driver.core.isQuiet(shard)
+        guard stepsLeft <= 0 || isQuiet else { return }
+        switch phase {
+        case .serving:
+            note("pause")
+            (phase, stepsLeft) = (.paused, dice.between(1, 4))
+            driver.core.pause(shard)
+            take(driver.endTurn())
+        case .paused:
+            (phase, stepsLeft) = (.passingOn, isRough ? dice.between(1, 12) : 30)
+            _ = driver.core.passOnAlerts(of: shard)
+            let alerts = name?.passedOnAlerts ?? []
+            note("pass on \(alerts.map(\.eventNumber))")
+            for alert in alerts { passedOn[alert.eventNumber] = (epoch, alert === name?.beside) }
+            take(driver.endTurn())
+        case .passingOn:
+            note("relinquish, quiet \(isQuiet)")
+            if !isQuiet { cutShort() }
+            driver.relinquish([shard])
+            adopt(skipsEpoch: !isQuiet && dice.chance(percent: 25), isReassertion: dice.chance(percent: 50))
+        }
+    }
+
+    private mutating func crash() {
+        note("crash")
+        cutShort()
+        adopt(skipsEpoch: dice.chance(percent: 25), isReassertion: dice.chance(percent: 50))
+    }
+
+    /// Lets some of the uncommitted batches survive without the owner hearing of it.
+    private mutating func cutShort() {
+        excuse(upTo: published)
+        let kept = dice.between(0, Int64(driver.uncommitted.count))
+        note("\(kept) of \(driver.uncommitted.count) batches survive")
+        for _ in 0..<kept { _ = storeBatch() }
+    }
+
+    private mutating func adopt(skipsEpoch: Bool, isReassertion: Bool) {
+        epoch += skipsEpoch ? 2 : 1
+        // After the long gap the stamps are stale.
+        driver.now = driver.now.advanced(byMilliseconds: dice.chance(percent: 10) ? 12_000 : dice.between(10, 500))
+        (driver.core, driver.uncommitted) = (OwnerDriver().core, [])
+        var settings = LaneSettings()
+        settings.provesTokens = false
+        lanes = LaneTable(settings: settings, seed: dice.next())
+        (phase, stepsLeft) = (.serving, dice.chance(percent: 25) ? dice.between(1, 3) : dice.between(6, 24))
+        note("adopt, reassertion \(isReassertion)")
+        take(driver.adopt([shard], epoch: epoch, isReassertion: isReassertion))
+    }
+
+    // MARK: The disk
+
+    /// Stores the oldest uncommitted batch and returns its number.
+    private mutating func storeBatch() -> UInt64 {
+        let (batch, writes) = driver.uncommitted.removeFirst()
+        for write in writes {
+            let row = CoreDriver.Row(shard: write.shard, kind: write.kind, key: write.key)
+            driver.tables[write.shard, default: [:]][row] = write.value
+        }
+        return batch
+    }
+
+    private mutating func commitBatch() {
+        guard !driver.uncommitted.isEmpty else { return }
+        let batch = storeBatch()
+        note("commit \(batch)")
+        take(driver.send(.committed(shard: shard, upTo: batch)))
+    }
+
+    private mutating func commitAll() {
+        while !driver.uncommitted.isEmpty { commitBatch() }
+    }
+
+    // MARK: Lanes and APNs
+
+    private mutating func pass(_ milliseconds: Int64) {
+        take(driver.wait(milliseconds: milliseconds))
+        lanes.tick(now: driver.now)
+        let due = flights.filter { [time] in $0.at <= time }
+        flights.removeAll { [time] in $0.at <= time }
+        for flight in due { land(flight) }
+        // With little room an alert reaches its tokens one after another.
+        let room = isKind ? 10 : Int(dice.between(0, 3))
+        lanes.dispatch(Outlet(app: 0, broadcast: false), atMost: room, now: driver.now)
+        takeFromLanes()
+    }
+
+    private mutating func land(_ flight: Flight) {
+        guard flight.epoch == epoch else {
+            if dice.chance(percent: 70) { arrive(flight) }
+            return
+        }
+        switch isKind ? 0 : dice.below(isRough ? 20 : 17) {
+        case 0..<13:
+            arrive(flight)
+            answer(flight, 200, nil)
+        case 13..<16: answer(flight, 503, "ServiceUnavailable")
+        case 16: lanes.failed(flight.id, .unprocessed, now: driver.now)
+        default:
+            if dice.chance(percent: 60) { arrive(flight) }
+            excuse(flight.destination)
+            lanes.failed(flight.id, .unknown, now: driver.now)
+        }
+    }
+
+    private func answer(_ flight: Flight, _ status: UInt16, _ reason: String?) {
+        let verdict = AnswerClassifier.classify(.device, Answer(status: status, reason: reason.map { Reason($0) }))
+        lanes.answered(flight.id, verdict, now: driver.now)
+    }
+
+    private mutating func takeFromLanes() {
+        var reports: [LaneReport] = []
+        for effect in lanes.takeEffects() {
+            switch effect {
+            case .report(let report):
+                note("\(report.destination.label) reports \(report.outcome) on offer \(report.offer.number)")
+                reports.append(report)
+            case .send(let id, let destination, let item):
+                note("\(item.eventName) leaves for \(destination.label)")
+                let delay = !isKind && dice.chance(percent: 15) ? dice.between(300, isRough ? 5_000 : 1_200) : 0
+                flights.append(Flight(id: id, destination: destination, item: item, epoch: epoch, at: time + delay))
+            }
+        }
+        if !reports.isEmpty { take(driver.send(.report(reports))) }
+    }
+
+    private mutating func take(_ effects: [OwnerEffect]) {
+        guard !effects.isEmpty else { return }
+        for answer in effects.acknowledgements {
+            acknowledged = max(acknowledged, Int(String(decoding: answer.eventID, as: UTF8.self))!)
+        }
+        for (item, destinations) in effects.offers {
+            let what = item.isRecall ? "recall" : "offer \(item.offer.number) of \(item.eventName), quiet \(item.quiet)"
+            note("\(what): \(destinations.map(\.label))")
+            if !item.isRecall { noteRelease(item) }
+            for destination in destinations { lanes.offer(item, to: destination, now: driver.now) }
+        }
+        takeFromLanes()
+    }
+
+    // MARK: Promises
+
+    /// The first offer of an important alert makes it owed to the tokens that were there at its release.
+    private mutating func noteRelease(_ item: PushItem) {
+        let number = Int(item.eventName)!
+        guard judged.insert(number).inserted, number > excused, item.layout.hasAlert, !item.quiet,
+            let name, let alert = records.first(where: { $0.eventNumber == number }), alert.record.important
+        else { return }
+        owed[number] = Set(name.audience(of: alert).filter(alert.counts).map(\.destination))
+    }
+
+    private mutating func excuse(upTo number: Int) {
+        excused = number
+        owed = owed.filter { $0.key > number }
+    }
+
+    private mutating func excuse(_ token: Destination) { owed = owed.mapValues { $0.subtracting([token]) } }
+
+    private mutating func arrive(_ flight: Flight) {
+        let (item, token, number) = (flight.item, flight.destination, Int(flight.item.eventName)!)
+        let rings = item.layout.hasAlert && !item.quiet
+        note("\(number) of epoch \(flight.epoch) arrives at \(token.label), stamp \(item.stampSeconds), rings \(rings)")
+        var phone = phones[token] ?? Phone()
+        if rings {
+            if !phone.rung.insert(number).inserted { problems.append("\(number) rings twice on \(token.label)") }
+            let wasOwed = owed[number]?.remove(token) != nil
+            if let passed = passedOn[number], passed.epoch < flight.epoch {
+                if passed.isBeside { figures.beside += 1 } else { figures.newest += 1 }
+                if wasOwed { figures.owed += 1 }
+            }
+        }
+        // Nobody can stop the request of a former owner, so the phone must be able to discard it by its stamp.
+        let isDiscarded = flight.epoch < epoch && item.stampSeconds < phone.stamp
+        if number < phone.shows, !isDiscarded {
+            problems.append("\(number) arrives after \(phone.shows) at \(token.label)")
+        }
+        if number > phone.shows, item.stampSeconds <= phone.stamp {
+            problems.append("\(number) has no newer stamp at \(token.label)")
+        }
+        (phone.shows, phone.stamp) = (max(phone.shows, number), max(phone.stamp, item.stampSeconds))
+        phones[token] = phone
+    }
+
+    /// Finishes the hand-over that is under way, and lets APNs accept everything until nothing is left to do.
+    private mutating func comeToRest() {
+        isKind = true
+        var calm = 0
+        for _ in 0..<400 where calm < 3 && problems.isEmpty {
+            commitAll()
+            pass(1_000)
+            if phase != .serving { moveOn() }
+            calm = phase == .serving && flights.isEmpty && shortfalls.isEmpty ? calm + 1 : 0
+        }
+        problems += shortfalls
+    }
+
+    private var shortfalls: [String] {
+        let newest = name?.newest?.eventNumber ?? 0
+        var found = newest < acknowledged ? ["\(acknowledged) was acknowledged and is lost"] : []
+        for follower in name?.followers.all ?? [] {
+            let shows = phones[follower.destination]?.shows ?? 0
+            if shows != newest { found.append("\(follower.destination.label) shows \(shows), not \(newest)") }
+        }
+        for (number, tokens) in owed { found += tokens.map { "\(number) never rings on \($0.label)" } }
+        return found.sorted()
+    }
+}
+
+extension Sending {
+    fileprivate var eventNumber: Int { Int(String(decoding: record.eventID, as: UTF8.self))! }
+}
+
+extension Destination {
+    fileprivate var label: String { String(decoding: address, as: UTF8.self) }
+}

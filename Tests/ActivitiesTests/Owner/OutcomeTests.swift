@@ -1,0 +1,120 @@
+import CoreFixtures
+import Delivery
+import LiveActivity
+import Testing
+import Wire
+
+@testable import Activities
+
+/// Receipts and `status` tell what has really become of an event.
+@Suite struct OutcomeTests {
+    @Test func statusAnswersForTheInstanceThatIsNamed() {
+        var driver = CoreDriver()
+        driver.publishDurably(CoreDriver.event("a"))
+        driver.publishDurably(CoreDriver.event("e", .end))
+        driver.publishDurably(CoreDriver.event("b", instance: 2))
+        let found = [nil, 1, 2].map { driver.status(of: "a", instance: $0)?.key.instance }
+        #expect(found == [1, 1, nil])
+    }
+
+    @Test func anEndThatItsChannelsDeletionOvertakesHasFailed() {
+        var driver = CoreDriver()
+        let key = CoreDriver.channel()
+        driver.makeChannel(key)
+        driver.publishDurably(CoreDriver.event("a", key))
+        driver.publishDurably(CoreDriver.event("e", key, .end, notBefore: CoreDriver.start + 5_000))
+        var out = driver.send(.channelChanged(key: key, ChannelEntry(app: 0, policy: .mostRecent, state: .deleting)))
+        out += driver.send(.channelChanged(key: key, nil))
+        #expect(out.receipts.isEmpty, "a restart would still find the events")
+        #expect(driver.commit().receipts.map(\.outcome) == [.unknown, .failed(reason: "channel-deleted")])
+    }
+
+    @Test func anEventThatNoTokenCameForFailsWhenItsNameIsForgotten() {
+        var driver = CoreDriver()
+        driver.publishDurably(CoreDriver.event("a"))
+        let out = driver.wait(milliseconds: 13 * 3_600_000)
+        #expect(driver.core.keyCount == 0 && out.receipts.map(\.outcome) == [.failed(reason: "no-follower")])
+    }
+
+    @Test func anEventThatFoundNoTokenIsToldWhenItExpires() {
+        var driver = CoreDriver()
+        for number in 0..<5 {
+            driver.publishDurably(CoreDriver.event("e\(number)", expiresAt: driver.now.wallMilliseconds + 60_000))
+            driver.wait(milliseconds: 2_000)
+        }
+        #expect(driver.core.settler.expiries.count == 1)
+        #expect(driver.wait(milliseconds: 57_999).receipts.isEmpty)
+        #expect(driver.wait(milliseconds: 1).outcomes == ["e4 expired"])
+        #expect(driver.status(of: "e4")?.outcome == .expired && driver.core.settler.expiries.count == 0)
+    }
+
+    @Test func anExpiredEventStaysUnsentWhenTheClocksAreSetBack() {
+        var driver = CoreDriver()
+        driver.publishDurably(CoreDriver.event("a", expiresAt: driver.now.wallMilliseconds + 60_000))
+        #expect(driver.wait(milliseconds: 60_000).outcomes == ["a expired"])
+        driver.now.wallMilliseconds -= 50_000
+        #expect((driver.register("late") + driver.wait(milliseconds: 2_000)).offers.isEmpty)
+    }
+
+    @Test func anEventThatIsOnItsWayToALateTokenIsNotCalledExpired() throws {
+        var driver = CoreDriver()
+        driver.register("early")
+        let event = CoreDriver.event("a", expiresAt: driver.now.wallMilliseconds + 3_000)
+        let (item, places) = try #require(driver.publishDurably(event).offers.first)
+        #expect((driver.register("late") + driver.wait(milliseconds: 2_000)).offers.count == 1)
+        driver.wait(milliseconds: 1_000)
+        #expect(driver.report(item, places[0], .expired).outcomes == ["a unknown"])
+    }
+
+    @Test func statusKeepsTheCountsOfTheNewestEvent() throws {
+        var driver = CoreDriver()
+        for token in ["t1", "t2"] { driver.register(token) }
+        let (item, places) = try #require(driver.publishDurably(CoreDriver.event("a")).offers.first)
+        driver.report(item, places[0], .accepted)
+        let receipts = driver.report(item, places[1], .failed(status: 400, reason: "PayloadEmpty")).receipts
+        let answer = driver.status(of: "a")
+        #expect(answer?.outcome == .apnsAccepted && answer?.tally.failed == 1)
+        #expect(answer?.tally == receipts.first?.tally)
+    }
+
+    @Test(arguments: [false, true]) func aRefusedReplayIsUnknownUnlessTheChannelIsLost(isChannel: Bool) throws {
+        var driver = CoreDriver()
+        let key = isChannel ? CoreDriver.channel() : CoreDriver.activity()
+        if isChannel { driver.makeChannel(key) } else { driver.register("t") }
+        let (item, places) = try #require(driver.publishDurably(CoreDriver.event("e", key, .end)).offers.first)
+        let reason = isChannel ? "ChannelNotRegistered" : "ExpiredToken"
+        let gone = LaneReport.Outcome.gone(status: isChannel ? 400 : 410, reason: reason, sinceMilliseconds: nil)
+        let out = driver.report(item, places[0], gone, mayHaveArrived: true)
+        #expect(out.outcomes == [isChannel ? "e failed" : "e unknown"])
+    }
+
+    @Test func aRestartDoesNotHideAWrongEnvironment() throws {
+        var driver = CoreDriver()
+        driver.register("t")
+        let (item, places) = try #require(driver.publishDurably(CoreDriver.event("e")).offers.first)
+        driver.report(item, places[0], .gone(status: 400, reason: "BadDeviceToken", sinceMilliseconds: nil))
+        driver.publishDurably(CoreDriver.event("f"))
+        driver.restart()
+        driver.wait(milliseconds: 1_000)
+        #expect(driver.core.missedCount == 1 && driver.core.tokenlessCount == 0)
+        _ = driver.deliver(driver.register("good"), seconds: 2)
+        #expect(driver.core.missedCount == 0)
+    }
+
+    @Test func aLostAnswerDoesNotHideAWrongEnvironment() throws {
+        var driver = CoreDriver()
+        driver.register("t")
+        let (item, places) = try #require(driver.publishDurably(CoreDriver.event("e")).offers.first)
+        let foreign = LaneReport.Outcome.gone(status: 400, reason: "BadDeviceToken", sinceMilliseconds: nil)
+        let out = driver.report(item, places[0], foreign, mayHaveArrived: true)
+        #expect(out.outcomes == ["e failed"] && driver.core.missedCount == 1)
+    }
+}
+
+extension CoreDriver {
+    fileprivate mutating func status(of id: String, _ key: Key = activity(), instance: UInt32? = nil) -> StatusAnswer? {
+        let out = send(.status(origin: origin(), eventID: Array(id.utf8), key: key, instance: instance)) + commit()
+        guard case .status(let answer)? = out.replies.first else { return nil }
+        return answer
+    }
+}

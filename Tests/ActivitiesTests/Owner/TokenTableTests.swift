@@ -1,0 +1,68 @@
+import CoreFixtures
+import Delivery
+import Testing
+import Wire
+
+@testable import Activities
+@testable import CoreTypes
+
+@Suite struct TokenTableTests {
+    @Test func aLargeAudienceIsGoneAtOnceAndMayComeBackBeforeItIsFreed() {
+        let (key, count, producer) = (CoreDriver.activity(), 2 * TokenTable.freedPerTurn + 1, Array("p".utf8))
+        var driver = OwnerDriver()
+        func register(_ number: Int) {
+            var input = RegisterInput(
+                origin: driver.origin(), key: key, destination: CoreDriver.token("t\(number)"),
+                device: Array("d\(number)".utf8))
+            input.producer = producer
+            driver.core.handle(.register(input), now: driver.now)
+        }
+        let (core, shard) = (driver.core, driver.shard(key))
+        driver.adopt([shard])
+        for number in 0..<count { register(number) }
+        #expect(core.tokenCount == count)
+
+        driver.relinquish([shard])
+        #expect(core.tokens.active.hasMoreToFree && core.nextDeadline == driver.now.bootMilliseconds + 1)
+        #expect(core.tokenCount == 0 && core.tokenCounts(app: 0).all == 0 && core.tokens.tokenCount(of: producer) == 0)
+        #expect(core.tokens.active[CoreDriver.token("t0")] == nil && core.phones("d0", now: driver.now).rows.isEmpty)
+
+        driver.adopt([shard], epoch: 2)
+        #expect(core.tokens.active.hasMoreToFree)
+        register(0)
+        driver.endTurn()
+        #expect(!core.tokens.active.hasMoreToFree && core.tokens.active.ownerCount == 1)
+        #expect(core.tokenCount == 1 && core.tokenCounts(app: 0).all == 1 && core.tokens.tokenCount(of: producer) == 1)
+        #expect(core.tokens.active[CoreDriver.token("t0")]?.name.isUsed == true)
+    }
+
+    @Test func namesAndTokensPointIntoTheirNewestRowsAndAreFreedWithTheCore() throws {
+        let (key, destination) = (CoreDriver.activity(), CoreDriver.token("t"))
+        func address(_ bytes: ArraySlice<UInt8>) -> Int { bytes.withUnsafeBytes { Int(bitPattern: $0.baseAddress) } }
+        var driver = OwnerDriver()
+        func check(_ rows: [RowContent]) throws {
+            let name = try #require(driver.core.keys.names[key])
+            let record = try #require(rows.last { $0.kind == StoredKind.record.rawValue }).bytes
+            let place = address(record[...])..<address(record[...]) + record.count
+            for part in [name.stem.bytes, name.recent.stored, name.newest!.record.payload] {
+                #expect(place.contains(address(part)))
+            }
+            let token = try #require(rows.last { $0.kind == StoredKind.token.rawValue }).bytes
+            #expect(address(name.tokens[0].destination.storage[...]) == address(token[...]))
+        }
+        driver.adopt([driver.shard(key)])
+        var rows: [RowContent] = []
+        for id in ["first", "second"] {
+            let input = RegisterInput(origin: driver.origin(), key: key, destination: destination)
+            let written = (driver.send(.register(input)) + driver.publish(CoreDriver.event(id, key))).writes.map(
+                \.content)
+            try check(written)
+            if rows.isEmpty { rows = written }
+        }
+        weak let name = driver.core.keys.names[key]
+        driver = OwnerDriver()
+        #expect(name == nil)
+        _ = driver.core.adopt([Adoption(shard: driver.shard(key), epoch: 2, rows: rows)], now: driver.now)
+        try check(rows)
+    }
+}

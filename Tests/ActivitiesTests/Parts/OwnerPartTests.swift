@@ -1,0 +1,131 @@
+import CoreFixtures
+import CoreTypes
+import Delivery
+import Testing
+import Wire
+
+@testable import Activities
+
+/// The parts of an owner, each with only the parts that it depends on.
+@Suite struct OwnerPartTests {
+    private let context: OwnerContext = OwnerContext(settings: OwnerSettings(apps: ["shop"]))
+    private let shards: OwnedShards = OwnedShards(seed: (1, 2))
+    private let outbox: OwnerOutbox
+    private let buffer: WriteBuffer
+    private let keys: KeyStore
+    private let name: Name
+
+    init() throws {
+        context.now = Moment(wallMilliseconds: CoreDriver.start, bootMilliseconds: 1_000)
+        outbox = OwnerOutbox(context: context)
+        buffer = WriteBuffer(context: context, outbox: outbox, shards: shards)
+        keys = KeyStore(context: context, outbox: outbox, shards: shards)
+        for shard in [shards.shard(of: CoreDriver.activity()), Shard.registry] {
+            _ = shards.open(Adoption(shard: shard, epoch: 1, rows: []))
+        }
+        let made = keys.makeName(CoreDriver.activity(), app: 0)
+        name = try #require(made)
+    }
+
+    private func makeRegistry() -> DeviceRegistry {
+        DeviceRegistry(context: context, outbox: outbox, shards: shards, buffer: buffer, unread: UnreadRows())
+    }
+
+    private func addStartToken(to registry: DeviceRegistry) {
+        let input = DeviceTokenInput(
+            origin: 1, name: CoreDriver.name("phone"), destination: CoreDriver.startToken("s"),
+            attributesType: CoreDriver.type)
+        registry.add(input, attributesType: CoreDriver.type)
+    }
+
+    @discardableResult private func accept(_ event: PublishInput) -> Sending {
+        name.accept(event, instance: 1, epoch: 1, stamp: context.now.wallSeconds, priority: 10, now: context.now)
+    }
+
+    @Test func closedShardReturnsItsKeysAndTakesNoMore() {
+        #expect(shards.close(name.shard) == [name])
+        keys.remove(name)
+        #expect(keys.makeName(name.key, app: 0) == nil)
+    }
+
+    @Test func writeBufferHoldsAnEffectUntilItsShardCommits() {
+        buffer.writeNamed(name, .intent, [1])
+        buffer.afterWrites(name.shard, .withdraw(tickets: [7]))
+        buffer.closeBatch()
+        buffer.committed(Shard.registry, upTo: 1)
+        #expect(outbox.effects.withdrawn.isEmpty)
+        buffer.committed(name.shard, upTo: 1)
+        #expect(outbox.effects.withdrawn == [7])
+    }
+
+    @Test func registryRowsRebuildTheRegistry() throws {
+        addStartToken(to: makeRegistry())
+        buffer.closeBatch()
+        let row = try #require(outbox.effects.writes.first)
+        let replica = makeRegistry()
+        #expect(replica.observe(row.key, row.value) == nil)
+        #expect(replica.table.owner(of: CoreDriver.startToken("s")) == CoreDriver.name("phone"))
+    }
+
+    @Test func removingAnUpdateTokenDeletesItsRowOnce() {
+        let tokens = UpdateTokens(context: context, buffer: buffer)
+        let row = TokenRow(activity: name.rowKey, instance: 1, registeredAtMilliseconds: 0, user: [], device: [])
+        let token = tokens.addToken(CoreDriver.token("t"), name, row)
+        #expect(tokens.remove(token.destination) == name)
+        #expect(tokens.remove(token.destination) == nil)
+        buffer.closeBatch()
+        #expect(outbox.effects.writes.map(\.value) == [nil])
+    }
+
+    @Test func pushToStartChoosesTheUsersDevice() {
+        let registry = makeRegistry()
+        addStartToken(to: registry)
+        let starts = PushToStart(
+            context: context, outbox: outbox, shards: shards, buffer: buffer, keys: keys, registry: registry,
+            tokens: UpdateTokens(context: context, buffer: buffer))
+        let start = accept(CoreDriver.start("a"))
+        #expect(starts.chooseDevices(for: start, of: name) == nil)
+        #expect(start.devices.map(\.destination) == [CoreDriver.startToken("s")])
+    }
+
+    @Test func schedulerHoldsAStartUntilTheRegistryIsKnown() {
+        let scheduler = SendScheduler(
+            context: context, access: RightsCheck(context: context), registry: makeRegistry(),
+            admission: AdmissionSettings())
+        var due: [UInt64] = []
+        context.knowsDevices = false
+        accept(CoreDriver.start("a"))
+        scheduler.requestTurn(name)
+        scheduler.takeDue(into: &due)
+        #expect(due.isEmpty)
+        context.knowsDevices = true
+        scheduler.resumeStartsAwaitingDevices(scheduler.requestTurn)
+        scheduler.takeDue(into: &due)
+        #expect(due == [name.tickets.first])
+    }
+
+    @Test func monitorMeasuresTheDelayFromTheFirstUnsentEvent() {
+        let monitor = DeliveryMonitor(
+            context: context, shards: shards, keys: keys, tokens: UpdateTokens(context: context, buffer: buffer))
+        monitor.noteUnsent(name, since: 400)
+        monitor.noteUnsent(name, since: 900)
+        #expect(monitor.ageOfNewestUnsent(now: context.now) == 600)
+    }
+
+    @Test func deduplicationRecognizesOnlyAKnownID() throws {
+        let deduplication = Deduplication(context: context, shards: shards)
+        accept(CoreDriver.event("a"))
+        #expect(try deduplication.repeated(CoreDriver.event("a"), name)?.get().isRepeated == true)
+        #expect(deduplication.repeated(CoreDriver.event("b"), name) == nil)
+    }
+
+    @Test func probeWindowAndItsPauseDoubleUpToTheirLimits() {
+        var window = ProbeWindow(pauses: 10...30)
+        let pauses: [Int64] = (0..<3).map { _ in window.backOff() }
+        #expect(pauses == [10, 20, 30])
+        window.double()
+        #expect(window.size == 6)
+        window.grow(successes: 5_000)
+        #expect(window.size == ProbeWindow.sizeMax)
+    }
+}

@@ -1,0 +1,17 @@
+import CoreFixtures
+import Testing
+import Wire
+
+@testable import Activities
+@testable import Cluster
+
+/// The cluster has a channel of an app that this node does not know.
+@Suite struct UnknownAppTests {
+    @Test func channelsOfAnUnknownAppAreCounted() {
+        var driver = NodeDriver()
+        driver.makeChannel()
+        driver.core.owner.context.appIndex = [:]
+        driver.core.run?.channels.showChannel(Array(CoreDriver.channel().nameBytes), now: driver.now)
+        #expect(driver.core.owner.appsWithoutSettings(now: driver.now).map(\.channels) == [1])
+    }
+}
