@@ -47,6 +47,63 @@ import Wire
         for (document, text) in cases { #expect(!why(document).isWell && why(document).text.contains(text)) }
     }
 
+    /// The results of a search for the activity and of a search for the user of its start.
+    private func searches(_ key: JSONValue, start state: String) -> [(isWell: Bool, text: String, json: JSONValue)] {
+        let row: JSONValue = [
+            "app": "shop", "name": key, "start": ["state": .string(state), "user": "u", "device": "a"],
+        ]
+        return [why(["names": [key]]), why(["is_whole": true, "found": [row]])]
+    }
+
+    @Test(arguments: ["InvalidProviderToken", "TopicDisallowed", "Shutdown"])
+    func refusedSettingsAreAProblemAtOnce(reason: String) {
+        let key: JSONValue = [
+            "event": "start", "unsent_ms": 20, "waits_for": "apns-trouble", "deferral": .string(reason),
+        ]
+        for found in searches(key, start: "sending") {
+            #expect(found.isWell == (reason == "Shutdown"))
+            #expect(found.text.contains("carillon doctor") != found.isWell)
+        }
+    }
+
+    @Test func pendingStartAndAcceptedEndAreNoProblem() {
+        for found in searches(["event": "start", "start_counts": ["pending": 1]], start: "pending") {
+            #expect(found.isWell && found.text.contains("update token yet"))
+        }
+        for found in searches(["event": "end", "outcome": "apns_accepted"], start: "ended") {
+            #expect(found.isWell && found.text.contains("has ended"))
+        }
+        #expect(!why(["names": [["event": "end", "outcome": "expired"]]]).isWell)
+    }
+
+    @Test func startWithoutTokenIsNamedAsTheCause() {
+        let start: JSONValue = ["name": "r", "event": "start", "outcome": "failed", "reason": "no-start-token"]
+        let update: JSONValue = ["name": "r", "event": "update", "is_tokenless": true, "start_counts": [:]]
+        let nodes = [NodeAnswer(name: "n1", result: .success(["names": [update]]))]
+        func afterUpdate(instance: JSONValue) -> String {
+            let document: JSONValue = ["events": [["instance": instance, "reason": "no-start-token"]]]
+            return PlainAnswer.why("r", nodes) { _, _, _ in document }.text
+        }
+        for text in [why(["names": [start]]).text, afterUpdate(instance: 1)] {
+            #expect(text.hasPrefix("The start of r was not delivered: no matching push-to-start token"))
+            #expect(text.contains("`fallback`") && !text.contains("rejected"))
+        }
+        let other = afterUpdate(instance: 2)
+        #expect(other.contains("no active update token") && !other.contains("supersede"))
+    }
+
+    @Test func singleMatchIsLabeledAndNotRepeated() {
+        let text = searches(["name": "r", "event_id": "s1"], start: "overdue")[1].text
+        #expect(text.hasSuffix("Found: user u, device a (start of activity r, app shop, last event ID s1)\n"))
+    }
+
+    @Test func badTokenMayBeIncomplete() {
+        let keys: [JSONValue] = [
+            ["quarantine": "wrong-environment"], ["outcome": "failed", "reason": "BadDeviceToken"],
+        ]
+        for key in keys { #expect(why(["names": [key]]).text.contains("incomplete")) }
+    }
+
     @Test func pacingIsDrawnOnAdmitAndKeysStayApart() throws {
         let id = try #require(EventID("e"))
         let steps: JSONValue = [

@@ -33,7 +33,10 @@ enum WhyCommand {
         for answer in answers {
             if case .failure(let fault) = answer.result { program.console.say("\(answer.name): \(fault)") }
         }
-        let why = PlainAnswer.why(text, answers)
+        let why = PlainAnswer.why(text, answers) { owner, app, name in
+            guard let target = Target(app: app, kind: .activity, name: name) else { return nil }
+            return circle.ask(.name(target), except: answers.map(\.name).filter { $0 != owner }).first?.document
+        }
         program.console.write(program.console.format == .json ? why.json.pretty + "\n" : why.text)
         return why.isWell ? .success : .failed
     }

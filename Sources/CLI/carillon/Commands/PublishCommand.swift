@@ -137,7 +137,7 @@ enum PublishCommand {
             program.console.warn(Fault(Code.named(warning.rule) ?? .lintFailed, warning.text, at: warning.path))
         }
         program.console.show(
-            Table([.text("ID"), .number("VERSION"), .number("INSTANCE"), .number("COPIES"), .text("REPEATED")])
+            Table([.text("ID"), .number("VERSION"), .number("INSTANCE"), .number("REPLICAS"), .text("REPEATED")])
                 .with(rows), json: .object(members))
     }
 }

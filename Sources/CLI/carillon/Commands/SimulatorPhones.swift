@@ -128,7 +128,7 @@ struct ShownLines {
     /// Returns the lines that changed since the last call; the first call returns all of them.
     mutating func take(_ state: SimulatorState) -> [Change] {
         let places =
-            state.channels.map { ("that follow channel \($0.id)", JSONValue.string($0.id), $0.app, $0.shown) }
+            state.channels.map { ("on channel \($0.id)", JSONValue.string($0.id), $0.app, $0.shown) }
             + state.tokensByApp.map { ("with tokens", JSONValue.null, $0.app, $0.shown) }
         return places.compactMap { place, channel, app, shown in
             guard let newest = shown.groups.first else { return nil }

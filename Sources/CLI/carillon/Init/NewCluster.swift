@@ -94,8 +94,15 @@ struct NewCluster {
             ? "The node's terminal prints what the simulated phone shows."
             : "To get the channel ID that your app subscribes to, run: "
                 + "carillon channel show match/7 --app \(app)\(option)"
+        let check: String = """
+            Next, check the key and the connection to APNs:
+
+                carillon doctor --skip cluster\(option)
+
+            Docs/FirstPhone.md has the checklist for your Apple account and app. Then start the node:
+            """
         return """
-            Next, start the node:
+            \(environment == .simulator ? "Next, start the node:" : check)
 
                 carillon node\(option)
 

@@ -47,7 +47,11 @@ struct ResponseDiagnoser {
     /// Judges the response to the test update.
     func push(_ response: ProbeResponse, hasContent: Bool) -> Diagnosis {
         guard response.answer.status == 200 else { return refusal(.push, response) }
-        let remedy = hasContent ? "" : "The content-state was empty; add --payload FILE to see a change on the phone."
+        var remedy: String = """
+            APNs also accepts an update for a push-to-start token, but the phone then shows nothing. Use the token \
+            from Activity.pushTokenUpdates.
+            """
+        if !hasContent { remedy += " The content-state was empty; add --payload FILE to see a change on the phone." }
         return result(.push, .ok, summary(response) + ". This does not confirm delivery", response, remedy: remedy)
     }
 
@@ -102,8 +106,9 @@ struct ResponseDiagnoser {
             "Check that bundle_id \(app.bundleID) in \(section) is an App ID of team \(app.teamID) with Push "
                 + "Notifications enabled, and that key \(app.keyID) covers it."
         case "BadDeviceToken":
-            "The token is unknown in \(environment). Debug builds have sandbox tokens; TestFlight and App Store "
-                + "builds have production tokens. Check environment in \(section)."
+            "The token is incomplete or unknown in \(environment). Check that you copied all of it. Debug builds "
+                + "have sandbox tokens; TestFlight and App Store builds have production tokens. "
+                + "Check environment in \(section)."
         case "DeviceTokenNotForTopic":
             "Use the token from Activity.pushTokenUpdates in \(app.bundleID), not the device's notification token."
         case "Unregistered", "ExpiredToken": "The token is no longer valid. Start a new activity and use its token."

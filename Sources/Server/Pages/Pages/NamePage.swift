@@ -40,7 +40,7 @@ struct NamePage {
     }
 
     private func body(_ document: JSONValue, _ row: NameRow) -> HTML {
-        let status = Finding(key: row, now: known.now)
+        let status = Finding(key: row, events: document["events"]?.array ?? [], now: known.now)
         let instance: HTML = row.instance > 1 ? ", instance \(row.instance)" : ""
         return """
             <section class="answer \(status.isCause ? "bad" : "good") name">

@@ -58,6 +58,9 @@ struct NameRow {
         self.node = node
     }
 
+    /// What to call the latest event in a sentence.
+    var latest: String { event == "start" || event == "end" ? event : "latest update" }
+
     /// Why it waits, to be read after a colon.
     var wait: String {
         guard delay == "apns-trouble", !deferral.isEmpty else { return Words.delay(delay) }
@@ -65,7 +68,7 @@ struct NameRow {
     }
 
     var delaySentence: HTML {
-        "The latest update of \(link) has been pending for \(Figure.duration(unsent ?? 0)): \(wait)."
+        "The \(latest) of \(link) has been pending for \(Figure.duration(unsent ?? 0)): \(wait)."
     }
 
     /// `wait` as a sentence, with what to do.
@@ -85,7 +88,7 @@ struct NameRow {
 
     /// Why the last state was not delivered and is no longer pending; a phrase to follow a colon.
     var miss: String? {
-        if outcome == "failed" { return reason.isEmpty ? "it was rejected" : "it was rejected (\(reason))" }
+        if outcome == "failed" { return Words.failure(reason) }
         if isTokenless { return Words.delay("no-token") }
         return outcome == "expired" ? "it expired before APNs accepted it" : nil
     }
@@ -103,7 +106,7 @@ struct NameRow {
         guard isTokenless else { return "Publish the state again with a later `expires_at_ms`." }
         let register = "If the activity is running, the app must register the tokens from `pushTokenUpdates`."
         guard details["start_counts"]?.figure("known") == 0 else { return register }
-        return "No push-to-start is on record: an update can supersede a start that has not been sent. " + register
+        return "If you published a start, the activity's timeline in the console shows its outcome. " + register
     }
 
     var address: Link { Link("/console/name", ("app", app), (kind == "activity" ? "activity" : "channel", name)) }

@@ -31,7 +31,7 @@ struct Undelivered {
             list += "\(before)\(row.link)"
         }
         let others: HTML = count > 1 ? " Also affected: \(Figure.count(count - 1, "other key"))\(list)." : ""
-        let words: HTML = "The latest update of \(first.link) \(first.reach): \(miss).\(others)"
+        let words: HTML = "The \(first.latest) of \(first.link) \(first.reach): \(miss).\(others)"
         return words
     }
 

@@ -14,7 +14,8 @@ struct WhyPage {
     /// How many shards none of the answering nodes serves, so that nobody has searched them.
     private let unserved: Int64
 
-    init(_ known: Knowledge, text: String) {
+    /// `timeline` fetches the recent events of an activity that has no update token.
+    init(_ known: Knowledge, text: String, timeline: (NameRow) -> [JSONValue] = { _ in [] }) {
         self.text = text
         let answers = known.answers { $0.subject == .phone(text) }
         let rows = answers.flatMap { $0.document["found"]?.array ?? [] }
@@ -37,7 +38,7 @@ struct WhyPage {
         // The most recent activity comes first, and tokens without an activity last.
         let sorted = rows.sorted { $0.figure("name", "accepted_at_ms") > $1.figure("name", "accepted_at_ms") }
         let found: [Finding] =
-            names.map { Self.finding(of: $0, now: now) }
+            names.map { Self.finding(of: $0, events: $0.isTokenless ? timeline($0) : [], now: now) }
             + sorted.compactMap { Self.finding($0, among: isScanned ? rows : nil, now: now) }
         findings = found.filter(\.isCause) + found.filter { !$0.isCause }
     }
@@ -140,7 +141,8 @@ struct WhyPage {
         let key = row["name"].map { NameRow($0, node: "") }
         if let token = row["token"] {
             var found = Finding(token: token, key: key, app: row.text("app"), now: now)
-            found.about = about(token, row, "token \(token.text("token"))" + (key.map { " of \($0.name)" } ?? ""))
+            found.about = about(
+                token, row, "token \(token.text("token"))" + (key.map { " of \($0.kind) \($0.name)" } ?? ""))
             return found
         }
         guard let start = row["start"], let key else { return nil }
@@ -149,22 +151,24 @@ struct WhyPage {
         }
         // A node of release 0.2, which sends no start counts, does not follow a start to its token.
         var found = Finding(start: start, key: key, lacksToken: hasToken == false && key.details["start_counts"] != nil)
-        found.about = about(start, row, "start of \(key.name)")
+        found.about = about(start, row, "start of activity \(key.name)")
         return found
     }
 
-    private static func finding(of key: NameRow, now: Int64) -> Finding {
-        let event: String = key.eventID.isEmpty ? "" : ", last event \(key.eventID)"
-        var found = Finding(key: key, now: now)
-        found.about = "\(key.link)<small>\(key.app), \(key.kind)\(event)</small>"
+    private static func finding(of key: NameRow, events: [JSONValue], now: Int64) -> Finding {
+        let event: String = key.eventID.isEmpty ? "" : ", last event ID \(key.eventID)"
+        var found = Finding(key: key, events: events, now: now)
+        found.about = "\(key.link)<small>\(key.kind), app \(key.app)\(event)</small>"
         return found
     }
 
     /// A label for a finding: user and device, app and last event.
     private static func about(_ part: JSONValue, _ row: JSONValue, _ what: String) -> HTML {
-        let who = [part.text("user"), part.text("device")].filter { !$0.isEmpty }.joined(separator: ", ")
+        let who = ["user", "device"].filter { !part.text($0).isEmpty }.map { "\($0) \(part.text($0))" }.joined(
+            separator: ", ")
         let id: String = row["name"]?.text("event_id") ?? ""
-        let event: String = id.isEmpty ? "" : ", last event \(id)"
-        return "<bdi>\(who.isEmpty ? "Unnamed device" : who)</bdi><small>\(what), \(row.text("app"))\(event)</small>"
+        let event: String = id.isEmpty ? "" : ", last event ID \(id)"
+        return
+            "<bdi>\(who.isEmpty ? "Unnamed device" : who)</bdi><small>\(what), app \(row.text("app"))\(event)</small>"
     }
 }

@@ -10,12 +10,18 @@ struct Finding {
 }
 
 extension Finding {
-    /// The status of a channel or activity as a whole.
-    init(key: NameRow, now: Int64) {
-        if let problem = Self.problem(of: key) ?? Self.audienceProblem(of: key) {
+    /// The status of a channel or activity as a whole. `events` is its timeline, if that was fetched.
+    init(key: NameRow, events: [JSONValue], now: Int64) {
+        if let problem = Self.failedStart(of: key, events: events) ?? Self.problem(of: key)
+            ?? Self.audienceProblem(of: key)
+        {
             self = problem
         } else if key.event == "end", key.unsent == nil {
-            self.init(fact: "\(key.link) has ended.", advice: "To use the name again, publish with `begin=true`.")
+            self.init(
+                isCause: false, fact: "\(key.link) has ended.",
+                advice: "To use the name again, publish with `begin=true`.")
+        } else if key.event == "start", key.unsent == nil, let pending = Self.starts(of: key, in: "pending") {
+            self.init(isCause: false, fact: pending.fact, advice: pending.advice)
         } else {
             self = Self.progress(of: key, now: now)
         }
@@ -42,6 +48,8 @@ extension Finding {
         let state = start.text("state")
         if state == "channel", let problem = Self.channelProblem(of: key) {
             self = problem
+        } else if state == "sending", let problem = Self.stall(of: key) {
+            self = problem
         } else if state == "joined", lacksToken, key.event != "end" {
             self.init(
                 fact: "The device's update token for \(key.link) is no longer registered.",
@@ -50,7 +58,8 @@ extension Finding {
             let words = Words.start(state)
             let reason: HTML = start.text("reason").isEmpty ? "" : " <code>\(start.text("reason"))</code>"
             self.init(
-                isCause: !["joined", "channel", "sending", "ended"].contains(state), fact: "\(words.fact)\(reason)",
+                isCause: !["joined", "channel", "sending", "pending", "ended"].contains(state),
+                fact: "\(words.fact)\(reason)",
                 advice: state == "channel" ? Self.channelHint(key) : words.advice)
         }
     }
@@ -61,6 +70,7 @@ extension Finding {
             Finding(
                 fact: "APNs rejected a token as invalid in this environment (BadDeviceToken).",
                 advice: """
+                    The token may be incomplete or from the other environment. \
                     Xcode debug builds use sandbox tokens; TestFlight and App Store builds use production tokens. \
                     Check `environment` in `[app.\(app)]`. The token is retried when the app's settings change.
                     """)
@@ -74,13 +84,35 @@ extension Finding {
         }
     }
 
+    /// An earlier start that reached no device, which explains why a later event has no update token.
+    private static func failedStart(of key: NameRow, events: [JSONValue]) -> Finding? {
+        guard key.isTokenless, key.event != "start" else { return nil }
+        let state: String = "no-start-token"
+        let count: Int64 = key.details.figure("start_counts", state)
+        let isInTimeline: Bool = events.contains { $0.figure("instance") == key.instance && $0.text("reason") == state }
+        guard count == key.details.figure("start_counts", "known"), count > 0 || isInTimeline else { return nil }
+        return Finding(
+            fact: "The start of \(key.link) was not delivered: \(Words.failure(state)).",
+            advice: Words.start(state).advice)
+    }
+
+    /// A pending event that is late, or that APNs refuses because of the app's settings.
+    private static func stall(of key: NameRow) -> Finding? {
+        guard let unsent = key.unsent else { return nil }
+        if let advice = Words.settingsAdvice(key.deferral) {
+            return Finding(
+                fact: "APNs refused the \(key.latest) of \(key.link) (\(key.deferral)). It is being retried.",
+                advice: "\(advice) Run `carillon doctor` to test the settings.")
+        }
+        guard key.isLate else { return nil }
+        return Finding(
+            fact: "The \(key.latest) of \(key.link) has been pending for \(Figure.duration(unsent)).",
+            advice: key.waitAdvice)
+    }
+
     /// A problem with the key's latest event.
     private static func problem(of key: NameRow) -> Finding? {
-        if key.isLate {
-            return Finding(
-                fact: "The latest update of \(key.link) has been pending for \(Figure.duration(key.unsent ?? 0)).",
-                advice: key.waitAdvice)
-        }
+        if let found = stall(of: key) { return found }
         if key.details["is_start_superseded"]?.bool == true {
             return Finding(
                 fact: "The start of \(key.link) was superseded by a later event before it was sent.",
@@ -89,7 +121,7 @@ extension Finding {
         if let miss = key.miss {
             let hint: String = key.isTokenless && key.outcome != "failed" ? channelHint(key) : ""
             return Finding(
-                fact: "The latest update of \(key.link) \(key.reach): \(miss).",
+                fact: "The \(key.latest) of \(key.link) \(key.reach): \(miss).",
                 advice: hint.isEmpty ? key.remedy : hint)
         }
         if !key.newChannelID.isEmpty {
@@ -101,7 +133,7 @@ extension Finding {
         }
         guard key.outcome == "unknown" else { return nil }
         return Finding(
-            fact: "It is unknown whether APNs accepted the latest update of \(key.link).",
+            fact: "It is unknown whether APNs accepted the \(key.latest) of \(key.link).",
             advice: "If the phone is out of date, publish the state again with a new event ID.")
     }
 
@@ -111,14 +143,17 @@ extension Finding {
             return found
         }
         guard key.event != "end" else { return nil }
-        for state in ["refused", "limited", "no-start-token", "overdue", "unknown", "pending"] {
-            let count = key.details.figure("start_counts", state)
-            let words = Words.start(state)
-            if count > 0 {
-                return Finding(fact: "\(Figure.count(count, "device")): \(words.fact)", advice: words.advice)
-            }
+        for state in ["refused", "limited", "no-start-token", "overdue", "unknown"] {
+            if let found = starts(of: key, in: state) { return found }
         }
         return nil
+    }
+
+    private static func starts(of key: NameRow, in state: String) -> Finding? {
+        let count = key.details.figure("start_counts", state)
+        guard count > 0 else { return nil }
+        let words = Words.start(state)
+        return Finding(fact: "\(Figure.count(count, "device")): \(words.fact)", advice: words.advice)
     }
 
     private static func channelProblem(of key: NameRow) -> Finding? {
@@ -135,7 +170,7 @@ extension Finding {
 
     private static func progress(of key: NameRow, now: Int64) -> Finding {
         guard !key.event.isEmpty else { return Finding(isCause: false, fact: "\(key.link) has no events yet.") }
-        let event: HTML = "\(key.event == "update" ? "latest update" : key.event) of \(key.link)"
+        let event: HTML = "\(key.latest) of \(key.link)"
         let age: String =
             key.acceptedAt.flatMap { now > 0 ? ", published \(Figure.duration(now - $0)) ago" : nil } ?? ""
         let fact: HTML =

@@ -4,16 +4,24 @@ internal import Wire
 
 /// The console's answers as plain text, so that the command line uses the same wording.
 public enum PlainAnswer {
-    /// Why a phone is wrong, from what the nodes have answered to `phone`.
-    public static func why(_ text: String, _ nodes: [NodeAnswer]) -> (isWell: Bool, text: String, json: JSONValue) {
+    /// Why a phone is wrong, from what the nodes have answered to `phone`. `activity` fetches the document of an
+    /// activity from its owner, which has the outcome of an earlier start.
+    public static func why(
+        _ text: String, _ nodes: [NodeAnswer],
+        activity: (_ node: String, _ app: String, _ name: String) -> JSONValue? = { _, _, _ in nil }
+    ) -> (isWell: Bool, text: String, json: JSONValue) {
         var answers: [Question: Knowledge.Answer] = [:]
         for node in nodes { answers[Question(.phone(text), of: node.name)] = node.result }
-        let page = WhyPage(Knowledge(own: "", nodes: nodes, answers: answers, earlier: [:], now: 0), text: text)
+        let page = WhyPage(Knowledge(own: "", nodes: nodes, answers: answers, earlier: [:], now: 0), text: text) {
+            activity($0.node, $0.app, $0.name)?["events"]?.array ?? []
+        }
         let (mood, fact, advice) = page.verdict
         var lines: [String] = [fact.plain, printable(advice)]
         var findings: [JSONValue] = []
         for finding in page.findings {
-            lines.append("- \(finding.about.plain): \(finding.fact.plain)")
+            let isHeadline: Bool = page.findings.count == 1 && finding.fact.plain == fact.plain
+            lines.append(
+                isHeadline ? "Found: \(finding.about.plain)" : "- \(finding.about.plain): \(finding.fact.plain)")
             if !finding.advice.isEmpty, finding.advice != advice { lines.append("  " + printable(finding.advice)) }
             let entry: JSONValue = [
                 "about": .string(finding.about.plain), "is_cause": .bool(finding.isCause),

@@ -41,11 +41,22 @@ enum Words {
         return (parts.count > 1 ? "\(words):\(parts[1])" : words).capitalisedFirst
     }
 
+    /// Why an event failed, to be read after a colon.
+    static func failure(_ reason: String) -> String {
+        switch reason {
+        case "": "it was rejected"
+        case "no-start-token": "no matching push-to-start token was registered (\(reason))"
+        case "limited": "the device has reached its hourly limit of starts (\(reason))"
+        case "dismissed": "the user dismissed the activity"
+        default: "it was rejected (\(reason))"
+        }
+    }
+
     /// What a refusal of APNs means.
     static func reason(_ reason: String) -> String {
         switch reason {
         case "BadDeviceToken":
-            "The token is not valid in the app's `environment`. Xcode debug builds use sandbox tokens."
+            "The token is incomplete or not valid in the app's `environment`. Xcode debug builds use sandbox tokens."
         case "DeviceTokenNotForTopic": "The token belongs to another app. Check `bundle_id`."
         case "Unregistered": "The activity has ended or the app was removed. The token is no longer used."
         case "ExpiredToken": "The token has expired. The app must register a new one."
@@ -83,7 +94,8 @@ enum Words {
     static func start(_ state: String) -> (fact: String, advice: String) {
         switch state {
         case "sending": ("The start is being sent to APNs.", "")
-        case "pending": ("APNs accepted the start. The app has not registered an update token yet.", Self.noToken)
+        case "pending":
+            ("APNs accepted the start. The app has not registered an update token yet.", "Check again shortly.")
         case "overdue": ("APNs accepted the start, but the app did not register an update token.", Self.noToken)
         case "unknown":
             (
@@ -115,6 +127,7 @@ enum Words {
         """
     private static let noStartToken: String = """
         Register the token from `pushToStartTokenUpdates` before the start, with the same user, device and attributes \
-        type. Then end the activity and start it again.
+        type. Then end the activity and start it again. If the start had `fallback`, an ordinary notification may \
+        have been sent instead.
         """
 }
