@@ -61,7 +61,7 @@ import Wire
         #expect(driver.deliver(seconds: 7).map(\.eventName) == ["u", "later"])
     }
 
-    @Test(arguments: ["a", "au", "auu", "aau"])
+    @Test(arguments: ["a", "au", "auu", "aau", "auiu", "ai", "auauuuuiuu"])
     func fastAlertsKeepTimestampsNearTheClock(pattern: String) {
         var driver = busy()
         var stamps: [Int64] = []

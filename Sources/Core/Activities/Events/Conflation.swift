@@ -24,17 +24,21 @@ final class Conflation {
             settler.dropBeside(name)
         }
         var freed = next.waits(now) ? nil : endStanding(name)
+        let alertStamp = name.beside.flatMap { $0.yieldsPlace ? $0.unusedStamp : nil }
         if let alert = name.beside, next.replacesAlert(alert, now) {
-            freed = alert.unusedStamp
+            freed = alertStamp
             if !alert.isReleased { outbox.counters.conflated += 1 }
             settler.dropBeside(name)
         }
         let fate = name.fateOfNewest(before: next, now: now)
         guard fate == .replaced else {
             settler.dropBeside(name)
+            // The timestamp of a displaced alert is passed on too, or timestamps would run ahead of the clock.
+            let unused = alertStamp == nil ? nil : old.unusedStamp
+            if let alertStamp, unused != nil { old.record.fields.stampSeconds = alertStamp }
             name.moveAside(stands: fate == .stands)
             buffer.writeBeside(name)
-            return nil
+            return unused
         }
         let unused = old.unusedStamp
         if !old.isReleased { outbox.counters.conflated += 1 }
