@@ -59,8 +59,8 @@ package struct MutantHunt: Sendable {
     package static let all: [MutantHunt] = consensus + membership + coordinator + shards + owner + gateway
 
     private static let consensus = [
-        MutantHunt(.voteNotPersisted, .votes, [.oneVotePerTerm], hint: 3),
-        MutantHunt(.ignoreLogFreshness, .none, [.acceptedSurvives], hint: 1),
+        MutantHunt(.voteNotPersisted, .votes, [.oneVotePerTerm], hint: 1),
+        MutantHunt(.ignoreLogFreshness, .none, [.acceptedSurvives], hint: 2),
         MutantHunt(.majorityTooSmall, .none, [.oneLeaderPerTerm, .acceptedSurvives], hint: 1),
         MutantHunt(.staleTailAcknowledged, .tails, [.stateMachineSafety, .acceptedSurvives], hint: 2),
         MutantHunt(.truncateNotSaved, .tails, [.logMatching], hint: 3),
@@ -72,43 +72,43 @@ package struct MutantHunt: Sendable {
     ]
 
     private static let membership = [
-        MutantHunt(.newRunIgnored, .none, [.restartIsSeen], hint: 1)
+        MutantHunt(.newRunIgnored, .none, [.restartIsSeen], hint: 31)
     ]
 
     private static let coordinator = [
         MutantHunt(.noLeaseWaitAfterElection, .none, [.versionsAreUnique], hint: 3),
         MutantHunt(.leaseNotBoundToGeneration, .none, [.restartIsSeen], hint: 1),
-        MutantHunt(.reassignWithoutLeaseEnd, .none, [.versionsAreUnique], hint: 3),
+        MutantHunt(.reassignWithoutLeaseEnd, .none, [.versionsAreUnique], hint: 1),
         // This mutant breaks liveness, which I6 and I10 check.
         MutantHunt(.edgeTriggered, .none, [.coordinatorReturns, .restartIsSeen], hint: 21),
         MutantHunt(.formerNotKept, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 7),
         MutantHunt(.swapInUnsyncedLearner, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(
             .leaseBeforeState, .none, faults: [.weather, .cuts, .crashes, .restarts, .slowDisks, .aimed],
-            [.versionsAreUnique], hint: 10),
+            [.versionsAreUnique], hint: 118),
         MutantHunt(.clockRuleDropped, .clocks, [.leaseBeforeWrite], hint: 2),
         MutantHunt(.clockStepIgnored, .clocks, [.stampsGrow, .leaseBeforeWrite], hint: 22),
         MutantHunt(.zonesIgnored, .none, nodes: 5, [.oneOwnerPerEpoch], hint: 5),
         MutantHunt(.givenUpAtOnce, .none, nodes: 5, [.placementIsCalm], hint: 1),
         MutantHunt(.planFromNothing, .moves, nodes: 5, [.placementIsCalm], hint: 2),
-        MutantHunt(.foreignChannelAdopted, .none, [.channelsAreOwn], hint: 4),
+        MutantHunt(.foreignChannelAdopted, .none, [.channelsAreOwn], hint: 9),
     ]
 
     private static let shards = [
         MutantHunt(.copiesOnOwnerOnly, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.twoCopiesAreEnough, .none, nodes: 5, [.acknowledgedIsCopied], hint: 7),
-        MutantHunt(.noQuorumRead, .none, [.acknowledgedIsCopied], hint: 1),
+        MutantHunt(.noQuorumRead, .none, [.acknowledgedIsCopied], hint: 2),
         MutantHunt(.noEpochFence, .fence, [.acknowledgedIsCopied], hint: 11),
         MutantHunt(.promiseNotPersisted, .fence, [.acknowledgedIsCopied], hint: 3),
-        MutantHunt(.epochNamedUnpromised, .none, [.acknowledgedIsCopied], hint: 32),
+        MutantHunt(.epochNamedUnpromised, .none, [.acknowledgedIsCopied], hint: 40),
         MutantHunt(.lowestWatermarkWins, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.epochNotOpened, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.copiedBeforeStored, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.gapAccepted, .gaps, [.replicasAgree], hint: 1),
-        MutantHunt(.divergentTailKept, .none, [.replicasAgree], hint: 17),
-        MutantHunt(.tombstonesDroppedEarly, .gaps, [.deletedStaysDeleted, .replicasAgree], hint: 2),
+        MutantHunt(.divergentTailKept, .none, [.replicasAgree], hint: 1),
+        MutantHunt(.tombstonesDroppedEarly, .gaps, [.deletedStaysDeleted, .replicasAgree], hint: 1),
         MutantHunt(.formerNotRead, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 7),
-        MutantHunt(.countReusedAfterRestart, .none, faults: [.restarts, .slowDisks], [.versionsAreUnique], hint: 27),
+        MutantHunt(.countReusedAfterRestart, .none, faults: [.restarts, .slowDisks], [.versionsAreUnique], hint: 25),
     ]
 
     private static let owner = [
@@ -120,7 +120,7 @@ package struct MutantHunt: Sendable {
         // This mutant breaks liveness, which I17 checks.
         MutantHunt(.noReassertion, .none, [.lastStateArrives], hint: 1),
         MutantHunt(.timesForgotten, .times, [.nothingIsEarly], hint: 1),
-        MutantHunt(.reassertionRings, .none, [.ringsOnce], hint: 3),
+        MutantHunt(.reassertionRings, .none, [.ringsOnce], hint: 2),
         MutantHunt(.stampFromClockOnly, .none, [.stampsGrow, .deviceNeverGoesBack], hint: 1),
         MutantHunt(.staleStampSent, .none, [.stampsGrow], hint: 1),
         MutantHunt(
@@ -130,25 +130,25 @@ package struct MutantHunt: Sendable {
         MutantHunt(
             .sendBeforeCommit, .none, [.stampsGrow, .versionsAreUnique, .deviceNeverGoesBack], hint: 1),
         MutantHunt(.endNotFinal, .none, [.deviceNeverGoesBack], hint: 8),
-        MutantHunt(.repeatsForgotten, .none, [.ringsOnce], hint: 38),
+        MutantHunt(.repeatsForgotten, .none, [.ringsOnce], hint: 14),
         MutantHunt(.lanesKeepMovedShards, .none, [.leaseBeforeWrite], hint: 6),
         MutantHunt(.startSentAgain, .none, [.ringsOnce], hint: 1),
         MutantHunt(.registryForgotten, .none, [.acknowledgedIsCopied], hint: 2),
         MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 2),
         MutantHunt(.tokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
         MutantHunt(.startTokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 3),
-        MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 1),
+        MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 2),
         MutantHunt(.importantNotHeld, .followers, [.followersAreServed], hint: 1),
-        MutantHunt(.givenBackForgotten, .followers, [.lastStateArrives, .followersAreServed], hint: 3),
+        MutantHunt(.givenBackForgotten, .followers, [.lastStateArrives, .followersAreServed], hint: 1),
         MutantHunt(.newChannelLacksNothing, .none, faults: [.lostChannels], [.lastStateArrives], hint: 1),
-        MutantHunt(.passedOnAlertRingsForAll, .drains, faults: [.apple], [.ringsOnce], hint: 53),
+        MutantHunt(.passedOnAlertRingsForAll, .drains, faults: [.apple], [.ringsOnce], hint: 49),
         MutantHunt(.expiryNotPassedOn, .expiry, [.nothingIsLate], hint: 2),
         MutantHunt(.sickConnectionKept, .none, faults: [.sickConnections], [.lastStateArrives], hint: 1),
         MutantHunt(.startNotPutBack, .drains, faults: [.offline], [.lastStateArrives], hint: 1),
         MutantHunt(.nextEpochRestarts, .drains, nodes: 5, faults: [.offline], [.lastStateArrives], hint: 1),
         MutantHunt(.receiptWithheld, .none, [.answersAreTrue], hint: 2),
         MutantHunt(.receiptUntrue, .none, [.answersAreTrue], hint: 1),
-        MutantHunt(.lostEventsStayOpen, .followers, faults: [.crashes, .restarts], [.answersAreTrue], hint: 14),
+        MutantHunt(.lostEventsStayOpen, .followers, faults: [.crashes, .restarts], [.answersAreTrue], hint: 3),
         MutantHunt(.formerSendsDenied, .expiry, [.answersAreTrue], hint: 2),
         // With three nodes all shards have the same replicas, and both halves are mostly copied together.
         MutantHunt(.secondHalfNotAwaited, .pairs, nodes: 5, [.acknowledgedIsCopied], hint: 1),
@@ -161,6 +161,6 @@ package struct MutantHunt: Sendable {
         MutantHunt(.creditKept, .none, [.answersAreTrue], hint: 1),
         MutantHunt(.receiptToldTwice, .none, [.answersAreTrue], hint: 1),
         MutantHunt(
-            .outdatedRequestTaken, .echoes, [.acknowledgedIsCopied, .deviceNeverGoesBack, .answersAreTrue], hint: 21),
+            .outdatedRequestTaken, .echoes, [.acknowledgedIsCopied, .deviceNeverGoesBack, .answersAreTrue], hint: 3),
     ]
 }
