@@ -239,7 +239,7 @@ let benchmarks: [Target] =
                 "Codes", "LiveActivity", "Wire", "CoreTypes", "Membership", "Consensus", "Replication", "Coordination",
                 "Activities", "Cluster", "Delivery", "Loops", "Telemetry", "Configuration",
                 "Messaging", "HTTP2", "Storage", "APNs", "SimulatedAPNs", "APNsSimulator", "CarillonClient",
-                "LocalCluster", "Web", "CLinux", "COpenSSL", "CBaseline", "Randomness",
+                "LocalCluster", "Web", "CLinux", "COpenSSL", "CBaseline", "Randomness", "CoreFixtures",
             ],
             path: "Tests/Benchmarks/carillon-bench", swiftSettings: strict),
     ]

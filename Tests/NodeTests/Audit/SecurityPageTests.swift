@@ -30,7 +30,7 @@ import Wire
 
     @Test func everyMistakeHasItsCode() throws {
         let page = try lines("Docs/Troubleshooting.md")
-        let start = try #require(page.firstIndex { $0.hasPrefix("| Cause |") })
+        let start = try #require(page.firstIndex { $0.hasPrefix("| Cause | Client") })
         let rows = page[(start + 2)...].prefix { $0.hasPrefix("|") }.map(cells)
         let codes = rows.compactMap { row in row.last.flatMap { $0.split(separator: "`").first } }
             .compactMap { Code.named(String($0)) }

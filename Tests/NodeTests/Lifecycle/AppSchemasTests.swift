@@ -39,7 +39,7 @@ import Testing
 
     @Test(arguments: [
         ("TaskAttribute", Code.schemaTypeUnknown, "did you mean 'TaskAttributes'?"),
-        ("match/=Nothing", .schemaTypeUnknown, "there is no type Nothing"),
+        ("match/=Nothing", .schemaTypeUnknown, "no type Nothing"),
     ])
     func unknownTypesStopTheStart(_ types: String, _ code: Code, _ text: String) throws {
         let fault = #expect(throws: Fault.self) { try schemas(types) }

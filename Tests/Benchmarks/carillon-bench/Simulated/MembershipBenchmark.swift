@@ -1,3 +1,4 @@
+import CoreFixtures
 import Loops
 import Membership
 import Wire
