@@ -211,6 +211,11 @@ final class Registrar {
         guard let name = keys.names[key] ?? keys.makeName(key, app: destination.app) else {
             return outbox.refuseAtKeyLimit(input.origin)
         }
+        add(input, to: name, instance: instance, mayBeLate: mayBeLate)
+    }
+
+    private func add(_ input: RegisterInput, to name: Name, instance: UInt32, mayBeLate: Bool) {
+        let destination = input.destination
         tokens.leaveQuarantine(destination)
         starts.noteCreator(name, input.producer)
         if let moved = tokens.active[destination] { buffer.recall(from: moved, of: moved.name) }
