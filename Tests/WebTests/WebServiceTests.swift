@@ -113,7 +113,7 @@ import Wire
         world.say(.nodeStatus(sequence: query.sequence, document: Array(document.utf8)))
         let answer = try client.answer()
         #expect(answer.status == 200 && answer.header.contains("default-src 'none'"))
-        #expect(answer.body.contains("eleven, seen by n1"))
+        #expect(answer.body.contains("eleven, from n1"))
         #expect(!answer.header.contains("Connection: close"), "a browser that is let in is no stranger")
     }
 
