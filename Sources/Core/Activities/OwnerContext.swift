@@ -16,6 +16,8 @@ final class OwnerContext {
     /// Whether released records still wait for room in the lanes' mailboxes. Further events then wait here and
     /// conflate.
     var lanesAreFull = false
+    /// Whether every member understands the rows and messages that were added after 0.2. None is written before that.
+    var isClusterUpgraded: Bool = true
     /// The time of the input that is being handled.
     var now = Moment(wallMilliseconds: 0, bootMilliseconds: 0)
     /// `settings.mutant`, which is read on the way of every event.

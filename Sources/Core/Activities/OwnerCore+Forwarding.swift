@@ -18,6 +18,10 @@ extension OwnerCore {
         get { context.devicesKnownUntil }
         set { context.devicesKnownUntil = newValue }
     }
+    package var isClusterUpgraded: Bool {
+        get { context.isClusterUpgraded }
+        set { context.isClusterUpgraded = newValue }
+    }
     package var lanesAreFull: Bool {
         get { context.lanesAreFull }
         set { context.lanesAreFull = newValue }

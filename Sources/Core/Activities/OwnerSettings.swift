@@ -18,6 +18,10 @@ package struct OwnerSettings: Hashable, Sendable {
     package var startsPerDeviceHourMax = 10
     /// How long after a start the app may take to register the update token before it is reported, in milliseconds.
     package var startTokenWaitMilliseconds: Int64 = 15 * 60_000
+    /// How long a start waits for a device that has no usable push-to-start token, in milliseconds.
+    package var lateStartMilliseconds: Int64 = 15 * 60_000
+    /// Most start records of topic audiences on this node; a further topic start is refused.
+    package var topicStartsMax: Int = 20_000_000
     /// Most starts remembered for one activity; a further device is not started, and a further dismissal not noted.
     package var startsPerActivityMax = 10_000
     /// Most starts remembered for one producer's names when a start is released whose own limit a take-over has lost.

@@ -22,6 +22,10 @@ package enum StoredKind: UInt8, Sendable, CaseIterable {
     case start = 10
     /// When a device had its last starts. Row key: `DeviceRows.timesKey`.
     case startTimes = 11
+    /// A start request or a page of start records. Row key: `StartRowKey`.
+    case startPlan = 12
+    /// The channel that was created for an instance of an activity. Row key: the channel's `Key.nameBytes`.
+    case activityChannel = 13
 
     // Rows of the node itself, not of a shard.
 

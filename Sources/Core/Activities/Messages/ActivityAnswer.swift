@@ -17,6 +17,8 @@ package struct ActivityAnswer: Hashable, Sendable {
     package var tokens: [ActivityToken]
     /// The devices on which it was to be started, oldest first.
     package var starts: [ActivityStart]
+    /// Nil if the newest instance has had no start.
+    package var funnel: StartFunnel?
 }
 
 /// A token and the device it belongs to.

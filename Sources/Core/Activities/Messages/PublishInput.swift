@@ -31,6 +31,10 @@ package struct PublishInput: Hashable, Sendable {
     package var expiresAtMilliseconds: Int64?
     /// The devices that a start is for. With nil, no device is started.
     package var audience: StartAudience?
+    /// Replaces the user and device of `audience`, for a start with topics, several recipients or translated alerts.
+    package var targets: StartTargets?
+    /// Most channels that the producer may have, including those created for its topic starts.
+    package var channelsMax: Int = .max
     /// The payload as the producer wrote it.
     package var payload: [UInt8]
     /// The positions of the stamp and the alert in the payload.

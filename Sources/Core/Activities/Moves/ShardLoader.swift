@@ -136,7 +136,7 @@ final class ShardLoader {
             guard shard == Shard.registry else { return Fault.unreadable(kind, value) }
             if context.mutant == .registryForgotten { return nil }
             return registry.observe(key, value)
-        case .channel, .node, .charter, .consensus, .logEntry, .logSnapshot, .shardState:
+        case .startPlan, .activityChannel, .channel, .node, .charter, .consensus, .logEntry, .logSnapshot, .shardState:
             return Fault(.rowUnknown, "kind \(kind)")
         }
         return nil

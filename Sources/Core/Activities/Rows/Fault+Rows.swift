@@ -18,6 +18,7 @@ extension Fault {
         case .deviceToken: DeviceRows.tokenLayoutVersion
         case .start: DeviceRows.layoutVersion
         case .startTimes: DeviceRows.timesLayoutVersion
+        case .startPlan, .activityChannel: 1
         case .channel, .node, .charter, .consensus, .logEntry, .logSnapshot, .shardState: .max
         }
     }

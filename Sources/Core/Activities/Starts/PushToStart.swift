@@ -41,6 +41,9 @@ final class PushToStart {
     /// Starts whose update token is awaited.
     var startsPendingCount: Int { table.awaitedCount }
 
+    /// Whether a lane has a start or a fallback alert.
+    var isSending: Bool { table.isSending || !fallbacks.isEmpty }
+
     /// The shards whose starts are being sent.
     var shardsWithStarts: [UInt16] { table.shardsSending }
 

@@ -52,7 +52,7 @@ final class Registrar {
     func observe(registry rows: [RowContent], isWhole: Bool = false) {
         guard !shards.owns(Shard.registry), context.mutant != .registryNotHeard else { return }
         if isWhole { registry.removeAll() }
-        let hasUnderWay = starts.table.isSending || !starts.fallbacks.isEmpty
+        let hasUnderWay = starts.isSending
         let deleted =
             !hasUnderWay ? [] : rows.filter { !$0.hasValue }.compactMap { registry.registration(ofRow: $0.key) }
         let written = deleted.isEmpty ? [] : rows.filter(\.hasValue)

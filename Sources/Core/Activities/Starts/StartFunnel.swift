@@ -1,0 +1,24 @@
+/// How far the starts of an activity's newest instance have come, in devices. The steps are cumulative: a device that
+/// has dismissed the activity still counts as sent and accepted.
+package struct StartFunnel: Hashable, Sendable {
+    /// Devices of the audience that have been looked at so far.
+    package var targeted: Int = 0
+    /// Handed to APNs.
+    package var sent: Int = 0
+    package var accepted: Int = 0
+    /// Accepted starts that follow a channel. These devices report no token.
+    package var onChannel: Int = 0
+    package var tokenReported: Int = 0
+    package var dismissed: Int = 0
+    /// Sent without a response, and not repeated.
+    package var unknown: Int = 0
+    /// By reason: Apple's, or `no-start-token`, `limited`, `expired` or `unregistered`.
+    package var failed: [String: Int] = [:]
+    /// Whether a start is scheduled or still being sent.
+    package var isInProgress: Bool = false
+    package var topics: [[UInt8]] = []
+    /// Apple's ID of the channel that Carillon created for the instance.
+    package var channelID: [UInt8]?
+
+    package init() {}
+}
