@@ -18,6 +18,7 @@ import Wire
             users.contains(user) && (name.starts(with: Array(user.utf8)) || name.starts(with: Array("order".utf8)))
         }
         func allowsForwarded(user: String, app: String, startsFor owner: [UInt8]) -> Bool { starters.contains(user) }
+        func allowsForwarded(user: String, app: String, startsTopic topic: [UInt8]) -> Bool { starters.contains(user) }
         func allowsForwarded(user: String, app: String, devicesOf owner: [UInt8]) -> Bool {
             owner.starts(with: Array(user.utf8))
         }

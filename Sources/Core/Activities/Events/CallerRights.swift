@@ -10,6 +10,8 @@ package protocol CallerRights: Sendable {
     func allowsForwarded(user: String, app: String, name: ArraySlice<UInt8>) -> Bool
     /// Whether `user` may start activities on the devices of `owner`.
     func allowsForwarded(user: String, app: String, startsFor owner: [UInt8]) -> Bool
+    /// Whether `user` may start activities on the devices that follow `topic`.
+    func allowsForwarded(user: String, app: String, startsTopic topic: [UInt8]) -> Bool
     /// Whether `user` may register and remove the device tokens of `owner`.
     func allowsForwarded(user: String, app: String, devicesOf owner: [UInt8]) -> Bool
 }

@@ -26,19 +26,27 @@ package struct AccessControl: CallerRights {
         let devices: [[UInt8]]
         /// Prefixes of the users on whose devices the caller may start activities.
         let starts: [[UInt8]]
+        /// Prefixes of the topics that the caller may list and make devices follow.
+        let managedTopics: [[UInt8]]
+        /// Prefixes of the topics on whose devices the caller may start activities.
+        let startedTopics: [[UInt8]]
 
         /// Whether the caller's events create missing channels.
         let makesChannels: Bool
 
-        /// Makes a grant; an empty prefix matches everything.
+        /// Makes a grant; an empty prefix matches everything. A topic can contain any user, so without `topics` only a
+        /// right for all users extends to topics.
         package init(
-            apps: [String], prefixes: [String], devices: [String], starts: [String], makesChannels: Bool = false
+            apps: [String], prefixes: [String], devices: [String], starts: [String], topics: [String]? = nil,
+            makesChannels: Bool = false
         ) {
             self.makesChannels = makesChannels
             self.apps = apps
             self.prefixes = prefixes.map { Array($0.utf8) }
             self.devices = devices.map { Array($0.utf8) }
             self.starts = starts.map { Array($0.utf8) }
+            managedTopics = (topics ?? devices.filter(\.isEmpty)).map { Array($0.utf8) }
+            startedTopics = (topics ?? starts.filter(\.isEmpty)).map { Array($0.utf8) }
         }
 
         func covers(app: String, name: ArraySlice<UInt8>) -> Bool {
@@ -78,6 +86,11 @@ package struct AccessControl: CallerRights {
     /// enough, because a start rings on a phone that never asked for it.
     func allows(user: String, role: Role?, app: String, startsFor owner: [UInt8]) -> Bool {
         allows(user, role, app, \.starts, of: owner)
+    }
+
+    /// Whether this user may start activities on the devices that follow `topic`.
+    func allows(user: String, role: Role?, app: String, startsTopic topic: [UInt8]) -> Bool {
+        allows(user, role, app, \.startedTopics, of: topic)
     }
 
     /// Whether an event of this user makes the channel that it is for.
@@ -122,6 +135,12 @@ package struct AccessControl: CallerRights {
     package func allowsForwarded(user: String, app: String, startsFor owner: [UInt8]) -> Bool {
         allows(user: user, role: .producer, app: app, startsFor: owner)
             || allows(user: user, role: .admin, app: app, startsFor: owner)
+    }
+
+    /// The same for activities that start on the devices that follow `topic`.
+    package func allowsForwarded(user: String, app: String, startsTopic topic: [UInt8]) -> Bool {
+        allows(user: user, role: .producer, app: app, startsTopic: topic)
+            || allows(user: user, role: .admin, app: app, startsTopic: topic)
     }
 
     /// Whether another node's caller may do what only admins may.
