@@ -18,7 +18,7 @@ extension PayloadRules {
     }
 
     /// Nil when an offset does not fit; such a payload is too large to be sent.
-    private func layout(_ aps: Range<Int>, _ bytes: Span<UInt8>) -> PayloadLayout? {
+    func layout(_ aps: Range<Int>, _ bytes: Span<UInt8>) -> PayloadLayout? {
         guard bytes.count <= Int(UInt16.max) else { return nil }
         let timestamp = visitor[.timestamp]
         let stamp: Range<Int>

@@ -1,0 +1,92 @@
+/// The push that starts an activity on one kind of device: the producer's start with the newest state, the alert in
+/// the device's language, and the way the device gets its updates. Values are copied byte for byte.
+package struct StartPayload: Hashable, Sendable {
+    /// How the started activity gets its updates.
+    package enum Subscription: Hashable, Sendable {
+        /// As the producer's payload says.
+        case unchanged
+        case token
+        /// Apple's channel ID.
+        case channel([UInt8])
+    }
+
+    /// Any time with ten digits gives the same size.
+    private static let sampleSeconds: Int64 = 1_800_000_000
+    private static let stateKeys: [String] = ["content-state", "stale-date", "relevance-score"]
+    private static let tokenKey: String = "input-push-token"
+    private static let channelKey: String = "input-push-channel"
+
+    package let bytes: [UInt8]
+    package let layout: PayloadLayout
+
+    /// Returns nil if a part is not JSON, or if the result exceeds the size of a push once it has its timestamp.
+    ///
+    /// `update` is a whole payload. Its state replaces the start's, including a stale date or relevance score that it
+    /// omits, so a device that starts late shows what the others show. `alert` is the value of `aps.alert`.
+    package init?(start: [UInt8], update: [UInt8]?, alert: [UInt8]?, subscription: Subscription) {
+        guard let bytes = Self.compose(start: start, update: update, alert: alert, subscription: subscription),
+            let layout = Self.layout(of: bytes),
+            layout.renderedBytes(payloadBytes: bytes.count, stampSeconds: Self.sampleSeconds, quiet: false)
+                <= RequestKind.start.payloadBytesMax
+        else { return nil }
+        (self.bytes, self.layout) = (bytes, layout)
+    }
+
+    /// The payload's bytes, whatever their size.
+    package static func compose(
+        start: [UInt8], update: [UInt8]?, alert: [UInt8]?, subscription: Subscription
+    ) -> [UInt8]? {
+        if update == nil, alert == nil, subscription == .unchanged { return start }
+        guard var root = RawObject(start), var aps = RawObject(root["aps"] ?? []) else { return nil }
+        if let update {
+            guard let newest = Self.aps(of: update) else { return nil }
+            if newest["content-state"] != nil { for key in stateKeys { aps[key] = newest[key] } }
+        }
+        if let alert { aps["alert"] = alert }
+        switch subscription {
+        case .unchanged: break
+        case .token:
+            aps[channelKey] = nil
+            aps[tokenKey] = Array("1".utf8)
+        case .channel(let id):
+            aps[tokenKey] = nil
+            aps[channelKey] = Array(JSONValue.string(String(decoding: id, as: UTF8.self)).line.utf8)
+        }
+        root["aps"] = aps.bytes
+        return root.bytes
+    }
+
+    /// Whether the payload has `input-push-token` or `input-push-channel`.
+    package static func choosesSubscription(_ start: [UInt8]) -> Bool {
+        guard let aps = aps(of: start) else { return false }
+        return aps[tokenKey] != nil || aps[channelKey] != nil
+    }
+
+    /// The index of the most specific language that covers the device's: `zh-Hant-TW`, then `zh-Hant`, then `zh`.
+    package static func bestLanguage(for device: [UInt8], among languages: [[UInt8]]) -> Int? {
+        var best: Int?
+        for (index, language) in languages.enumerated() where !language.isEmpty {
+            guard device.starts(with: language, by: { folded($0) == folded($1) }),
+                device.count == language.count || folded(device[language.count]) == UInt8(ascii: "-")
+            else { continue }
+            if language.count > best.map({ languages[$0].count }) ?? 0 { best = index }
+        }
+        return best
+    }
+
+    /// Language tags ignore case, and locale identifiers write `_` for `-`.
+    package static func folded(_ byte: UInt8) -> UInt8 {
+        if byte == UInt8(ascii: "_") { return UInt8(ascii: "-") }
+        return byte >= UInt8(ascii: "A") && byte <= UInt8(ascii: "Z") ? byte | 0x20 : byte
+    }
+
+    private static func aps(of payload: [UInt8]) -> RawObject? { RawObject(RawObject(payload)?["aps"] ?? []) }
+
+    private static func layout(of bytes: [UInt8]) -> PayloadLayout? {
+        var rules = PayloadRules(
+            inspector: PayloadInspector(), kind: .start, nowSeconds: sampleSeconds, payloadBytes: bytes.count)
+        do { try JSONScanner.scan(bytes.span, visitor: &rules.visitor) } catch { return nil }
+        guard let aps = rules.visitor.aps, aps.kind == .object else { return nil }
+        return rules.layout(aps.range, bytes.span)
+    }
+}
