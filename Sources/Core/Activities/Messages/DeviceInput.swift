@@ -1,0 +1,75 @@
+package import Delivery
+
+/// A request about devices and topics, for the owner of the registry.
+package struct DeviceInput: Hashable, Sendable {
+    package enum Operation: Hashable, Sendable {
+        /// Applies at most `updatesMax` updates in order. Each is applied whole or refused.
+        case update([DeviceUpdate])
+        /// Removes the tokens and the profile of a device, and stops its update tokens. An empty `device` means all
+        /// devices of the user. With `ends`, each update token first gets an end with immediate dismissal.
+        case signOut(DeviceName, ends: Bool)
+        /// Removes the start or ordinary tokens of a device, or of all devices of the user if `device` is empty. An
+        /// empty `attributesType` means all types.
+        case removeTokens(DeviceName, kind: Destination.Kind, attributesType: [UInt8])
+        case list(DeviceQuery)
+    }
+
+    package static let updatesMax: Int = 1_000
+
+    /// The caller's connection and request.
+    package var origin: UInt64
+    package var operation: Operation
+    /// Name of the producer that makes the request.
+    package var producer: [UInt8] = []
+    /// Most device tokens that the producer may have. A device without tokens counts as one.
+    package var tokensMax: Int = .max
+
+    package init(origin: UInt64, _ operation: Operation) { (self.origin, self.operation) = (origin, operation) }
+}
+
+/// Changes to one device. A nil field stays as it is, and an empty one is cleared.
+package struct DeviceUpdate: Hashable, Sendable {
+    package struct Token: Hashable, Sendable {
+        /// Of kind `startToken` or `ordinaryToken`.
+        package var destination: Destination
+        /// What a push-to-start token starts; empty for all types, and for an ordinary token.
+        package var attributesType: [UInt8]
+
+        package init(_ destination: Destination, attributesType: [UInt8] = []) {
+            (self.destination, self.attributesType) = (destination, attributesType)
+        }
+    }
+
+    package static let topicsMax: Int = 1_000
+    package static let topicBytesMax: Int = 128
+    /// Longest OS version or language in bytes.
+    package static let labelBytesMax: Int = 64
+
+    package var name: DeviceName
+    package var osVersion: [UInt8]?
+    package var language: [UInt8]?
+    /// Replaces all topics. `addedTopics` is applied next, and `removedTopics` last.
+    package var topics: [[UInt8]]?
+    package var addedTopics: [[UInt8]] = []
+    package var removedTopics: [[UInt8]] = []
+    package var tokens: [Token] = []
+
+    package init(name: DeviceName) { self.name = name }
+}
+
+/// Selects a page of an app's devices. Empty fields select everything.
+package struct DeviceQuery: Hashable, Sendable {
+    package static let limitMax: Int = 1_000
+
+    package var app: UInt16
+    package var user: [UInt8] = []
+    /// Selects the one device of `user` with this name, or the one without a user.
+    package var device: [UInt8] = []
+    package var topic: [UInt8] = []
+    /// `DevicePage.next` of the previous page; 0 for the first.
+    package var cursor: UInt64 = 0
+    /// Most devices in the page. With 0, only `DevicePage.total` is of use.
+    package var limit: Int = 100
+
+    package init(app: UInt16) { self.app = app }
+}
