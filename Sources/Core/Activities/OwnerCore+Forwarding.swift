@@ -86,8 +86,7 @@ extension OwnerCore {
     package func deviceToken(of name: DeviceName, _ kind: Destination.Kind, attributesType: [UInt8]) -> Destination? {
         registry.deviceToken(of: name, kind, attributesType: attributesType)
     }
-    package func beginReadingAhead(rowCount: Int) { registry.beginReadingAhead(rowCount: rowCount) }
-    package func readAhead(registry rows: ArraySlice<RowContent>) -> [RowContent] { registry.readAhead(registry: rows) }
+    package func listUnconfirmedRegistryRows() -> [RowContent] { registry.listUnconfirmedRows() }
 
     // MARK: UpdateTokens
 

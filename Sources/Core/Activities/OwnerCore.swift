@@ -109,8 +109,9 @@ package final class OwnerCore {
         case .status(let origin, let eventID, let key, let instance): inspector.status(origin, eventID, key, instance)
         case .register(let registration): registrar.register(registration)
         case .unregister(let registration, let end): registrar.unregister(registration, end)
-        case .registerDevice(let registration): registrar.registerDevice(registration)
-        case .unregisterDevice(let registration): registrar.unregisterDevice(registration)
+        case .registerDevice(let registration): registrar.devices.submit(.register(registration))
+        case .unregisterDevice(let registration): registrar.devices.submit(.unregister(registration))
+        case .devices(let request): registrar.devices.submit(.devices(request))
         case .deviceTokenRefused(let destination, let fault): registry.hearRefusal(of: destination, fault)
         case .deviceTokenUsed(let destination): registry.noteUse(of: destination)
         case .showActivity(let origin, let key): inspector.showActivity(origin, key)
@@ -129,6 +130,7 @@ package final class OwnerCore {
     package func endTurn(now: Moment) {
         context.now = now
         buffer.watchForStuckShards()
+        registrar.devices.endTurn()
         handoff.endTurn()
         rejections.tryTokens()
         scheduler.resumeStartsAwaitingDevices { settler.review($0) }
@@ -140,13 +142,14 @@ package final class OwnerCore {
         starts.watchStarts()
         keys.repeatLostChannels()
         retention.deleteRemains()
-        registry.freeFormerRegistries()
+        registry.endTurn()
         tokens.freeSome()
         buffer.closeBatch()
     }
 
     /// When a turn is due even if nothing happens, in milliseconds since boot.
     package var nextDeadline: Int64? {
+        if registrar.devices.hasWork { return now.bootMilliseconds }
         guard !registry.hasMoreToFree, !tokens.active.hasMoreToFree, !handoff.hasRecalled else {
             return now.bootMilliseconds + 1
         }
@@ -190,6 +193,7 @@ package final class OwnerCore {
             (channel.origin, shards.shard(of: channel.key), shards.shard(of: activity.key))
         case .register(let input), .unregister(let input, _): (input.origin, shards.shard(of: input.key), nil)
         case .registerDevice(let input), .unregisterDevice(let input): (input.origin, Shard.registry, nil)
+        case .devices(let input): (input.origin, Shard.registry, nil)
         case .get(let origin, let key, _), .showActivity(let origin, let key), .forget(let origin, let key):
             (origin, shards.shard(of: key), nil)
         case .status(let origin, _, let key, _): key.map { (origin, shards.shard(of: $0), nil) }

@@ -26,6 +26,10 @@ package enum StoredKind: UInt8, Sendable, CaseIterable {
     case startPlan = 12
     /// The channel that was created for an instance of an activity. Row key: the channel's `Key.nameBytes`.
     case activityChannel = 13
+    /// The OS version, language and topics of a device. Row key: `RegistryKey`.
+    case deviceProfile = 14
+    /// A recent sign-out of a device or user. Row key: `RegistryKey`.
+    case signOut = 15
 
     // Rows of the node itself, not of a shard.
 
@@ -44,6 +48,9 @@ package enum StoredKind: UInt8, Sendable, CaseIterable {
 
     /// Whether rows of this kind lie in a shard's table, and so are copied to its replicas.
     package var isInShardTable: Bool { rawValue < Self.node.rawValue }
+
+    /// Whether rows of this kind lie in the registry's shard.
+    package var isOfRegistry: Bool { self == .deviceToken || self == .deviceProfile || self == .signOut }
 
     /// The kind of a row of a shard's table; nil if this program knows no such kind.
     package init?(inShardTable number: UInt8) {

@@ -79,7 +79,9 @@ extension ShardSet {
         if !job.isWhole, !extends(table, job.from) { (job.isWhole, job.from) = (true, .zero) }
         var rows: [ShardRow] = []
         var byteCount = 0
-        for row in table.rows where job.isWhole || row.version > job.from {
+        // Only versions are read: copying each row would touch the bytes of millions.
+        for position in table.rows.indices where job.isWhole || table.rows[position].version > job.from {
+            let row = table.rows[position]
             rows.append(row.travelling)
             byteCount += row.byteCount
         }

@@ -138,7 +138,9 @@ struct ShardTable: Sendable {
     /// Puts the tombstones in the order of their versions, after rows came in no order.
     mutating func rebuildTombstones() {
         tombstones = FIFO()
-        let sorted = rows.filter { !$0.content.hasValue }.map(\.travelling).sorted { left, right in
+        guard tombstoneCount > 0 else { return }
+        let positions = rows.indices.filter { !rows[$0].content.hasValue }
+        let sorted = positions.map { rows[$0].travelling }.sorted { left, right in
             let orders = (left: (left.version, left.content.kind), right: (right.version, right.content.kind))
             guard orders.left == orders.right else { return orders.left < orders.right }
             return left.content.bytes.lexicographicallyPrecedes(right.content.bytes)

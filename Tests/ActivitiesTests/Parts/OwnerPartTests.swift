@@ -32,10 +32,8 @@ import Wire
     }
 
     private func addStartToken(to registry: DeviceRegistry) {
-        let input = DeviceTokenInput(
-            origin: 1, name: CoreDriver.name("phone"), destination: CoreDriver.startToken("s"),
-            attributesType: CoreDriver.type)
-        registry.add(input, attributesType: CoreDriver.type)
+        let token = DeviceUpdate.Token(CoreDriver.startToken("s"), attributesType: CoreDriver.type)
+        registry.add(token, to: CoreDriver.name("phone"), producer: [])
     }
 
     @discardableResult private func accept(_ event: PublishInput) -> Sending {
@@ -63,7 +61,7 @@ import Wire
         buffer.closeBatch()
         let row = try #require(outbox.effects.writes.first)
         let replica = makeRegistry()
-        #expect(replica.observe(row.key, row.value) == nil)
+        #expect(replica.observe(row.content) == nil)
         #expect(replica.table.owner(of: CoreDriver.startToken("s")) == CoreDriver.name("phone"))
     }
 

@@ -18,6 +18,15 @@ package struct DeviceName: Hashable, Sendable {
         self.device = device
     }
 
+    package func hash(into hasher: inout Hasher) { Self.hash(app, user[...], device[...], into: &hasher) }
+
+    /// Hashes runs of bytes, where an array would hash each byte on its own.
+    static func hash(_ app: UInt16, _ user: ArraySlice<UInt8>, _ device: ArraySlice<UInt8>, into hasher: inout Hasher) {
+        hasher.combine(user.count << 32 | device.count << 16 | Int(app))
+        user.withUnsafeBytes { hasher.combine(bytes: $0) }
+        device.withUnsafeBytes { hasher.combine(bytes: $0) }
+    }
+
     /// A device without a name cannot be told from others.
     var isNamed: Bool { !device.isEmpty }
     var isShort: Bool { user.count <= Self.bytesMax && device.count <= Self.bytesMax }

@@ -3,15 +3,20 @@ import CoreTypes
 import Delivery
 import Wire
 
-/// This node's copy of the push-to-start and notification tokens, with their rows and what APNs has said of them.
+/// This node's copy of the devices' tokens, profiles and sign-outs, with their rows and what APNs has said of them.
 final class DeviceRegistry {
     /// The pause before a refused device token is tried again, by number of refusals, in milliseconds.
     private static let deviceTrialPauses: [Int64] = [60_000, 300_000, 3_600_000]
     private static let freedPerTurn = 2_000
 
     private(set) var table = DeviceTable()
-    /// What has been read of the registry ahead of its adoption.
-    private var nextRegistry: DeviceTable?
+    private(set) var signOuts: SignOuts = SignOuts()
+    /// The epoch in which this node last became the registry's owner.
+    private(set) var adoptedEpoch: UInt64 = 0
+    /// The size of the rows that this turn has written.
+    private(set) var bytesInTurn: Int = 0
+    private var unconfirmed: UnconfirmedRows = UnconfirmedRows()
+    private var isReplaced: Bool = false
     /// Tables that are not used any more. Freeing a million tokens in one turn would take a second.
     private var formerRegistries: [DeviceTable] = []
     private var unusedDeviceTokens: UnusedDeviceTokens
@@ -48,33 +53,71 @@ final class DeviceRegistry {
         table.token(of: name, kind, attributesType)?.destination
     }
 
+    /// Grows when the table is replaced whole. `takeChangedDevices` lists nothing for that.
+    var generation: Int { table.generation }
+
+    /// The devices that have got a usable start token or a topic since the last call.
+    func takeChangedDevices() -> [DeviceName] { table.takeChanged().compactMap { table.name(at: $0) } }
+
     /// Forgets a device's token and its row; nothing when it is not known.
     func removeDeviceToken(_ destination: Destination) {
-        guard let name = table.owner(of: destination), let token = table.token(destination) else { return }
-        table.remove(destination)
+        guard let row = table.remove(destination) else { return }
         startTrials[destination.app]?.trust(destination)
-        guard shards.owns(Shard.registry), context.mutant != .startTokenStaysStored else { return }
-        buffer.write(Shard.registry, .deviceToken, rowKey(token, of: name), nil)
+        guard context.mutant != .startTokenStaysStored else { return unconfirmed.insert(row) }
+        store(row.tombstone)
     }
 
-    private func store(_ token: DeviceToken, of name: DeviceName) {
-        guard shards.owns(Shard.registry) else { return }
-        buffer.write(Shard.registry, .deviceToken, rowKey(token, of: name), DeviceRows.tokenValue(token))
+    /// Writes a row that has changed in memory. On other nodes than the owner, the change stays local.
+    private func store(_ row: RowContent) {
+        guard shards.owns(Shard.registry) else { return unconfirmed.insert(row) }
+        unconfirmed.noteWrite(row, batch: buffer.batchNumber)
+        bytesInTurn += row.bytes.count + 16
+        buffer.write(Shard.registry, row)
     }
 
-    private func rowKey(_ token: DeviceToken, of name: DeviceName) -> [UInt8] {
-        DeviceRows.tokenKey(
-            name, app: context.settings.apps[Int(name.app)], token.destination.kind, token.attributesType)
+    private func changeStored(_ destination: Destination, _ body: (inout DeviceToken) -> Void) {
+        table.change(destination, body)
+        if let row = table.row(of: destination) { store(row) }
     }
+
+    private func app(of name: DeviceName) -> String { context.settings.apps[Int(name.app)] }
+
+    func setProfile(_ profile: DeviceProfile, of name: DeviceName, producer: [UInt8]) {
+        let row = profile.row(of: name, app: app(of: name))
+        table.put(profile: row, topics: profile.topics, app: name.app, producer: producer)
+        store(row)
+    }
+
+    func removeProfile(of name: DeviceName) {
+        guard table.profile(of: name) != nil else { return }
+        let row = DeviceProfile().row(of: name, app: app(of: name)).tombstone
+        table.put(profile: row, topics: [], app: name.app)
+        store(row)
+    }
+
+    /// Tells every node to stop the update tokens that a device or user has registered so far.
+    func noteSignOut(of name: DeviceName, ends: Bool) {
+        var signOut = signOuts.all[name] ?? SignOut()
+        signOut.stopsUpTo = timeAfterSignOut(of: name)
+        if ends { signOut.endsUpTo = signOut.stopsUpTo }
+        signOuts.set(signOut, of: name)
+        store(signOut.row(of: name, app: app(of: name)))
+    }
+
+    /// The present time, raised above that of the device's known sign-outs in case another node's clock is ahead.
+    func timeAfterSignOut(of name: DeviceName) -> Int64 {
+        max(now.wallMilliseconds, (signOuts.covering(name)?.stopsUpTo ?? .min) + 1)
+    }
+
+    func takeNewSignOut() -> DeviceName? { signOuts.takeNew() }
 
     /// Quarantines a device token, or removes it if `fault` is nil. If another node owns the registry it is notified,
     /// and the local copy changes at once to avoid useless sends.
     private func mark(_ destination: Destination, _ fault: TokenFault?) {
-        guard let name = table.owner(of: destination) else { return }
+        guard table.token(destination) != nil else { return }
         if !shards.owns(Shard.registry) { outbox.emit(.deviceTokenRefused(destination, fault)) }
         guard let fault else { return removeDeviceToken(destination) }
-        table.mark(destination, fault)
-        if let token = table.token(destination) { store(token, of: name) }
+        changeStored(destination) { $0.fault = fault }
     }
 
     /// Follows another node's verdict on a token. A removal comes a minute after its fault was reported, so a token
@@ -92,20 +135,24 @@ final class DeviceRegistry {
         else { return }
         if token.fault != nil { startTrials[destination.app]?.answered(isTaken: true, now: now.bootMilliseconds) }
         startTrials[destination.app]?.trust(destination)
-        table.clearFault(destination)
-        guard shards.owns(Shard.registry) else { return outbox.emit(.deviceTokenUsed(destination)) }
-        guard let name = table.owner(of: destination),
-            let renewed = table.renew(destination, atMilliseconds: now.wallMilliseconds)
-        else { return }
-        store(renewed, of: name)
+        table.change(destination) { ($0.fault, $0.refusal) = (nil, nil) }
+        guard !shards.owns(Shard.registry) else { return renew(destination) }
+        if token.fault != nil, let row = table.row(of: destination) { unconfirmed.insert(row) }
+        outbox.emit(.deviceTokenUsed(destination))
     }
 
-    /// Forgets tokens of devices that are long gone.
+    /// Forgets tokens and profiles of devices that are long gone, and sign-outs that have outlived their activities.
     func forgetUnusedDeviceTokens(atMost count: Int) {
-        guard shards.owns(Shard.registry), unusedDeviceTokens.hasWork(now: now) else { return }
+        guard shards.owns(Shard.registry) else { return }
+        for name in signOuts.findExpired(after: context.settings.activityKeepMilliseconds, atMost: count, now: now) {
+            signOuts.set(nil, of: name)
+            store(SignOut().row(of: name, app: app(of: name)).tombstone)
+        }
+        guard unusedDeviceTokens.hasWork(now: now) else { return }
         unusedDeviceTokens.search(table, atMost: count, now: now)
-        for destination in unusedDeviceTokens.takeDue(of: table, atMost: count, now: now) {
-            removeDeviceToken(destination)
+        for unused in unusedDeviceTokens.takeDue(of: table, atMost: count, now: now) {
+            for destination in unused.tokens { removeDeviceToken(destination) }
+            if let name = unused.profile { removeProfile(of: name) }
         }
     }
 
@@ -153,7 +200,7 @@ final class DeviceRegistry {
         guard token.fault != nil else { return true }
         guard mayTry, isWorthATrial(token) else { return false }
         startTrials[token.destination.app, default: StartTrials()].leave(now: now.bootMilliseconds)
-        table.noteTrial(token.destination, now: now.bootMilliseconds)
+        table.change(token.destination) { $0.noteTrial(now: now.bootMilliseconds) }
         return true
     }
 
@@ -167,7 +214,7 @@ final class DeviceRegistry {
             if token.fault == .dead { mark(destination, nil) }
             return
         }
-        table.doubt(destination)
+        table.change(destination) { $0.refusal?.isDoubted = true }
         startTrials[destination.app, default: StartTrials()].doubt(destination)
     }
 
@@ -181,18 +228,21 @@ final class DeviceRegistry {
     }
 
     /// Adds a token that the table lacks, and writes its row.
-    func add(_ input: DeviceTokenInput, attributesType type: [UInt8]) {
+    func add(_ new: DeviceUpdate.Token, to name: DeviceName, producer: [UInt8]) {
         let token = DeviceToken(
-            destination: input.destination, attributesType: type,
-            registeredAtMilliseconds: now.wallMilliseconds, producer: input.producer,
-            registrant: StartTime.number(of: input.producer))
-        table.add(token, of: input.name)
-        store(token, of: input.name)
+            destination: new.destination, attributesType: new.attributesType,
+            registeredAtMilliseconds: now.wallMilliseconds, registrant: StartTime.number(of: producer))
+        let row = DeviceRows.tokenRow(token, of: name, app: app(of: name))
+        table.add(token: row, app: name.app, producer: producer)
+        store(row)
     }
 
-    /// Dates a known token's registration to now.
-    func renew(_ destination: Destination, of name: DeviceName) {
-        if let token = table.renew(destination, atMilliseconds: now.wallMilliseconds) { store(token, of: name) }
+    /// Dates a known token's registration to now, and clears any dispute.
+    func renew(_ destination: Destination) {
+        changeStored(destination) { token in
+            token.registeredAtMilliseconds = max(token.registeredAtMilliseconds, now.wallMilliseconds)
+            token.isDisputed = false
+        }
     }
 
     /// Records that APNs rejected a push from this node, and quarantines the token.
@@ -200,17 +250,19 @@ final class DeviceRegistry {
         let destination = token.destination
         let boot = now.bootMilliseconds
         if token.fault != nil { startTrials[destination.app]?.answered(isTaken: false, now: boot) }
-        table.noteRefusal(destination, now: boot)
+        table.change(destination) { $0.noteRefusal(now: boot) }
         mark(destination, fault)
     }
 
     /// Empties this node's copy. No row is deleted.
     func removeAll() {
-        table = DeviceTable()
+        if table.slotCount > Self.freedPerTurn { formerRegistries.append(table) }
+        table = DeviceTable(generation: generation + 1)
+        (signOuts, unconfirmed, isReplaced) = (SignOuts(), UnconfirmedRows(), true)
         unread.dropDevices()
     }
 
-    func dispute(_ destination: Destination) { table.dispute(destination) }
+    func dispute(_ destination: Destination) { table.change(destination) { $0.isDisputed = true } }
 
     func beginSearchForUnused() { unusedDeviceTokens.beginSearch(of: table, now: now) }
 
@@ -242,71 +294,75 @@ final class DeviceRegistry {
         return !keys.contains(DeviceRows.tokenKey(former.device, app: app, .startToken, DeviceToken.anyType))
     }
 
-    /// Applies one registry row. Its key names the device, kind and attributes type; its value is the token.
-    func observe(_ key: [UInt8], _ value: [UInt8]?) -> Fault? {
-        guard let (name, kind, type) = DeviceRows.decodeTokenKey(key, apps: context.appIndex) else {
-            unread.keepDevice(key, value)
-            return Fault.unreadable(.deviceToken, value ?? [])
+    /// Applies one row or tombstone of the registry. Returns a fault if it is unusable.
+    func observe(_ row: RowContent) -> Fault? {
+        unconfirmed.confirm(row)
+        guard let kind = StoredKind(rawValue: row.kind), kind.isOfRegistry else {
+            return Fault(.rowUnknown, "kind \(row.kind)")
         }
-        var token: DeviceToken?
-        let former = table.token(of: name, kind, type)
-        if let value {
-            guard let decoded = DeviceRows.decodeToken(key: key, value: value, apps: context.appIndex)?.token else {
-                return Fault.unreadable(.deviceToken, value)
+        guard RegistryKey.isValid(row), let app = context.appIndex[RegistryKey(row.bytes).appName] else {
+            unread.keepDevice(row)
+            return Fault.unreadable(kind, row.value ?? [])
+        }
+        guard !apply(row, kind, app: app) else { return nil }
+        unconfirmed.insert(row)
+        return Fault.unreadable(kind, row.value ?? [])
+    }
+
+    /// Returns false if the value is unreadable.
+    private func apply(_ row: RowContent, _ kind: StoredKind, app: UInt16) -> Bool {
+        switch kind {
+        case .deviceProfile:
+            guard let topics = row.hasValue ? DeviceProfile.decode(row)?.topics : [] else { return false }
+            table.put(profile: row, topics: topics, app: app)
+        case .signOut:
+            let signOut = SignOut.decode(row)
+            guard signOut != nil || !row.hasValue else { return false }
+            signOuts.set(signOut, of: RegistryKey(row.bytes).name(app: app))
+        default:
+            guard !row.hasValue || DeviceTokenRow.hasValidValue(row) else { return false }
+            apply(token: row, app: app)
+        }
+        return true
+    }
+
+    private func apply(token row: RowContent, app: UInt16) {
+        let former = table.token(named: row, app: app)?.destination
+        let token = row.hasValue ? DeviceTokenRow(row.bytes).token(app: app, type: []) : nil
+        if let former, former != token?.destination {
+            table.remove(former)
+            startTrials[app]?.trust(former)
+        }
+        guard let token else { return }
+        if token.fault == nil { startTrials[app]?.trust(token.destination) }
+        guard former != token.destination else {
+            // A fault usually echoes a refusal that this node reported, so keep the local history.
+            return table.change(token.destination, row: row) { known in
+                (known.refusal, known.isDisputed) = (known.fault == nil ? nil : known.refusal, false)
             }
-            token = decoded
-        }
-        if let former {
-            table.remove(former.destination)
-            if former.destination != token?.destination {
-                startTrials[former.destination.app]?.trust(former.destination)
-            }
-        }
-        guard var token else { return nil }
-        if token.fault == nil {
-            startTrials[token.destination.app]?.trust(token.destination)
-        } else if former?.destination == token.destination {
-            // The change usually echoes a refusal that this node reported, so keep the local history.
-            token.refusal = former?.refusal
         }
         // The token may have belonged to another device, whose row is deleted in the same change.
-        table.remove(token.destination)
-        table.add(token, of: name)
-        return nil
+        if let displaced = table.remove(token.destination) { unconfirmed.insert(displaced) }
+        table.add(token: row, app: app)
     }
 
-    /// Begins to read so many rows ahead, and drops what was read before.
-    func beginReadingAhead(rowCount: Int) {
-        if let table = nextRegistry.take() { discard(table) }
-        guard rowCount > 0 else { return }
-        nextRegistry = DeviceTable()
+    /// The tombstones of the rows that have to be observed again for the table to equal this node's replica.
+    func listUnconfirmedRows() -> [RowContent] { unconfirmed.list() }
+
+    func prepare(for adoption: Adoption) {
+        adoptedEpoch = adoption.epoch
+        if !adoption.isIncremental || context.mutant == .registryForgotten { removeAll() }
     }
 
-    /// Reads rows into the table that the next adoption of the registry begins with. Returns those that are unusable.
-    func readAhead(registry rows: ArraySlice<RowContent>) -> [RowContent] {
-        guard context.mutant != .registryForgotten else { return [] }
-        var other = nextRegistry.take() ?? DeviceTable()
-        swap(&table, &other)
-        let refused = rows.filter { $0.kind != StoredKind.deviceToken.rawValue || observe($0.key, $0.value) != nil }
-        swap(&table, &other)
-        nextRegistry = other
-        return refused
+    /// Call it after loading rows.
+    func finishLoading() {
+        if isReplaced { _ = table.takeChanged() }
+        isReplaced = false
     }
 
-    /// The owner's table is the registry, so at its adoption what was heard of it before is replaced.
-    func useRegistryReadAhead() {
-        discard(table)
-        table = nextRegistry.take() ?? DeviceTable()
-        unread.dropDevices()
-    }
-
-    private func discard(_ table: DeviceTable) {
-        if table.count > Self.freedPerTurn { formerRegistries.append(table) }
-    }
-
-    func freeFormerRegistries() {
-        guard let last = formerRegistries.indices.last else { return }
-        formerRegistries[last].shrink(by: Self.freedPerTurn)
-        if formerRegistries[last].count == 0 { formerRegistries.removeLast() }
+    func endTurn() {
+        bytesInTurn = 0
+        if shards.owns(Shard.registry) { unconfirmed.noteCommit(upTo: shards[Shard.registry].committed) }
+        if formerRegistries.last?.dismantle(Self.freedPerTurn) == false { formerRegistries.removeLast() }
     }
 }

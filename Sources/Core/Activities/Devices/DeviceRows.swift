@@ -1,3 +1,4 @@
+import CoreTypes
 import Delivery
 import Wire
 
@@ -24,6 +25,11 @@ enum DeviceRows {
     static func tokenValue(_ token: DeviceToken) -> [UInt8] {
         var token = token
         return Coder.encode { code(&token, &$0) }
+    }
+
+    static func tokenRow(_ token: DeviceToken, of name: DeviceName, app: String) -> RowContent {
+        let key = tokenKey(name, app: app, token.destination.kind, token.attributesType)
+        return RowContent(kind: StoredKind.deviceToken.rawValue, key: key, value: tokenValue(token))
     }
 
     static func decodeTokenKey(
@@ -55,6 +61,11 @@ enum DeviceRows {
         var address = token.destination.address
         coder.bytes(&address, limit: TokenRow.addressBytesMax)
         token.destination = Destination(kind: token.destination.kind, app: token.destination.app, address: address)
+        codeState(&token, &coder)
+    }
+
+    /// The fields that follow the address.
+    static func codeState(_ token: inout DeviceToken, _ coder: inout Coder) {
         coder.time(&token.registeredAtMilliseconds)
         coder.fault(&token.fault)
         coder.field(&token.registrant)

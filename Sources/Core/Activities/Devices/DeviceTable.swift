@@ -1,148 +1,358 @@
+import CoreTypes
 import Delivery
+import Wire
 
-/// The tokens that belong to devices, found by device, by user and by token.
-struct DeviceTable: Sendable {
-    /// Most devices of a user and most tokens of a device.
-    static let devicesPerUserMax = 64
-    static let tokensPerDeviceMax = 32
+/// Devices with their tokens and profiles, found by name, user, token and topic.
+///
+/// The table only indexes rows, whose bytes it shares with the shard's table. A device exists, and keeps its slot, for
+/// as long as it has a row. Rows must be valid.
+final class DeviceTable {
+    private struct Device {
+        /// The profile's row; empty if there is none.
+        var profile: [UInt8] = []
+        /// The producer that the device counts against while it has no token.
+        var producer: [UInt8] = []
+        var firstToken: Int32 = -1
+        var nextOfUser: Int32 = -1
+        var app: UInt16 = 0
 
-    private var devices = LargeMap<DeviceName, [DeviceToken]>()
-    /// The devices of each named user. Only a named user can have a start sent to all devices at once.
-    private var users = LargeMap<UserName, [DeviceName]>()
-    /// Its positions serve scans that span many turns.
-    private var owners = LargeMap<Destination, DeviceName>()
-
-    /// How many tokens each producer has registered since this node loaded the table.
-    private(set) var holdings = Holdings()
-
-    var count: Int { owners.count }
-
-    func owner(of destination: Destination) -> DeviceName? { owners[destination] }
-
-    func token(_ destination: Destination) -> DeviceToken? {
-        owner(of: destination).flatMap { devices[$0]?.first { $0.destination == destination } }
+        var isFree: Bool { firstToken < 0 && profile.isEmpty }
     }
 
-    func tokens(of name: DeviceName) -> [DeviceToken] { devices[name] ?? [] }
+    private struct Token {
+        var row: [UInt8] = []
+        var producer: [UInt8] = []
+        var device: Int32 = -1
+        var next: Int32 = -1
+    }
+
+    /// Most devices of a user and most tokens of a device.
+    static let devicesPerUserMax: Int = 64
+    static let tokensPerDeviceMax: Int = 32
+
+    let generation: Int
+    private var entries: Slab<Device> = Slab(blank: Device())
+    private var tokenEntries: Slab<Token> = Slab(blank: Token())
+    private var byName: HashIndex = HashIndex()
+    /// The first device of each named user.
+    private var byUser: HashIndex = HashIndex()
+    private var byToken: HashIndex = HashIndex()
+    private var byApp: [UInt16: SlotSet] = [:]
+    private var topics: TopicIndex = TopicIndex()
+    /// What only this node knows of the few tokens that APNs has refused, by slot.
+    private var notes: LargeMap<Int, (refusal: DeviceToken.Refusal?, isDisputed: Bool)> = LargeMap()
+    private var tokenlessCount: Int = 0
+    private var changed: [Int] = []
+
+    /// Each producer's part of `load`, as far as it was registered on this node.
+    private(set) var holdings: Holdings = Holdings()
+
+    init(generation: Int = 0) { self.generation = generation }
+
+    /// The number of tokens.
+    var count: Int { byToken.count }
+    /// What counts against the limit: tokens, and devices without any.
+    var load: Int { count + tokenlessCount }
+    /// All slots of devices are below this.
+    var slotCount: Int { entries.count }
+
+    // MARK: Tokens
+
+    func owner(of destination: Destination) -> DeviceName? {
+        slot(of: destination).flatMap { name(at: Int(tokenEntries[$0].device)) }
+    }
+
+    func token(_ destination: Destination) -> DeviceToken? { slot(of: destination).map { token(at: $0) } }
+
+    func row(of destination: Destination) -> RowContent? {
+        slot(of: destination).map { DeviceTokenRow(tokenEntries[$0].row).content }
+    }
+
+    func tokens(of name: DeviceName) -> [DeviceToken] { slot(of: name).map(tokens(at:)) ?? [] }
+
+    func tokens(at device: Int) -> [DeviceToken] { tokenSlots(of: device).map { token(at: $0) } }
 
     /// The device's push-to-start token for a type, or its ordinary token.
     func token(of name: DeviceName, _ kind: Destination.Kind, _ attributesType: [UInt8]) -> DeviceToken? {
-        devices[name]?.first { $0.destination.kind == kind && $0.attributesType == attributesType }
+        slot(of: name).flatMap { token(ofDevice: $0, kind, attributesType) }
+    }
+
+    /// The token that a row with this key would replace.
+    func token(named row: RowContent, app: UInt16) -> DeviceToken? {
+        guard let device = slot(of: RegistryKey(row.bytes), app: app) else { return nil }
+        let read = DeviceTokenRow(row.bytes)
+        return token(ofDevice: device, read.kind, Array(read.attributesType))
     }
 
     /// The token that starts a type on the device: the type's own, or else the one for all types.
     func startToken(of name: DeviceName, for attributesType: [UInt8]) -> DeviceToken? {
-        token(of: name, .startToken, attributesType) ?? token(of: name, .startToken, DeviceToken.anyType)
+        slot(of: name).flatMap { startToken(ofDevice: $0, attributesType) }
     }
 
-    /// The tokens that satisfy `holds` within a range of indices below `count`.
-    func destinations(at places: Range<Int>, where holds: (DeviceToken) -> Bool) -> [Destination] {
-        var found: [Destination] = []
-        for place in places {
-            let destination = owners.entry(at: place).key
-            if let known = token(destination), holds(known) { found.append(destination) }
+    /// Adds a row. The table must have neither its key nor its token.
+    func add(token row: RowContent, app: UInt16, producer: [UInt8] = []) {
+        let device = claimSlot(RegistryKey(row.bytes), app: app)
+        let slot = tokenEntries.add(Token(row: row.bytes, producer: holdings.shared(producer), device: Int32(device)))
+        countIfTokenless(device, -1)
+        if let last = tokenSlots(of: device).first(where: { tokenEntries[$0].next < 0 }) {
+            tokenEntries[last].next = Int32(slot)
+        } else {
+            entries[device].firstToken = Int32(slot)
         }
-        return found
+        let token = DeviceTokenRow(row.bytes).token(app: app, type: [])
+        byToken.insert(hash: Self.hash(token.destination), position: slot)
+        holdings.add(producer)
+        if token.destination.kind == .startToken, token.fault == nil { noteChange(of: device) }
     }
+
+    /// Returns the token's row.
+    @discardableResult func remove(_ destination: Destination) -> RowContent? {
+        guard let slot = slot(of: destination) else { return nil }
+        let (entry, device) = (tokenEntries[slot], Int(tokenEntries[slot].device))
+        let isLastRow = entries[device].profile.isEmpty && entries[device].firstToken == slot && entry.next < 0
+        if isLastRow {
+            release(device)
+        } else if let previous = tokenSlots(of: device).first(where: { tokenEntries[$0].next == slot }) {
+            tokenEntries[previous].next = entry.next
+        } else {
+            entries[device].firstToken = entry.next
+            countIfTokenless(device, 1)
+        }
+        byToken.remove(hash: Self.hash(destination), position: slot)
+        notes.removeValue(forKey: slot)
+        holdings.remove(entry.producer)
+        tokenEntries.remove(slot)
+        return DeviceTokenRow(entry.row).content
+    }
+
+    /// Changes a token's time, fault, refusal or dispute. `row` is its new row, if the caller has that already.
+    func change(_ destination: Destination, row: RowContent? = nil, _ body: (inout DeviceToken) -> Void) {
+        guard let slot = slot(of: destination) else { return }
+        let old = token(at: slot)
+        if let row { tokenEntries[slot].row = row.bytes }
+        let stored = row == nil ? old : token(at: slot)
+        var new = stored
+        body(&new)
+        if new.fault != stored.fault || new.registeredAtMilliseconds != stored.registeredAtMilliseconds {
+            tokenEntries[slot].row = DeviceTokenRow(tokenEntries[slot].row).bytes(withStateOf: new)
+        }
+        if new.refusal == nil, !new.isDisputed {
+            notes.removeValue(forKey: slot)
+        } else {
+            notes.updateValue((new.refusal, new.isDisputed), forKey: slot)
+        }
+        guard destination.kind == .startToken, old.fault != nil, new.fault == nil else { return }
+        noteChange(of: Int(tokenEntries[slot].device))
+    }
+
+    private func slot(of destination: Destination) -> Int? {
+        byToken.position(hash: Self.hash(destination)) {
+            DeviceTokenRow(tokenEntries[$0].row).destination(app: app(ofToken: $0)) == destination
+        }
+    }
+
+    private func app(ofToken slot: Int) -> UInt16 { entries[Int(tokenEntries[slot].device)].app }
+
+    private func token(at slot: Int, type: [UInt8]? = nil) -> DeviceToken {
+        var token = DeviceTokenRow(tokenEntries[slot].row).token(app: app(ofToken: slot), type: type)
+        if let note = notes[slot] { (token.refusal, token.isDisputed) = note }
+        return token
+    }
+
+    private func token(ofDevice device: Int, _ kind: Destination.Kind, _ type: [UInt8]) -> DeviceToken? {
+        for slot in tokenSlots(of: device) {
+            let row = DeviceTokenRow(tokenEntries[slot].row)
+            if row.kind == kind, row.attributesType == type[...] { return token(at: slot, type: type) }
+        }
+        return nil
+    }
+
+    private func startToken(ofDevice device: Int, _ type: [UInt8]) -> DeviceToken? {
+        token(ofDevice: device, .startToken, type) ?? token(ofDevice: device, .startToken, DeviceToken.anyType)
+    }
+
+    private func tokenSlots(of device: Int) -> Chain {
+        Chain(table: self, isOfTokens: true, slot: Int(entries[device].firstToken))
+    }
+
+    // MARK: Profiles and topics
+
+    func profile(of name: DeviceName) -> DeviceProfile? { slot(of: name).flatMap(profile(at:)) }
+
+    func profile(at device: Int) -> DeviceProfile? {
+        let bytes = entries[device].profile
+        guard !bytes.isEmpty else { return nil }
+        let keyCount = RegistryKey(bytes).device.upperBound
+        return DeviceProfile.decode(
+            RowContent(kind: StoredKind.deviceProfile.rawValue, bytes: bytes, keyCount: keyCount))
+    }
+
+    /// Nil if the device is unknown.
+    func candidate(_ name: DeviceName, attributesType: [UInt8]) -> StartCandidate? {
+        guard let device = slot(of: name) else { return nil }
+        let row = entries[device].profile
+        var candidate = row.isEmpty ? StartCandidate() : DeviceProfile.candidate(inRow: row)
+        candidate.token = startToken(ofDevice: device, attributesType)
+        return candidate
+    }
+
+    /// Applies a profile's row, which lists the topics `new`, or its tombstone.
+    func put(profile row: RowContent, topics new: [[UInt8]], app: UInt16, producer: [UInt8] = []) {
+        let key = RegistryKey(row.bytes)
+        guard let device = row.hasValue ? claimSlot(key, app: app) : slot(of: key, app: app) else { return }
+        let old = profile(at: device)?.topics ?? []
+        if topics.move(device, app: app, from: old, to: new) { noteChange(of: device) }
+        countIfTokenless(device, -1)
+        guard row.hasValue || entries[device].firstToken >= 0 else { return release(device) }
+        if entries[device].profile.isEmpty { entries[device].producer = holdings.shared(producer) }
+        entries[device].profile = row.hasValue ? row.bytes : []
+        countIfTokenless(device, 1)
+    }
+
+    /// The slots of a topic's devices, or with nil of all devices of the app.
+    func slots(following topic: [UInt8]?, app: UInt16) -> SlotSet {
+        topic.map { topics.slots(of: $0, app: app) } ?? byApp[app] ?? SlotSet()
+    }
+
+    /// The next devices of a topic. A device that follows it throughout the walk is never missed.
+    func devices(following topic: [UInt8], app: UInt16, cursor: inout TopicCursor, atMost: Int) -> [DeviceName] {
+        guard !cursor.isFinished else { return [] }
+        let first = cursor.generation == generation ? cursor.nextSlot : 0
+        let (found, next) = topics.slots(of: topic, app: app).page(from: first, atMost: atMost)
+        cursor = TopicCursor(isFinished: next == nil, nextSlot: next ?? 0, generation: generation)
+        return found.compactMap(name(at:))
+    }
+
+    /// The slots of the devices that have got a usable start token or a topic since the last call.
+    func takeChanged() -> [Int] {
+        defer { changed = [] }
+        return changed
+    }
+
+    private func noteChange(of device: Int) { if changed.last != device { changed.append(device) } }
+
+    private func countIfTokenless(_ device: Int, _ change: Int) {
+        guard entries[device].firstToken < 0, !entries[device].profile.isEmpty else { return }
+        tokenlessCount += change
+        holdings.add(entries[device].producer, change)
+    }
+
+    // MARK: Devices
+
+    /// Nil if the slot is free.
+    func name(at device: Int) -> DeviceName? {
+        entries[device].isFree ? nil : key(at: device).name(app: entries[device].app)
+    }
+
+    func slot(of name: DeviceName) -> Int? { slot(name.app, name.user[...], name.device[...]) }
+
+    /// None for an empty user.
+    func slots(ofUser user: [UInt8], app: UInt16) -> [Int] { Array(userSlots(from: firstSlot(app, user[...]))) }
 
     /// The devices that a start is for, sorted by name. An explicitly named device is returned even if it is unknown.
     func devices(of audience: StartAudience, app: UInt16) -> [DeviceName] {
-        guard audience.device.isEmpty else {
-            return [DeviceName(app: app, user: audience.user, device: audience.device)]
-        }
-        return (users[UserName(app: app, user: audience.user)] ?? []).sorted {
+        devices(matching: DeviceName(app: app, user: audience.user, device: audience.device))
+    }
+
+    /// The named device, or all devices of the user if `pattern` names none.
+    func devices(matching pattern: DeviceName) -> [DeviceName] {
+        guard !pattern.isNamed else { return [pattern] }
+        return slots(ofUser: pattern.user, app: pattern.app).compactMap(name(at:)).sorted {
             $0.device.lexicographicallyPrecedes($1.device)
         }
     }
 
     /// Up to `count` devices, in no order.
-    func someDevices(_ count: Int) -> [DeviceName] { devices.prefix(count).map(\.key) }
-
-    /// Why the device cannot have another token; nil if it can. The limit per user does not apply to devices without a
-    /// user.
-    func obstacle(to name: DeviceName) -> String? {
-        if let tokens = devices[name] {
-            let isFull = tokens.count >= Self.tokensPerDeviceMax
-            return isFull ? "the device has the maximum of \(Self.tokensPerDeviceMax) tokens; unregister one" : nil
+    func someDevices(_ count: Int) -> [DeviceName] {
+        var found: [Int] = []
+        for app in byApp.keys.sorted() {
+            found += slots(following: nil, app: app).page(from: 0, atMost: count - found.count).slots
         }
-        let count = users[UserName(app: name.app, user: name.user)]?.count ?? 0
-        return count < Self.devicesPerUserMax ? nil : "the user has the maximum of \(count) devices; unregister one"
+        return found.compactMap(name(at:))
     }
 
-    mutating func add(_ token: DeviceToken, of name: DeviceName) {
-        if devices[name] == nil, !name.user.isEmpty { users.append(name, to: UserName(app: name.app, user: name.user)) }
-        devices.append(token, to: name)
-        owners.updateValue(name, forKey: token.destination)
-        holdings.add(token.producer)
+    /// Frees a part of a table that is out of use. Returns whether anything is left.
+    func dismantle(_ count: Int) -> Bool {
+        entries.truncate(by: count)
+        tokenEntries.truncate(by: count)
+        topics.shrink(by: count)
+        return entries.count + tokenEntries.count > 0 || !topics.isEmpty
     }
 
-    mutating func remove(_ destination: Destination) {
-        guard let name = owners.removeValue(forKey: destination) else { return }
-        for token in tokens(of: name) where token.destination == destination { holdings.remove(token.producer) }
-        guard devices.removeAll(of: name, where: { $0.destination == destination }) else { return }
-        users.removeAll(of: UserName(app: name.app, user: name.user)) { $0 == name }
+    private func key(at device: Int) -> RegistryKey {
+        let profile = entries[device].profile
+        return RegistryKey(profile.isEmpty ? tokenEntries[Int(entries[device].firstToken)].row : profile)
     }
 
-    /// Removes up to `count` tokens, so that a large table is freed over many turns.
-    mutating func shrink(by count: Int) {
-        for _ in 0..<min(count, owners.count) { remove(owners.entry(at: owners.count - 1).key) }
+    private func slot(of key: RegistryKey, app: UInt16) -> Int? {
+        slot(app, key.bytes[key.user], key.bytes[key.device])
     }
 
-    mutating func mark(_ destination: Destination, _ fault: TokenFault) { change(destination) { $0.fault = fault } }
-
-    /// Records that APNs refused a push from this node to the token.
-    mutating func noteRefusal(_ destination: Destination, now: Int64) {
-        change(destination) { token in
-            var refusal = token.refusal ?? DeviceToken.Refusal(since: now, triedAt: now)
-            refusal.count += 1
-            (refusal.triedAt, refusal.isDoubted) = (now, false)
-            token.refusal = refusal
+    private func slot(_ app: UInt16, _ user: ArraySlice<UInt8>, _ device: ArraySlice<UInt8>) -> Int? {
+        byName.position(hash: Self.hash(app, user, device)) { slot in
+            let key = key(at: slot)
+            return entries[slot].app == app && key.bytes[key.user] == user && key.bytes[key.device] == device
         }
     }
 
-    mutating func doubt(_ destination: Destination) { change(destination) { $0.refusal?.isDoubted = true } }
-
-    /// Records a trial send to a token that APNs had refused.
-    mutating func noteTrial(_ destination: Destination, now: Int64) {
-        change(destination) { token in
-            if token.refusal == nil { token.refusal = DeviceToken.Refusal(since: now, triedAt: now) }
-            token.refusal!.triedAt = now
+    private func firstSlot(_ app: UInt16, _ user: ArraySlice<UInt8>) -> Int? {
+        byUser.position(hash: Self.hash(app, user)) { slot in
+            let key = key(at: slot)
+            return entries[slot].app == app && key.bytes[key.user] == user
         }
     }
 
-    mutating func clearFault(_ destination: Destination) { change(destination) { ($0.fault, $0.refusal) = (nil, nil) } }
+    private func userSlots(from first: Int?) -> Chain { Chain(table: self, isOfTokens: false, slot: first ?? -1) }
 
-    /// Renews the token's registration time and clears any dispute.
-    mutating func renew(_ destination: Destination, atMilliseconds now: Int64) -> DeviceToken? {
-        change(destination) { token in
-            token.registeredAtMilliseconds = max(token.registeredAtMilliseconds, now)
-            token.isDisputed = false
+    /// Finds or adds a device. The caller must give a new one a row before the next lookup.
+    private func claimSlot(_ key: RegistryKey, app: UInt16) -> Int {
+        if let known = slot(of: key, app: app) { return known }
+        let (user, device) = (key.bytes[key.user], entries.add(Device(app: app)))
+        byName.insert(hash: Self.hash(app, user, key.bytes[key.device]), position: device)
+        byApp[app, default: SlotSet()].insert(device)
+        if let first = firstSlot(app, user) {
+            entries[device].nextOfUser = entries[first].nextOfUser
+            entries[first].nextOfUser = Int32(device)
+        } else if !user.isEmpty {
+            byUser.insert(hash: Self.hash(app, user), position: device)
         }
+        return device
     }
 
-    mutating func dispute(_ destination: Destination) { change(destination) { $0.isDisputed = true } }
-
-    @discardableResult
-    private mutating func change(_ destination: Destination, _ body: (inout DeviceToken) -> Void) -> DeviceToken? {
-        guard let name = owner(of: destination) else { return nil }
-        return devices.change(name) { tokens in
-            guard let place = tokens.firstIndex(where: { $0.destination == destination }) else { return nil }
-            body(&tokens[place])
-            return tokens[place]
+    /// Removes a device while it still has its last row.
+    private func release(_ device: Int) {
+        let (key, app, next) = (key(at: device), entries[device].app, entries[device].nextOfUser)
+        let user = key.bytes[key.user]
+        if let previous = userSlots(from: firstSlot(app, user)).first(where: { entries[$0].nextOfUser == device }) {
+            entries[previous].nextOfUser = next
+        } else if next >= 0 {
+            byUser.move(hash: Self.hash(app, user), from: device, to: Int(next))
+        } else {
+            byUser.remove(hash: Self.hash(app, user), position: device)
         }
-    }
-}
-
-/// Lists as values, of which none is empty.
-extension LargeMap where Value: RangeReplaceableCollection {
-    fileprivate mutating func append(_ element: Value.Element, to key: Key) {
-        if change(key, { $0.append(element) }) == nil { updateValue(Value(CollectionOfOne(element)), forKey: key) }
+        byName.remove(hash: Self.hash(app, user, key.bytes[key.device]), position: device)
+        byApp[app]?.remove(device)
+        entries.remove(device)
     }
 
-    /// Returns whether the key has gone with its last element.
-    @discardableResult
-    fileprivate mutating func removeAll(of key: Key, where holds: (Value.Element) -> Bool) -> Bool {
-        change(key) { $0.removeAll(where: holds) }
-        return removeValue(forKey: key) { $0.isEmpty } != nil
+    private static func hash(_ destination: Destination) -> UInt32 { UInt32(truncatingIfNeeded: destination.hashValue) }
+
+    private static func hash(_ app: UInt16, _ user: ArraySlice<UInt8>, _ device: ArraySlice<UInt8> = []) -> UInt32 {
+        var hasher = Hasher()
+        DeviceName.hash(app, user, device, into: &hasher)
+        return UInt32(truncatingIfNeeded: hasher.finalize())
+    }
+
+    /// The slots of a device's tokens or of a user's devices.
+    private struct Chain: Sequence, IteratorProtocol {
+        let table: DeviceTable
+        let isOfTokens: Bool
+        var slot: Int
+
+        mutating func next() -> Int? {
+            guard slot >= 0 else { return nil }
+            defer { slot = Int(isOfTokens ? table.tokenEntries[slot].next : table.entries[slot].nextOfUser) }
+            return slot
+        }
     }
 }

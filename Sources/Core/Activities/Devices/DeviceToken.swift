@@ -13,7 +13,7 @@ struct DeviceToken: Hashable, Sendable {
         var isDoubted = false
     }
 
-    /// The type of a push-to-start token that serves all types. A registration cannot name it.
+    /// The type of a push-to-start token that serves all types.
     static let anyType: [UInt8] = []
 
     /// Of kind `startToken` or `ordinaryToken`.
@@ -25,12 +25,23 @@ struct DeviceToken: Hashable, Sendable {
     /// The refusals that this node has seen. Nil if there were none since it loaded the row, so APNs may accept the
     /// token.
     var refusal: Refusal?
-    /// The producer that registered the token. Not stored, so it is empty for a token loaded from a row.
-    var producer: [UInt8] = []
     /// A hash of the registering producer, known on every node, so that bad tokens count only against that producer.
     var registrant = StartTime.number(of: [])
     /// APNs has called it dead as of a time before its registration. Known to this node only.
     var isDisputed = false
+
+    /// Records a trial send after APNs had refused the token.
+    mutating func noteTrial(now: Int64) {
+        refusal = refusal ?? Refusal(since: now, triedAt: now)
+        refusal?.triedAt = now
+    }
+
+    /// Records that APNs refused a push from this node.
+    mutating func noteRefusal(now: Int64) {
+        noteTrial(now: now)
+        refusal?.count += 1
+        refusal?.isDoubted = false
+    }
 }
 
 /// A request to register or unregister a device token.

@@ -65,14 +65,12 @@ final class RightsCheck {
         return [name.creator, registrant ?? []].contains { !$0.isEmpty && $0 != producer && mayPublish(name, $0) }
     }
 
-    /// Whether the token belongs to a user whose devices the caller may not manage. A phone can change users, but only
-    /// a caller that could unregister its token may move it.
-    func belongsToOtherUser(_ input: DeviceTokenInput, holder: DeviceName?) -> Bool {
-        guard let rights, !input.producer.isEmpty, let holder, holder.user != input.name.user
-        else { return false }
-        return !rights.allowsForwarded(
-            user: String(decoding: input.producer, as: UTF8.self), app: context.settings.apps[Int(input.name.app)],
-            devicesOf: holder.user)
+    /// Whether the producer may see the device and remove its tokens, and so move them to another user.
+    func mayManage(_ device: DeviceName, producer: [UInt8]) -> Bool {
+        guard let rights, !producer.isEmpty else { return true }
+        return rights.allowsForwarded(
+            user: String(decoding: producer, as: UTF8.self), app: context.settings.apps[Int(device.app)],
+            devicesOf: device.user)
     }
 
     /// Replaces the rights and ends all holds. Returns the keys that were held.

@@ -23,6 +23,8 @@ package struct DeviceInput: Hashable, Sendable {
     package var producer: [UInt8] = []
     /// Most device tokens that the producer may have. A device without tokens counts as one.
     package var tokensMax: Int = .max
+    /// `DeviceUpdate.topics` replaces only the topics that begin with one of these prefixes.
+    package var topicScope: [[UInt8]] = [[]]
 
     package init(origin: UInt64, _ operation: Operation) { (self.origin, self.operation) = (origin, operation) }
 }
@@ -48,7 +50,7 @@ package struct DeviceUpdate: Hashable, Sendable {
     package var name: DeviceName
     package var osVersion: [UInt8]?
     package var language: [UInt8]?
-    /// Replaces all topics. `addedTopics` is applied next, and `removedTopics` last.
+    /// Replaces the topics. `addedTopics` is applied next, and `removedTopics` last.
     package var topics: [[UInt8]]?
     package var addedTopics: [[UInt8]] = []
     package var removedTopics: [[UInt8]] = []

@@ -21,6 +21,8 @@ package enum OwnerInput: Sendable {
     indirect case registerDevice(DeviceTokenInput)
     /// Removes a push-to-start or ordinary token. For the owner of the registry.
     indirect case unregisterDevice(DeviceTokenInput)
+    /// Updates, removes or lists devices. For the owner of the registry.
+    indirect case devices(DeviceInput)
     /// APNs refused a token of a device at another node; nil: it is dead. For the owner of the registry.
     case deviceTokenRefused(Destination, TokenFault?)
     /// APNs accepted another node's push for a device token. For the owner of the registry.

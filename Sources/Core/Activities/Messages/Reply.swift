@@ -19,6 +19,8 @@ package enum Reply: Hashable, Sendable {
     case registered(isNew: Bool, instance: UInt32, tokens: Int)
     /// The token is not registered any more; `wasKnown` is false when it was not before.
     case unregistered(wasKnown: Bool, instance: UInt32, tokens: Int)
+    /// The result of a request about devices.
+    indirect case devices(DeviceAnswer)
     /// An activity's tokens and starts.
     indirect case activity(ActivityAnswer)
     /// The channel exists; `isNew` is false when it did before.

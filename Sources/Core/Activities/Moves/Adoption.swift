@@ -15,11 +15,13 @@ package struct Adoption: Sendable {
     package var isReassertion: Bool
     /// Whether newer states may have been lost. Devices may show those, so the surviving records are not sent again.
     package var isPartial: Bool
+    /// For the registry: the observed table stays, and `rows` only corrects it. They may include tombstones.
+    package var isIncremental: Bool
 
     /// Makes an adoption.
     package init(
         shard: UInt16, epoch: UInt64, copies: Int = 1, rows: [RowContent],
-        isReassertion: Bool = false, isPartial: Bool = false
+        isReassertion: Bool = false, isPartial: Bool = false, isIncremental: Bool = false
     ) {
         self.shard = shard
         self.epoch = epoch
@@ -27,5 +29,6 @@ package struct Adoption: Sendable {
         self.rows = rows
         self.isReassertion = isReassertion
         self.isPartial = isPartial
+        self.isIncremental = isIncremental
     }
 }

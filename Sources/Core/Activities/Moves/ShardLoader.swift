@@ -132,10 +132,10 @@ final class ShardLoader {
                 return Fault.unreadable(kind, value)
             }
             staged.startTimes.append((name, times))
-        case .deviceToken:
+        case .deviceToken, .deviceProfile, .signOut:
             guard shard == Shard.registry else { return Fault.unreadable(kind, value) }
             if context.mutant == .registryForgotten { return nil }
-            return registry.observe(key, value)
+            return registry.observe(stored)
         case .startPlan, .activityChannel, .channel, .node, .charter, .consensus, .logEntry, .logSnapshot, .shardState:
             return Fault(.rowUnknown, "kind \(kind)")
         }
@@ -167,6 +167,7 @@ final class ShardLoader {
             token.setServed(false)
         }
         if adoptions.contains(where: { $0.shard == Shard.registry }) {
+            registry.finishLoading()
             registry.beginSearchForUnused()
         }
         for adoption in adoptions where shards.owns(adoption.shard) {
@@ -356,7 +357,7 @@ final class ShardLoader {
     }
 
     private func open(_ adoption: Adoption) -> Bool {
-        if adoption.shard == Shard.registry, !shards.owns(Shard.registry) { registry.useRegistryReadAhead() }
+        if adoption.shard == Shard.registry, !shards.owns(Shard.registry) { registry.prepare(for: adoption) }
         return shards.open(adoption)
     }
 
@@ -385,7 +386,7 @@ final class ShardLoader {
     /// the owner has refused every request for these apps.
     func adoptUnread(firstApp: Int, now: Moment) {
         context.now = now
-        for (key, value) in unread.takeDevices() { _ = registry.observe(key, value) }
+        for row in unread.takeDevices() { _ = registry.observe(row) }
         let adoptions = unread.takeAdoptions()
         guard !adoptions.isEmpty else { return }
         var staged = StagedRows()
@@ -401,7 +402,7 @@ final class ShardLoader {
         for (place, row) in adoption.rows.enumerated() {
             guard let fault = restore(adoption.shard, row, &staged) else { continue }
             faults.append(fault)
-            if row.kind != StoredKind.deviceToken.rawValue { refused.insert(place) }
+            if StoredKind(rawValue: row.kind)?.isOfRegistry != true { refused.insert(place) }
         }
         guard !refused.isEmpty else { return faults }
         var rest = adoption

@@ -38,8 +38,8 @@ final class UnreadRows {
     private var shares: [UInt16: [String: Share]] = [:]
     /// How many rows of each shard were left out because their form is newer.
     private var newerCounts: [UInt16: Int] = [:]
-    /// The tokens of the registry by the keys of their rows, and how many each app has.
-    private var devices: [[UInt8]: [UInt8]] = [:]
+    /// The rows of the registry by their tombstones, and how many tokens each app has.
+    private var devices: [RowContent: RowContent] = [:]
     private var deviceCounts: [String: Int] = [:]
     /// The keys of the channels' rows, by app.
     private var channels: [String: Set<[UInt8]>] = [:]
@@ -114,19 +114,19 @@ final class UnreadRows {
 
     // MARK: Devices and channels
 
-    /// Keeps a row of the registry, or drops it if `value` is nil.
-    func keepDevice(_ key: [UInt8], _ value: [UInt8]?) {
+    /// Keeps a row of the registry, or drops it for a tombstone.
+    func keepDevice(_ row: RowContent) {
         let before = devices.count
-        devices[key] = value
-        if let app = DeviceRows.app(tokenKey: key) { deviceCounts[app, default: 0] += devices.count - before }
+        devices[row.tombstone] = row.hasValue ? row : nil
+        if let app = DeviceRows.app(tokenKey: row.key) { deviceCounts[app, default: 0] += devices.count - before }
     }
 
     func dropDevices() { (devices, deviceCounts) = ([:], [:]) }
 
     /// Removes and returns the rows of the registry, in the order of their keys.
-    func takeDevices() -> [(key: [UInt8], value: [UInt8])] {
+    func takeDevices() -> [RowContent] {
         defer { dropDevices() }
-        return devices.sorted { $0.key.lexicographicallyPrecedes($1.key) }
+        return devices.values.sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }
     }
 
     /// Notes whether the cluster has a channel whose app is not configured here.

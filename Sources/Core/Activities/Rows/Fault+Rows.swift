@@ -15,6 +15,8 @@ extension Fault {
         case .intent, .settlement: SmallRows.layoutVersion
         case .token: TokenRow.layoutVersion
         case .behind: UnrungRow.layoutVersion
+        case .deviceProfile: DeviceProfile.layoutVersion
+        case .signOut: SignOut.layoutVersion
         case .deviceToken: DeviceRows.tokenLayoutVersion
         case .start: DeviceRows.layoutVersion
         case .startTimes: DeviceRows.timesLayoutVersion

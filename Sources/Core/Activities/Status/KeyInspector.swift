@@ -49,7 +49,7 @@ final class KeyInspector {
             ("update_tokens", tokens.active.count + tokens.quarantine.count, context.settings.tokensMax),
         ]
         if shards.owns(Shard.registry) {
-            all.append(("device_tokens", registry.table.count, context.settings.deviceTokensMax))
+            all.append(("device_tokens", registry.table.load, context.settings.deviceTokensMax))
         }
         return all
     }

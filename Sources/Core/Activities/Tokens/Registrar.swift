@@ -5,6 +5,8 @@ import Wire
 
 /// Checks and answers requests to register and unregister update tokens and device tokens.
 final class Registrar {
+    let devices: DeviceRequests
+
     private let context: OwnerContext
     private let outbox: OwnerOutbox
     private let shards: OwnedShards
@@ -33,6 +35,9 @@ final class Registrar {
         self.starts = starts
         self.settler = settler
         self.retention = retention
+        devices = DeviceRequests(
+            context: context, outbox: outbox, shards: shards, buffer: buffer, access: access, registry: registry
+        ) { starts.recallStarts(from: $0, changed: settler.review) }
     }
 
     private var now: Moment { context.now }
@@ -62,109 +67,9 @@ final class Registrar {
             }
         }
         for row in rows {
-            let isToken = row.kind == StoredKind.deviceToken.rawValue
-            guard let fault = isToken ? registry.observe(row.key, row.value) : Fault(.rowUnknown, "kind \(row.kind)")
-            else {
-                continue
-            }
-            outbox.emit(.notice(.rowLeftOut(shard: Shard.registry, fault)))
+            if let fault = registry.observe(row) { outbox.emit(.notice(.rowLeftOut(shard: Shard.registry, fault))) }
         }
-    }
-
-    // MARK: Device tokens
-
-    func registerDevice(_ input: DeviceTokenInput) {
-        guard isWellFormed(input) else {
-            return outbox.refuse(
-                input.origin, .badField, "a device token needs a user or device, and a start token an attributes type",
-                at: "device")
-        }
-        guard !buffer.storeIsFailing else { return outbox.refuseNotStored(input.origin) }
-        guard shards.owns(Shard.registry) else { return outbox.refuseMoved(input.origin) }
-        guard !access.belongsToOtherUser(input, holder: registry.table.owner(of: input.destination)) else {
-            let detail = "the token belongs to a user of another producer"
-            return outbox.refuse(input.origin, .notAllowed, detail, at: "token")
-        }
-        // iOS may give all types of an app the same token, so one that a device names for a second type serves all.
-        let held =
-            registry.table.owner(of: input.destination) == input.name ? registry.table.token(input.destination) : nil
-        let isShared = held.map { $0.attributesType != input.attributesType } ?? false
-        let type = isShared ? DeviceToken.anyType : input.attributesType
-        let current = registry.table.token(of: input.name, input.destination.kind, type)
-        let isKnown = current?.destination == input.destination && current?.fault == nil
-        if !isKnown {
-            guard admit(input, replacing: current, isHeld: held != nil) else { return }
-            // The device's old token of this kind is invalid now, and the token may have been another device's.
-            if let current {
-                if current.destination != input.destination { outbox.counters.tokensReplaced += 1 }
-                registry.removeDeviceToken(current.destination)
-            }
-            let formerUser = registry.table.owner(of: input.destination)?.user
-            registry.removeDeviceToken(input.destination)
-            if let formerUser, formerUser != input.name.user {
-                starts.recallStarts(from: input.destination, changed: settler.review)
-            }
-            registry.add(input, attributesType: type)
-        } else {
-            registry.renew(input.destination, of: input.name)
-        }
-        // The type's own token would be preferred to the shared one, which has just replaced it.
-        let replaced = isShared ? registry.table.token(of: input.name, .startToken, input.attributesType) : nil
-        if let replaced {
-            outbox.counters.tokensReplaced += 1
-            registry.removeDeviceToken(replaced.destination)
-        }
-        let count = registry.table.tokens(of: input.name).count
-        buffer.answerAfterWrites(
-            Shard.registry, input.origin, .registered(isNew: !isKnown || replaced != nil, instance: 0, tokens: count))
-    }
-
-    /// Whether the limits allow a new device token. Refuses the request if they do not.
-    private func admit(_ input: DeviceTokenInput, replacing current: DeviceToken?, isHeld: Bool) -> Bool {
-        let isMoving = registry.table.owner(of: input.destination) != nil || current != nil
-        guard isMoving || registry.table.count < context.settings.deviceTokensMax else {
-            let limit = "\(context.settings.deviceTokensMax) device tokens"
-            outbox.refuseAtLimit(input.origin, "the cluster", limit, setting: "device_tokens")
-            return false
-        }
-        let isAdded = current == nil && !isHeld
-        if isAdded, let obstacle = registry.table.obstacle(to: input.name) {
-            outbox.refuse(input.origin, .badField, obstacle, at: "device")
-            return false
-        }
-        guard !isAdded || registry.table.holdings[input.producer] < input.tokensMax else {
-            outbox.refuse(
-                input.origin, .producerLimit,
-                "the producer has its maximum of device tokens (device_tokens = \(input.tokensMax))",
-                at: "device_tokens")
-            return false
-        }
-        return true
-    }
-
-    private func isWellFormed(_ input: DeviceTokenInput) -> Bool {
-        let kind = input.destination.kind
-        return Int(input.name.app) < context.settings.apps.count && input.destination.app == input.name.app
-            && input.name.isNamed && input.name.isShort
-            && (1...TokenRow.addressBytesMax).contains(input.destination.address.count)
-            && (kind == .ordinaryToken && input.attributesType.isEmpty
-                || kind == .startToken && (1...DeviceName.bytesMax).contains(input.attributesType.count))
-    }
-
-    func unregisterDevice(_ input: DeviceTokenInput) {
-        guard !buffer.storeIsFailing else { return outbox.refuseNotStored(input.origin) }
-        guard shards.owns(Shard.registry) else { return outbox.refuseMoved(input.origin) }
-        // Leave the token alone if it now belongs to another user's device.
-        let name = registry.table.owner(of: input.destination).flatMap {
-            input.name.user.isEmpty || $0.user == input.name.user ? $0 : nil
-        }
-        if name != nil {
-            registry.removeDeviceToken(input.destination)
-            starts.recallStarts(from: input.destination, changed: settler.review)
-        }
-        let count = name.map { registry.table.tokens(of: $0).count } ?? 0
-        buffer.answerAfterWrites(
-            Shard.registry, input.origin, .unregistered(wasKnown: name != nil, instance: 0, tokens: count))
+        registry.finishLoading()
     }
 
     // MARK: Update tokens

@@ -87,7 +87,8 @@ final class Failover {
                 adoptions.append(
                     Adoption(
                         shard: shard, epoch: epoch, copies: log.state.placement[shard].copiesNeeded, rows: rows,
-                        isReassertion: former != nil, isPartial: log.state.placement[shard].isAfterLoss))
+                        isReassertion: former != nil, isPartial: log.state.placement[shard].isAfterLoss,
+                        isIncremental: shard == Shard.registry))
                 shards.noteAdopted(shard)
                 if let since = placedAt.removeValue(forKey: shard) {
                     takingOver.milliseconds = max(takingOver.milliseconds, now.bootMilliseconds - since)

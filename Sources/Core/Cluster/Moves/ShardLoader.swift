@@ -5,13 +5,6 @@ import Delivery
 import Replication
 import Wire
 
-/// The rows of the registry between its take-over and its adoption. Nothing writes to it in that time.
-struct RegistryRows {
-    var unread: [RowContent]
-    /// Rows that `OwnerCore` could not use. The adoption reports them.
-    var refused: [RowContent] = []
-}
-
 /// The rows of a shard with a large audience, between its take-over and its adoption.
 struct AudienceRows {
     /// Rows of update tokens that `OwnerCore` has not seen yet.
@@ -22,9 +15,9 @@ struct AudienceRows {
 
 /// Queues the shards that `OwnerCore` has yet to load, and reads the large ones ahead over many turns.
 ///
-/// The registry is one shard with the tokens of all devices, and all tokens of an activity lie in one shard. Reading a
-/// million in one turn would cost each owner in turn the lease. Requests for such a shard are told to retry meanwhile,
-/// and starts go by the tokens that were known before.
+/// All tokens of an activity lie in one shard. Reading a million in one turn would cost each owner in turn the lease.
+/// Requests for such a shard are told to retry meanwhile. The registry is in every node's memory already, so only its
+/// unconfirmed rows are read.
 final class ShardLoader {
     private let settings: NodeCoreSettings
     private let owner: OwnerCore
@@ -33,7 +26,8 @@ final class ShardLoader {
 
     /// Shards whose take-over is done, not yet given to the owner.
     private(set) var activated: ShardQueue = ShardQueue()
-    private var registryRows: RegistryRows?
+    /// The tombstones of the registry's rows that are to be read ahead.
+    private var registryRows: [RowContent] = []
     private var audienceRows: [UInt16: AudienceRows] = [:]
 
     init(_ settings: NodeCoreSettings, _ owner: OwnerCore, _ shards: ShardSet, _ log: ClusterLog) {
@@ -68,7 +62,7 @@ final class ShardLoader {
 
     /// The rows to adopt a shard with; nil if it has too many tokens for one turn, whose reading then begins.
     func takeRows(of shard: UInt16, now: Moment) -> [RowContent]? {
-        guard shard != Shard.registry else { return takeRegistryRows() }
+        guard shard != Shard.registry else { return registryCorrections() }
         if let read = audienceRows.removeValue(forKey: shard) { return read.rest }
         let (rows, token) = (rows(of: shard), StoredKind.token.rawValue)
         guard rows.count(where: { $0.kind == token }) > settings.adoptedTokensPerTurn else { return rows }
@@ -110,31 +104,34 @@ final class ShardLoader {
             registry: rows(of: Shard.registry), isWhole: true)
     }
 
+    /// Undoes the changes of a former owner that have not reached its replica.
+    func revertRegistry() { owner.observe(registry: registryCorrections()) }
+
     /// Reads one turn's rows.
     func readRegistry() {
-        guard isReadingRegistry, var rows = registryRows.take() else { return }
-        rows.refused += owner.readAhead(registry: rows.unread.suffix(settings.adoptedRowsPerTurn))
-        rows.unread.removeLast(settings.adoptedRowsPerTurn)
-        registryRows = rows
+        guard isReadingRegistry else { return }
+        owner.observe(registry: registryRows.suffix(settings.adoptedRowsPerTurn).map(registryRow))
+        registryRows.removeLast(settings.adoptedRowsPerTurn)
         if !isReadingRegistry { activated.add(Shard.registry) }
     }
 
     private func beginReadingRegistry() {
-        let rows = rows(of: Shard.registry)
-        owner.beginReadingAhead(rowCount: rows.count)
-        registryRows = RegistryRows(unread: rows)
+        registryRows = owner.listUnconfirmedRegistryRows()
         if !isReadingRegistry { activated.add(Shard.registry) }
     }
 
     private func stopReadingRegistry() {
-        registryRows = nil
-        owner.beginReadingAhead(rowCount: 0)
+        registryRows = []
         activated.remove(Shard.registry)
     }
 
     /// Whether more of its rows are unread than the adoption takes in its one turn. It is not served meanwhile.
-    private var isReadingRegistry: Bool { registryRows?.unread.count ?? 0 > settings.adoptedRowsPerTurn }
+    private var isReadingRegistry: Bool { registryRows.count > settings.adoptedRowsPerTurn }
 
-    /// The rows that are left for the adoption.
-    private func takeRegistryRows() -> [RowContent] { registryRows.take().map { $0.unread + $0.refused } ?? [] }
+    /// The replica's version of each row that is still unconfirmed.
+    private func registryCorrections() -> [RowContent] { owner.listUnconfirmedRegistryRows().map(registryRow) }
+
+    private func registryRow(_ tombstone: RowContent) -> RowContent {
+        shards.row(Shard.registry, named: tombstone)?.content ?? tombstone
+    }
 }

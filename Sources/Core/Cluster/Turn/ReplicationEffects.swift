@@ -69,6 +69,7 @@ final class ReplicationEffects {
         outbox.counters.letGo += UInt64(gone.count)
         outbox.emit(.clusterNotice(.letGo(shards: gone.count)))
         owner.relinquish(gone)
+        if gone.contains(Shard.registry) { loader.revertRegistry() }
         bridge.translateOwner(now: now)
     }
 }

@@ -1,0 +1,70 @@
+import CoreTypes
+import Wire
+
+/// What is known of a device apart from its tokens.
+struct DeviceProfile: Hashable, Sendable {
+    static let layoutVersion: UInt8 = 1
+
+    var osVersion: [UInt8] = []
+    var language: [UInt8] = []
+    /// In byte order, without repeats.
+    var topics: [[UInt8]] = []
+    var updatedAtMilliseconds: Int64 = 0
+    /// Fields that a later release has appended to the row. They are written back unchanged.
+    var laterFields: [UInt8] = []
+
+    var osMajor: UInt8? { Self.major(of: osVersion[...]) }
+
+    mutating func apply(_ update: DeviceUpdate, topicScope: [[UInt8]]) {
+        osVersion = update.osVersion ?? osVersion
+        language = update.language ?? language
+        guard update.topics != nil || !update.addedTopics.isEmpty || !update.removedTopics.isEmpty else { return }
+        if update.topics != nil { topics.removeAll { topic in topicScope.contains { topic.starts(with: $0) } } }
+        let wanted: [[UInt8]] = topics + (update.topics ?? []) + update.addedTopics
+        let removed = Set(update.removedTopics)
+        topics = []
+        topics.reserveCapacity(wanted.count)
+        for topic in wanted.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
+            if topic != topics.last, !removed.contains(topic) { topics.append(topic) }
+        }
+    }
+
+    func row(of name: DeviceName, app: String) -> RowContent {
+        var copy = self
+        return RegistryKey.row(.deviceProfile, name, app: app) { copy.code(&$0) }
+    }
+
+    static func decode(_ row: RowContent) -> DeviceProfile? {
+        var profile = DeviceProfile()
+        return Coder.decode(part: row.bytes[row.keyCount...]) { profile.code(&$0) } ? profile : nil
+    }
+
+    /// Reads only what a start needs from a valid row.
+    static func candidate(inRow bytes: [UInt8]) -> StartCandidate {
+        let version = bytes.field(at: RegistryKey(bytes).device.upperBound + 1)
+        return StartCandidate(
+            osMajor: major(of: bytes[version]), language: Array(bytes[bytes.field(at: version.upperBound)]))
+    }
+
+    private mutating func code(_ coder: inout Coder) {
+        coder.version(Self.layoutVersion)
+        coder.bytes(&osVersion, limit: .max)
+        coder.bytes(&language, limit: .max)
+        coder.time(&updatedAtMilliseconds)
+        coder.list(&topics, limit: .max, smallest: 1, blank: []) { $1.bytes(&$0, limit: .max, prefix: .oneByte) }
+        coder.rest(&laterFields)
+    }
+
+    private static func major(of version: ArraySlice<UInt8>) -> UInt8? {
+        let digits = version.prefix { $0 >= UInt8(ascii: "0") && $0 <= UInt8(ascii: "9") }
+        guard (1...3).contains(digits.count) else { return nil }
+        return UInt8(exactly: digits.reduce(0) { (sum: Int, digit) in sum * 10 + Int(digit & 0xf) })
+    }
+}
+
+/// What decides how a device is started.
+struct StartCandidate {
+    var token: DeviceToken?
+    var osMajor: UInt8?
+    var language: [UInt8] = []
+}

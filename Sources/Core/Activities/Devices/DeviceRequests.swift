@@ -1,0 +1,172 @@
+import Codes
+import Delivery
+import Wire
+
+/// Serves the requests for the registry in order, a bounded amount in each turn. A turn's rows travel to the replicas
+/// in one message, so their size is bounded too.
+final class DeviceRequests {
+    enum Request {
+        case register(DeviceTokenInput)
+        case unregister(DeviceTokenInput)
+        case devices(DeviceInput)
+
+        var origin: UInt64 {
+            switch self {
+            case .register(let input), .unregister(let input): input.origin
+            case .devices(let input): input.origin
+            }
+        }
+
+        var size: Int {
+            guard case .devices(let input) = self, case .update(let updates) = input.operation else { return 1 }
+            return max(1, updates.count)
+        }
+    }
+
+    private static let devicesPerTurn: Int = 2_000
+    private static let bytesPerTurn: Int = 786_432
+    private static let waitingDevicesMax: Int = 262_144
+    /// Apps register at every launch. Within this time, an update that changes nothing writes nothing.
+    private static let renewalMilliseconds: Int64 = 86_400_000
+
+    private var waiting: FIFO<Request> = FIFO()
+    private var waitingDevices: Int = 0
+    /// How far the first waiting batch has come.
+    private var progress: (next: Int, created: Int, refused: [DeviceRefusal]) = (0, 0, [])
+    /// The ownership under which `progress` was made. Its rows may have been lost with it.
+    private var progressEpoch: UInt64 = 0
+    private var servedInTurn: Int = 0
+
+    private let context: OwnerContext
+    private let outbox: OwnerOutbox
+    private let shards: OwnedShards
+    private let buffer: WriteBuffer
+    private let access: RightsCheck
+    private let registry: DeviceRegistry
+    private let editor: DeviceEditor
+
+    init(
+        context: OwnerContext, outbox: OwnerOutbox, shards: OwnedShards, buffer: WriteBuffer, access: RightsCheck,
+        registry: DeviceRegistry, recall: @escaping (Destination) -> Void
+    ) {
+        self.context = context
+        self.outbox = outbox
+        self.shards = shards
+        self.buffer = buffer
+        self.access = access
+        self.registry = registry
+        editor = DeviceEditor(context: context, outbox: outbox, access: access, registry: registry, recall: recall)
+    }
+
+    var hasWork: Bool { !waiting.isEmpty }
+    private var hasRoomInTurn: Bool { servedInTurn < Self.devicesPerTurn && registry.bytesInTurn < Self.bytesPerTurn }
+
+    func submit(_ request: Request) {
+        guard waitingDevices < Self.waitingDevicesMax else {
+            let detail = "\(waitingDevices) device updates are waiting; send fewer batches at a time"
+            return outbox.refuse(request.origin, .overloaded, detail)
+        }
+        waiting.append(request)
+        waitingDevices += request.size
+        serveWaiting()
+    }
+
+    func endTurn() {
+        serveWaiting()
+        servedInTurn = 0
+    }
+
+    private func serveWaiting() {
+        while hasRoomInTurn, let request = waiting.first {
+            if buffer.storeIsFailing {
+                outbox.refuseNotStored(request.origin)
+            } else if !shards.owns(Shard.registry) || progress.next > 0 && progressEpoch != registry.adoptedEpoch {
+                outbox.refuseMoved(request.origin)
+            } else {
+                do throws(Fault) {
+                    guard let reply = try serve(request) else { return }
+                    buffer.answerAfterWrites(Shard.registry, request.origin, reply)
+                } catch {
+                    outbox.counters.refused += 1
+                    if error.code == .overloaded { outbox.counters.overloaded += 1 }
+                    outbox.emit(.reply(origin: request.origin, .refused(error, retryMilliseconds: nil)))
+                }
+            }
+            waiting.removeFirst()
+            waitingDevices -= request.size
+            servedInTurn += progress.next == 0 ? 1 : 0
+            progress = (0, 0, [])
+        }
+    }
+
+    /// Returns nil if the request needs another turn.
+    private func serve(_ request: Request) throws(Fault) -> Reply? {
+        switch request {
+        case .register(let input): try register(input)
+        case .unregister(let input): unregister(input)
+        case .devices(let input): try answer(input).map(Reply.devices)
+        }
+    }
+
+    private func answer(_ input: DeviceInput) throws(Fault) -> DeviceAnswer? {
+        guard context.isClusterUpgraded else {
+            throw Fault(.overloaded, "devices and topics need every node to be upgraded; finish the rolling upgrade")
+        }
+        switch input.operation {
+        case .update(let updates): return try apply(updates, of: input)
+        case .signOut(let pattern, let ends): return try editor.signOut(pattern, ends: ends)
+        case .removeTokens(let pattern, let kind, let type):
+            return try editor.removeTokens(of: pattern, kind: kind, type: type)
+        case .list(let query):
+            let page = try registry.table.page(query, epoch: registry.adoptedEpoch) { name in
+                servedInTurn += 1
+                return access.mayManage(name, producer: input.producer)
+            }
+            return .page(page)
+        }
+    }
+
+    private func apply(_ updates: [DeviceUpdate], of input: DeviceInput) throws(Fault) -> DeviceAnswer? {
+        guard updates.count <= DeviceInput.updatesMax else {
+            throw Fault(.badField, "the batch has \(updates.count) devices; send at most \(DeviceInput.updatesMax)")
+        }
+        let caller = DeviceEditor.Caller(
+            producer: input.producer, tokensMax: input.tokensMax, topicScope: input.topicScope,
+            renewsAfterMilliseconds: min(Self.renewalMilliseconds, context.settings.deviceTokenKeepMilliseconds / 6))
+        progressEpoch = registry.adoptedEpoch
+        for index in progress.next..<updates.count {
+            guard hasRoomInTurn else { return nil }
+            do throws(Fault) {
+                if try editor.apply(updates[index], by: caller).isNew { progress.created += 1 }
+            } catch {
+                progress.refused.append(DeviceRefusal(index: index, fault: error))
+            }
+            progress.next += 1
+            servedInTurn += 1
+        }
+        let refused = progress.refused
+        return .updated(accepted: updates.count - refused.count, created: progress.created, refused: refused)
+    }
+
+    private func register(_ input: DeviceTokenInput) throws(Fault) -> Reply {
+        guard input.name.isNamed, input.destination.kind != .startToken || !input.attributesType.isEmpty else {
+            let detail = "a device token needs a user or device, and a start token an attributes type"
+            throw Fault(.badField, detail, at: "device")
+        }
+        var update = DeviceUpdate(name: input.name)
+        update.tokens = [DeviceUpdate.Token(input.destination, attributesType: input.attributesType)]
+        let caller = DeviceEditor.Caller(
+            producer: input.producer, tokensMax: input.tokensMax, renewsAfterMilliseconds: 0)
+        let isNew = try editor.apply(update, by: caller).changesTokens
+        return .registered(isNew: isNew, instance: 0, tokens: registry.table.tokens(of: input.name).count)
+    }
+
+    private func unregister(_ input: DeviceTokenInput) -> Reply {
+        // Leave the token alone if it now belongs to another user's device.
+        guard let name = registry.table.owner(of: input.destination),
+            input.name.user.isEmpty || name.user == input.name.user
+        else { return .unregistered(wasKnown: false, instance: 0, tokens: 0) }
+        editor.removeTokens(of: name) { $0.destination == input.destination }
+        return .unregistered(wasKnown: true, instance: 0, tokens: registry.table.tokens(of: name).count)
+    }
+}

@@ -1,0 +1,52 @@
+import Codes
+import Delivery
+
+/// The rules of an update that need no other device.
+extension DeviceUpdate {
+    func validate(appCount: Int) throws(Fault) {
+        guard Int(name.app) < appCount else { throw Fault(.badField, "the app is not configured", at: "app") }
+        try Self.check(name.user, 0...DeviceName.bytesMax, "user")
+        try Self.check(name.device, 1...DeviceName.bytesMax, "device")
+        try Self.check(osVersion ?? [], 0...Self.labelBytesMax, "os_version")
+        try Self.check(language ?? [], 0...Self.labelBytesMax, "language")
+        for topic in topics ?? [] { try Self.check(topic, 1...Self.topicBytesMax, "topics") }
+        for topic in addedTopics { try Self.check(topic, 1...Self.topicBytesMax, "topics") }
+        guard tokens.count <= DeviceTable.tokensPerDeviceMax else {
+            throw Fault(.badField, "a device can have at most \(DeviceTable.tokensPerDeviceMax) tokens", at: "token")
+        }
+        for token in tokens {
+            let kind = token.destination.kind
+            guard token.destination.app == name.app,
+                kind == .startToken || kind == .ordinaryToken && token.attributesType.isEmpty
+            else { throw Fault(.badField, "not a push-to-start or notification token of the app", at: "token") }
+            try Self.check(token.destination.address, 1...TokenRow.addressBytesMax, "token")
+            try Self.check(token.attributesType, 0...DeviceName.bytesMax, "attributes_type")
+        }
+    }
+
+    /// The device's tokens after the update. A token replaces the one of its kind and type.
+    func tokens(replacing held: [DeviceToken]) -> [Token] {
+        // A type's own token would be preferred to a new one for all types.
+        let replacesAll = tokens.contains { $0.destination.kind == .startToken && $0.attributesType.isEmpty }
+        var result: [Token] = held.filter { !replacesAll || $0.destination.kind != .startToken }.map {
+            Token($0.destination, attributesType: $0.attributesType)
+        }
+        for new in tokens {
+            // iOS may give all types of an app the same token, so one that is named for a second type serves all.
+            let isShared = result.contains { $0.destination == new.destination && $0 != new }
+            let type = isShared ? DeviceToken.anyType : new.attributesType
+            result.removeAll { old in
+                let isOfType = old.attributesType == type || old.attributesType == new.attributesType
+                return old.destination == new.destination || old.destination.kind == new.destination.kind && isOfType
+            }
+            result.append(Token(new.destination, attributesType: type))
+        }
+        return result
+    }
+
+    private static func check(_ value: [UInt8], _ sizes: ClosedRange<Int>, _ field: String) throws(Fault) {
+        guard !sizes.contains(value.count) else { return }
+        let detail = "the value has \(value.count) bytes; use \(sizes.lowerBound) to \(sizes.upperBound)"
+        throw Fault(.badField, detail, at: field)
+    }
+}

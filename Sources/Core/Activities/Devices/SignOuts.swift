@@ -1,0 +1,69 @@
+import CoreTypes
+import Delivery
+import Wire
+
+/// Records that a device, or all devices of a user, signed out. Times are in milliseconds since 1970.
+struct SignOut: Hashable, Sendable {
+    static let layoutVersion: UInt8 = 1
+
+    /// Update tokens that were registered up to this time get no more updates.
+    var stopsUpTo: Int64 = 0
+    /// Those registered up to this time get an end first.
+    var endsUpTo: Int64 = 0
+
+    func row(of name: DeviceName, app: String) -> RowContent {
+        var copy = self
+        return RegistryKey.row(.signOut, name, app: app) { copy.code(&$0) }
+    }
+
+    static func decode(_ row: RowContent) -> SignOut? {
+        var signOut = SignOut()
+        return Coder.decode(part: row.bytes[row.keyCount...]) { signOut.code(&$0) } ? signOut : nil
+    }
+
+    private mutating func code(_ coder: inout Coder) {
+        coder.version(Self.layoutVersion)
+        coder.time(&stopsUpTo)
+        coder.time(&endsUpTo)
+    }
+}
+
+/// The recent sign-outs of the cluster. A name with an empty device stands for all devices of its user.
+struct SignOuts {
+    private(set) var all: LargeMap<DeviceName, SignOut> = LargeMap()
+    private var news: FIFO<DeviceName> = FIFO()
+    /// How many entries the search for expired ones has left to check, and when the next begins, since boot.
+    private var unchecked: Int = 0
+    private var searchAt: Int64 = 0
+
+    var hasNews: Bool { !news.isEmpty }
+
+    /// The combined sign-outs of a device and of its user.
+    func covering(_ name: DeviceName) -> SignOut? {
+        guard !all.isEmpty else { return nil }
+        let (own, user) = (all[name], all[DeviceName(app: name.app, user: name.user, device: [])])
+        guard let own, let user else { return own ?? user }
+        return SignOut(stopsUpTo: max(own.stopsUpTo, user.stopsUpTo), endsUpTo: max(own.endsUpTo, user.endsUpTo))
+    }
+
+    mutating func set(_ signOut: SignOut?, of name: DeviceName) {
+        guard let signOut else { return _ = all.removeValue(forKey: name) }
+        if all.updateValue(signOut, forKey: name) != signOut { news.append(name) }
+    }
+
+    /// The next sign-out that this node has yet to apply to its update tokens.
+    mutating func takeNew() -> DeviceName? { news.removeFirst() }
+
+    /// Checks the next entries. A search of all begins every ten minutes.
+    mutating func findExpired(after milliseconds: Int64, atMost count: Int, now: Moment) -> [DeviceName] {
+        if unchecked == 0, searchAt <= now.bootMilliseconds {
+            (unchecked, searchAt) = (all.count, now.bootMilliseconds + 600_000)
+        }
+        let end = min(unchecked, all.count)
+        unchecked = max(0, end - count)
+        return (unchecked..<end).compactMap { position in
+            let (name, signOut) = all.entry(at: position)
+            return now.age(ofStored: signOut.stopsUpTo) >= milliseconds ? name : nil
+        }
+    }
+}
