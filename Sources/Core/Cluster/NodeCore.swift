@@ -37,6 +37,7 @@ package final class NodeCore {
         self.description = description
         seed = random
         owner = OwnerCore(settings: settings.core, admission: settings.admission)
+        owner.isClusterUpgraded = false
         log = ClusterLog(entriesKept: settings.logEntriesKept)
         outbox = Outbox(settings)
     }
@@ -48,6 +49,10 @@ package final class NodeCore {
         case .running(let run), .ended(let run): run
         }
     }
+
+    /// Whether every member speaks mesh 2.2, so that nodes may write and send what 0.2 cannot read. In a new cluster
+    /// it is true before any key has a route.
+    package var isClusterUpgraded: Bool { owner.isClusterUpgraded }
 
     /// Counts since the start.
     package var counters: NodeCounters { outbox.counters }

@@ -16,9 +16,13 @@ package enum ClusterCommand: Hashable, Sendable {
     case confirm([Progress.ShardEpoch])
     /// A row of the catalogue of channels; nil deletes it.
     case channel(key: [UInt8], value: [UInt8]?)
+    /// Every member speaks mesh 2.2, so its features may be used. A 0.2 node cannot read this entry and stops serving.
+    case upgrade
 
     /// Version of the stored form. An entry with a new command needs a higher one, or older nodes would skip it.
-    static let layoutVersion: UInt8 = 2
+    static let layoutVersion: UInt8 = 3
+    /// The version of entries without `upgrade`, which 0.2 reads.
+    private static let baseVersion: UInt8 = 2
     /// Most commands in one log entry that are read.
     static let countMax = 8192
     /// Longest key of a channel row in bytes.
@@ -34,6 +38,7 @@ package enum ClusterCommand: Hashable, Sendable {
         case place = 5
         case confirm = 6
         case channel = 7
+        case upgrade = 8
 
         /// The command that reading fills in.
         var blank: ClusterCommand {
@@ -45,6 +50,7 @@ package enum ClusterCommand: Hashable, Sendable {
             case .place: .place([])
             case .confirm: .confirm([])
             case .channel: .channel(key: [], value: nil)
+            case .upgrade: .upgrade
             }
         }
     }
@@ -58,6 +64,7 @@ package enum ClusterCommand: Hashable, Sendable {
         case .place: .place
         case .confirm: .confirm
         case .channel: .channel
+        case .upgrade: .upgrade
         }
     }
 
@@ -97,9 +104,20 @@ package enum ClusterCommand: Hashable, Sendable {
     /// must not stop them.
     package static func isNewer(_ payload: [UInt8]) -> Bool { payload.first.map { $0 > layoutVersion } ?? false }
 
+    /// Whether the entry holds `upgrade`.
+    package static func upgrades(_ entry: LogEntry) -> Bool {
+        entry.kind == .command && entry.payload.first == layoutVersion && decode(entry.payload) != nil
+    }
+
+    private static func version(of commands: [ClusterCommand]) -> UInt8 {
+        commands.contains { $0.tag == .upgrade } ? layoutVersion : baseVersion
+    }
+
     private static func code(_ commands: inout [ClusterCommand], _ coder: inout Coder) {
-        coder.version(layoutVersion)
-        coder.list(&commands, limit: countMax, smallest: 3, blank: .place([])) { $0.code(&$1) }
+        var version = Self.version(of: commands)
+        coder.field(&version)
+        coder.list(&commands, limit: countMax, smallest: 1, blank: .place([])) { $0.code(&$1) }
+        coder.require(version == Self.version(of: commands))
     }
 
     private mutating func code(_ coder: inout Coder) {
@@ -130,6 +148,7 @@ package enum ClusterCommand: Hashable, Sendable {
             coder.bytes(&key, limit: Self.keyBytesMax)
             coder.optional(&value, blank: []) { $1.bytes(&$0, limit: Self.valueBytesMax) }
             self = .channel(key: key, value: value)
+        case .upgrade: self = .upgrade
         }
     }
 }

@@ -12,8 +12,10 @@ package struct ClusterState: Hashable, Sendable {
     package static let channelsMax = 200_000
     /// Most bytes that the rows of the catalogue take, so that the state always fits into a snapshot of the log.
     package static let channelBytesMax = 48 << 20
-    /// Version of the stored form.
-    package static let layoutVersion: UInt8 = 2
+    /// Versions of the stored form. They have the same fields; 3 means `isUpgraded`, and 0.2 cannot read it.
+    package static let layoutVersions: ClosedRange<UInt8> = 2...3
+    /// The minor version of the mesh protocol that an upgraded cluster requires.
+    package static let upgradedMinor: UInt8 = 2
 
     /// Everybody who was ever enrolled, removed ones among them.
     package private(set) var members: [NodeID: EnrolledMember] = [:]
@@ -26,6 +28,8 @@ package struct ClusterState: Hashable, Sendable {
     private var channelBytes = 0
     /// The number of the next member.
     package private(set) var nextNumber: UInt16 = 1
+    /// Whether nodes may write and send what 0.2 cannot read. It never becomes false again.
+    package private(set) var isUpgraded: Bool = false
 
     /// The state before the first command.
     package init() {}
@@ -60,6 +64,7 @@ package struct ClusterState: Hashable, Sendable {
             let confirmed = list.filter { placement.confirm($0.shard, epoch: $0.epoch) }.map(\.shard)
             if !confirmed.isEmpty { changes.append(.confirmed(shards: confirmed)) }
         case .channel(let key, let value): setChannel(key, value, into: &changes)
+        case .upgrade: isUpgraded = true
         }
     }
 
@@ -169,6 +174,7 @@ package struct ClusterState: Hashable, Sendable {
         var stored = Stored(
             nextNumber: nextNumber, members: members.values.sorted { $0.number < $1.number }, placement: placement,
             channels: channels.sorted { $0.key.lexicographicallyPrecedes($1.key) })
+        if isUpgraded { stored.version = Self.layoutVersions.upperBound }
         return Coder.encode(capacity: 128 << 10 + channelBytes) { stored.code(&$0) }
     }
 
@@ -176,6 +182,7 @@ package struct ClusterState: Hashable, Sendable {
     package init?(bytes: [UInt8]) {
         var stored = Stored(placement: placement)
         guard Coder.decode(bytes, { stored.code(&$0) }) else { return nil }
+        isUpgraded = stored.version == Self.layoutVersions.upperBound
         nextNumber = stored.nextNumber
         placement = stored.placement
         for member in stored.members {
@@ -190,13 +197,15 @@ package struct ClusterState: Hashable, Sendable {
 
     /// The state with its dictionaries as lists.
     private struct Stored {
+        var version: UInt8 = ClusterState.layoutVersions.lowerBound
         var nextNumber: UInt16 = 0
         var members: [EnrolledMember] = []
         var placement: Placement
         var channels: [(key: [UInt8], value: [UInt8])] = []
 
         mutating func code(_ coder: inout Coder) {
-            coder.version(layoutVersion)
+            coder.field(&version)
+            coder.require(layoutVersions.contains(version))
             coder.field(&nextNumber)
             let blank = EnrolledMember(number: 0, generation: 0, member: .blank)
             coder.list(&members, limit: membersMax + removedMax + 1, smallest: 53, blank: blank) { $0.code(&$1) }

@@ -56,6 +56,15 @@ extension Coordinator {
         situation.state.placement.entries.contains { $0.replicas.contains(node) || $0.former.contains(node) }
     }
 
+    /// Upgrades the cluster once all members, including those that are down or joining, speak the new protocol. The
+    /// command goes first, so a new cluster is upgraded before it has a shard to serve.
+    func reconcileVersion(_ situation: Situation, into commands: inout [ClusterCommand]) {
+        guard !situation.state.isUpgraded else { return }
+        let members = situation.present.map(\.member) + asks.values.map(\.member)
+        guard members.allSatisfy({ $0.minor >= ClusterState.upgradedMinor }) else { return }
+        if pending.start(.upgrade, now: situation.now) || !commands.isEmpty { commands.insert(.upgrade, at: 0) }
+    }
+
     // MARK: Voters
 
     /// Changes the voter set by one step: first drops removed voters, then adds missing ones, then drops stand-ins. All

@@ -183,7 +183,7 @@ package final class Coordinator {
             guard isActive else { return }
             facts.takeWaiting(shards, from: header.sender, placement: state.placement, now: now.bootMilliseconds)
         case .charter, .lease, .leaseRefused, .notCoordinator, .handOver, .acceptLoss, .channelLost, .channelOver,
-            .tokenRefused, .tokenUsed, .served, .directoryAsked, .directoryKnown:
+            .channelWanted, .channelUnwanted, .tokenRefused, .tokenUsed, .served, .directoryAsked, .directoryKnown:
             return
         }
     }
@@ -205,7 +205,10 @@ package final class Coordinator {
         var commands: [ClusterCommand] = []
         reconcileMembers(situation, voters, into: &commands)
         reconcileVoters(situation, voters, charter)
-        if canPlace(situation, charter) { reconcileShards(situation, into: &commands) }
+        if canPlace(situation, charter) {
+            reconcileShards(situation, into: &commands)
+            reconcileVersion(situation, into: &commands)
+        }
         for batch in ClusterCommand.batches(commands) { effects.append(.propose(batch)) }
     }
 

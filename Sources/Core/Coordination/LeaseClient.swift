@@ -194,7 +194,7 @@ package final class LeaseClient {
             follow(other, now: now)
             nextRequest = min(nextRequest, now + settings.heartbeatMilliseconds / 4)
         case .charter, .leaseRequest, .progress, .handOver, .acceptLoss, .waiting, .channelLost, .channelOver,
-            .tokenRefused, .tokenUsed, .served, .directoryAsked, .directoryKnown:
+            .channelWanted, .channelUnwanted, .tokenRefused, .tokenUsed, .served, .directoryAsked, .directoryKnown:
             return
         }
     }

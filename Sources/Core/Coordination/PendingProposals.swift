@@ -10,6 +10,7 @@ struct PendingProposals: Sendable {
         case describe(NodeID)
         case generation(NodeID)
         case voters
+        case upgrade
     }
 
     private let patience: Int64

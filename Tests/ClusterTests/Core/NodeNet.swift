@@ -43,6 +43,8 @@ struct NodeNet {
     var begunAnew = 0
     /// Nodes that are started as restored from a backup.
     var restored: Set<String> = []
+    /// Nodes that start with the previous mesh protocol.
+    var speaksPrevious: Set<String> = []
     /// The `lease_ms` with which a node starts, if it is not the default.
     var leaseMilliseconds: [String: Int64] = [:]
     var leases: [String: Int64] = [:]
@@ -115,11 +117,12 @@ struct NodeNet {
         _ name: String, mayHaveFaults: Bool = false, from copy: [ConsensusNode.Row: StoreWrite]? = nil
     ) {
         let number = UInt64(name.utf8.reduce(0) { $0 &* 31 &+ UInt64($1) })
+        var description = NodeDescription(
+            name: names[name] ?? name, weight: weightless.contains(name) ? 0 : 100, control: Self.control(name),
+            data: "tcp://\(name):2", producers: "tcp://\(name):3")
+        if speaksPrevious.contains(name) { description.minor = MeshHeader.previousMinor }
         let core = NodeCore(
-            settings: settings(name),
-            description: NodeDescription(
-                name: names[name] ?? name, weight: weightless.contains(name) ? 0 : 100, control: Self.control(name),
-                data: "tcp://\(name):2", producers: "tcp://\(name):3"),
+            settings: settings(name), description: description,
             random: number &+ UInt64(bitPattern: now.bootMilliseconds))
         let disk = copy ?? nodes[name]?.disk ?? [:]
         for row in disk.values.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
@@ -288,6 +291,7 @@ struct NodeNet {
                 managed.append((name, intent))
                 var answer = ChannelAnswer.listed([])
                 if case .create = operation { answer = .created(channelID: Array("channel\(intent)".utf8)) }
+                if case .delete = operation { answer = .deleted }
                 inbox.append((name, .channel(.answered(intent: intent, answer: answer))))
             case .lease(let lease): leases[name] = lease.untilBootMilliseconds
             case .clusterNotice(let notice): notices.append("\(now.bootMilliseconds) \(name): \(notice)")

@@ -98,6 +98,12 @@ enum MeshSamples {
         ("channel-lost", .coordination(.channelLost(name: [1, 1, 1, 0x61, 1, 0x62]))),
         ("channel-over", .coordination(.channelOver(name: [1, 1, 1, 0x61, 1, 0x62]))),
         ("served", .coordination(.served([Progress.ShardEpoch(shard: 17, epoch: 5)]))),
+        (
+            "channel-wanted",
+            .coordination(
+                .channelWanted(name: [1, 1, 1, 0x61, 1, 0x62], storesMessage: true, producer: [0x70], channelsMax: 9))
+        ),
+        ("channel-unwanted", .coordination(.channelUnwanted(name: [1, 1, 1, 0x61, 1, 0x62]))),
         ("token-used", .coordination(.tokenUsed(kind: 3, app: "cricket", address: [0x61, 0x62]))),
         ("token-refused", .coordination(.tokenRefused(kind: 3, app: "cricket", address: [0x61, 0x62], fault: 1))),
     ]

@@ -226,6 +226,11 @@ package final class ChannelCatalogue {
         case .answered(let intent, let answer): answered(intent: intent, answer, now: now)
         case .lost(let key): doubt(key.base, now: now)
         case .over(let key): deleteEnded(key.base)
+        case .wanted(let app, let key, let policy, let producer):
+            guard entries[key.base]?.state ?? .failed == .failed else { break }
+            begin(origin: 0, app: app, key: key.base, policy: policy, producer)
+        case .unwanted(let key):
+            if let entry = entries[key.base], entry.state != .deleting { delete(origin: 0, key: key.base) }
         }
         advance(now: now)
     }

@@ -25,6 +25,10 @@ package enum ChannelInput: Sendable {
     case lost(Key)
     /// The name's owner says that it ended `delete_channels_after_ms` ago.
     case over(Key)
+    /// An owner needs this channel. Does nothing if it exists or is being created or deleted.
+    case wanted(app: UInt16, key: Key, policy: StoragePolicy, by: ChannelProducer)
+    /// An owner no longer needs this channel.
+    case unwanted(Key)
 }
 
 /// The producer that asks for a channel.
@@ -51,7 +55,7 @@ extension ChannelInput {
         case .create(let origin, _, _, _, _), .delete(let origin, _, _), .list(let origin, _, _, _),
             .show(let origin, _), .compare(let origin, _, _), .discard(let origin, _, _), .restore(let origin, _, _, _):
             origin
-        case .answered, .lost, .over: nil
+        case .answered, .lost, .over, .wanted, .unwanted: nil
         }
     }
 }

@@ -1,5 +1,6 @@
 package import CoreTypes
 package import Delivery
+package import LiveActivity
 package import Wire
 
 /// An action that `OwnerCore` asks its caller to perform. The core does no I/O itself.
@@ -19,6 +20,10 @@ package enum OwnerEffect: Hashable, Sendable {
     case channelLost(Key)
     /// The channel of this name ended so long ago that its app wants it deleted: for the coordinator's catalogue.
     case channelOver(Key)
+    /// Ask the coordinator to create this channel. The message may be lost: repeat it until `channelChanged` comes.
+    indirect case channelWanted(Key, StoragePolicy, ChannelProducer)
+    /// Ask the coordinator to delete this channel. The message may be lost, like `channelWanted`.
+    case channelUnwanted(Key)
     /// Tell the node that owns the registry that APNs refused a device token. A nil fault means that it is dead.
     case deviceTokenRefused(Destination, TokenFault?)
     /// Tell the node that owns the registry that APNs accepted a push for an old or previously refused device token.

@@ -10,8 +10,8 @@ import Replication
 /// when. The store writes it into the file, and a program that knows only lower numbers refuses to start on that file.
 /// The versions inside rows let nodes read each other's rows during an upgrade.
 package enum StoredLayout {
-    /// The layout that this program writes. It adds the store's table `gaps` and `UnrungRow` to 4.
-    package static let number = 5
+    /// The layout that this program writes. It adds row kinds 12 to 14 and `ClusterCommand.upgrade` to 5.
+    package static let number = 6
     /// The lowest layout that it reads: that of the first builds of 0.2. A release must read that of the one before.
     package static let oldest = 4
 
@@ -43,6 +43,6 @@ package enum StoredLayout {
 
     /// Whether this program knows the form of a snapshot's state.
     private static func isUnderstood(state: [UInt8]) -> Bool {
-        state.first.map { $0 == ClusterState.layoutVersion } ?? true
+        state.first.map { ClusterState.layoutVersions.contains($0) } ?? true
     }
 }

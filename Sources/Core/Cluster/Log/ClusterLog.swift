@@ -29,6 +29,8 @@ final class ClusterLog {
     private(set) var isLeftBehind: Bool = false
     /// When this node's recovered log was replaced by that of another recovered node, in milliseconds since boot.
     private(set) var gaveWayAt: Int64?
+    /// The index of an `upgrade` entry that was in the log at startup.
+    private var storedUpgrade: UInt64?
 
     init(entriesKept: Int) {
         self.entriesKept = entriesKept
@@ -37,6 +39,13 @@ final class ClusterLog {
     private var joined: Joined? { if case .member(let joined) = phase { joined } else { nil } }
     var charter: Charter? { joined?.charter }
     var consensus: Consensus? { joined?.consensus }
+
+    /// Whether the cluster is upgraded. After a restart, the stored entry counts until a leader commits or removes it.
+    var isUpgraded: Bool {
+        if state.isUpgraded { return true }
+        guard let storedUpgrade, let entry = consensus?.log.entry(at: storedUpgrade) else { return false }
+        return ClusterCommand.upgrades(entry)
+    }
 
     /// The members that vote.
     var voters: [NodeID] { consensus?.voters.voters ?? [] }
@@ -68,6 +77,8 @@ final class ClusterLog {
 
     func join(_ charter: Charter, consensus: Consensus) {
         phase = .member(Joined(charter: charter, consensus: consensus))
+        let stored = consensus.log.slice(from: consensus.log.baseIndex + 1, countMax: .max, bytesMax: .max)
+        storedUpgrade = stored.first(where: ClusterCommand.upgrades)?.index
     }
 
     /// Applies the commands of a committed entry.

@@ -71,13 +71,19 @@ final class LogApplier {
         membership.setEnrolled(Set(log.state.members.keys).subtracting(removed))
     }
 
+    /// With `mesh_protocol = "previous"`, this node would drop fields that an upgraded cluster relies on.
+    private var speaksOldProtocol: Bool { membership.me.minor < ClusterState.upgradedMinor }
+
     private func apply(_ entry: LogEntry, now: Moment) {
         guard !log.isLeftBehind else { return }
         if entry.kind == .command, ClusterCommand.isNewer(entry.payload) { return stayBehind(now: now) }
+        if speaksOldProtocol, ClusterCommand.upgrades(entry) { return stayBehind(now: now) }
         membership.setStateIndex(entry.index)
         if entry.kind == .command {
             let before = log.state.placement
-            for change in log.apply(entry.payload) { take(change, before, now: now) }
+            let changes = log.apply(entry.payload)
+            owner.isClusterUpgraded = log.isUpgraded
+            for change in changes { take(change, before, now: now) }
             countMembers()
         }
         channels.applied(upTo: entry.index)
@@ -122,8 +128,10 @@ final class LogApplier {
 
     private func install(_ bytes: [UInt8], _ index: UInt64, now: Moment) {
         guard let installed = ClusterState(bytes: bytes) else { return stayBehind(now: now) }
+        if speaksOldProtocol, installed.isUpgraded { return stayBehind(now: now) }
         let before = log.state
         if log.install(installed, now: now.bootMilliseconds) { outbox.emit(.clusterNotice(.gaveWay)) }
+        owner.isClusterUpgraded = log.isUpgraded
         countMembers()
         membership.setStateIndex(index)
         noteMembers()

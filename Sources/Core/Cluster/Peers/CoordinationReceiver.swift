@@ -2,6 +2,7 @@ import Activities
 import Consensus
 import Coordination
 import Delivery
+import LiveActivity
 import Membership
 import Replication
 import Wire
@@ -67,13 +68,8 @@ final class CoordinationReceiver {
             guard term == log.consensus?.term, trust.mayCoordinate(header.sender, now) else { return }
             beginWithLoss(items)
         case .served(let shards): handoff.hearServed(shards, now: now)
-        case .channelLost(let name):
-            guard let key = Key(nameBytes: name) else { return }
-            channels.channel(.lost(key), now: now)
-        case .channelOver(let name):
-            // A name that had ended in a backup may have begun again since.
-            guard !settings.isRestored, let key = Key(nameBytes: name) else { return }
-            channels.channel(.over(key), now: now)
+        case .channelLost, .channelOver, .channelWanted, .channelUnwanted:
+            if let input = channelInput(message) { channels.channel(input, now: now) }
         case .tokenRefused(let kind, let app, let address, let fault):
             guard let kind = Destination.Kind(rawValue: kind), let app = owner.appIndex[app],
                 owner.owns(Shard.registry)
@@ -86,6 +82,23 @@ final class CoordinationReceiver {
             else { return }
             bridge.tellOwner(
                 .deviceTokenUsed(Destination(kind: kind, app: app, address: address)), now: now)
+        }
+    }
+
+    private func channelInput(_ message: CoordinationMessage) -> ChannelInput? {
+        switch message {
+        case .channelLost(let name): return Key(nameBytes: name).map { .lost($0) }
+        // A name that had ended in a backup may have begun again since.
+        case .channelOver(let name) where !settings.isRestored: return Key(nameBytes: name).map { .over($0) }
+        case .channelUnwanted(let name) where !settings.isRestored: return Key(nameBytes: name).map { .unwanted($0) }
+        case .channelWanted(let name, let storesMessage, let producer, let channelsMax):
+            guard let key = Key(nameBytes: name), key.kind == .channel, let app = owner.appIndex[key.app] else {
+                return nil
+            }
+            return .wanted(
+                app: app, key: key, policy: storesMessage ? .mostRecent : .none,
+                by: ChannelProducer(name: producer, channelsMax: Int(channelsMax)))
+        default: return nil
         }
     }
 

@@ -2,6 +2,7 @@ import Activities
 import Coordination
 import CoreTypes
 import Delivery
+import LiveActivity
 import Replication
 import Wire
 
@@ -70,6 +71,12 @@ final class OwnerBridge {
             case .stage(let id, let stage): outbox.emit(.stage(id, stage))
             case .channelLost(let key): peers.tellCoordinator(.channelLost(name: Array(key.nameBytes)))
             case .channelOver(let key): peers.tellCoordinator(.channelOver(name: Array(key.nameBytes)))
+            case .channelWanted(let key, let policy, let producer):
+                peers.tellCoordinator(
+                    .channelWanted(
+                        name: Array(key.nameBytes), storesMessage: policy == .mostRecent, producer: producer.name,
+                        channelsMax: UInt32(clamping: producer.channelsMax)))
+            case .channelUnwanted(let key): peers.tellCoordinator(.channelUnwanted(name: Array(key.nameBytes)))
             case .deviceTokenRefused(let destination, let fault):
                 tellRegistry(of: destination) {
                     .tokenRefused(kind: $0, app: $1, address: $2, fault: fault?.rawValue ?? 0)

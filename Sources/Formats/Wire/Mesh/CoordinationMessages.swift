@@ -36,6 +36,10 @@ public enum CoordinationMessage: Hashable, Sendable {
     case channelLost(name: [UInt8])
     /// To the coordinator: this channel ended so long ago that its app wants it deleted. Repeated until it is.
     case channelOver(name: [UInt8])
+    /// To the coordinator: create this channel unless it exists, and count it against the producer's limit. Since 2.2.
+    case channelWanted(name: [UInt8], storesMessage: Bool, producer: [UInt8], channelsMax: UInt32)
+    /// To the coordinator: delete this channel if it exists. Since 2.2.
+    case channelUnwanted(name: [UInt8])
     /// To the owner of the registry: APNs refused a device's token of this kind and app; `fault` 0: it is dead.
     case tokenRefused(kind: UInt8, app: String, address: [UInt8], fault: UInt8)
     /// To the owner of the registry: APNs has accepted a push for a device token that was registered long ago.

@@ -66,6 +66,8 @@ extension CoordinationMessage: MeshMessage {
         case .directoryKnown: .directoryKnown
         case .channelLost: .channelLost
         case .channelOver: .channelOver
+        case .channelWanted: .channelWanted
+        case .channelUnwanted: .channelUnwanted
         case .tokenRefused: .tokenRefused
         case .tokenUsed: .tokenUsed
         }
@@ -87,6 +89,8 @@ extension CoordinationMessage: MeshMessage {
         case .directoryKnown: .directoryKnown(.blank, .unconfirmed)
         case .channelLost: .channelLost(name: [])
         case .channelOver: .channelOver(name: [])
+        case .channelWanted: .channelWanted(name: [], storesMessage: false, producer: [], channelsMax: 0)
+        case .channelUnwanted: .channelUnwanted(name: [])
         case .tokenRefused: .tokenRefused(kind: 0, app: "", address: [], fault: 0)
         case .tokenUsed: .tokenUsed(kind: 0, app: "", address: [])
         default: nil
@@ -119,6 +123,14 @@ extension CoordinationMessage: MeshMessage {
             self = .channelLost(name: coder.coded(name, limit: Key.bytesMax, prefix: .fourBytes))
         case .channelOver(let name):
             self = .channelOver(name: coder.coded(name, limit: Key.bytesMax, prefix: .fourBytes))
+        case .channelWanted(let name, let storesMessage, let producer, let channelsMax):
+            self = .channelWanted(
+                name: coder.coded(name, limit: Key.bytesMax, prefix: .fourBytes),
+                storesMessage: coder.coded(storesMessage),
+                producer: coder.coded(producer, limit: Int(UInt8.max), prefix: .fourBytes),
+                channelsMax: coder.coded(channelsMax))
+        case .channelUnwanted(let name):
+            self = .channelUnwanted(name: coder.coded(name, limit: Key.bytesMax, prefix: .fourBytes))
         case .tokenRefused(let kind, let app, let address, let fault):
             self = .tokenRefused(
                 kind: coder.coded(kind), app: coder.coded(app, limit: Key.appBytesMax),

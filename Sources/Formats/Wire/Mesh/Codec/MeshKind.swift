@@ -35,6 +35,8 @@ enum MeshKind: UInt8, CaseIterable {
     case directoryKnown = 78
     case channelOver = 79
     case tokenUsed = 80
+    case channelWanted = 81
+    case channelUnwanted = 82
 
     case copies = 129
     case copied = 130
@@ -87,6 +89,8 @@ enum MeshKind: UInt8, CaseIterable {
         case .directoryKnown: "directory-known"
         case .channelOver: "channel-over"
         case .tokenUsed: "token-used"
+        case .channelWanted: "channel-wanted"
+        case .channelUnwanted: "channel-unwanted"
         case .copies: "copies"
         case .copied: "copied"
         case .promise: "promise"

@@ -1,0 +1,56 @@
+import Delivery
+import Testing
+import Wire
+
+@testable import Activities
+@testable import Cluster
+@testable import Coordination
+
+/// Features of mesh 2.2 wait until every member speaks it, and then stay on.
+@Suite struct UpgradeGateTests {
+    private let names: [String] = ["n1", "n2", "n3"]
+
+    private func upgraded(_ net: NodeNet) -> [String] { net.up.filter { net.nodes[$0]!.core.isClusterUpgraded } }
+
+    @Test(arguments: [1, 3]) func aNewClusterIsUpgradedBeforeItServesAndAfterARestart(size: Int) {
+        var net = NodeNet(Array(names.prefix(size)), placedOnly: [0])
+        let isPlaced = net.until(20_000) { net in
+            let placed = net.up.filter { net.nodes[$0]!.core.state.placement.version > 0 }
+            #expect(Set(placed).isSubset(of: upgraded(net)))
+            return placed.count == size
+        }
+        #expect(isPlaced)
+        for name in net.up { net.kill(name) }
+        net.start("n1")
+        #expect(upgraded(net) == ["n1"])
+    }
+
+    @Test func theLastOldMemberHoldsTheUpgradeAndCannotReturnAfterIt() {
+        var net = NodeNet([], voters: names, placedOnly: [0])
+        net.speaksPrevious = ["n3"]
+        for name in names { net.start(name) }
+        let isServing = net.until(20_000) { $0.up.allSatisfy($0.maySend) }
+        net.kill("n3")
+        net.advance(12_000)
+        #expect(isServing && upgraded(net).isEmpty)
+
+        net.speaksPrevious = []
+        net.start("n3")
+        let isUpgraded = net.until(20_000) { upgraded($0) == names }
+        #expect(isUpgraded)
+
+        net.speaksPrevious = ["n3"]
+        net.start("n3")
+        let isKeptOut = net.until(20_000) { $0.nodes["n3"]!.core.isLeftBehind }
+        #expect(isKeptOut && !net.maySend("n3") && upgraded(net).starts(with: ["n1", "n2"]))
+    }
+
+    @Test func onlyTheUpgradeChangesTheStoredVersions() {
+        var state = ClusterState()
+        #expect(state.encode().first == 2 && ClusterCommand.encode([.remove(.none)]).first == 2)
+        let entry = ClusterCommand.encode([.upgrade])
+        _ = state.apply(entry)
+        #expect(entry.first == 3 && state.encode().first == 3)
+        #expect(ClusterState(bytes: state.encode())?.isUpgraded == true)
+    }
+}
