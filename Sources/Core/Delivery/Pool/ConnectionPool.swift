@@ -7,6 +7,9 @@ internal import Randomness
 /// peer's. After GOAWAY it is replaced at once and its open requests finish. New connections are limited in number and
 /// rate, and back off after failures. Refused credentials stop the pool until a trial succeeds.
 ///
+/// Under a backlog the pool grows up to fourfold with each round of handshakes. It closes the connections that a whole
+/// period's peak demand did not need.
+///
 /// A connection that does not serve its requests is sick and is replaced, even if it answers PING. If the replacement
 /// serves nothing either, the fault is elsewhere, and further replacements back off.
 ///
@@ -22,6 +25,9 @@ public final class ConnectionPool {
 
     private var connections: [PooledConnection] = []
     private var waiting = 0
+    /// The most requests that were waiting or in flight at once, in the period that ends at `shrinkAt`.
+    private var peakDemand: Int = 0
+    private var shrinkAt: Int64 = .min
     private var isStarted = false
     private var isShuttingDown = false
     private var lastID: UInt64 = 0
@@ -138,6 +144,7 @@ public final class ConnectionPool {
             }
             consider(connection.lifeDeadline(settings))
         }
+        if liveCount > settings.connectionsKept { consider(shrinkAt) }
         if wantsConnection { consider(max(connectNotBefore, churn.nextTokenAt)) }
         return next
     }
@@ -148,6 +155,8 @@ public final class ConnectionPool {
     public func need(waiting: Int, now: Moment) {
         self.waiting = max(0, waiting)
         if waiting > 0 { isStarted = true }
+        peakDemand = max(peakDemand, self.waiting + inUse)
+        if waiting > 0, waiting > room { pingQuiet(now) }
         noteMissed(now)
         grow(now)
     }
@@ -156,7 +165,10 @@ public final class ConnectionPool {
     /// request until the peer sends something. It is pinged if no other connection has room.
     public func wake(now: Moment) {
         for at in connections.indices { connections[at].noteSilence(now, settings) }
-        guard room == 0 else { return }
+        if room == 0 { pingQuiet(now) }
+    }
+
+    private func pingQuiet(_ now: Moment) {
         for at in connections.indices {
             if connections[at].wake(now) { ping(at, now) }
         }
@@ -279,6 +291,7 @@ public final class ConnectionPool {
     public func tick(now: Moment) {
         circuit.tick(now)
         for at in connections.indices { check(at, now) }
+        if shrinkAt <= now.bootMilliseconds { shrink(now) }
         grow(now)
     }
 
@@ -309,10 +322,30 @@ public final class ConnectionPool {
         guard live < settings.connectionsMax, waiting > room else { return false }
         // More connections do not cure sickness; `examine` replaces the sick one when its back-off allows.
         if connections.contains(where: { $0.isOpen && $0.sickness != nil }) { return false }
-        // Wait for a connection that is opening, being woken or still unproven: it may soon have enough room.
-        return !connections.contains {
+        // A connection that is opening, being woken or still unproven may soon have enough room.
+        let coming = connections.count {
             $0.isConnecting || $0.isOpen && ($0.wokenAt != nil || !$0.isProven && $0.allowed(settings) > 0)
         }
+        guard coming > 0 else { return true }
+        // Open several at once only while APNs is serving the others.
+        guard failures == 0, misses == 0, trouble == nil else { return false }
+        return coming < 3 * (live - coming) && waiting > room + coming * settings.streamsMax
+    }
+
+    private func shrink(_ now: Moment) {
+        var spare = connections.reduce(0) { $0 + $1.allowed(settings) } - peakDemand
+        for at in connections.indices.reversed() where connections[at].isOpen {
+            spare -= connections[at].allowed(settings)
+            guard spare >= 0, liveCount > settings.connectionsKept else { break }
+            drain(at, now)
+            closeIfDrained(connections[at].id)
+        }
+        beginDemandPeriod(now)
+    }
+
+    private func beginDemandPeriod(_ now: Moment) {
+        peakDemand = waiting + inUse
+        shrinkAt = now.bootMilliseconds + settings.shrinkAfterMilliseconds
     }
 
     private func grow(_ now: Moment) {
@@ -338,6 +371,7 @@ public final class ConnectionPool {
         let deadline = now.bootMilliseconds + min(patience, settings.connectTimeoutMilliseconds)
         connections.append(PooledConnection(id: id, deadline: deadline, now: now, settings: settings))
         noteLoss(now.bootMilliseconds)
+        beginDemandPeriod(now)
         effects.append(.connect(id))
     }
 

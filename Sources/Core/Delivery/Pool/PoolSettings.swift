@@ -5,6 +5,10 @@ public struct PoolSettings: Hashable, Sendable {
     /// Most connections that take requests or are being opened. Draining ones are not counted: their replacement
     /// must not wait.
     public var connectionsMax: Int
+    /// The pool shrinks to what its peak demand needed in a period of this length, in which `churn` refills.
+    var shrinkAfterMilliseconds: Int64 = 60_000
+    /// The pool does not shrink below this size.
+    var connectionsKept: Int { max(2, connectionsMin) }
     /// Most requests at once on one connection, whatever the peer allows.
     public var streamsMax: Int
     /// Requests after which a connection is replaced, before stream identifiers run out at 2^31-1 (RFC 9113 5.1.1).
