@@ -30,6 +30,13 @@ typedef struct {
     uint8_t out[WRITE_SIZE];
 } connection;
 
+// What is kept of a request for the observer until its last frame arrives.
+typedef struct {
+    size_t length;
+    char path[256], body[1024];
+} request;
+
+static crl_observer observer;
 static uint64_t counter = 1;
 static uint64_t answers;
 
@@ -38,6 +45,8 @@ static struct {
     connection *c;  // NULL when the connection has ended
     int32_t stream;
     int64_t due;
+    int creates_channel;
+    uint64_t note;
 } delayed[DELAYED_MAX];
 static size_t first, last;
 static int64_t delay_ns, now_ns;
@@ -73,6 +82,54 @@ static void answer(nghttp2_session *session, int32_t stream) {
     answers++;
 }
 
+static void answer_with_channel(nghttp2_session *session, int32_t stream) {
+    char id[25];
+    snprintf(id, sizeof id, "%021lluA==", (unsigned long long)counter++);
+    nghttp2_nv fields[2] = {
+        {(uint8_t *)":status", (uint8_t *)"201", 7, 3, NGHTTP2_NV_FLAG_NONE},
+        {(uint8_t *)"apns-channel-id", (uint8_t *)id, 15, 24, NGHTTP2_NV_FLAG_NO_INDEX},
+    };
+    nghttp2_submit_response(session, stream, fields, 2, NULL);
+}
+
+static int on_header(
+    nghttp2_session *session, const nghttp2_frame *frame, const uint8_t *name, size_t name_length,
+    const uint8_t *value, size_t length, uint8_t flags, void *data) {
+    (void)flags;
+    (void)data;
+    if (name_length != 5 || memcmp(name, ":path", 5) != 0) return 0;
+    request *r;
+    if (length >= sizeof r->path || !(r = malloc(sizeof *r))) return NGHTTP2_ERR_CALLBACK_FAILURE;
+    memcpy(r->path, value, length);
+    r->path[length] = 0;
+    r->length = 0;
+    return nghttp2_session_set_stream_user_data(session, frame->hd.stream_id, r);
+}
+
+static int on_data(
+    nghttp2_session *session, uint8_t flags, int32_t stream, const uint8_t *bytes, size_t length, void *data) {
+    (void)flags;
+    (void)data;
+    request *r = nghttp2_session_get_stream_user_data(session, stream);
+    size_t room = sizeof r->body - 1 - r->length, taken = length < room ? length : room;
+    memcpy(r->body + r->length, bytes, taken);
+    r->length += taken;
+    return 0;
+}
+
+static void observe(nghttp2_session *session, size_t place) {
+    request *r = nghttp2_session_get_stream_user_data(session, delayed[place].stream);
+    r->body[r->length] = 0;
+    delayed[place].creates_channel = r->length > 0 && strncmp(r->path, "/1/apps/", 8) == 0;
+    delayed[place].note = observer.received(r->path, r->body, now_ns);
+    free(r);
+}
+
+static void answer_delayed(nghttp2_session *session, size_t place) {
+    (delayed[place].creates_channel ? answer_with_channel : answer)(session, delayed[place].stream);
+    if (observer.answered) observer.answered(delayed[place].note, now_ns);
+}
+
 static int on_frame(nghttp2_session *session, const nghttp2_frame *frame, void *data) {
     if (frame->hd.type != NGHTTP2_DATA && frame->hd.type != NGHTTP2_HEADERS) return 0;
     if (!(frame->hd.flags & NGHTTP2_FLAG_END_STREAM)) return 0;
@@ -85,6 +142,7 @@ static int on_frame(nghttp2_session *session, const nghttp2_frame *frame, void *
     delayed[place].c = data;
     delayed[place].stream = frame->hd.stream_id;
     delayed[place].due = now_ns + delay_ns;
+    if (observer.received) observe(session, place);
     return 0;
 }
 
@@ -139,6 +197,10 @@ static int start_session(connection *c) {
     nghttp2_session_callbacks_new(&callbacks);
     nghttp2_option_new(&option);
     nghttp2_session_callbacks_set_on_frame_recv_callback(callbacks, on_frame);
+    if (observer.received) {
+        nghttp2_session_callbacks_set_on_header_callback(callbacks, on_header);
+        nghttp2_session_callbacks_set_on_data_chunk_recv_callback(callbacks, on_data);
+    }
     nghttp2_option_set_no_closed_streams(option, 1);
     nghttp2_session_server_new2(&c->session, callbacks, c, option);
     nghttp2_session_callbacks_del(callbacks);
@@ -194,7 +256,7 @@ static struct timespec *answer_due(int epoll, struct timespec *wait) {
     for (read_clock(); is_due(); read_clock()) {
         connection *c = delayed[first % DELAYED_MAX].c;
         for (; is_due() && delayed[first % DELAYED_MAX].c == c; first++)
-            if (c) answer(c->session, delayed[first % DELAYED_MAX].stream);
+            if (c) answer_delayed(c->session, first % DELAYED_MAX);
         if (c && flush(c) < 0) end(epoll, c);
     }
     if (first == last) return NULL;
@@ -228,6 +290,11 @@ static SSL_CTX *make_context(const char *certificate_file, const char *key_file)
     SSL_CTX_set_read_ahead(context, 1);
     SSL_CTX_set_default_read_buffer_len(context, 65536);
     return context;
+}
+
+int32_t crl_observed_server(const char *certificate_file, const char *key_file, int32_t delay_ms, crl_observer hooks) {
+    observer = hooks;
+    return crl_neutral_server(certificate_file, key_file, delay_ms);
 }
 
 int32_t crl_neutral_server(const char *certificate_file, const char *key_file, int32_t delay_ms) {

@@ -11,6 +11,16 @@ extern "C" {
 /// Answers are held back for `delay_ms`. For each byte on stdin it writes the number of answers so far as a uint64_t.
 int32_t crl_neutral_server(const char *certificate_file, const char *key_file, int32_t delay_ms);
 
+/// Sees every push. `received` gets the path and the first KiB of the body, and its result is passed to `answered`.
+/// Times are nanoseconds of CLOCK_MONOTONIC.
+typedef struct {
+    uint64_t (*received)(const char *path, const char *body, int64_t now);
+    void (*answered)(uint64_t note, int64_t now);
+} crl_observer;
+
+/// `crl_neutral_server` with an observer. It also creates channels, and needs a `delay_ms` above 0.
+int32_t crl_observed_server(const char *certificate_file, const char *key_file, int32_t delay_ms, crl_observer hooks);
+
 /// Pins this process to a CPU. 0 when done.
 int32_t crl_pin(int32_t cpu);
 

@@ -1,0 +1,144 @@
+"""The phases of a match on one cluster. Delivery times and counts come from the mock APNs."""
+
+import contextlib
+import itertools
+import signal
+import time
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import workload
+from mock_apns import MockAPNs, Record
+from nodes import NAMES, Nodes, wait_for
+from producer import Producer
+from report import phase
+
+GOALS = (1, 2, 3)
+
+
+@dataclass
+class Failover:
+    seconds: float | None
+    unknown: int
+    unaccounted: int
+
+
+class Match:
+    def __init__(
+        self, stack: contextlib.ExitStack, binary: Path, apns: MockAPNs, devices: int, overrides: dict[str, str]
+    ) -> None:
+        apns.reset()
+        self.nodes: Nodes = Nodes(stack, binary, apns, overrides)
+        self.producer: Producer = Producer(stack, self.nodes)
+        self._apns: MockAPNs = apns
+        self._record: Record = apns.record
+        self._devices: int = devices
+        self._on_tokens: range = workload.on_ios_17(devices)
+        print(f"\n{devices:,} devices, in {self.nodes.directory}", flush=True)
+
+    def register(self) -> float:
+        batches = workload.batches(workload.device, range(self._devices))
+        with self._phase(f"register (owner {self.nodes.registry_owner()})"):
+            began = time.monotonic()
+            self.producer.post_all("devices", batches)
+            return time.monotonic() - began
+
+    def start(self) -> float:
+        record = self._record
+        with self._phase(f"start (owner {self.nodes.owner('match-1')})"):
+            began = time.monotonic()
+            self.producer.publish("match-1", workload.start(), workload.AUDIENCE)
+            wait_for("all starts", lambda: min(record.started, record.starts_answered) >= self._devices)
+        accepted = self._final_funnel("match-1")["accepted"]
+        if (accepted, record.on_channel) != (self._devices, self._devices - len(self._on_tokens)):
+            raise RuntimeError(f"of {self._devices} starts, {accepted} accepted and {record.on_channel} on a channel")
+        return record.start_answered_at / 1e9 - began
+
+    def report_tokens(self) -> None:
+        batches = workload.batches(workload.update_token, self._on_tokens)
+        with self._phase("tokens"):
+            self.producer.post_all("activities/match-1/tokens", batches)
+            self.producer.publish("match-1", workload.update())
+            wait_for("the first update", lambda: self._has_everyone(0))
+
+    def goals(self) -> list[float]:
+        """Publishes an update every second, and a goal between two updates every five seconds."""
+        scored: list[float] = []
+        with self._phase("goals"):
+            began = time.monotonic()
+            for tick in itertools.takewhile(lambda _: not self._has_everyone(GOALS[-1]), range(240)):
+                due = began + tick / 2
+                time.sleep(max(0, due - time.monotonic()))
+                if tick % 2 == 0:
+                    self.producer.publish("match-1", workload.update(len(scored), tick + 1))
+                elif tick % 10 == 3 and len(scored) < len(GOALS):
+                    scored.append(due)
+                    self.producer.publish("match-1", workload.update(len(scored), tick + 1, alert="Goal"))
+            wait_for("the last goal", lambda: self._has_everyone(GOALS[-1]), seconds=1)
+        print(f"  {self._record.alerts:,} alerts for {len(self._on_tokens):,} tokens and the channel")
+        return [self._record.reached_at[goal] / 1e9 - at for goal, at in zip(GOALS, scored, strict=True)]
+
+    def kill_owner(self) -> Failover:
+        """Starts a second activity, and kills its owner when a third of the starts have arrived."""
+        self._heal()
+        self._apns.reset()
+        record, owner = self._record, self.nodes.owner("match-2")
+        with self._phase(f"kill-owner ({owner})"):
+            self.producer.publish("match-2", workload.start(), workload.AUDIENCE)
+            wait_for("a third of the starts", lambda: record.started >= self._devices // 3, pause=0.002)
+            record.longest_pause, killed_at = 0, time.monotonic()
+            self.nodes.stop(owner, signal.SIGKILL)
+            dead_at = time.monotonic()
+            unknown = self._final_funnel("match-2")["unknown"]
+        # A small audience may be in flight all at once, which leaves nothing to resume.
+        resumed_at = record.pause_ended_at / 1e9
+        seconds = resumed_at - killed_at if resumed_at > dead_at + 0.25 else None
+        return Failover(seconds, unknown, max(0, self._devices - record.started - unknown))
+
+    def kill_registry(self) -> float:
+        """Seconds from the kill until the first success among new registrations, sent every 100 ms."""
+        self._heal()
+        owner = self.nodes.registry_owner()
+
+        def register(number: int) -> float:
+            self.producer.request("devices", workload.device(self._devices + number).encode())
+            return time.monotonic()
+
+        with self._phase(f"kill-registry ({owner})"), ThreadPoolExecutor(32) as pool:
+            killed_at = time.monotonic()
+            self.nodes.stop(owner, signal.SIGKILL)
+            attempts = [pool.submit(register, 0)]
+            while not any(attempt.done() for attempt in attempts):
+                time.sleep(0.1)
+                attempts.append(pool.submit(register, len(attempts)))
+            return min(attempt.result() for attempt in attempts) - killed_at
+
+    def _heal(self) -> None:
+        for name in set(NAMES) - set(self.nodes.pids):
+            self.nodes.start(name)
+        self.nodes.wait_until_healthy()
+
+    def _has_everyone(self, goals: int) -> bool:
+        return self._record.reached[goals] == len(self._on_tokens) + 1
+
+    def _final_funnel(self, activity: str) -> dict[str, Any]:
+        wait_for("the start to finish", lambda: not self.producer.funnel(activity)["in_progress"], pause=0.25)
+        funnel = self.producer.funnel(activity)
+        print(f"  funnel: {funnel}")
+        return funnel
+
+    @contextlib.contextmanager
+    def _phase(self, name: str) -> Iterator[None]:
+        record = self._record
+        try:
+            with phase(name, self.nodes.pids | {"apns": self._apns.pid}):
+                yield
+            print(f"  largest node: {self.nodes.memory() / 1e6:.0f} MB")
+        finally:
+            print(f"  APNs: {record.started:,} started, {record.on_channel:,} on a channel, scores {record.reached[:]}")
+            for reason, count in self.producer.retries.most_common(5):
+                print(f"  retried {count} times: {reason}")
+            self.producer.retries.clear()

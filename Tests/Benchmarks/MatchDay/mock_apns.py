@@ -1,0 +1,96 @@
+"""Builds and runs mock_apns.c, reads its record, and measures h2load against it."""
+
+import contextlib
+import ctypes
+import mmap
+import os
+import re
+import secrets
+import subprocess
+import tempfile
+from pathlib import Path
+
+from workload import token
+
+HERE = Path(__file__).resolve().parent
+DELAY_MS = 50
+DEVICES_MAX = 1 << 24
+
+
+class Record(ctypes.Structure):
+    """The `record` of mock_apns.c. `reached[n]` counts the destinations that have been sent n goals or more."""
+
+    _fields_ = (
+        ("started", ctypes.c_int64),
+        ("started_twice", ctypes.c_int64),
+        ("on_channel", ctypes.c_int64),
+        ("starts_answered", ctypes.c_int64),
+        ("start_answered_at", ctypes.c_int64),
+        ("start_received_at", ctypes.c_int64),
+        ("longest_pause", ctypes.c_int64),
+        ("pause_ended_at", ctypes.c_int64),
+        ("reached", ctypes.c_int64 * 4),
+        ("reached_at", ctypes.c_int64 * 4),
+        ("alerts", ctypes.c_int64),
+        ("update_answered_at", ctypes.c_int64 * (1 << 20)),
+        ("starts", ctypes.c_uint8 * DEVICES_MAX),
+        ("next_score", ctypes.c_uint8 * DEVICES_MAX),
+    )
+
+
+class MockAPNs:
+    """Listens on loopback until `stack` closes."""
+
+    def __init__(self, stack: contextlib.ExitStack) -> None:
+        self.directory: Path = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="carillon-apns-")))
+        self._prepare()
+        memory = os.memfd_create("record")
+        stack.callback(os.close, memory)
+        os.ftruncate(memory, ctypes.sizeof(Record))
+        self.record: Record = Record.from_buffer(mmap.mmap(memory, 0))
+        server = stack.enter_context(subprocess.Popen(
+            ["./mock_apns", "server.pem", "server.key", str(DELAY_MS), f"/dev/fd/{memory}"],
+            cwd=self.directory, stdin=subprocess.PIPE, stdout=subprocess.PIPE, pass_fds=[memory],
+        ))
+        assert server.stdout
+        self.pid: int = server.pid
+        self.port: int = int(server.stdout.readline())
+
+    def reset(self) -> None:
+        """Call it only while nothing is being sent."""
+        ctypes.memset(ctypes.addressof(self.record), 0, ctypes.sizeof(Record))
+
+    def h2load(self, requests: int, kind: str, body: bytes, connections: int) -> float:
+        """Seconds that h2load needs for these pushes, with 1,000 streams per connection."""
+        addresses = (f"https://127.0.0.1:{self.port}/3/device/{token(kind, number)}\n" for number in range(1000))
+        (self.directory / "addresses").write_text("".join(addresses))
+        (self.directory / "body").write_bytes(body)
+        headers = [
+            f"authorization: bearer {secrets.token_urlsafe(138)}", "apns-push-type: liveactivity", "apns-priority: 10",
+            "apns-topic: com.example.football.push-type.liveactivity", "apns-expiration: 1767225600",
+        ]
+        output = self._run(
+            f"h2load -n {requests} -c {connections} -m 1000 -i addresses -d body",
+            *(f"--header={header}" for header in headers),
+        )
+        self.reset()
+        rate = re.search(r"finished in \S+, ([\d.]+) req/s", output)
+        if not rate or f" {requests} succeeded" not in output:
+            raise RuntimeError(f"h2load failed:\n{output}")
+        return requests / float(rate[1])
+
+    def _prepare(self) -> None:
+        server = HERE.parent / "CBaseline"
+        self._run(
+            "cc -O2 -o mock_apns -I", server / "include", HERE / "mock_apns.c", server / "neutral_server.c",
+            "-lnghttp2", "-lssl", "-lcrypto",
+        )
+        for key in ("server.key", "provider.p8"):
+            self._run(f"openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out {key}")
+        self._run(
+            "openssl req -x509 -key server.key -out server.pem -days 365 -subj /CN=localhost"
+            " -addext subjectAltName=DNS:localhost"
+        )
+
+    def _run(self, command: str, *more: str | Path) -> str:
+        return subprocess.check_output([*command.split(), *more], cwd=self.directory, text=True)

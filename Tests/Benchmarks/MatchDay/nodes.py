@@ -1,0 +1,127 @@
+"""Three nodes on loopback with default settings, which send to the mock APNs."""
+
+import contextlib
+import json
+import os
+import random
+import re
+import socket
+import subprocess
+import tempfile
+import time
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+from mock_apns import MockAPNs
+
+NAMES = ("n1", "n2", "n3")
+CONFIGURATION = """config_version = 1
+[app.football]
+bundle_id = "com.example.football"
+environment = "simulator"
+team_id = "SIMTEAM001"
+key_id = "SIMKEY0001"
+key_file = "{directory}/provider.p8"
+[environment.simulator]
+send_host = "127.0.0.1"
+send_port = {port}
+manage_host = "127.0.0.1"
+manage_port = {port}
+ca_file = "{directory}/server.pem"
+[producer.scores]
+apps = ["football"]
+prefixes = [""]
+devices = [""]
+starts = [""]
+[admin.ops]
+"""
+
+
+def wait_for(what: str, condition: Callable[[], object], pause: float = 0.02, seconds: float = 120) -> None:
+    deadline = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > deadline:
+            raise TimeoutError(f"waited {seconds} s for {what}")
+        time.sleep(pause)
+
+
+def _free_ports() -> Iterator[int]:
+    for port in random.sample(range(10_000, 32_768), 1000):
+        with contextlib.suppress(OSError):
+            socket.create_server(("127.0.0.1", port)).close()
+            yield port
+
+
+class Nodes:
+    """Runs until `stack` closes. `overrides` are environment variables for the nodes."""
+
+    def __init__(self, stack: contextlib.ExitStack, binary: Path, apns: MockAPNs, overrides: dict[str, str]) -> None:
+        self.directory: Path = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="carillon-match-")))
+        self.binary: Path = binary.resolve()
+        self.http_ports: dict[str, int] = {}
+        self._stack: contextlib.ExitStack = stack
+        self._variables: dict[str, str] = {"PATH": os.defpath} | overrides
+        self._processes: dict[str, subprocess.Popen[bytes]] = {}
+        self._configure(apns)
+        for owner in ["admin ops", *(f"node {name}" for name in NAMES)]:
+            self.run(f"keys new --role {owner}")
+        self.token: str = re.findall(r"crl_\w+", self.run("keys new --role producer --http scores"))[0]
+        stack.push(self._print_logs_after_error)
+        for name in NAMES:
+            self.start(name)
+        self.wait_until_healthy()
+
+    @property
+    def pids(self) -> dict[str, int]:
+        return {name: process.pid for name, process in self._processes.items() if process.poll() is None}
+
+    def start(self, name: str) -> None:
+        with (self.directory / f"{name}.log").open("a") as log:
+            command = [str(self.binary), "node", "--name", name, "--end-with-parent"]
+            process = subprocess.Popen(command, cwd=self.directory, env=self._variables, stdout=log, stderr=log)
+        self._processes[name] = self._stack.enter_context(process)
+        self._stack.callback(process.kill)
+
+    def stop(self, name: str, signal: int) -> None:
+        self._processes[name].send_signal(signal)
+        self._processes[name].wait()
+
+    def wait_until_healthy(self) -> None:
+        self.run("status --exit-when-healthy --within 180s")
+
+    def owner(self, activity: str) -> str:
+        return json.loads(self.run(f"shards --key football/activity/{activity} -o json"))["owner"]
+
+    def registry_owner(self) -> str:
+        """The registry is the last shard."""
+        return json.loads(self.run("shards --all -o json"))[-1]["owner"]
+
+    def memory(self, field: str = "VmRSS") -> int:
+        """Bytes on the node that has the most."""
+        pages = (Path(f"/proc/{pid}/status").read_text() for pid in self.pids.values())
+        return max(int(re.findall(rf"{field}:\s+(\d+)", page)[0]) for page in pages) * 1024
+
+    def log(self, name: str) -> str:
+        return (self.directory / f"{name}.log").read_text()
+
+    def run(self, command: str) -> str:
+        result = subprocess.run(
+            [self.binary, *command.split()], cwd=self.directory, env=self._variables, capture_output=True, text=True,
+            check=False,
+        )
+        if result.returncode:
+            raise RuntimeError(f"carillon {command}: status {result.returncode}\n{result.stdout}{result.stderr}")
+        return result.stdout
+
+    def _configure(self, apns: MockAPNs) -> None:
+        text, ports = CONFIGURATION.format(directory=apns.directory, port=apns.port), _free_ports()
+        for name in NAMES:
+            listeners = dict(zip(("producers", "control", "data", "http", "probes"), ports, strict=False))
+            self.http_ports[name] = listeners["http"]
+            text += f'[node.{name}]\ndata_dir = "data/{name}"\n'
+            text += "".join(f'{key} = "tcp://127.0.0.1:{port}"\n' for key, port in listeners.items())
+        (self.directory / "cluster.toml").write_text(text)
+
+    def _print_logs_after_error(self, error: object, *_: object) -> None:
+        for name in self._processes if error else ():
+            print(f"--- end of {name}.log", *self.log(name).splitlines()[-15:], sep="\n")

@@ -1,0 +1,73 @@
+"""Activities with one token each, whose latency shows what a large audience costs everyone else."""
+
+import contextlib
+import math
+import threading
+import time
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+
+from mock_apns import Record
+from nodes import wait_for
+from producer import Producer
+from workload import SINGLE_TOKEN, encode, token, update
+
+ACTIVITIES = 1000
+BATCH = 10
+BATCH_SECONDS = 0.05
+
+
+class Singles:
+    """The load is open-loop: latency counts from when an update was due, however late it was published."""
+
+    def __init__(self, producer: Producer, record: Record) -> None:
+        self._producer: Producer = producer
+        self._record: Record = record
+        self._due: list[float] = []
+        with ThreadPoolExecutor(16) as pool:
+            list(pool.map(self._register, range(ACTIVITIES)))
+
+    @contextlib.contextmanager
+    def running(self) -> Iterator[list[float]]:
+        """Publishes during the block. Afterwards, the list holds every update's latency in seconds."""
+        first, stop = len(self._due), threading.Event()
+        latencies: list[float] = []
+        with ThreadPoolExecutor(1) as thread:
+            load = thread.submit(self._publish_until, stop)
+            try:
+                yield latencies
+            finally:
+                stop.set()
+            load.result()
+        serials = range(first, len(self._due))
+        wait_for("the single-token updates", lambda: all(map(self._answered_at, serials)), pause=0.1)
+        latencies += (self._answered_at(serial) - self._due[serial] for serial in serials)
+
+    def _register(self, number: int) -> None:
+        self._producer.request(f"activities/order-{number}/tokens", encode({"token": token(SINGLE_TOKEN, number)}))
+
+    def _publish_until(self, stop: threading.Event) -> None:
+        due, requests = time.monotonic(), []
+        with ThreadPoolExecutor(64) as pool:
+            while not stop.wait(due - time.monotonic()):
+                requests.append(pool.submit(self._publish, len(self._due)))
+                self._due += [due] * BATCH
+                due += BATCH_SECONDS
+        for request in requests:
+            request.result()
+
+    def _publish(self, first: int) -> None:
+        events = (
+            {"activity": f"order-{n % ACTIVITIES}", "id": str(n), "revision": n + 1, "payload": update(serial=n)}
+            for n in range(first, first + BATCH)
+        )
+        self._producer.request("events", b"".join(encode(event) + b"\n" for event in events))
+
+    def _answered_at(self, serial: int) -> float:
+        """A conflated update counts as delivered with the one that replaced it. 0 until then."""
+        times = self._record.update_answered_at[serial : len(self._due) : ACTIVITIES]
+        return next(filter(None, times), 0) / 1e9
+
+
+def p99(latencies: list[float]) -> float:
+    return sorted(latencies)[math.ceil(len(latencies) * 0.99) - 1]

@@ -1,0 +1,57 @@
+"""The devices and payloads of a match."""
+
+import hashlib
+import json
+from collections.abc import Callable
+from typing import Any
+
+START_TOKEN, MATCH_TOKEN, SINGLE_TOKEN = "abc"
+AUDIENCE = "topic=team.red&topic=team.blue"
+BATCH_LINES = 1000
+_TOPICS = ('["team.red"]', '["team.blue"]', '["team.red","team.blue"]')
+
+
+def token(kind: str, number: int) -> str:
+    """160 digits, of which the last nine identify it to the mock APNs."""
+    tail = f"{kind}{number:08x}"
+    return hashlib.shake_128(tail.encode()).hexdigest(76)[1:] + tail
+
+
+def on_ios_17(devices: int) -> range:
+    return range(0, devices, 5)
+
+
+def device(number: int) -> str:
+    version = "17.6" if number % 5 == 0 else "18.2"
+    return (
+        f'{{"user":"user-{number}","device":"phone-{number}","os_version":"{version}","language":"en",'
+        f'"topics":{_TOPICS[number % 3]},"start_token":"{token(START_TOKEN, number)}","attributes_type":"Match"}}'
+    )
+
+
+def update_token(number: int) -> str:
+    return f'{{"user":"user-{number}","device":"phone-{number}","token":"{token(MATCH_TOKEN, number)}"}}'
+
+
+def batches(line: Callable[[int], str], numbers: range) -> list[bytes]:
+    return [
+        "".join(line(number) + "\n" for number in numbers[first : first + BATCH_LINES]).encode()
+        for first in range(0, len(numbers), BATCH_LINES)
+    ]
+
+
+def encode(value: Any) -> bytes:
+    return json.dumps(value, separators=(",", ":")).encode()
+
+
+def update(goals: int = 0, serial: int = 0, alert: str = "") -> dict[str, Any]:
+    state = {"goals": goals, "serial": serial, "period": "first half", "note": "Corner for the Reds, from the left"}
+    aps: dict[str, Any] = {"timestamp": 1767225600, "event": "update", "content-state": state}
+    if alert:
+        aps["alert"] = {"title": alert, "body": "Reds against Blues", "sound": "default"}
+    return {"aps": aps}
+
+
+def start() -> dict[str, Any]:
+    fields = {"event": "start", "attributes-type": "Match", "attributes": {"home": "Reds", "away": "Blues"}}
+    return {"aps": update(alert="Kick-off")["aps"] | fields}

@@ -1,0 +1,12 @@
+#!/usr/bin/env bash
+# Upgrades three nodes from a 0.2 binary under load, rolls one back on the way, and then starts an activity by topic.
+# CARILLON_BINARY names the new program, otherwise a release build is made.
+old="$(realpath -e "${1:?usage: upgrade.sh BINARY_OF_0.2}")" || exit 2
+source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
+
+need_packages "${build_packages[@]}" gcc openssl python3
+if [ -z "${CARILLON_BINARY:-}" ]; then
+    need_swift
+    build_release
+fi
+exec python3 -B Tests/Benchmarks/MatchDay/rolling_upgrade.py "$old" "${CARILLON_BINARY:-$carillon}"
