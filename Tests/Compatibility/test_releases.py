@@ -5,6 +5,7 @@ CARILLON_BINARY and CARILLON_MODULES select the build to test; the default is th
 
 import json
 import os
+import re
 import unittest
 from collections.abc import Iterable
 from pathlib import Path
@@ -16,6 +17,16 @@ from cluster import APP, RELEASES, ROOT, Cluster, wait_for
 
 BINARY = Path(os.environ.get("CARILLON_BINARY", ROOT / ".build/debug/carillon"))
 MODULES = Path(os.environ.get("CARILLON_MODULES", ROOT / ".build/debug/Modules"))
+# Ceilings whose defaults have grown since 0.2. They may not be lower than the recorded ones.
+RAISED_DEFAULTS = (
+    "budget.app.burst", "budget.app.per_second", "delivery.connections", "limits.device_tokens",
+    "limits.tokens_per_activity", "limits.update_tokens", "producer.scores.device_tokens",
+    "producer.scores.requests_per_second", "producer.scores.update_tokens",
+)
+
+
+def default(setting: str, lines: set[str]) -> str:
+    return next(line.split()[2] for line in lines if re.match(rf"setting {re.escape(setting)} \d", line))
 
 
 class Release02(unittest.TestCase):
@@ -45,7 +56,12 @@ class Release02(unittest.TestCase):
     def test_surface_of_one_node(self) -> None:
         cluster = self.enterContext(Cluster(BINARY, self.release, 1))
         cluster.start()
-        self.assert_no_breaks(self.recorded("surface-1.txt") - set(surface.one_node(cluster)))
+        recorded, found = self.recorded("surface-1.txt"), set(surface.one_node(cluster))
+        for setting in RAISED_DEFAULTS:
+            old = default(setting, recorded)
+            self.assertGreaterEqual(float(default(setting, found)), float(old), setting)
+            recorded.remove(f"setting {setting} {old}")
+        self.assert_no_breaks(recorded - found)
 
     def test_data_of_one_node(self) -> None:
         self.resume(1)

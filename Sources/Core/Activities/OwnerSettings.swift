@@ -23,9 +23,9 @@ package struct OwnerSettings: Hashable, Sendable {
     /// Most start records of topic audiences on this node; a further topic start is refused.
     package var topicStartsMax: Int = 20_000_000
     /// Most starts remembered for one activity; a further device is not started, and a further dismissal not noted.
-    package var startsPerActivityMax = 10_000
+    package var startsPerActivityMax = 2_000_000
     /// Most starts remembered for one producer's names when a start is released whose own limit a take-over has lost.
-    package var startsPerProducerMax = 400_000
+    package var startsPerProducerMax = 2_000_000
     /// Most dismissals recorded on one producer's names for devices with neither a token nor a start; further ones are
     /// dropped.
     package var unknownDeviceDismissalsMax = 1_000

@@ -21,10 +21,11 @@ import Testing
             "CARILLON_LIMITS_DISPATCH_QUEUE": "18", "CARILLON_DELIVERY_STREAM_TIMEOUT_MS": "1234",
             "CARILLON_DELIVERY_CONNECT_TIMEOUT_MS": "4321", "CARILLON_DELIVERY_TOKEN_RENEW_MS": "1300000",
             "CARILLON_DELIVERY_KEY_INTERVAL_MS": "1500", "CARILLON_DELIVERY_STREAMS_MAX": "99",
+            "CARILLON_LIMITS_TOPIC_STARTS": "8",
         ])
         let core = OwnerSettings(settings)
         #expect(core.apps == ["cricket"] && core.keysMax == 77 && core.tokensPerActivityMax == 5)
-        #expect(core.tokensMax == 6 && core.deviceTokensMax == 7)
+        #expect(core.tokensMax == 6 && core.deviceTokensMax == 7 && core.topicStartsMax == 8)
         #expect(core.activityKeepMilliseconds == 61_000 && core.endedChannelMilliseconds.isEmpty)
         let apns = APNsSettings(settings)
         #expect(apns.requestTimeoutMilliseconds == 1234 && apns.connectTimeoutMilliseconds == 4321)

@@ -130,7 +130,7 @@ public struct APNsSettings: Sendable, Hashable {
     /// Most offers that may wait in front of each loop. 1 to 10,000,000.
     public var offersMax: Int = 100_000
     /// Most destinations that each loop keeps lanes for. 1 to 10,000,000.
-    public var lanesMax: Int = 1_000_000
+    public var lanesMax: Int = 4_000_000
     /// Whether tokens use separate connections until APNs has accepted them, because APNs closes connections that carry
     /// many bad tokens.
     public var provesTokens = true

@@ -2,8 +2,8 @@
 public struct DeliverySettings: Sendable, Hashable {
     /// Threads that talk to APNs.
     public var loops = 1
-    /// Connections per app and loop for sending.
-    public var connections = 2
+    /// Most connections of one pool.
+    public var connections = 10
     /// Most requests in flight on one connection, below APNs' own limit.
     public var streamsMax = 1000
     /// Milliseconds after which a request without an answer is given up.
@@ -29,8 +29,9 @@ extension DeliverySettings: SettingsSection {
         .integer(
             "connections", \.connections, 1...64,
             """
-            HTTP/2 connections to APNs per app and thread. Apple publishes no limit, but treats frequent reconnects as \
-            an attack.
+            Maximum HTTP/2 connections to APNs per app and thread. The pool grows and shrinks with the backlog. Tokens \
+            that APNs has not accepted yet have a second pool of this size. Apple publishes no limit, but treats \
+            frequent reconnects as an attack.
             """),
         .integer(
             "streams_max", \.streamsMax, 1...10_000,

@@ -3,11 +3,13 @@ public struct LimitSettings: Sendable, Hashable {
     /// Most live keys of a node.
     public var keys = 100_000
     /// Most tokens of one activity.
-    public var tokensPerActivity = 1_000
+    public var tokensPerActivity = 2_000_000
     /// Most update tokens of a node.
-    public var updateTokens = 1_000_000
+    public var updateTokens = 3_000_000
     /// Most tokens that belong to devices.
-    public var deviceTokens = 1_000_000
+    public var deviceTokens = 5_000_000
+    /// Most start records of topic audiences on a node.
+    public var topicStarts: Int = 20_000_000
     /// Most starts that one device is sent within an hour.
     public var startsPerDeviceHour = 10
     /// Most producer sessions.
@@ -37,7 +39,7 @@ extension LimitSettings: SettingsSection {
             "keys", \.keys, 1...10_000_000,
             "Maximum live channels and activities per node. Each keeps its latest payload in memory."),
         .integer(
-            "tokens_per_activity", \.tokensPerActivity, 1...1_000_000,
+            "tokens_per_activity", \.tokensPerActivity, 1...10_000_000,
             "Maximum update tokens registered for one activity."),
         .integer(
             "update_tokens", \.updateTokens, 1...100_000_000,
@@ -47,6 +49,12 @@ extension LimitSettings: SettingsSection {
             """
             Maximum push-to-start and notification tokens, across all producers. Every node keeps all of them in \
             memory.
+            """),
+        .integer(
+            "topic_starts", \.topicStarts, 1...1_000_000_000,
+            """
+            Maximum start records of topic audiences per node: one for each device and activity. At the limit, new \
+            topic starts are refused.
             """),
         .integer(
             "starts_per_device_hour", \.startsPerDeviceHour, 1...255,

@@ -77,13 +77,13 @@ extension ProducerSettings: NamedSection {
             proportion while the node covers for failed nodes.
             """),
         .integer(
-            "device_tokens", \.limits.deviceTokens, 1...10_000_000,
+            "device_tokens", \.limits.deviceTokens, 1...100_000_000,
             """
             Maximum push-to-start and notification tokens registered by this producer. The count restarts after a \
             failover.
             """),
         .integer(
-            "update_tokens", \.limits.updateTokens, 1...10_000_000,
+            "update_tokens", \.limits.updateTokens, 1...100_000_000,
             """
             Maximum update tokens of this producer per node, including those that APNs rejected. It grows like \
             `names`, and the count restarts after a restart or failover. Also limits the device starts that a node \
@@ -108,15 +108,15 @@ public struct ProducerLimits: Sendable, Hashable {
     /// Connections made in a minute over a long time.
     public var connectionsPerMinute = 60
     /// Requests in a second.
-    public var requestsPerSecond = 50_000
+    public var requestsPerSecond = 500_000
     /// Most bytes received but not yet read.
     public var waitingBytes = 67_108_864
     /// Most names that the producer may create.
     public var names = 50_000
     /// Most tokens that belong to devices.
-    public var deviceTokens = 500_000
+    public var deviceTokens = 4_000_000
     /// Most update tokens.
-    public var updateTokens = 400_000
+    public var updateTokens = 2_000_000
     /// Most channels made.
     public var channels = 5_000
 
@@ -127,6 +127,8 @@ public struct ProducerLimits: Sendable, Hashable {
     public static let operators: ProducerLimits = {
         var limits = ProducerLimits()
         limits.connectionsPerMinute = 120
+        // This rate also bounds their status queries, which cost far more than a line of a batch.
+        limits.requestsPerSecond = 50_000
         return limits
     }()
 

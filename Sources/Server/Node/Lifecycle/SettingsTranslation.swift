@@ -25,6 +25,7 @@ extension OwnerSettings {
         tokensMax = settings.limits.updateTokens
         startsPerProducerMax = settings.producers.map(\.limits.updateTokens).max() ?? startsPerProducerMax
         deviceTokensMax = settings.limits.deviceTokens
+        topicStartsMax = settings.limits.topicStarts
         startsPerDeviceHourMax = settings.limits.startsPerDeviceHour
         startTokenWaitMilliseconds = Int64(settings.delivery.startTokenWaitMilliseconds)
         exclusiveApps = Set(settings.apps.indices.filter { settings.apps[$0].exclusiveChannels }.map { UInt16($0) })
@@ -133,7 +134,7 @@ extension GatewaySettings {
                 insecure: settings.cluster.insecure),
             linters: schemas.linters)
         limits = Dictionary(uniqueKeysWithValues: settings.producers.map { ($0.name, CallerLimits($0.limits)) })
-        otherLimits = CallerLimits(ProducerLimits())
+        otherLimits = CallerLimits(ProducerLimits.operators)
         credit = settings.limits.credit
         gatherMilliseconds = Int64(settings.delivery.gatherMilliseconds)
         sessionsMax = settings.limits.producers
