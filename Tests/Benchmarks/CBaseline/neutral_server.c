@@ -198,6 +198,8 @@ static int start_session(connection *c) {
     nghttp2_option_new(&option);
     nghttp2_session_callbacks_set_on_frame_recv_callback(callbacks, on_frame);
     if (observer.received) {
+        // Validating headers would take CPU time from the nodes.
+        nghttp2_option_set_no_http_messaging(option, 1);
         nghttp2_session_callbacks_set_on_header_callback(callbacks, on_header);
         nghttp2_session_callbacks_set_on_data_chunk_recv_callback(callbacks, on_data);
     }

@@ -6,20 +6,19 @@ CARILLON_BINARY names the build to measure. Exits with status 1 if a target is m
 import argparse
 import contextlib
 import os
-import statistics
 import sys
 import time
 from pathlib import Path
 
 import workload
 from match import GOALS, Match
-from mock_apns import DELAY_MS, MockAPNs
+from mock_apns import MockAPNs
 from report import Report, phase
 from singles import Singles, p99
 
 PHASES = ("register", "start", "goals", "kill-owner", "kill-registry", "scale")
 KEY_INTERVAL_SECONDS = 1
-H2LOAD_CONNECTIONS = 32
+H2LOAD_CONNECTIONS = (8, 16, 32)
 
 
 class MatchDay:
@@ -90,10 +89,10 @@ class MatchDay:
     def _baseline(self, requests: int, kind: str, payload: object) -> float:
         with phase(f"h2load, 3 x {requests:,} requests", {"apns": self._apns.pid}):
             body, before = workload.encode(payload), sum(os.times()[2:4])
-            rounds = [self._apns.h2load(requests, kind, body, H2LOAD_CONNECTIONS) for _ in range(3)]
-        cpu, floor = sum(os.times()[2:4]) - before, requests / H2LOAD_CONNECTIONS * DELAY_MS / 1e6
-        print("  rounds:", *(f"{s:.2f}" for s in rounds), f"s; its streams allow {floor:.2f} s; h2load CPU {cpu:.2f} s")
-        return statistics.median(rounds)
+            rounds = [self._apns.h2load(requests, kind, body, connections) for connections in H2LOAD_CONNECTIONS]
+        times, cpu = ", ".join(f"{seconds:.2f}" for seconds in rounds), sum(os.times()[2:4]) - before
+        print(f"  {times} s on {H2LOAD_CONNECTIONS} connections; CPU seconds: h2load={cpu:.2f}")
+        return min(rounds)
 
     def _compare(self, name: str, seconds: float, baseline: float, factor: float, extra: float = 0) -> None:
         note = f"{seconds / baseline:.2f} x h2load ({baseline:.2f} s)"

@@ -83,7 +83,7 @@ class MockAPNs:
         server = HERE.parent / "CBaseline"
         self._run(
             "cc -O2 -o mock_apns -I", server / "include", HERE / "mock_apns.c", server / "neutral_server.c",
-            "-lnghttp2", "-lssl", "-lcrypto",
+            "-lnghttp2", "-lssl", "-lcrypto", "-ljemalloc",
         )
         for key in ("server.key", "provider.p8"):
             self._run(f"openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out {key}")

@@ -86,4 +86,4 @@ def _problems(status: int, response: bytes) -> list[dict[str, Any]]:
     if status >= 300:
         return [json.loads(response)]
     lines = [json.loads(line) for line in response.splitlines()]
-    return [line["answer"] for line in lines if line.get("status", 200) >= 300]
+    return lines[0].get("errors") or [line["answer"] for line in lines if line.get("status", 200) >= 300]
