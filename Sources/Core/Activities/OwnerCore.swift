@@ -46,7 +46,7 @@ package final class OwnerCore {
         let access = RightsCheck(context: context)
         let unread = UnreadRows()
         registry = DeviceRegistry(context: context, outbox: outbox, shards: shards, buffer: buffer, unread: unread)
-        tokens = UpdateTokens(context: context, buffer: buffer)
+        tokens = UpdateTokens(context: context, buffer: buffer, registry: registry)
         let monitor = DeliveryMonitor(context: context, shards: shards, keys: keys, tokens: tokens)
         starts = PushToStart(
             context: context, outbox: outbox, shards: shards, buffer: buffer, keys: keys, registry: registry,
@@ -108,6 +108,7 @@ package final class OwnerCore {
         case .get(let origin, let key, let instance): inspector.get(origin, key, instance)
         case .status(let origin, let eventID, let key, let instance): inspector.status(origin, eventID, key, instance)
         case .register(let registration): registrar.register(registration)
+        case .registerAll(let origin, let key, let batch): registrar.register(batch, for: key, origin: origin)
         case .unregister(let registration, let end): registrar.unregister(registration, end)
         case .registerDevice(let registration): registrar.devices.submit(.register(registration))
         case .unregisterDevice(let registration): registrar.devices.submit(.unregister(registration))
@@ -120,7 +121,8 @@ package final class OwnerCore {
         case .committed(let shard, let batch): buffer.committed(shard, upTo: batch)
         case .storeFailed(let batch): buffer.storeFailed(batch)
         case .storeRecovered: buffer.storeRecovered()
-        case .report(let batch): for report in batch { reports.settle(report) }
+        case .report(let batch):
+            for report in batch where !registrar.signOuts.ends.settle(report) { reports.settle(report) }
         case .tick: break
         }
     }
@@ -133,6 +135,7 @@ package final class OwnerCore {
         registrar.devices.endTurn()
         handoff.endTurn()
         rejections.tryTokens()
+        registrar.signOuts.endTurn()
         scheduler.resumeStartsAwaitingDevices { settler.review($0) }
         dispatcher.releaseDue()
         if dispatcher.mayRelease { settler.settleExpired() }
@@ -149,13 +152,13 @@ package final class OwnerCore {
 
     /// When a turn is due even if nothing happens, in milliseconds since boot.
     package var nextDeadline: Int64? {
-        if registrar.devices.hasWork { return now.bootMilliseconds }
+        if registrar.devices.hasWork || registrar.signOuts.hasWork { return now.bootMilliseconds }
         guard !registry.hasMoreToFree, !tokens.active.hasMoreToFree, !handoff.hasRecalled else {
             return now.bootMilliseconds + 1
         }
         let next = min(
             dispatcher.mayRelease ? scheduler.admission.nextDeadline ?? .max : .max, retention.remainsDeadline ?? .max,
-            buffer.settlementDeadline,
+            buffer.settlementDeadline, registrar.signOuts.ends.deadline,
             scheduler.devicesDeadline)
         return next == .max ? nil : next
     }
@@ -193,6 +196,7 @@ package final class OwnerCore {
             (channel.origin, shards.shard(of: channel.key), shards.shard(of: activity.key))
         case .register(let input), .unregister(let input, _): (input.origin, shards.shard(of: input.key), nil)
         case .registerDevice(let input), .unregisterDevice(let input): (input.origin, Shard.registry, nil)
+        case .registerAll(let origin, let key, _): (origin, shards.shard(of: key), nil)
         case .devices(let input): (input.origin, Shard.registry, nil)
         case .get(let origin, let key, _), .showActivity(let origin, let key), .forget(let origin, let key):
             (origin, shards.shard(of: key), nil)

@@ -108,6 +108,9 @@ enum StoredRows {
         let doubt = TokenDoubt(fault: .wrongTopic, appChecksum: 7, sinceMilliseconds: 8)
         let alert = RowContent(kind: StoredKind.record.rawValue, key: [1], value: record(.update))
         let unrung = UnrungRow(Record.decode(alert)!.record, wasServed: true, besideIn: 3)
+        let profile = DeviceProfile(osVersion: [49], language: [100], topics: [[1], [2, 3]], updatedAtMilliseconds: 4)
+            .row(of: device, app: "cricket")
+        let signOut = SignOut(stopsUpTo: 6, endsUpTo: 5).row(of: device, app: "cricket")
         let rows: [(String, StoredKind, [UInt8], [UInt8]?)] = [
             ("record", .record, name, record(.update)), ("record-start", .record, name, record(.start)),
             ("beside", .beside, name, record(.end)), ("intent", .intent, name, SmallRows.encodeIntent(born: 4)),
@@ -134,6 +137,8 @@ enum StoredRows {
                 "unrung", .behind, TokenRow.key(Destination(kind: .token, app: 0, address: [100]), app: "cricket"),
                 unrung.bytes
             ),
+            ("device-profile", .deviceProfile, profile.key, profile.value),
+            ("sign-out", .signOut, signOut.key, signOut.value),
             ("tombstone", .record, name + [0], nil),
         ]
         var table = ShardTable()

@@ -175,7 +175,6 @@ final class DeviceEditor {
     }
 
     private func limitFault(_ things: String) -> Fault {
-        let limit = "\(context.settings.deviceTokensMax) \(things)"
-        return Fault(.overloaded, "the cluster has reached its limit of \(limit); raise limits.device_tokens")
+        .limit(of: "the cluster", "\(context.settings.deviceTokensMax) \(things)", setting: "device_tokens")
     }
 }

@@ -34,9 +34,3 @@ package struct DeviceName: Hashable, Sendable {
     /// Whether this name, as it came with an update token, fits a device. An app may leave out the user there.
     func mayMean(_ other: DeviceName) -> Bool { device == other.device && (user.isEmpty || user == other.user) }
 }
-
-/// A user of an app, by which a start finds its devices.
-struct UserName: Hashable, Sendable {
-    var app: UInt16
-    var user: [UInt8]
-}

@@ -87,9 +87,7 @@ final class DeviceRequests {
                     guard let reply = try serve(request) else { return }
                     buffer.answerAfterWrites(Shard.registry, request.origin, reply)
                 } catch {
-                    outbox.counters.refused += 1
-                    if error.code == .overloaded { outbox.counters.overloaded += 1 }
-                    outbox.emit(.reply(origin: request.origin, .refused(error, retryMilliseconds: nil)))
+                    outbox.refuseWithoutRetry(request.origin, error)
                 }
             }
             waiting.removeFirst()

@@ -30,17 +30,18 @@ final class OwnerOutbox {
         emit(.reply(origin: origin, .refused(Fault(code, detail, at: place), retryMilliseconds: retry)))
     }
 
-    /// Refuses without a retry time, because only a higher limit or a deletion makes room.
-    func refuseAtLimit(_ origin: UInt64, _ subject: String, _ limit: String, setting: String) {
+    /// For faults that waiting does not cure, such as a limit where only a deletion makes room.
+    func refuseWithoutRetry(_ origin: UInt64, _ fault: Fault) {
         counters.refused += 1
-        counters.overloaded += 1
-        let fault = Fault(.overloaded, "\(subject) has reached its limit of \(limit); raise limits.\(setting)")
+        if fault.code == .overloaded { counters.overloaded += 1 }
         emit(.reply(origin: origin, .refused(fault, retryMilliseconds: nil)))
     }
 
-    func refuseAtKeyLimit(_ origin: UInt64) {
-        refuseAtLimit(origin, "this node", "\(context.settings.keysMax) channels and activities", setting: "keys")
+    var keyLimit: Fault {
+        .limit(of: "this node", "\(context.settings.keysMax) channels and activities", setting: "keys")
     }
+
+    func refuseAtKeyLimit(_ origin: UInt64) { refuseWithoutRetry(origin, keyLimit) }
 
     func refuseNotStored(_ origin: UInt64) {
         refuse(origin, .notStored, "disk writes are failing")
@@ -54,4 +55,10 @@ final class OwnerOutbox {
 
     /// Lets `fill` append effects without an array in between.
     func emitAll(_ fill: (inout [OwnerEffect]) -> Void) { fill(&effects) }
+}
+
+extension Fault {
+    static func limit(of subject: String, _ limit: String, setting: String) -> Fault {
+        Fault(.overloaded, "\(subject) has reached its limit of \(limit); raise limits.\(setting)")
+    }
 }

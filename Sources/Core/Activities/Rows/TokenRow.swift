@@ -48,6 +48,8 @@ struct TokenRow: Hashable {
         coder.bytes(&address, limit: addressBytesMax)
     }
 
+    func deviceName(app: UInt16) -> DeviceName { DeviceName(app: app, user: user, device: device) }
+
     /// The row's value.
     var bytes: [UInt8] {
         var copy = self

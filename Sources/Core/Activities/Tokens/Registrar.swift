@@ -5,7 +5,20 @@ import Wire
 
 /// Checks and answers requests to register and unregister update tokens and device tokens.
 final class Registrar {
+    private struct Refusal: Error {
+        let fault: Fault
+        /// Whether waiting does not help.
+        let isLimit: Bool
+
+        init(_ code: Code, _ detail: String, at place: String = "") {
+            (fault, isLimit) = (Fault(code, detail, at: place), false)
+        }
+
+        init(limit: Fault) { (fault, isLimit) = (limit, true) }
+    }
+
     let devices: DeviceRequests
+    let signOuts: SignOutEnforcer
 
     private let context: OwnerContext
     private let outbox: OwnerOutbox
@@ -35,6 +48,8 @@ final class Registrar {
         self.starts = starts
         self.settler = settler
         self.retention = retention
+        signOuts = SignOutEnforcer(
+            context: context, shards: shards, buffer: buffer, registry: registry, tokens: tokens, settler: settler)
         devices = DeviceRequests(
             context: context, outbox: outbox, shards: shards, buffer: buffer, access: access, registry: registry
         ) { starts.recallStarts(from: $0, changed: settler.review) }
@@ -75,52 +90,83 @@ final class Registrar {
     // MARK: Update tokens
 
     func register(_ input: RegisterInput) {
+        guard let shard = writableShard(of: input.key, input.origin) else { return }
+        do throws(Refusal) {
+            buffer.answerAfterWrites(shard, input.origin, try admit(input))
+        } catch {
+            guard !error.isLimit else { return outbox.refuseWithoutRetry(input.origin, error.fault) }
+            outbox.refuse(input.origin, error.fault.code, error.fault.detail, at: error.fault.place)
+        }
+    }
+
+    func register(_ batch: [RegisterInput], for key: Key, origin: UInt64) {
+        guard batch.count <= DeviceInput.updatesMax, batch.allSatisfy({ $0.key == key }) else {
+            return outbox.refuse(origin, .badField, "send at most \(DeviceInput.updatesMax) tokens of one activity")
+        }
+        guard let shard = writableShard(of: key, origin) else { return }
+        var refused: [DeviceRefusal] = []
+        var created = 0
+        for (index, input) in batch.enumerated() {
+            do throws(Refusal) {
+                if case .registered(true, _, _) = try admit(input) { created += 1 }
+            } catch {
+                refused.append(DeviceRefusal(index: index, fault: error.fault))
+            }
+        }
+        let answer = DeviceAnswer.updated(accepted: batch.count - refused.count, created: created, refused: refused)
+        buffer.answerAfterWrites(shard, origin, .devices(answer))
+    }
+
+    /// Refuses the request and returns nil if this node cannot change the activity now.
+    private func writableShard(of key: Key, _ origin: UInt64) -> UInt16? {
+        let shard = shards.shard(of: key)
+        guard buffer.storeIsFailing || !shards.serves(shard) else { return shard }
+        if buffer.storeIsFailing { outbox.refuseNotStored(origin) } else { outbox.refuseMoved(origin) }
+        return nil
+    }
+
+    private func admit(_ input: RegisterInput) throws(Refusal) -> Reply {
         let key = input.key.base
         let destination = input.destination
         guard key.kind == .activity, destination.kind == .token, Int(destination.app) < context.settings.apps.count,
             (1...TokenRow.addressBytesMax).contains(destination.address.count),
             input.deviceName.isShort
-        else { return outbox.refuse(input.origin, .badField, "not a valid update token of an activity") }
-        guard !buffer.storeIsFailing else { return outbox.refuseNotStored(input.origin) }
-        guard shards.serves(shards.shard(of: key)) else { return outbox.refuseMoved(input.origin) }
+        else { throw Refusal(.badField, "not a valid update token of an activity") }
         guard let instance = instance(for: input, keys.names[key]) else {
-            return refuseInstance(input, keys.names[key])
+            throw instanceRefusal(input, keys.names[key])
         }
-        if let detail = confusion(of: destination) {
-            return outbox.refuse(input.origin, .badField, detail, at: "token")
-        }
+        if let detail = confusion(of: destination) { throw Refusal(.badField, detail, at: "token") }
+        if signOuts.hasWork, let known = tokens.active[destination] { signOuts.stopIfSignedOut(known) }
         if let known = tokens.active[destination], known.name == keys.names[key], known.instance == instance {
             registerAgain(known)
-            let reply = registered(false, known.name, instance)
-            return buffer.answerAfterWrites(known.name.shard, input.origin, reply)
+            return registered(false, known.name, instance)
         }
         let mayBeLate = tokens.mayBeLate(input, keys.names[key], instance)
         if keys.names[key] == nil, let fault = keys.refusalToBegin(input.producer, input.namesMax) {
-            return outbox.refuse(input.origin, fault.code, fault.detail, at: fault.place)
+            throw Refusal(fault.code, fault.detail, at: fault.place)
         }
         guard
             !shards.hasReached(input.tokensMax, tokens.tokenCount(of: input.producer))
                 || !mayBeLate && tokens.replaces(input, keys.names[key], instance)
         else {
             let detail = "this node holds the producer's maximum of update tokens (update_tokens = \(input.tokensMax))"
-            return outbox.refuse(input.origin, .producerLimit, detail, at: "update_tokens")
+            throw Refusal(.producerLimit, detail, at: "update_tokens")
         }
         guard !belongsToOtherProducer(destination, for: input.producer) else {
-            let detail = "the token is registered for an activity of another producer"
-            return outbox.refuse(input.origin, .notAllowed, detail, at: "token")
+            throw Refusal(.notAllowed, "the token is registered for an activity of another producer", at: "token")
         }
         if let name = keys.names[key] { retention.evictOldestInstance(name, for: instance) }
-        guard tokens.hasRoom(for: destination, keys.names[key], instance) else {
-            return refuseForLackOfRoom(input, instance)
-        }
+        guard tokens.hasRoom(for: destination, keys.names[key], instance) else { throw roomRefusal(input, instance) }
         guard let name = keys.names[key] ?? keys.makeName(key, app: destination.app) else {
-            return outbox.refuseAtKeyLimit(input.origin)
+            throw Refusal(limit: outbox.keyLimit)
         }
         add(input, to: name, instance: instance, mayBeLate: mayBeLate)
+        return registered(true, name, instance)
     }
 
     private func add(_ input: RegisterInput, to name: Name, instance: UInt32, mayBeLate: Bool) {
         let destination = input.destination
+        signOuts.ends.cancel(for: destination)
         tokens.leaveQuarantine(destination)
         starts.noteCreator(name, input.producer)
         if let moved = tokens.active[destination] { buffer.recall(from: moved, of: moved.name) }
@@ -129,7 +175,8 @@ final class Registrar {
         if !mayBeLate { replaceToken(of: owner) }
         name.noteToken(of: instance)
         var row = TokenRow(
-            activity: name.rowKey, instance: instance, registeredAtMilliseconds: now.wallMilliseconds,
+            activity: name.rowKey, instance: instance,
+            registeredAtMilliseconds: registry.timeAfterSignOut(of: input.deviceName),
             user: input.user, device: input.device)
         row.producer = input.producer
         let token = tokens.addToken(destination, name, row)
@@ -138,7 +185,6 @@ final class Registrar {
         buffer.write(name.shard, token.stored)
         settler.welcome(token)
         settler.settleWhatIsOver(name)
-        buffer.answerAfterWrites(name.shard, input.origin, registered(true, name, instance))
     }
 
     /// Explains the mistake if the supposed update token is a known token of another kind. APNs accepts updates for a
@@ -167,16 +213,16 @@ final class Registrar {
         settler.welcome(token)
     }
 
-    private func refuseForLackOfRoom(_ input: RegisterInput, _ instance: UInt32) {
+    private func roomRefusal(_ input: RegisterInput, _ instance: UInt32) -> Refusal {
         if keys.names[input.key]?.followers.tokenCount(of: instance) ?? 0 >= context.settings.tokensPerActivityMax {
             let limit = "\(context.settings.tokensPerActivityMax) tokens"
-            outbox.refuseAtLimit(input.origin, "activity \(input.key.name)", limit, setting: "tokens_per_activity")
-        } else if tokens.active.count + tokens.quarantine.count >= context.settings.tokensMax {
-            outbox.refuseAtLimit(
-                input.origin, "this node", "\(context.settings.tokensMax) update tokens", setting: "update_tokens")
-        } else {
-            outbox.refuse(input.origin, .overloaded, "the tokens of an earlier instance are still being removed")
+            return Refusal(limit: .limit(of: "activity \(input.key.name)", limit, setting: "tokens_per_activity"))
         }
+        guard tokens.active.count + tokens.quarantine.count < context.settings.tokensMax else {
+            let limit = "\(context.settings.tokensMax) update tokens"
+            return Refusal(limit: .limit(of: "this node", limit, setting: "update_tokens"))
+        }
+        return Refusal(.overloaded, "the tokens of an earlier instance are still being removed")
     }
 
     private func registered(_ isNew: Bool, _ name: Name, _ instance: UInt32) -> Reply {
@@ -191,14 +237,14 @@ final class Registrar {
         return name.takesTokens(of: asked) ? asked : nil
     }
 
-    private func refuseInstance(_ input: RegisterInput, _ name: Name?) {
+    private func instanceRefusal(_ input: RegisterInput, _ name: Name?) -> Refusal {
         // A future instance is not called `ended`, because the app would end the activity that it has just started.
         if let newest = name?.instance, input.instance ?? 0 > newest {
             let detail = "the current instance is \(newest); register again after the first event of the next one"
-            return outbox.refuse(input.origin, .badField, detail, at: "instance")
+            return Refusal(.badField, detail, at: "instance")
         }
         let detail = "the token's instance has ended and gets no more pushes; the app must end that activity itself"
-        outbox.refuse(input.origin, .ended, detail)
+        return Refusal(.ended, detail)
     }
 
     /// A new token of a device makes the one before invalid (Docs/APNs.md 4.5), also one in quarantine.
@@ -213,9 +259,44 @@ final class Registrar {
     }
 
     func unregister(_ input: RegisterInput, _ end: ActivityEnd?) {
-        guard !buffer.storeIsFailing else { return outbox.refuseNotStored(input.origin) }
-        let shard = shards.shard(of: input.key)
-        guard shards.serves(shard) else { return outbox.refuseMoved(input.origin) }
+        guard let shard = writableShard(of: input.key, input.origin) else { return }
+        let hasToken = !input.destination.place.isEmpty
+        guard hasToken || !input.user.isEmpty || !input.device.isEmpty else {
+            return outbox.refuse(input.origin, .badField, "name a token, a user or a device", at: "token")
+        }
+        buffer.answerAfterWrites(shard, input.origin, hasToken ? removeToken(input, end) : removeDevices(input, end))
+    }
+
+    /// Removes the tokens that a device, or each device of a user, has for one instance.
+    private func removeDevices(_ input: RegisterInput, _ end: ActivityEnd?) -> Reply {
+        guard let name = keys.names[input.key] else { return .unregistered(wasKnown: false, instance: 0, tokens: 0) }
+        let instance = input.instance ?? name.instance
+        var found: [Destination] = tokens.active.tokens(matching: input.deviceName)
+            .filter { $0.name == name && $0.instance == instance }.map(\.destination)
+        // An app may register its token without naming the user.
+        let withoutUser = TokenOwner(name: name, instance: instance, user: [], device: input.device)
+        if found.isEmpty, let token = tokens.active[withoutUser] { found = [token.destination] }
+        let devices = registry.table.devices(matching: input.deviceName)
+        for device in devices {
+            let owner = TokenOwner(name: name, instance: instance, user: device.user, device: device.device)
+            found += tokens.quarantine.destinations(of: owner)
+        }
+        var single = input
+        single.instance = instance
+        for destination in found {
+            single.destination = destination
+            _ = removeToken(single, end)
+        }
+        // A card on a channel has no token.
+        for device in devices where found.isEmpty || input.device.isEmpty {
+            single.device = device.device
+            if let end { starts.noteEnd(end, single, nil) }
+        }
+        let count = name.followers.tokenCount(of: instance)
+        return .unregistered(wasKnown: !found.isEmpty, instance: instance, tokens: count)
+    }
+
+    private func removeToken(_ input: RegisterInput, _ end: ActivityEnd?) -> Reply {
         // Leave the token alone if it now follows another activity: the request is late, or the caller has no right to
         // that activity.
         let name = keys.names[input.key]
@@ -228,10 +309,9 @@ final class Registrar {
         }
         if isQuarantined { tokens.removeQuarantined(input.destination) }
         if let end { starts.noteEnd(end, input, owner) }
-        let reply = Reply.unregistered(
+        return .unregistered(
             wasKnown: known != nil || isQuarantined, instance: known?.instance ?? 0,
             tokens: known.map { $0.name.followers.tokenCount(of: $0.row.instance) } ?? 0)
-        buffer.answerAfterWrites(shard, input.origin, reply)
     }
 }
 

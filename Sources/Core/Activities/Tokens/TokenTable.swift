@@ -38,6 +38,7 @@ struct TokenTable {
 
     /// The token of each device that was named. An owner has a name, so no other name finds a hidden token here.
     private var owners = LargeMap<ByOwner, Void>()
+    private var byUser: TokensByUser = TokensByUser()
     private(set) var counts = Counts()
     /// Each shard's part of `counts`, so that a hand-over need not look at each token.
     private var countsByShard: [UInt16: Counts] = [:]
@@ -68,6 +69,16 @@ struct TokenTable {
     /// The latest token of a device.
     subscript(owner: TokenOwner) -> TokenEntry? { owners.key(like: owner) { $0.token.owner == owner }?.token }
 
+    /// The tokens of a device, or of all devices of the user if `pattern` names none, sorted by address.
+    func tokens(matching pattern: DeviceName) -> [TokenEntry] {
+        let found = byUser.candidates(for: pattern).filter { token in
+            var device = token.row.deviceName(app: token.destination.app)
+            if !pattern.isNamed { device.device = [] }
+            return device == pattern && !token.name.hasLeft
+        }
+        return found.sorted { $0.destination.storage.lexicographicallyPrecedes($1.destination.storage) }
+    }
+
     private func find(_ destination: Destination) -> TokenEntry? {
         entries.key(like: destination) { $0.token.destination == destination }?.token
     }
@@ -90,6 +101,7 @@ struct TokenTable {
             if let former = self[owner] { owners.removeValue(forKey: ByOwner(token: former)) }
             owners.updateValue((), forKey: ByOwner(token: entry))
         }
+        byUser.add(entry, on: row.deviceName(app: destination.app))
         count(entry, 1)
         return entry
     }
@@ -149,5 +161,6 @@ struct TokenTable {
         guard entries.removeValue(forKey: ByDestination(token: entry)) != nil else { return }
         if entry.name.hasLeft { hiddenCount -= 1 }
         owners.removeValue(forKey: ByOwner(token: entry))
+        byUser.remove(entry, on: entry.row.deviceName(app: entry.destination.app))
     }
 }

@@ -5,13 +5,17 @@ import Delivery
 final class UpdateTokens {
     private(set) var active = TokenTable()
     private(set) var quarantine = Quarantine()
+    /// Tokens that are still in use although their user has signed out.
+    private(set) var signedOut: FIFO<TokenEntry> = FIFO()
 
     private let context: OwnerContext
     private let buffer: WriteBuffer
+    private let registry: DeviceRegistry?
 
-    init(context: OwnerContext, buffer: WriteBuffer) {
+    init(context: OwnerContext, buffer: WriteBuffer, registry: DeviceRegistry? = nil) {
         self.context = context
         self.buffer = buffer
+        self.registry = registry
     }
 
     private var now: Moment { context.now }
@@ -74,8 +78,22 @@ final class UpdateTokens {
 
     /// Adds a token with a new row, which the caller writes.
     func addToken(_ destination: Destination, _ name: Name, _ row: TokenRow) -> TokenEntry {
-        active.add(destination.moved(into: row.stored(key: tokenKey(destination))), row, to: name)
+        let token = active.add(destination.moved(into: row.stored(key: tokenKey(destination))), row, to: name)
+        noteIfSignedOut(token, row)
+        return token
     }
+
+    /// The sign-out that has followed the token's registration, if any.
+    func signOut(of token: TokenEntry, _ row: TokenRow) -> SignOut? {
+        let signOut = registry?.signOuts.covering(row.deviceName(app: token.destination.app))
+        return signOut.flatMap { row.registeredAtMilliseconds <= $0.stopsUpTo ? $0 : nil }
+    }
+
+    func noteIfSignedOut(_ token: TokenEntry, _ row: TokenRow) {
+        if signOut(of: token, row) != nil { signedOut.append(token) }
+    }
+
+    func takeSignedOut() -> TokenEntry? { signedOut.removeFirst() }
 
     /// How many update tokens a producer has registered since this node adopted their names, in use or in quarantine.
     func tokenCount(of producer: [UInt8]) -> Int {
@@ -122,7 +140,9 @@ final class UpdateTokens {
 
     /// Adds a stored token, and assumes that it was served. A `behind` row resets this later.
     func load(_ destination: Destination, _ row: TokenRow, to name: Name) {
-        active.add(destination, row, to: name).setServed(true)
+        let token = active.add(destination, row, to: name)
+        token.setServed(true)
+        noteIfSignedOut(token, row)
     }
 
     func addQuarantined(_ destination: Destination, of name: Name, row: TokenRow, doubt: TokenDoubt) {

@@ -1,0 +1,111 @@
+import Delivery
+import LiveActivity
+import Wire
+
+/// Sends the end that takes an activity off a phone whose user has signed out.
+///
+/// The token has left its activity, but its row stays until APNs has responded. After a failover the next owner
+/// therefore finds both the token and the sign-out, and sends the end.
+final class SignOutEnds {
+    private final class End {
+        let token: TokenEntry
+        let adoption: UInt64
+        var item: PushItem
+        var isInLane: Bool = false
+
+        init(token: TokenEntry, adoption: UInt64, item: PushItem) {
+            (self.token, self.adoption, self.item) = (token, adoption, item)
+        }
+    }
+
+    /// `Offer.event` of these ends, which no published event has.
+    private static let event: UInt64 = .max
+    private static let checkMilliseconds: Int64 = 1_000
+
+    private var pending: LargeMap<Destination, End> = LargeMap()
+    /// Ordered by time since boot.
+    private var checks: FIFO<(at: Int64, end: End)> = FIFO()
+
+    private let context: OwnerContext
+    private let shards: OwnedShards
+    private let buffer: WriteBuffer
+
+    init(context: OwnerContext, shards: OwnedShards, buffer: WriteBuffer) {
+        self.context = context
+        self.shards = shards
+        self.buffer = buffer
+    }
+
+    private var now: Moment { context.now }
+
+    /// In milliseconds since boot.
+    var deadline: Int64 { checks.first?.at ?? .max }
+
+    /// Takes a token that was just removed.
+    func begin(for token: TokenEntry) {
+        let name = token.name
+        // A scheduled state must not show before its time.
+        let state = [name.newest, name.beside].compactMap { $0 }.first {
+            $0.record.instance == token.instance && $0.isDue(now: now)
+        }
+        let payload = DismissalPayload(state: state.map { Array($0.record.payload) }, nowSeconds: now.wallSeconds)
+        let expiry = now.wallSeconds + context.settings.storedSeconds
+        var item = PushItem(
+            ticket: name.tickets.current, sequence: name.lastSequence, stampSeconds: name.lastStamp + 1, event: .end,
+            important: true, quiet: false, priority: 10, expirationSeconds: expiry,
+            expiresAtMilliseconds: expiry * 1_000, payload: payload.bytes, layout: payload.layout)
+        item.registrant = token.registrant
+        cancel(for: token.destination)
+        let end = End(token: token, adoption: shards[name.shard].adoption, item: item)
+        pending.updateValue(end, forKey: token.destination)
+        buffer.write(name.shard, token.stored)
+        check(end)
+    }
+
+    /// Offers the ends that lanes have given back or that waited for a lease.
+    func offerDue() {
+        for _ in 0..<context.settings.releasesPerTurn {
+            guard deadline <= now.bootMilliseconds, let end = checks.removeFirst()?.end else { return }
+            if pending[end.token.destination] === end { check(end) }
+        }
+    }
+
+    /// Returns false if the report is about something else.
+    func settle(_ report: LaneReport) -> Bool {
+        guard report.offer.event == Self.event, report.destination.kind == .token else { return false }
+        guard report.isFinal, let end = pending[report.destination], end.item.ticket == report.ticket,
+            end.item.offer == report.offer
+        else { return true }
+        if report.isGivenBack { end.isInLane = false } else { finish(end) }
+        return true
+    }
+
+    /// Gives up the end of a token that is about to be registered again.
+    func cancel(for destination: Destination) {
+        guard let end = pending[destination] else { return }
+        if end.isInLane, end.token.name.isUsed {
+            let recall = PushItem(recalling: end.item.ticket, upTo: end.item.offer.number)
+            buffer.afterWrites(end.token.name.shard, .offer(recall, [destination]))
+        }
+        finish(end)
+    }
+
+    private func check(_ end: End) {
+        let name = end.token.name
+        guard name.isUsed else { return finish(end) }
+        checks.append((now.bootMilliseconds + Self.checkMilliseconds, end))
+        guard !end.isInLane, context.maySend, shards.releases(name.shard) else { return }
+        name.offerCount += 1
+        end.item.offer = Offer(event: Self.event, number: name.offerCount)
+        end.item.stampSeconds = max(end.item.stampSeconds, now.wallSeconds)
+        end.isInLane = true
+        buffer.afterWrites(name.shard, .offer(end.item, [end.token.destination]))
+    }
+
+    private func finish(_ end: End) {
+        let shard = end.token.name.shard
+        pending.removeValue(forKey: end.token.destination)
+        guard shards.owns(shard), shards[shard].adoption == end.adoption else { return }
+        buffer.write(shard, end.token.stored.tombstone)
+    }
+}
