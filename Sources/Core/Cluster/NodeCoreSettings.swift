@@ -13,6 +13,8 @@ package struct NodeCoreSettings: Sendable {
     package var core: OwnerSettings
     /// Budgets and pacing.
     package var admission = AdmissionSettings()
+    /// The apps that have a `cluster_per_second` at startup.
+    package var ceilings: [Ceiling] = []
     /// The cluster's configured name. Nodes configured with another cluster name are refused.
     package var clusterName: String
     /// Names of the nodes that vote at bootstrap, in the configuration's order.

@@ -12,8 +12,8 @@ extension Coordinator {
 
     /// Answers a node's lease request.
     func requested(
-        _ request: UInt64, _ member: Member, _ state: ClusterState, lastIndex: UInt64, _ clock: ClockWatch.Judgement,
-        _ now: Int64
+        _ request: UInt64, _ member: Member, _ demand: BudgetDemand, _ state: ClusterState, lastIndex: UInt64,
+        _ clock: ClockWatch.Judgement, _ now: Int64
     ) {
         guard let known = state.members[member.id] else {
             remember(stranger: member, now)
@@ -40,11 +40,14 @@ extension Coordinator {
         }
         leases[member.id] = Lease(
             generation: member.incarnation.generation, until: now + settings.grantMilliseconds)
+        let granted = shares.grant(
+            demand, request: request, to: member, lease: now..<now + settings.grantMilliseconds,
+            members: state.present.map(\.member.id))
         effects.append(
             .send(
                 .lease(
                     request: request, term: term, milliseconds: UInt32(clamping: settings.leaseMilliseconds),
-                    index: settings.mutant == .leaseBeforeState ? 0 : lastIndex),
+                    index: settings.mutant == .leaseBeforeState ? 0 : lastIndex, shares: granted),
                 to: member.id))
     }
 

@@ -39,6 +39,7 @@ package final class Coordinator {
 
     var leases: [NodeID: Lease] = [:]
     var asks: [NodeID: Ask] = [:]
+    var shares: ShareLedger = ShareLedger()
     var watch: MemberWatch
     var facts = ShardFacts()
     var pending = PendingProposals()
@@ -93,6 +94,7 @@ package final class Coordinator {
         isActive = true
         let longest = CoordinatorSettings.grant(ofLease: max(formerLease, settings.leaseMilliseconds))
         formerLeasesEnd = now.bootMilliseconds + longest + settings.electionMarginMilliseconds
+        shares = ShareLedger(formerLeasesEnd: formerLeasesEnd)
         nextReconcile = now.bootMilliseconds
         leader = me
     }
@@ -158,7 +160,7 @@ package final class Coordinator {
         voters: [NodeID], hasQuorum: Bool, now: Moment
     ) {
         switch message {
-        case .leaseRequest(let request, let member, let wallMilliseconds, let isProven):
+        case .leaseRequest(let request, let member, let wallMilliseconds, let isProven, let demand):
             guard member.id == header.sender, member.incarnation.generation == header.generation else { return }
             guard isActive else {
                 let other = leader == me ? nil : leader
@@ -173,7 +175,7 @@ package final class Coordinator {
                 ? clocks.judge(
                     member.id, wallMilliseconds: wallMilliseconds, isProven: isProven, voters: voters,
                     now: now.bootMilliseconds) : .unknown
-            requested(request, member, state, lastIndex: lastIndex, verdict, now.bootMilliseconds)
+            requested(request, member, demand, state, lastIndex: lastIndex, verdict, now.bootMilliseconds)
         case .progress(let progress):
             guard isActive else { return }
             facts.take(progress, from: header.sender, placement: state.placement, now: now.bootMilliseconds)

@@ -69,6 +69,8 @@ package final class LeaseClient {
 
     /// When the lease ends, in milliseconds since boot; a past time when there is none.
     package private(set) var until = Int64.min
+    /// The shares of cluster ceilings that come with the lease.
+    package var shares: HeldShares = HeldShares()
     /// The node that is believed to be the coordinator.
     package private(set) var coordinator: NodeID?
     /// What the caller has not taken yet.
@@ -148,7 +150,9 @@ package final class LeaseClient {
         if requests.count > Self.requestsMax { requests.removeFirst() }
         effects.append(
             .send(
-                .leaseRequest(request: lastNumber, me, wallMilliseconds: wallMilliseconds, isProven: isProven),
+                .leaseRequest(
+                    request: lastNumber, me, wallMilliseconds: wallMilliseconds, isProven: isProven,
+                    demand: shares.request(holdsLease: isHeld(at: now))),
                 to: node))
     }
 
@@ -167,7 +171,7 @@ package final class LeaseClient {
     /// run, or come from an earlier term, are ignored.
     package func handle(_ message: CoordinationMessage, from node: NodeID, now: Int64) {
         switch message {
-        case .lease(let request, let term, let milliseconds, let index):
+        case .lease(let request, let term, let milliseconds, let index, let granted):
             guard let sent = take(request, from: node), accept(term) else { return }
             follow(node, now: now)
             if milliseconds < length { longerUntil = max(longerUntil, now + length) }
@@ -175,6 +179,7 @@ package final class LeaseClient {
             let end = sent + length - length / 20 - settings.marginMilliseconds
             if grants.count == Self.requestsMax { grants.removeFirst() }
             grants.append(Grant(end: end, index: index))
+            if shares.apply(granted, request: request) { nextRequest = min(nextRequest, now + 1) }
         case .leaseRefused(let request, let term, let reason):
             guard take(request, from: node) != nil, accept(term) else { return }
             follow(node, now: now)

@@ -23,6 +23,8 @@ public final class APNsService: Sendable {
     private let reporter: Reporter
     private let loops: [SendLoop]
     private let fence: SendFence
+    /// What the apps may send.
+    package let budget: LockedSendBudget
     private let management: ManagementLoop
     private let resolver: Resolver
     private let phase = Lock(Phase.fresh)
@@ -46,7 +48,9 @@ public final class APNsService: Sendable {
         known = Lock(contexts)
         let fence = SendFence(SendingLease(untilBootMilliseconds: settings.leasedUntilBootMilliseconds))
         self.fence = fence
-        loops = (0..<settings.loops).map { SendLoop(number: $0, settings: settings, fence: fence) }
+        let budget = LockedSendBudget(perApp: settings.appBudget)
+        self.budget = budget
+        loops = (0..<settings.loops).map { SendLoop(number: $0, settings: settings, fence: fence, budget: budget) }
         management = ManagementLoop(contexts: contexts, settings: settings, resolver: resolver)
     }
 
@@ -105,6 +109,7 @@ public final class APNsService: Sendable {
     /// Sets the lease. Sending stops as soon as it ends: queued items stay queued, and connections with unsent requests
     /// are closed so that those cannot arrive late.
     public func lease(_ lease: SendingLease) {
+        budget.withBudget { $0.use(lease, now: Clock.bootMilliseconds()) }
         fence.set(lease)
         for loop in loops { loop.thread.wakeup.signal() }
     }
@@ -173,6 +178,9 @@ public final class APNsService: Sendable {
         let boot = Clock.bootMilliseconds()
         statistics.apps = contexts.map { context in
             Self.sum(snapshots.flatMap(\.apps).filter { $0.index == context.index }, context, boot)
+        }
+        for app in statistics.apps.indices {
+            statistics.apps[app].budget = budget.withBudget { $0.usage(of: UInt16(app), now: boot) }
         }
         return statistics
     }

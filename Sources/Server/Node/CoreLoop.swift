@@ -241,6 +241,7 @@ actor CoreLoop {
             mesh.use(settings)
             notices.use(settings)
             dispatcher.use(settings, keys)
+            core.use(settings.ceilings)
             core.useApps(of: OwnerSettings(settings), now: Moment.now())
             // The next turn carries out what the core wants.
             handle.thread.wakeup.signal()

@@ -1,3 +1,4 @@
+internal import APNs
 internal import Activities
 internal import Cluster
 internal import Codes
@@ -27,6 +28,7 @@ extension CoreLoop {
         dispatcher.takeChannelAnswers { core.handle($0, now: now) }
         dispatcher.watchReach { core.handle($0, now: now) }
         gateway.watch(core, now: now)
+        core.measureDemand(in: dispatcher.budget, now: now)
         core.endTurn(now: now)  // timers and leases; Admit: budgets release keys; the turn's batch is closed
         carryOut(now: now)  // Replicate, Dispatch, Settle: what the core wants done
         mesh.maintain(&gateway, now: now)

@@ -14,7 +14,7 @@ import Wire
         var effects: [LeaseEffect] = []
         client.tick(me: me, voters: voters, wallMilliseconds: 0, isProven: true, now: now)
         effects += client.takeEffects()
-        guard case .send(.leaseRequest(let request, _, _, _), let node) = effects.first else { return nil }
+        guard case .send(.leaseRequest(let request, _, _, _, _), let node) = effects.first else { return nil }
         return (request, node)
     }
 

@@ -48,6 +48,8 @@ struct NodeNet {
     /// The `lease_ms` with which a node starts, if it is not the default.
     var leaseMilliseconds: [String: Int64] = [:]
     var leases: [String: Int64] = [:]
+    /// The send budgets of those nodes that have one in this test.
+    var budgets: [String: UnlockedSendBudget] = [:]
     /// How far the wall clocks of nodes were set, in milliseconds.
     var clocksSet: [String: Int64] = [:]
     /// Most names that a node had under way to others.
@@ -263,6 +265,7 @@ struct NodeNet {
     }
 
     private mutating func endTurn(_ name: String) {
+        if let budget = budgets[name] { nodes[name]!.core.measureDemand(in: budget, now: moment(name)) }
         nodes[name]!.core.endTurn(now: moment(name))
         mostHanded = max(mostHanded, nodes[name]!.core.run?.handoff.namesInTransit ?? 0)
         carryOut(name)
@@ -293,7 +296,9 @@ struct NodeNet {
                 if case .create = operation { answer = .created(channelID: Array("channel\(intent)".utf8)) }
                 if case .delete = operation { answer = .deleted }
                 inbox.append((name, .channel(.answered(intent: intent, answer: answer))))
-            case .lease(let lease): leases[name] = lease.untilBootMilliseconds
+            case .lease(let lease):
+                leases[name] = lease.untilBootMilliseconds
+                budgets[name]?.withBudget { $0.use(lease, now: now.bootMilliseconds) }
             case .clusterNotice(let notice): notices.append("\(now.bootMilliseconds) \(name): \(notice)")
             case .drained: drained.insert(name)
             case .directoryIsOld: outdated.insert(name)

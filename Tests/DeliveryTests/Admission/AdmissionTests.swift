@@ -229,9 +229,9 @@ import Testing
                     ticket: UInt64(ticket + 1), account: activity, cost: cost, urgent: false, now: moment(0)))
         }
         #expect(taken == [true, true, false])
-        #expect(release(&admission, 0, atMost: 1) == [2])
+        #expect(release(&admission, 0, atMost: 1) == [1])
         #expect(admission.nextDeadline! <= 0)
-        #expect(release(&admission, 0) == [1])
+        #expect(release(&admission, 0) == [2])
         #expect(admission.counters.overloaded == 1)
     }
 

@@ -41,57 +41,15 @@ import Testing
         func times(of ticket: UInt64) -> [Int64] { releases.filter { $0.ticket == ticket }.map(\.time) }
     }
 
-    @Test(arguments: [false, true]) func otherNamesDoNotWaitForItsDebt(urgent: Bool) {
+    /// The sender paces it, so a release with a fresh timestamp must not wait for what the previous one cost.
+    @Test(arguments: [false, true]) func itHoldsUpNeitherItselfNorOtherKeys(urgent: Bool) {
         var driver = Driver()
-        driver.ask(1, cost: 2_000, urgent: urgent)
-        driver.run(until: 1_000)
-        driver.ask(1, cost: 2_000, urgent: urgent)
-        driver.run(until: 2_000)
-        driver.ask(1, cost: 2_000, urgent: urgent)
-        driver.ask(2, cost: 1)
-        driver.ask(3, cost: 1, urgent: true)
-        driver.run(until: 3_000)
-        #expect(driver.times(of: 2) == [2_000] && driver.times(of: 3) == [2_000])
-        #expect(driver.admission.deferral(of: 1) == .app)
-    }
-
-    @Test func aloneItGetsTheWholeRate() {
-        var driver = Driver()
-        for second in 1...25 as ClosedRange<Int64> {
-            driver.ask(1, cost: 1_000)
+        for second in 1...3 as ClosedRange<Int64> {
+            driver.ask(1, cost: 100_000, urgent: urgent)
+            driver.ask(2, cost: 1)
             driver.run(until: second * 1_000)
         }
-        #expect(driver.times(of: 1) == [0, 10_000, 20_000])
-    }
-
-    @Test(arguments: [(200, 1_000), (0, 10_000)] as [(Int, Int64)])
-    func anUrgentEventPassesTheDebtOfAnOrdinaryOneIfThereIsAReserve(reserve: Int, expected: Int64) {
-        var driver = Driver(reservePermille: reserve)
-        driver.ask(1, cost: 1_000)
-        driver.run(until: 1_000)
-        driver.ask(1, cost: 1_000, urgent: true)
-        driver.run(until: 30_000)
-        #expect(driver.times(of: 1) == [0, expected])
-    }
-
-    @Test func endsJustAboveTheBurstDoNotWaitForAHugeDebt() {
-        var driver = Driver()
-        driver.ask(1, cost: 100_000)
-        driver.run(until: 1_000)
-        for ticket in [2, 3] as [UInt64] { driver.ask(ticket, cost: 150, urgent: true) }
-        driver.run(until: 5_000)
-        #expect(driver.times(of: 2) == [1_000] && driver.times(of: 3) == [4_000])
-    }
-
-    @Test func manySmallNamesLeaveItHalfTheRate() {
-        var driver = Driver()
-        for ticket in 100..<5_000 as Range<UInt64> { driver.ask(ticket, cost: 1) }
-        driver.ask(1, cost: 1_000)
-        driver.ask(2, cost: 1_000)
-        driver.run(until: 20_000)
-        #expect(driver.times(of: 1) == [0] && driver.times(of: 2) == [20_000])
-        // The shared part of the burst, and half of 20 s.
-        #expect(driver.releases.count - 2 == 80 + 1_000)
+        #expect(driver.times(of: 1) == [0, 1_000, 2_000] && driver.times(of: 2) == [0, 1_000, 2_000])
     }
 
     @Test func aCheapKeyDoesNotWaitBehindAllAudiencesOfItsPayer() {
@@ -103,17 +61,7 @@ import Testing
         #expect(driver.times(of: 1).count == 1)
     }
 
-    @Test func anAudienceThatShrinksWhileItWaitsNeedsNoLoan() {
-        var driver = Driver()
-        driver.ask(1, cost: 1_000)
-        driver.ask(2, cost: 1_000)
-        driver.run(until: 1_000)
-        driver.ask(2, cost: 50)
-        driver.run(until: 2_000)
-        #expect(driver.times(of: 2) == [1_000])
-    }
-
-    @Test(arguments: 0..<16) func nobodyStarvesAndTheBudgetIsExceededByTwoAudiencesAtMost(seed: UInt64) {
+    @Test(arguments: 0..<16) func nobodyStarvesAndSmallAudiencesKeepTheBudget(seed: UInt64) {
         var random = SplitMix64(seed: seed)
         var driver = Driver(reservePermille: seed % 4 == 0 ? 0 : 200)
         var asked: [UInt64: Int] = [:]
@@ -121,7 +69,7 @@ import Testing
         func count() {
             for (ticket, time) in driver.releases {
                 spent += asked.removeValue(forKey: ticket) ?? .max / 2
-                #expect(spent <= 100 + Int(time) / 10 + 2 * 500 + 100)
+                #expect(spent <= 100 + Int(time) / 10 + 100)
             }
             driver.releases = []
         }
@@ -129,7 +77,7 @@ import Testing
             let ticket = UInt64(random.below(30))
             let cost = Int(random.below(ticket < 6 ? 500 : 20))
             driver.ask(ticket, cost: cost, urgent: random.once(in: 3))
-            asked[ticket] = cost
+            asked[ticket] = cost > 100 ? 1 : cost
             driver.run(until: driver.time + random.below(200))
             count()
         }

@@ -55,11 +55,13 @@ struct SendingWorld {
     /// Whether every destination has the newest version.
     var isDone: Bool { offered.allSatisfy { arrived[$0.key] == $0.value } }
 
-    mutating func offer(_ destinations: Range<Int>) {
+    mutating func offer(_ destinations: Range<Int>, important: Bool = false, isBulk: Bool = false) {
         for number in destinations {
             let place = token(number)
             offered[place, default: 0] += 1
-            sender.lanes.offer(item(offered[place] ?? 0, ticket: UInt64(number), at: now), to: place, now: now)
+            var item = item(offered[place] ?? 0, important: important, ticket: UInt64(number), at: now)
+            item.isBulk = isBulk
+            sender.lanes.offer(item, to: place, now: now)
         }
     }
 
@@ -71,7 +73,7 @@ struct SendingWorld {
         return seconds - start
     }
 
-    private mutating func step() {
+    mutating func step() {
         now = now.advanced(byMilliseconds: 10)
         for event in agenda.removeValue(forKey: now.bootMilliseconds) ?? [] { happen(event) }
         sender.tick(now: now)

@@ -34,6 +34,7 @@ final class LeaseKeeper {
         self.removal = removal
         self.backup = backup
         client = LeaseClient(settings: settings.lease, random: random)
+        client.shares.ceilings = settings.ceilings
         clock = NodeClock(isCareless: settings.mutant == .clockStepIgnored)
         _ = clock.read(now)
     }
@@ -68,6 +69,22 @@ final class LeaseKeeper {
     func know(coordinator: NodeID?, now: Int64) { client.know(coordinator: coordinator, now: now) }
 
     func longestLease(now: Int64) -> Int64 { client.longestLease(now: now) }
+
+    func use(_ ceilings: [Ceiling]) {
+        guard ceilings != client.shares.ceilings else { return }
+        client.shares.ceilings = ceilings
+        countMembers()
+        client.hurry()
+    }
+
+    func measureDemand(in budget: some SendBudgetAccess, now: Int64) {
+        guard nextDeadline <= now, !client.shares.ceilings.isEmpty else { return }
+        client.shares.demand = budget.withBudget { $0.measureDemand(now: now) }
+    }
+
+    private func countMembers() {
+        if !client.shares.ceilings.isEmpty { client.shares.members = log.state.present.count }
+    }
 
     func end() { client.end() }
 
@@ -106,7 +123,9 @@ final class LeaseKeeper {
 
     private var sendingLease: SendingLease {
         let until = settings.mutant == .sendWithoutLease ? Int64.max : leaseUntil
-        return SendingLease(untilBootMilliseconds: until, clockMilliseconds: clock.right)
+        var lease = SendingLease(untilBootMilliseconds: until, clockMilliseconds: clock.right)
+        lease.shares = client.shares.current
+        return lease
     }
 
     /// The nodes to ask when looking for the coordinator: normally the voters. A non-voter that knows no live voter
@@ -126,6 +145,7 @@ final class LeaseKeeper {
             case .refused(.removed): removal.noteOwnRemoval()
             case .refused(.clockOff): clock.disprove()
             case .renewed:
+                countMembers()
                 if let step = clock.prove() {
                     outbox.emit(.clusterNotice(.clockAccepted(milliseconds: step.milliseconds)))
                 }

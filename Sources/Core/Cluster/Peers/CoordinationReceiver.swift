@@ -45,7 +45,7 @@ final class CoordinationReceiver {
         switch message {
         // `ControlReceiver` handles these, which only peers send.
         case .charter, .directoryAsked, .directoryKnown: break
-        case .leaseRequest(_, _, let wall, let isProven) where isDeaf(header):
+        case .leaseRequest(_, _, let wall, let isProven, _) where isDeaf(header):
             // The sender gets no lease, but its clock may outvote a wrong one.
             guard log.isPresent(header.sender) else { return }
             leadership.coordinator?.noteClock(of: header.sender, wallMilliseconds: wall, isProven: isProven, now: now)
@@ -55,7 +55,7 @@ final class CoordinationReceiver {
                 message, header, state: log.state, lastIndex: log.consensus?.lastIndex ?? 0,
                 voters: log.consensus?.voters.voters ?? [],
                 hasQuorum: log.hasQuorum(now: now), now: now)
-        case .lease(_, let term, _, _) where !canBe(term: term, now): outbox.counters.leaps += 1
+        case .lease(_, let term, _, _, _) where !canBe(term: term, now): outbox.counters.leaps += 1
         case .leaseRefused(_, let term, _) where !canBe(term: term, now): outbox.counters.leaps += 1
         case .lease, .leaseRefused, .notCoordinator:
             let isNewTerm = lease.handle(message, from: header.sender, now: now.bootMilliseconds)
@@ -110,7 +110,7 @@ final class CoordinationReceiver {
     /// Introduces the sender of a lease request to membership. Gossip does not introduce newcomers, and an unknown node
     /// cannot be answered.
     private func meet(_ message: CoordinationMessage, _ header: MeshHeader, now: Moment) {
-        guard case .leaseRequest(_, let member, _, _) = message, member.id == header.sender,
+        guard case .leaseRequest(_, let member, _, _, _) = message, member.id == header.sender,
             membership.row(member.id) == nil
         else { return }
         membership.meet(member, cluster: header.cluster, now: lease.clock.uncorrected(now))

@@ -31,7 +31,8 @@ extension NodeCore {
         if let known, known != name { return false }
         switch message {
         case .membership(let message): return message.introduction(of: header.sender).map { $0.name == name } ?? true
-        case .coordination(.leaseRequest(_, let member, _, _)): return member.id == header.sender && member.name == name
+        case .coordination(.leaseRequest(_, let member, _, _, _)):
+            return member.id == header.sender && member.name == name
         case _ where known != nil: return true
         // A founder may still be unknown here when its charter arrives, so check against the charter's voters.
         case .coordination(.charter(let charter)):

@@ -6,6 +6,7 @@ extension Admission {
         var turns = Turns()
 
         var isEmpty: Bool { normal.isEmpty && urgent.isEmpty }
+        var count: Int { normal.count + urgent.count }
 
         /// The slot of the key whose turn it is.
         var head: Int? {
@@ -22,7 +23,7 @@ extension Admission {
             if isEmpty { turns.rest() }
             let turn = entry.turn ?? turns.take(entry.payer, cost: entry.cost)
             entry.turn = turn
-            entry.place = .queued(onCredit: entry.needsCredit, urgent: entry.urgent)
+            entry.place = .queued(urgent: entry.urgent)
             if entry.urgent {
                 urgent.insert(slot, key: turn.number, order: entry.order, positions: &positions)
             } else {
@@ -41,61 +42,36 @@ extension Admission {
 
     /// An app's budget, and the keys that wait for it.
     struct App: Sendable {
-        /// The largest cost that is paid in advance.
-        let burst: Int
         private var bucket: ReservedBucket
-        private var debt = Debt()
-        /// Keys that the bucket pays for.
-        var paying = Queue()
-        /// Keys that need a loan. They have a queue of their own, so that the others do not wait behind them.
-        var borrowing = Queue()
+        var queue: Queue = Queue()
 
         init(_ budget: Budget, reservePermille: Int, at bootMilliseconds: Int64) {
-            burst = budget.capacity
             bucket = ReservedBucket(budget, reservePermille: reservePermille, at: bootMilliseconds)
         }
 
-        var isIdle: Bool { paying.isEmpty && borrowing.isEmpty }
+        var isIdle: Bool { queue.isEmpty }
 
-        mutating func refill(bootMilliseconds: Int64) {
-            bucket.refill(bootMilliseconds: bootMilliseconds, repaying: &debt)
-        }
+        mutating func refill(bootMilliseconds: Int64) { bucket.refill(bootMilliseconds: bootMilliseconds) }
 
         /// Chooses the key that may go now, and debits its cost. The caller takes it out of its queue.
         mutating func debitNext(_ entries: [Entry]) -> (slot: Int, isOutOfTurn: Bool)? {
-            if let head = borrowing.head, debt.left(of: .inTurn) == 0 {
-                debt.borrow(entries[head].cost, as: .inTurn)
-                borrowing.turns.reached(entries[head].turn)
-                return (head, false)
-            }
-            if let urgent = borrowing.firstUrgent, bucket.hasReserve, debt.left(of: .outOfTurn) == 0 {
-                debt.borrow(entries[urgent].cost, as: .outOfTurn)
-                borrowing.turns.refund(entries[urgent].turn)
-                return (urgent, true)
-            }
-            if let head = paying.head, bucket.sharedHolds(entries[head].cost) {
+            if let head = queue.head, bucket.sharedHolds(entries[head].cost) {
                 bucket.takeShared(entries[head].cost)
-                paying.turns.reached(entries[head].turn)
+                queue.turns.reached(entries[head].turn)
                 return (head, false)
             }
-            guard let urgent = paying.firstUrgent, bucket.reserveHolds(entries[urgent].cost) else { return nil }
+            guard let urgent = queue.firstUrgent, bucket.reserveHolds(entries[urgent].cost) else { return nil }
             bucket.takeReserve(entries[urgent].cost)
-            paying.turns.refund(entries[urgent].turn)
+            queue.turns.refund(entries[urgent].turn)
             return (urgent, true)
         }
 
-        /// When a key may go at the earliest, in milliseconds since boot; `Int64.max` if none waits. It is too early
-        /// while loans and bucket share the rate, and is then asked again.
+        /// When a key may go at the earliest, in milliseconds since boot; `Int64.max` if none waits.
         func deadline(_ entries: [Entry]) -> Int64 {
-            var time = Int64.max
-            if !borrowing.isEmpty { time = bucket.earnsAt(debt.left(of: .inTurn)) }
-            if borrowing.firstUrgent != nil, bucket.hasReserve {
-                time = min(time, bucket.earnsAt(debt.left(of: .outOfTurn)))
-            }
-            if let head = paying.head { time = min(time, bucket.availableAt(entries[head].cost, urgent: false)) }
+            guard let head = queue.head else { return .max }
+            let time = bucket.availableAt(entries[head].cost, urgent: false)
             // An urgent key that is not the head may pass it only with the reserve, whatever the shared part holds.
-            if let urgent = paying.firstUrgent { time = min(time, bucket.reserveAvailableAt(entries[urgent].cost)) }
-            return time
+            return queue.firstUrgent.map { min(time, bucket.reserveAvailableAt(entries[$0].cost)) } ?? time
         }
     }
 }

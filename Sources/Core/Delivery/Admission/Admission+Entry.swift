@@ -4,7 +4,7 @@ extension Admission {
         /// The heap or line that holds the key.
         enum Place: Equatable, Sendable {
             case nowhere, due, resting, cooling
-            case queued(onCredit: Bool, urgent: Bool)
+            case queued(urgent: Bool)
         }
 
         let ticket: UInt64
@@ -12,8 +12,6 @@ extension Admission {
         private(set) var payer: UInt32 = 0
         private(set) var cost = 1
         private(set) var urgent = false
-        /// Whether the cost is above the app's burst.
-        private(set) var needsCredit = false
         var waiting = false
         var place = Place.nowhere
         private(set) var order: UInt64 = 0
@@ -35,16 +33,12 @@ extension Admission {
         }
 
         /// Whether the key already waits in a heap on these terms, so that it can stay where it is.
-        func isQueued(urgent: Bool, needsCredit: Bool, notBefore: Int64?) -> Bool {
-            waiting && self.urgent == urgent && self.needsCredit == needsCredit && self.notBefore == notBefore
-                && place != .nowhere
+        func isQueued(urgent: Bool, notBefore: Int64?) -> Bool {
+            waiting && self.urgent == urgent && self.notBefore == notBefore && place != .nowhere
         }
 
         /// Takes the terms of the key's latest request.
-        mutating func ask(payer: UInt32, cost: Int, needsCredit: Bool, urgent: Bool, notBefore: Int64?) {
-            // A key loses its place when it moves between the ordinary queue and the one for credit.
-            if needsCredit != self.needsCredit { turn = nil }
-            self.needsCredit = needsCredit
+        mutating func ask(payer: UInt32, cost: Int, urgent: Bool, notBefore: Int64?) {
             self.payer = payer
             self.cost = max(cost, 0)
             self.urgent = urgent

@@ -2,8 +2,8 @@
 ///
 /// A key asks with `request` and is released at most once per key interval, when the budgets of its channel and its app
 /// allow it. Within an app the payers take turns, and each payer's keys get theirs in the order in which they became
-/// due, so none starves. Urgent keys may use the reserve out of turn, which gives the payer that turn back. An audience
-/// above the burst goes on credit (`Debt`).
+/// due, so none starves. Urgent keys may use the reserve out of turn, which gives the payer that turn back. This only
+/// orders the keys and lets them conflate: `SendBudget` enforces the rate of an app, and paces large audiences.
 /// Nothing is ever dropped: a key that asked is released, however late. Each operation is O(log n).
 public struct Admission: Sendable {
     /// The size up to which an empty table keeps its memory.
@@ -43,6 +43,9 @@ public struct Admission: Sendable {
 
     /// Keys in memory, waiting or only remembered.
     public var count: Int { index.count }
+
+    /// How many keys of an app are due and not yet released.
+    package func queuedCount(app: UInt16) -> Int { Int(app) < apps.count ? apps[Int(app)].queue.count : 0 }
 
     /// Whether a key waits to be released.
     public func isWaiting(_ ticket: UInt64) -> Bool {
@@ -98,11 +101,10 @@ public struct Admission: Sendable {
         }
         if entries[slot].account != account { move(slot, to: account) }
         let wasWaiting = entries[slot].waiting
-        let needsCredit = cost > apps[appIndex(account.app)].burst
-        let keepsPlace = entries[slot].isQueued(
-            urgent: urgent, needsCredit: needsCredit, notBefore: notBeforeMilliseconds)
-        entries[slot].ask(
-            payer: payer, cost: cost, needsCredit: needsCredit, urgent: urgent, notBefore: notBeforeMilliseconds)
+        addApps(upTo: account.app)
+        let keepsPlace = entries[slot].isQueued(urgent: urgent, notBefore: notBeforeMilliseconds)
+        let cost = settings.cost(ofAudience: cost, app: account.app)
+        entries[slot].ask(payer: payer, cost: cost, urgent: urgent, notBefore: notBeforeMilliseconds)
         if keepsPlace { return true }
         if !wasWaiting { begin(slot) }
         let kept = wasWaiting && entries[slot].readyAt <= clock ? entries[slot].readyAt : nil
@@ -204,11 +206,7 @@ public struct Admission: Sendable {
 
     private mutating func enqueue(_ slot: Int) {
         let app = Int(entries[slot].account.app)
-        if entries[slot].needsCredit {
-            apps[app].borrowing.insert(slot, &entries[slot], positions: &positions)
-        } else {
-            apps[app].paying.insert(slot, &entries[slot], positions: &positions)
-        }
+        apps[app].queue.insert(slot, &entries[slot], positions: &positions)
     }
 
     /// Returns the next key of an app and debits its budget. If there is none, the first in line learn why they wait.
@@ -218,10 +216,7 @@ public struct Admission: Sendable {
             return slot
         }
         guard !apps[app].isIdle else { return nil }
-        let (paying, borrowing) = (apps[app].paying, apps[app].borrowing)
-        for case let slot? in [paying.head, paying.firstUrgent, borrowing.head, borrowing.firstUrgent] {
-            note(.app, slot)
-        }
+        for case let slot? in [apps[app].queue.head, apps[app].queue.firstUrgent] { note(.app, slot) }
         return nil
     }
 
@@ -278,9 +273,7 @@ public struct Admission: Sendable {
         case .nowhere, .cooling: break
         case .due: due.remove(slot, positions: &positions)
         case .resting: resting.remove(slot, positions: &positions)
-        case .queued(onCredit: false, let urgent): apps[app].paying.remove(slot, urgent: urgent, positions: &positions)
-        case .queued(onCredit: true, let urgent):
-            apps[app].borrowing.remove(slot, urgent: urgent, positions: &positions)
+        case .queued(let urgent): apps[app].queue.remove(slot, urgent: urgent, positions: &positions)
         }
         entries[slot].place = .nowhere
     }
@@ -302,14 +295,13 @@ public struct Admission: Sendable {
     private mutating func giveBackMemory() {
         (entries, free, index, positions, due, resting) = ([], [], NumberMap(), [], SlotHeap(), SlotHeap())
         cooling = FIFO()
-        for app in apps.indices { (apps[app].paying, apps[app].borrowing) = (Queue(), Queue()) }
+        for app in apps.indices { apps[app].queue = Queue() }
     }
 
-    private mutating func appIndex(_ app: UInt16) -> Int {
+    private mutating func addApps(upTo app: UInt16) {
         while apps.count <= Int(app) {
             let budget = settings.app(UInt16(apps.count))
             apps.append(App(budget, reservePermille: settings.reservePermille, at: clock))
         }
-        return Int(app)
     }
 }

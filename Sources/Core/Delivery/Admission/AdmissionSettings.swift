@@ -39,6 +39,11 @@ public struct AdmissionSettings: Hashable, Sendable {
     public var channelStored: Budget
     /// Most keys in memory, those that only remember their last release among them.
     public var ticketsMax: Int
+    /// How many events of priority 10 a key may send in an hour before its plain updates go at 5; nil for no limit.
+    package var priority10PerHour: Int?
+
+    /// The largest audience that is paid for before its release.
+    private static let prepaidMax: Int = 100
 
     /// The defaults.
     public init() {
@@ -51,7 +56,13 @@ public struct AdmissionSettings: Hashable, Sendable {
         ticketsMax = 1_000_000
     }
 
-    func app(_ index: UInt16) -> Budget {
+    /// What a release to so many destinations costs in `Admission`. A large audience costs one turn, because its lanes
+    /// wait for `SendBudget`. At its full price it would hold up other keys, and pay again for each fresh timestamp.
+    package func cost(ofAudience count: Int, app index: UInt16) -> Int {
+        count > 1 && count > min(Self.prepaidMax, app(index).capacity) ? 1 : count
+    }
+
+    package func app(_ index: UInt16) -> Budget {
         Int(index) < apps.count ? apps[Int(index)] : appDefault
     }
 

@@ -26,24 +26,15 @@ struct ReservedBucket: Hashable, Sendable {
     var hasReserve: Bool { reserve.capacity > 0 }
 
     mutating func refill(bootMilliseconds: Int64) {
-        var none = Debt()
-        refill(bootMilliseconds: bootMilliseconds, repaying: &none)
-    }
-
-    /// Adds what came back since the last call. A debt gets half of what the shared part earns, and whatever the
-    /// buckets have no room for. So large audiences and the app's other names cannot starve each other.
-    mutating func refill(bootMilliseconds: Int64, repaying debt: inout Debt) {
         guard bootMilliseconds > filledAt else { return }
         let elapsed = shared.elapse(to: bootMilliseconds)
         _ = reserve.elapse(to: bootMilliseconds)
         filledAt = bootMilliseconds
-        let missing = shared.missing + reserve.missing + debt.total
+        let missing = shared.missing + reserve.missing
         // Within this bound the products below cannot overflow, and beyond it nothing is missing anyway.
         let useful = min(elapsed, TokenBucket.ceiling(missing, rate))
         let earned = useful * shared.rate + reserve.add(useful * reserve.rate)
-        let half = earned / 2
-        let rest = shared.add(earned - half + debt.repay(half))
-        debt.repay(reserve.add(rest))
+        _ = reserve.add(shared.add(earned))
     }
 
     /// When the whole rate will have brought `amount` millionths of a token, in milliseconds since boot.

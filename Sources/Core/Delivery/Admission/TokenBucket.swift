@@ -43,6 +43,13 @@ public struct TokenBucket: Hashable, Sendable {
         level -= Self.micro(cost)
     }
 
+    /// The bucket with no more than `amount` millionths of a token in it.
+    func holding(atMost amount: Int64) -> TokenBucket {
+        var bucket = self
+        bucket.level = min(level, amount)
+        return bucket
+    }
+
     /// Gives one token back, if it fits.
     mutating func give() { _ = add(Self.unit) }
 

@@ -83,6 +83,8 @@ final class Lane {
     var outlet: Int
     /// `PushItem.registrant` of the item offered last.
     var registrant: UInt32 = 0
+    /// Where the lane waits while it is ready.
+    var readyPlace: ReadyLanes.Place = ReadyLanes.Place()
     var flight: UInt64 = 0
     /// Refusals and lost answers in a row that made the lane wait; reset by anything else.
     var failures = 0
@@ -184,6 +186,8 @@ final class Lane {
     var hasWaiting: Bool { waiting != nil }
     /// Whether its newest item is for a large audience.
     var isBulk: Bool { (waiting ?? current?.shared)?.item.isBulk == true }
+    /// Whether it has an end or an important update to send.
+    var isUrgent: Bool { waiting?.isUrgent == true || current?.shared.isUrgent == true }
 
     // MARK: Offering
 
@@ -285,6 +289,9 @@ final class SharedItem: Sendable {
     let item: PushItem
 
     init(_ item: PushItem) { self.item = item }
+
+    /// The start of a large audience is not urgent, or its lanes would hold up the goals of running activities.
+    var isUrgent: Bool { item.event == .end || item.important && !(item.event == .start && item.isBulk) }
 }
 
 extension Lane.Current {

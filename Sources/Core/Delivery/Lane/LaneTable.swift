@@ -404,6 +404,9 @@ public final class LaneTable {
             resting.remove(lane.slot, positions: &positions)
             serial += 1
             resting.insert(lane.slot, key: latest, order: serial, positions: &positions)
+        case .ready where !lane.readyPlace.isUrgent && lane.isUrgent:
+            outlets[lane.outlet].ready.remove(Int32(lane.slot), from: lane.readyPlace)
+            enqueue(lane, again: false)
         case .ready, .flying, .resting: break
         }
     }
@@ -413,7 +416,8 @@ public final class LaneTable {
         let outlet = trust.outlet(of: lane)
         lane.outlet = outlet
         while outlets.count <= outlet { outlets.append(OutletLanes()) }
-        outlets[outlet].ready.append(Int32(lane.slot), isBulk: lane.isBulk, again: again)
+        lane.readyPlace = ReadyLanes.Place(isBulk: lane.isBulk, isUrgent: lane.isUrgent, isAgain: again)
+        outlets[outlet].ready.append(Int32(lane.slot), at: lane.readyPlace)
     }
 
     private func nextReady(_ outlet: Int) -> Lane? {

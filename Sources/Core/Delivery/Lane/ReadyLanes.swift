@@ -1,35 +1,71 @@
 /// The slots of an outlet's lanes that have something to send.
 ///
-/// A large audience becomes ready all at once and takes seconds to serve. Its lanes therefore queue apart, and the two
-/// queues take turns so that neither starves.
+/// A large audience becomes ready all at once and takes seconds to serve, or far longer under a low budget. Its lanes
+/// therefore queue apart, and so do ends and important events. The queues take turns so that none starves.
 struct ReadyLanes {
-    private struct Queue {
-        /// These lanes have waited their turn before, so they go ahead of `first`. Each queue has its own, because
-        /// most of a large audience may come back at once with a fresh stamp.
-        var again = FIFO<Int32>()
-        var first = FIFO<Int32>()
+    /// Where a lane waits.
+    struct Place {
+        var isBulk: Bool = false
+        var isUrgent: Bool = false
+        /// The lane has waited its turn before, so it goes ahead of the others in its queue. Each queue has such a
+        /// line, because most of a large audience may come back at once with a fresh stamp.
+        var isAgain: Bool = false
 
-        var count: Int { again.count + first.count }
-
-        mutating func append(_ slot: Int32, again isAgain: Bool) {
-            if isAgain { again.append(slot) } else { first.append(slot) }
-        }
-
-        mutating func removeFirst() -> Int32? { again.removeFirst() ?? first.removeFirst() }
+        fileprivate var line: Int { (isUrgent ? 0 : 4) + (isBulk ? 2 : 0) + (isAgain ? 0 : 1) }
     }
 
-    private var small = Queue()
-    private var bulk = Queue()
-    private var wasBulk = true
+    private struct Line {
+        private var slots: FIFO<Int32> = FIFO()
+        /// How many of a slot's first entries are to be skipped.
+        private var removed: [Int32: Int32] = [:]
+        private(set) var count: Int = 0
 
-    var count: Int { small.count + bulk.count }
+        mutating func append(_ slot: Int32) {
+            slots.append(slot)
+            count += 1
+        }
 
-    mutating func append(_ slot: Int32, isBulk: Bool, again: Bool) {
-        if isBulk { bulk.append(slot, again: again) } else { small.append(slot, again: again) }
+        mutating func remove(_ slot: Int32) {
+            removed[slot, default: 0] += 1
+            count -= 1
+            if count == 0 { self = Line() }
+        }
+
+        mutating func removeFirst() -> Int32? {
+            while let slot = slots.removeFirst() {
+                guard !removed.isEmpty, let skips = removed[slot] else {
+                    count -= 1
+                    return slot
+                }
+                removed[slot] = skips > 1 ? skips - 1 : nil
+            }
+            return nil
+        }
+    }
+
+    private static let queues: Int = 4
+
+    /// Two for each queue, by `Place.line`.
+    private var lines: [Line] = Array(repeating: Line(), count: 2 * queues)
+    private var nextQueue: Int = 0
+    private(set) var count: Int = 0
+
+    mutating func append(_ slot: Int32, at place: Place) {
+        lines[place.line].append(slot)
+        count += 1
+    }
+
+    mutating func remove(_ slot: Int32, from place: Place) {
+        lines[place.line].remove(slot)
+        count -= 1
     }
 
     mutating func removeFirst() -> Int32? {
-        wasBulk = bulk.count > 0 && (!wasBulk || small.count == 0)
-        return wasBulk ? bulk.removeFirst() : small.removeFirst()
+        guard count > 0 else { return nil }
+        var line = 2 * nextQueue
+        while lines[line].count == 0 { line = (line + 1) % (2 * Self.queues) }
+        nextQueue = (line / 2 + 1) % Self.queues
+        count -= 1
+        return lines[line].removeFirst()
     }
 }

@@ -16,6 +16,8 @@ public final class Route {
     var acceptedAt = Int64.min
     /// Which outlet goes first; it changes with every dispatch.
     var turn = 0
+    /// When to ask the budget again, in milliseconds since boot; nil unless lanes wait for it.
+    var budgetRetryAt: Int64?
     /// Whether the pool was last told that lanes wait. If not, it opens no connection for them.
     private(set) var knowsOfNeed = false
 

@@ -16,12 +16,18 @@ public final class Sender {
     /// The verdict for 200, computed once because nearly all answers are 200.
     private static let accepted = AnswerClassifier.classify(.device, Answer(status: 200))
 
+    /// The most requests of an outlet in one dispatch, so that a large pool does not exhaust the burst in one call.
+    private static let batchMax: Int = 4_096
+
     /// What waits for each destination.
     public let lanes: LaneTable
     /// The routes of all apps. An index stays valid for ever.
     public private(set) var routes: [Route] = []
 
     private let timeoutMilliseconds: Int64
+    /// Nil if the rate is not limited.
+    private var budget: (any SendBudgetAccess)?
+    private var loopNumber: Int = 0
     private var flights = FlightTable()
     /// Connections that are being closed because they stopped answering.
     private var silenced: Set<LinkID> = []
@@ -39,6 +45,9 @@ public final class Sender {
         lanes = LaneTable(settings: settings, seed: random.next())
         self.timeoutMilliseconds = timeoutMilliseconds
     }
+
+    /// Charges every request to `budget`. Each sender that shares it needs a `loop` number of its own.
+    package func charge(to budget: any SendBudgetAccess, loop: Int) { (self.budget, loopNumber) = (budget, loop) }
 
     /// Adds an app's routes, and returns their indices. One is for channels and proven tokens, and connects at once.
     /// The others are for new tokens, doubtful tokens and stuck lanes, and connect on demand. If `broadcastsApart`,
@@ -105,7 +114,7 @@ public final class Sender {
     public var nextDeadline: Int64? {
         var next = lanes.nextDeadline.map { max($0, laneTickedAt + Self.laneTickMilliseconds) } ?? .max
         if let departure = flights.oldestDeparture { next = min(next, departure + timeoutMilliseconds) }
-        for route in routes { next = min(next, route.pool.nextDeadline ?? .max) }
+        for route in routes { next = min(next, route.pool.nextDeadline ?? .max, route.budgetRetryAt ?? .max) }
         return next < .max ? next : nil
     }
 
@@ -116,7 +125,7 @@ public final class Sender {
 
     /// Whether `dispatch` would make a request on the route, or ask its pool for a connection.
     public func canDispatch(_ route: Route) -> Bool {
-        waiting(for: route) > 0 && (!route.knowsOfNeed || route.pool.room > 0)
+        route.budgetRetryAt == nil && waiting(for: route) > 0 && (!route.knowsOfNeed || route.pool.room > 0)
     }
 
     /// Whether APNs is reached. Only proven routes count: the others use the same hosts but connect only on demand.
@@ -144,6 +153,7 @@ public final class Sender {
             laneTickedAt = now.bootMilliseconds
         }
         for route in routes where route.pool.nextDeadline ?? .max <= now.bootMilliseconds { route.pool.tick(now: now) }
+        for route in routes where route.budgetRetryAt ?? .max <= now.bootMilliseconds { route.budgetRetryAt = nil }
         while let (id, flight) = flights.expire(departedBy: now.bootMilliseconds - timeoutMilliseconds) {
             effects.append(.cancel(id, flight.link))
         }
@@ -156,20 +166,21 @@ public final class Sender {
 
     // MARK: Requests
 
-    /// Makes as many requests as the pools have room for. `prepare` is called with the index of each route for which
-    /// lanes wait, and returns nil if the route has no provider token to send with.
+    /// Makes as many requests as the pools and the budget allow. `prepare` is called with the index of each route for
+    /// which lanes wait, and returns nil if the route has no provider token to send with.
     public func dispatch(now: Moment, prepare: (Int) -> Departure?) {
         for (index, route) in routes.enumerated() {
+            route.budgetRetryAt = nil
             guard waiting(for: route) > 0, let departure = prepare(index) else {
                 route.need(waiting: 0, now: now)
                 continue
             }
             route.pool.wake(now: now)
-            effects.reserveCapacity(effects.count + min(waiting(for: route), route.pool.room))
             route.turn += 1
             for offset in route.outlets.indices where route.pool.room > 0 {
                 let outlet = route.outlets[(route.turn + offset) % route.outlets.count]
-                lanes.dispatch(outlet, atMost: route.pool.room, now: now)
+                chooseRequests(outlet, of: route, now)
+                effects.reserveCapacity(effects.count + lanes.effects.count)
                 for effect in lanes.takeEffects() {
                     switch effect {
                     case .report(let report): reports.append(report)
@@ -177,7 +188,34 @@ public final class Sender {
                     }
                 }
             }
-            route.need(waiting: waiting(for: route), now: now)
+            route.need(waiting: streamsNeeded(by: route, now), now: now)
+        }
+    }
+
+    /// The backlog that more connections would help with: at most one second of the budget.
+    private func streamsNeeded(by route: Route, _ now: Moment) -> Int {
+        let waiting = route.budgetRetryAt == nil ? waiting(for: route) : 0
+        guard waiting > 1, let budget else { return waiting }
+        let usage = budget.withBudget { $0.usage(of: route.app, now: now.bootMilliseconds) }
+        return min(waiting, max(1, Int(usage.limitPerSecond)))
+    }
+
+    /// Lets an outlet's lanes make the requests that the budget pays for.
+    private func chooseRequests(_ outlet: Outlet, of route: Route, _ now: Moment) {
+        let (ready, boot) = (lanes.readyCount(outlet), now.bootMilliseconds)
+        guard ready > 0 else { return }
+        guard let budget else { return lanes.dispatch(outlet, atMost: route.pool.room, now: now) }
+        let claim = BudgetClaims.Claim(
+            claimant: loopNumber << 32 | outlet.index, wanted: min(ready, route.pool.room, Self.batchMax),
+            waiting: ready)
+        let grant = budget.withBudget { $0[outlet.app, boot].take(claim, now: boot) }
+        let sentBefore = lanes.counters.sent
+        lanes.dispatch(outlet, atMost: grant.count, now: now)
+        let unused = grant.count - (lanes.counters.sent - sentBefore)
+        if unused > 0 || grant.retryAt != nil && lanes.readyCount(outlet) == 0 {
+            budget.withBudget { $0[outlet.app, boot].refund(unused, from: claim.claimant) }
+        } else if let retryAt = grant.retryAt {
+            route.budgetRetryAt = min(route.budgetRetryAt ?? .max, retryAt)
         }
     }
 
@@ -215,6 +253,10 @@ public final class Sender {
         }
         let verdict = answer.status == 200 ? Self.accepted : AnswerClassifier.classify(flight.operation, answer)
         if verdict.isAccepted { route.acceptedAt = now.bootMilliseconds }
+        if answer.status == 429, answer.reason?.text != "TooManyProviderTokenUpdates", let subject = flight.subject {
+            let boot = now.bootMilliseconds
+            budget?.withBudget { $0[route.app, boot].noteThrottled(subject.destination, now: boot) }
+        }
         route.pool.requestFinished(flight.link.connection, .answered(verdict), now: now)
         lanes.answered(flight.send, verdict, now: now)
         return (verdict, flight.departure)

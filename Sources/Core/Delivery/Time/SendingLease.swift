@@ -11,6 +11,8 @@ public struct SendingLease: Hashable, Sendable {
     public var untilBootMilliseconds: Int64
     /// The agreed time minus the boot clock, in milliseconds; nil if clocks are not checked.
     public var clockMilliseconds: Int64?
+    /// The node's shares of the cluster ceilings, which end with the lease.
+    package var shares: [CeilingShare] = []
 
     /// Makes a lease; without `clockMilliseconds` the wall clock counts as right, whatever it shows.
     public init(untilBootMilliseconds: Int64, clockMilliseconds: Int64? = nil) {

@@ -5,10 +5,11 @@ public enum CoordinationMessage: Hashable, Sendable {
     /// Asks to renew the sender's lease; the answer echoes `request`. The member describes itself so that the
     /// coordinator can enrol it. `wallMilliseconds` is its wall clock, and `isProven` says whether it has held a lease
     /// with this clock.
-    case leaseRequest(request: UInt64, Member, wallMilliseconds: Int64, isProven: Bool)
+    case leaseRequest(
+        request: UInt64, Member, wallMilliseconds: Int64, isProven: Bool, demand: BudgetDemand = BudgetDemand())
     /// Grants a lease for `milliseconds` from when the request was sent. It is valid once the member has applied the
     /// log up to `index`, which covers earlier decisions about its shards. `term` is the coordinator's.
-    case lease(request: UInt64, term: UInt64, milliseconds: UInt32, index: UInt64)
+    case lease(request: UInt64, term: UInt64, milliseconds: UInt32, index: UInt64, shares: [BudgetShare] = [])
     /// Refuses a lease, with the reason.
     case leaseRefused(request: UInt64, term: UInt64, LeaseRefusal)
     /// The sender is not the coordinator, and names the node that it believes is.

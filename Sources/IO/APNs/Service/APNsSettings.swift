@@ -1,5 +1,5 @@
 public import Codes
-internal import Delivery
+package import Delivery
 
 /// The APNs environment of an app. Tokens, channels and keys are valid in only one (Docs/APNs.md 1.1).
 public enum APNsEnvironment: String, Sendable, Hashable, CaseIterable {
@@ -153,6 +153,8 @@ public struct APNsSettings: Sendable, Hashable {
     /// The end of the initial lease, in milliseconds since boot, until `APNsService.lease` is called: `Int64.max` if
     /// leases are not used, 0 on a node that needs one.
     public var leasedUntilBootMilliseconds: Int64 = .max
+    /// The rate limit of each app over all loops. The default is never reached.
+    package var appBudget: Budget = Budget(capacity: .max, refillPerSecond: .max)
 
     /// Settings with the defaults above.
     public init(apps: [APNsApp]) { self.apps = apps }

@@ -51,6 +51,8 @@ public struct APNsStatistics: Sendable {
 
     /// One app, over all loops.
     public struct App: Sendable {
+        /// Its rate limits and their use.
+        package var budget: BudgetUsage = BudgetUsage()
         /// Open connections.
         public var connections: [Connection] = []
         /// Connections begun since the start.

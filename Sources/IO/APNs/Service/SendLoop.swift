@@ -29,12 +29,14 @@ final class SendLoop: Sendable {
     let reach = Lock(Reach.idle)
     /// Shared by all loops of the service.
     let fence: SendFence
+    let budget: LockedSendBudget
     /// Set to stop the loop: the time at which it abandons requests in flight, in milliseconds since boot.
     let stopDeadlineMilliseconds = Lock<Int64?>(nil)
 
-    init(number: Int, settings: APNsSettings, fence: SendFence) {
+    init(number: Int, settings: APNsSettings, fence: SendFence, budget: LockedSendBudget) {
         self.number = number
         self.fence = fence
+        self.budget = budget
         thread = LoopThread(name: "apns-\(number)")
         heartbeat = Heartbeat(thread.wakeup)
         offers = Mailbox(capacity: settings.offersMax, wakeup: thread.wakeup)

@@ -62,6 +62,7 @@ final class SendWorker {
         sender = Sender(
             lanes: laneSettings, timeoutMilliseconds: settings.requestTimeoutMilliseconds,
             seed: identifiers.nextHalves().0)
+        sender.charge(to: loop.budget, loop: loop.number)
         appCount = contexts.count
         for context in contexts { addOrigins(context) }
         poller.add(loop.thread.wakeup.descriptor, tag: Self.wakeupTag)

@@ -1,8 +1,8 @@
 /// Splits a reloaded configuration into changes that apply at once and changes that need a restart.
 ///
-/// Rights, apps, schemas and provider keys count at once. Everything else decides how threads, sockets and disks were
-/// set up, so it waits for the next start. The removal of an app waits as well, and so does a change of its
-/// environment, together with its bundle ID and credentials.
+/// Rights, apps, schemas, provider keys and cluster ceilings count at once. Everything else decides how threads,
+/// sockets and disks were set up, so it waits for the next start. The removal of an app waits as well, and so does a
+/// change of its environment, together with its bundle ID and credentials.
 public struct SettingsChange: Sendable, Hashable {
     /// The settings now in effect: the old ones plus the changes that apply at once.
     public let settings: Settings
@@ -27,6 +27,7 @@ public struct SettingsChange: Sendable, Hashable {
         }
         // An app's position is its number in every part of the node, so new apps go to the end.
         settings.apps += new.apps.filter { app in !old.apps.contains { $0.name == app.name } }
+        settings.budgets.app.clusterPerSecond = new.budgets.app.clusterPerSecond
         self.settings = settings
         moving = new.apps.filter { app in
             old.apps.contains { $0.name == app.name && $0.environment != app.environment }
@@ -36,7 +37,8 @@ public struct SettingsChange: Sendable, Hashable {
             + Self.differences("producer", old.producers, new.producers)
             + Self.differences("admin", old.admins, new.admins)
             + Self.differences("reader", old.readers, new.readers)
-        waiting = Self.differences("app", settings.apps, new.apps) + Self.fixed(old, new, node)
+            + Self.differences("budget.app", old.budgets.app, settings.budgets.app)
+        waiting = Self.differences("app", settings.apps, new.apps) + Self.fixed(settings, new, node)
     }
 
     /// Differences outside `[app.NAME]` that need a restart. Other nodes announce their own addresses, so their

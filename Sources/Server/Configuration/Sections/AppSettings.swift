@@ -34,6 +34,8 @@ public struct AppSettings: Sendable, Hashable {
     public var exclusiveChannels = false
     /// Milliseconds after its `end` at which a channel is deleted at APNs; 0: never.
     public var deleteChannelsAfterMilliseconds = 0
+    /// The app's own cluster ceiling in requests per second; 0: that of `[budget.app]`.
+    public var clusterPerSecond: Double = 0
 
     /// With every default.
     public init() {}
@@ -86,5 +88,8 @@ extension AppSettings: NamedSection {
             off. Apple allows 10,000 channels per app. Leave time for offline phones to get the end event, which APNs \
             stores for 8 hours.
             """),
+        .number(
+            "cluster_per_second", \.clusterPerSecond, 0...100_000_000,
+            "Ceiling on this app's pushes per second from all nodes together. 0 uses the value in `[budget.app]`."),
     ]
 }

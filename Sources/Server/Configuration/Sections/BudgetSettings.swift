@@ -6,6 +6,10 @@ public struct BudgetSettings: Sendable, Hashable {
     public var burst = 10.0
     /// Share of the burst, in percent, that only `end` and important events may use; the same for all budgets.
     public var reservePercent = 20
+    /// The most requests per second of each app from all nodes together; 0 for no ceiling.
+    public var clusterPerSecond: Double = 0
+    /// Events of priority 10 per key and hour, beyond which plain updates go at 5; 0 for no limit.
+    public var priority10PerHour: Int = 0
 
     /// With every default.
     public init() {}
@@ -24,16 +28,35 @@ extension BudgetSettings: SettingsSection {
         .integer(
             "reserve_percent", \.reservePercent, 0...90,
             "Share of every app and channel budget that is reserved for `end` and important events."),
+        .number(
+            "cluster_per_second", \.clusterPerSecond, 0...100_000_000,
+            """
+            Ceiling on the pushes per second of each app from all nodes together, retries included. Nodes share it by \
+            demand. 0 turns it off. `[app.NAME]` can override it, and a reload applies it.
+            """),
+        .integer(
+            "priority_10_per_hour", \.priority10PerHour, 0...1_000_000,
+            """
+            Events of priority 10 that a channel or activity may send in an hour. Beyond that, plain updates go at \
+            priority 5. Alerts, important events, starts and ends are never demoted. 0 turns demotion off.
+            """),
     ]
 
     /// The keys of a channel budget, which takes `reserve_percent` from the app budget.
-    static let channelFields = fields.filter { $0.name != "reserve_percent" }
+    static let channelFields = fields.filter { $0.name == "per_second" || $0.name == "burst" }
+}
+
+extension Settings {
+    /// An app's cluster ceiling in requests per second; 0 if it has none.
+    public func clusterPerSecond(of app: AppSettings) -> Double {
+        app.clusterPerSecond > 0 ? app.clusterPerSecond : budgets.app.clusterPerSecond
+    }
 }
 
 /// The three kinds of budget; a request needs a token of each that concerns it.
 public struct Budgets: Sendable, Hashable {
     /// All requests of one app.
-    public var app = BudgetSettings(perSecond: 5_000, burst: 10_000, reservePercent: 20)
+    public var app = BudgetSettings(perSecond: 1_000_000, burst: 10_000, reservePercent: 20)
     /// Broadcasts of one channel that stores its most recent message.
     public var channelStored = BudgetSettings(perSecond: 1, burst: 10, reservePercent: 20)
     /// Broadcasts of one channel that stores nothing.

@@ -48,6 +48,8 @@ final class Dispatcher {
 
     func sendersAreLive(now: Moment) -> Bool { apns.loopsTurn(nowMilliseconds: now.bootMilliseconds) }
 
+    var budget: LockedSendBudget { apns.budget }
+
     func statistics() -> APNsStatistics { apns.statistics() }
 
     func use(_ settings: Settings, _ keys: APNsService.Keys) {

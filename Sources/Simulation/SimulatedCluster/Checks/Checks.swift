@@ -16,6 +16,7 @@ struct Checks: Sendable {
     var deliveries = DeliveryChecks()
     var channels = ChannelChecks()
     var receipts = ReceiptChecks()
+    var ceiling: ClusterSpending = ClusterSpending()
     var states = StateChecks()
     var log: LogChecks
     var copies: CopyChecks
@@ -47,7 +48,7 @@ struct Checks: Sendable {
         switch message {
         case .membership(let message): return membership.sent(message, header)
         case .consensus(let message): return consensus.sent(message, header, at: time)
-        case .coordination(.leaseRequest(let request, let member, _, _)):
+        case .coordination(.leaseRequest(let request, let member, _, _, _)):
             leases.asks(node, request, at: time)
             // The request describes its sender, and may be the first message with a new incarnation.
             return membership.said(member.id, member.incarnation, header)

@@ -14,6 +14,7 @@ struct Spending: Sendable {
     private let from: Int64
     private let budgets: AdmissionSettings
     private var apps: [UInt16: Int] = [:]
+    private var requests: [UInt16: Int] = [:]
     private var channels: [Channel: Int] = [:]
 
     /// What a single release may take beyond a budget: the largest audience of a name.
@@ -30,10 +31,9 @@ struct Spending: Sendable {
     ) -> Checks.Problem? {
         guard let place = places.first else { return nil }
         // A start counts as one request here, because the user's devices are only counted when its turn comes.
-        apps[place.app, default: 0] += item.event == .start ? 1 : places.count
+        apps[place.app, default: 0] += item.event == .start ? 1 : budgets.cost(ofAudience: places.count, app: place.app)
         let sum = apps[place.app] ?? 0
-        let isNamed = budgets.apps.indices.contains(Int(place.app))
-        let most = allowed(isNamed ? budgets.apps[Int(place.app)] : budgets.appDefault, bootMilliseconds)
+        let most = allowed(budgets.app(place.app), bootMilliseconds)
         guard sum <= most else {
             return (.budgetsHold, "it has released \(sum) requests of app \(place.app), whose budget allows \(most)")
         }
@@ -46,8 +46,35 @@ struct Spending: Sendable {
         return (.budgetsHold, "it has released \(count) broadcasts on a channel, whose budget allows \(mostOfChannel)")
     }
 
+    /// Counts a request that leaves the node, whatever caused it, and checks `per_second`.
+    mutating func sent(app: UInt16, at bootMilliseconds: Int64) -> Checks.Problem? {
+        let (sum, most) = (requests[app, default: 0] + 1, allowed(budgets.app(app), bootMilliseconds))
+        requests[app] = sum
+        guard sum > most else { return nil }
+        return (.budgetsHold, "it has sent \(sum) requests of app \(app), whose budget allows \(most)")
+    }
+
     private func allowed(_ budget: Budget, _ now: Int64) -> Int {
         let back = Int64(budget.refillMillitokensPerSecond) * max(0, now - from) / 1_000_000
         return budget.capacity + Int(back) + 1 + Self.overdraft
+    }
+}
+
+/// I27: in every period, APNs gets no more of an app's requests than its cluster ceiling plus 10 % and the burst.
+struct ClusterSpending: Sendable {
+    static let perSecond: Double = 1
+    /// The network may hold requests for this long and then deliver them together.
+    private static let transitSeconds: Double = 3
+
+    /// The requests beyond the rate, in the worst period that ends now.
+    private var excess: Double = 0
+    private var lastArrival: Int64 = 0
+
+    mutating func arrived(nodes: Int, at time: Int64) -> Checks.Problem? {
+        excess = max(0, excess - 1.1 * Self.perSecond * Double(time - lastArrival) / 1000) + 1
+        lastArrival = time
+        // The burst is one second of the rate, and at least one request for each node.
+        guard excess > Double(nodes) + (1 + Self.transitSeconds) * Self.perSecond else { return nil }
+        return (.budgetsHold, "APNs has got \(Int(excess)) requests more than the cluster ceiling allows")
     }
 }

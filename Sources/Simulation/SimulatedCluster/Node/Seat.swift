@@ -90,7 +90,7 @@ struct Seat: Sendable {
             settings.coordinator.flapMilliseconds = 1_500
             settings.coordinator.brakeMilliseconds = 500
         case .disks: settings.markMilliseconds = Self.markMilliseconds
-        case .budgets: settings.admission = Self.tightBudgets
+        case .budgets: (settings.admission, settings.ceilings) = (Self.tightBudgets, Self.tightCeilings)
         case .limits: tightenLimits(&settings.core)
         case .memory: settings.core.activityKeepMilliseconds = World.keepMilliseconds
         default: break

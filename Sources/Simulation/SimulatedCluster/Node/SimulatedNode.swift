@@ -122,7 +122,8 @@ final class SimulatedNode {
         let now = now(time)
         core = seat.makeCore(random: dice.next())
         gateway = seat.makeGateway(producers: producers)
-        loop = SendingLoop(seed: dice.next(), now: now, mutant: seat.mutant)
+        let budgets = core.settings.admission
+        loop = SendingLoop(seed: dice.next(), now: now, mutant: seat.mutant, budgets: budgets)
         outbox = MeshOutbox()
         startGate = StartGate(startedAtMilliseconds: now.bootMilliseconds)
         unread = []
@@ -133,8 +134,7 @@ final class SimulatedNode {
         frozenUntil = 0
         lease = SendingLease(untilBootMilliseconds: .min)
         reach = .idle
-        spending = Spending(
-            from: now.bootMilliseconds, budgets: seat.plan == .budgets ? Seat.tightBudgets : AdmissionSettings())
+        spending = Spending(from: now.bootMilliseconds, budgets: budgets)
         connections = [:]
         managed = 1
     }
@@ -185,6 +185,7 @@ final class SimulatedNode {
     func announce(_ lease: SendingLease, at time: Int64) {
         self.lease = lease
         leaseSaidAt = time
+        loop.budget.withBudget { $0.use(lease, now: now(time).bootMilliseconds) }
     }
 
     func loseLine(_ line: UInt64, of producer: Int, now: Moment) {

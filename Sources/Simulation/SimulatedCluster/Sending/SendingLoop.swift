@@ -17,6 +17,7 @@ final class SendingLoop {
     }
 
     let sender: Sender
+    let budget: UnlockedSendBudget
     /// The last lease received from the core.
     private var lease = SendingLease(untilBootMilliseconds: .min)
     private var streams: [FlightID: Stream] = [:]
@@ -28,7 +29,7 @@ final class SendingLoop {
     private var losses: [Version: Int]?
     private var effects: [SendingEffect] = []
 
-    init(seed: UInt64, now: Moment, mutant: Mutant?) {
+    init(seed: UInt64, now: Moment, mutant: Mutant?, budgets: AdmissionSettings = AdmissionSettings()) {
         var lanes = LaneSettings(lanesMax: 4_096)
         if mutant == .staleStampSent { lanes.stampAgeMaxMilliseconds = .max / 2 }
         lanes.provesTokens = true
@@ -38,6 +39,8 @@ final class SendingLoop {
             (pool.failuresMax, pool.failingMilliseconds, pool.lateAfterMilliseconds) = (1 << 40, 1 << 40, 1 << 40)
         }
         sender = Sender(lanes: lanes, timeoutMilliseconds: Sender.usualTimeoutMilliseconds, seed: seed)
+        budget = UnlockedSendBudget(budgets)
+        sender.charge(to: budget, loop: 0)
         for app in Seat.apps.indices { sender.addApp(UInt16(app), pool: pool, broadcastsApart: false, now: now) }
         ignoresLease = mutant == .sendWithoutLease
         losses = mutant == .lostAnswersGivenUp ? [:] : nil
@@ -47,6 +50,9 @@ final class SendingLoop {
 
     /// Whether a lane waits for the end of its back-off, or has only just done so.
     var isResting: Bool { sender.lanes.nextDeadline != nil }
+
+    /// Whether a lane has something to send now.
+    var hasReadyLanes: Bool { sender.routes.contains { sender.waiting(for: $0) > 0 } }
 
     /// When `run` is due, in milliseconds since boot.
     func nextDeadline(now: Moment) -> Int64? {

@@ -11,6 +11,7 @@ extension World {
 
     mutating func arrive(_ push: PushUnderWay) {
         guard appleWeather.isReached(by: push.node, at: time) || push.losesAnswer else { return }
+        checkCeiling(push)
         let isChannel = push.destination.kind == .channel
         guard !isChannel || !checks.channels.isForeign(push.destination.address) else {
             return fail(.channelsAreOwn, nodes[push.node], "a broadcast went to a channel of another system")

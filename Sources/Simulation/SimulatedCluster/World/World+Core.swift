@@ -77,6 +77,7 @@ extension World {
 
     mutating func endTurn(_ node: SimulatedNode, _ now: Moment) {
         let forgettable = forgettableNames(node)
+        node.core.measureDemand(in: node.loop.budget, now: now)
         node.core.endTurn(now: now)
         carryOutCore(node, now)
         noteForgotten(of: forgettable, node, now)
@@ -194,7 +195,7 @@ extension World {
         }
         trace(node, "-> \(address) \(message)")
         if let index = places[address], index != node.index {
-            if case .coordination(.lease(let request, _, _, _)) = message {
+            if case .coordination(.lease(let request, _, _, _, _)) = message {
                 checkGrant(request, to: nodes[index], by: node)
             }
             if case .coordination(.notCoordinator) = message { node.turnedAwayAt = time }

@@ -190,7 +190,7 @@ struct World {
         var restsUntil = end
         advance(to: max(time, end - aftermath))
         while violation == nil, time < min(restsUntil, end + 75_000) {
-            if nodes.contains(where: \.loop.isResting) { restsUntil = max(end, time + aftermath) }
+            if nodes.contains(where: \.loop.isResting) || waitsForBudget { restsUntil = max(end, time + aftermath) }
             advance(to: min(time + 1_000, restsUntil))
         }
     }

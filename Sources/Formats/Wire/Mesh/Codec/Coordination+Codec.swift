@@ -100,14 +100,14 @@ extension CoordinationMessage: MeshMessage {
     mutating func code(_ coder: inout Coder) {
         switch self {
         case .charter(let charter): coder.nested { self = .charter($0.coded(charter)) }
-        case .leaseRequest(let request, let member, let wallMilliseconds, let isProven):
+        case .leaseRequest(let request, let member, let wallMilliseconds, let isProven, let demand):
             self = .leaseRequest(
                 request: coder.coded(request), coder.coded(member), wallMilliseconds: coder.coded(wallMilliseconds),
-                isProven: coder.coded(isProven))
-        case .lease(let request, let term, let milliseconds, let index):
+                isProven: coder.coded(isProven), demand: coder.coded(demand: demand))
+        case .lease(let request, let term, let milliseconds, let index, let shares):
             self = .lease(
                 request: coder.coded(request), term: coder.coded(term), milliseconds: coder.coded(milliseconds),
-                index: coder.coded(index))
+                index: coder.coded(index), shares: coder.coded(shares: shares))
         case .leaseRefused(let request, let term, let refusal):
             self = .leaseRefused(request: coder.coded(request), term: coder.coded(term), coder.coded(refusal))
         case .notCoordinator(let request, let coordinator):

@@ -1,0 +1,67 @@
+package import Delivery
+import Wire
+
+/// The `cluster_per_second` of one app.
+package struct Ceiling: Hashable, Sendable {
+    let app: UInt16
+    let name: String
+    let perSecond: Double
+
+    /// Makes a ceiling; `perSecond` is above 0.
+    package init(app: UInt16, name: String, perSecond: Double) {
+        (self.app, self.name, self.perSecond) = (app, name, perSecond)
+    }
+}
+
+/// The member's side of cluster ceilings: what it asks for with its lease, and the shares that it has got.
+package struct HeldShares {
+    /// A larger reduction is confirmed at once, because another node waits for it.
+    private static let noticeableParts: Int = Int(BudgetShare.whole) / 20
+
+    /// The apps that have a ceiling.
+    package var ceilings: [Ceiling] = [] { didSet { update() } }
+    /// How many members the cluster has.
+    package var members: Int = 1 { didSet { update() } }
+    /// The requests per second that this node could use, by app index.
+    package var demand: [Double] = []
+    /// What this node may send while it holds its lease.
+    package private(set) var current: [CeilingShare] = []
+
+    private var appliedRequest: UInt64 = 0
+    /// Nil before the first lease.
+    private var granted: [String: Int]?
+
+    func request(holdsLease: Bool) -> BudgetDemand {
+        guard !ceilings.isEmpty else { return BudgetDemand() }
+        let wanted = ceilings.map { ceiling in
+            let rate = Int(ceiling.app) < demand.count ? demand[Int(ceiling.app)] : 0
+            let parts = min(1, rate / ceiling.perSecond) * Double(BudgetShare.whole)
+            return BudgetShare(app: ceiling.name, parts: UInt32(parts))
+        }
+        let held = ceilings.map { BudgetShare(app: $0.name, parts: UInt32(parts(of: $0))) }
+        return BudgetDemand(appliedRequest: appliedRequest, held: holdsLease ? held : [], wanted: wanted)
+    }
+
+    /// Takes the shares of a lease, unless a later one came first. Returns true if they should be confirmed at once.
+    mutating func apply(_ shares: [BudgetShare], request: UInt64) -> Bool {
+        guard request > appliedRequest else { return false }
+        let before = ceilings.map(parts)
+        appliedRequest = request
+        granted = Dictionary(shares.map { ($0.app, min(Int($0.parts), ShareLedger.pool)) }, uniquingKeysWith: min)
+        update()
+        return zip(before, ceilings).contains { $0 - parts(of: $1) > Self.noticeableParts }
+    }
+
+    /// A lease has no share if the coordinator runs 0.2 or the ceiling is new. The members then use equal parts.
+    private func parts(of ceiling: Ceiling) -> Int {
+        granted.map { $0[ceiling.name] ?? ShareLedger.pool / max(1, members) } ?? 0
+    }
+
+    private mutating func update() {
+        let guaranteed = (Int(BudgetShare.whole) - ShareLedger.pool) / max(1, members)
+        current = ceilings.map { ceiling in
+            let fraction = Double(guaranteed + parts(of: ceiling)) / Double(BudgetShare.whole)
+            return CeilingShare(app: ceiling.app, clusterPerSecond: ceiling.perSecond, fraction: fraction)
+        }
+    }
+}

@@ -1,0 +1,99 @@
+import Wire
+
+/// The coordinator's record of the shares of `cluster_per_second` that it has granted with leases.
+///
+/// A share counts until its lease expires or its node confirms a later one, so the shares in use never add up to more
+/// than `pool`. Times are milliseconds since boot.
+struct ShareLedger {
+    /// The part of a ceiling that is divided by demand. The members have equal parts of the rest without asking.
+    static let pool: Int = Int(BudgetShare.whole) / 100 * 95
+    /// The most unconfirmed grants of a node that are kept apart.
+    private static let grantsMax: Int = 16
+
+    private struct Grant {
+        var request: UInt64
+        var until: Int64
+        var parts: [String: Int]
+    }
+
+    private struct Holder {
+        let generation: UInt64
+        var wanted: [String: Int] = [:]
+        var grants: [Grant] = []
+        /// Whether it has confirmed a grant of this coordinator, and so uses none of an earlier one.
+        var isKnown: Bool = false
+
+        func mayUse(_ app: String) -> Int { grants.reduce(0) { max($0, $1.parts[app] ?? 0) } }
+    }
+
+    private var holders: [NodeID: Holder] = [:]
+    /// Until then, shares from an earlier coordinator may be in use, and no share grows.
+    private var uncertainUntil: Int64
+
+    init(formerLeasesEnd: Int64 = .min) { uncertainUntil = formerLeasesEnd }
+
+    /// Returns the shares that go with a lease, which the coordinator counts as held during `lease`.
+    mutating func grant(
+        _ demand: BudgetDemand, request: UInt64, to member: Member, lease: Range<Int64>,
+        members: @autoclosure () -> [NodeID]
+    ) -> [BudgetShare] {
+        guard !demand.wanted.isEmpty else { return [] }
+        let now = lease.lowerBound
+        expire(now)
+        var holder = takeHolder(member)
+        if holder.grants.contains(where: { $0.request == demand.appliedRequest }) { holder.isKnown = true }
+        holder.grants.removeAll { $0.request < demand.appliedRequest }
+        holder.wanted = Self.byApp(demand.wanted)
+        if now < uncertainUntil, holder.isKnown,
+            members().allSatisfy({ $0 == member.id || holders[$0]?.isKnown == true })
+        {
+            uncertainUntil = .min
+        }
+        let held = Self.byApp(demand.held)
+        let shares = demand.wanted.map { wanted in
+            let free = holders.values.reduce(Self.pool) { $0 - $1.mayUse(wanted.app) }
+            let due = now < uncertainUntil ? held[wanted.app] ?? 0 : fairShare(of: wanted)
+            return BudgetShare(app: wanted.app, parts: UInt32(clamping: min(due, free)))
+        }
+        var grant = Grant(request: request, until: lease.upperBound, parts: Self.byApp(shares))
+        if holder.grants.count >= Self.grantsMax, let last = holder.grants.popLast() {
+            grant.request = max(request, last.request)
+            grant.parts.merge(last.parts, uniquingKeysWith: max)
+        }
+        holder.grants.append(grant)
+        holders[member.id] = holder
+        return shares
+    }
+
+    /// Max-min fairness against the other holders. What nobody wants is divided equally, to absorb sudden load.
+    private func fairShare(of wanted: BudgetShare) -> Int {
+        let own = Int(wanted.parts)
+        let demands = (holders.values.compactMap { $0.wanted[wanted.app] } + [own]).sorted()
+        var left = Self.pool
+        for (served, demand) in demands.enumerated() {
+            let level = left / (demands.count - served)
+            guard demand <= level else { return min(own, level) }
+            left -= demand
+        }
+        return own + left / demands.count
+    }
+
+    /// Removes and returns a member's record. A new run proves that the shares of the previous one are not in use.
+    private mutating func takeHolder(_ member: Member) -> Holder {
+        let generation = member.incarnation.generation
+        if let known = holders.removeValue(forKey: member.id), known.generation == generation { return known }
+        return Holder(generation: generation)
+    }
+
+    private mutating func expire(_ now: Int64) {
+        holders = holders.compactMapValues { holder in
+            var holder = holder
+            holder.grants.removeAll { $0.until <= now }
+            return holder.grants.isEmpty ? nil : holder
+        }
+    }
+
+    private static func byApp(_ shares: [BudgetShare]) -> [String: Int] {
+        Dictionary(shares.map { ($0.app, Int($0.parts)) }, uniquingKeysWith: max)
+    }
+}

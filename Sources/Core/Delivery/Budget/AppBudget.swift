@@ -1,0 +1,122 @@
+/// One app's rate limits on one node. A request needs a token of each: `per_second`, the node's share of
+/// `cluster_per_second`, and the reduced rate after 429 responses. Times are milliseconds since boot.
+struct AppBudget: Sendable {
+    /// How many requests may leave now, and when to ask again if that is fewer than were wanted.
+    struct Grant: Sendable {
+        var count: Int
+        var retryAt: Int64?
+    }
+
+    /// The bounds of the wait before a sender asks again. Each retry also renews its claim.
+    private static let retryMilliseconds: ClosedRange<Int64> = 2...100
+    /// The shortest period over which demand is measured.
+    private static let demandMilliseconds: Int64 = 200
+
+    private let burst: Double
+    private var node: TokenBucket
+    private var cluster: TokenBucket?
+    private var leaseEnd: Int64 = .min
+    private var throttled: TokenBucket?
+    private var throttle: Throttle
+    private var claims: BudgetClaims = BudgetClaims()
+    private var recent: (since: Int64, sent: Int, perSecond: Double)
+
+    init(_ budget: Budget, now: Int64) {
+        burst = Double(budget.capacity)
+        node = TokenBucket(perSecond: Double(budget.refillMillitokensPerSecond) / 1000, burst: burst, at: now)
+        throttle = Throttle(now: now)
+        recent = (now, 0, 0)
+    }
+
+    /// Charges as many of the claimed requests as may leave now.
+    mutating func take(_ claim: BudgetClaims.Claim, now: Int64) -> Grant {
+        advance(now)
+        let available = Int(min(node.tokens, cluster?.tokens ?? .max, throttled?.tokens ?? .max))
+        let count = claims.serve(claim, available: available, now: now)
+        node.take(count)
+        cluster?.take(count)
+        throttled?.take(count)
+        noteSent(count)
+        guard count < claim.wanted else { return Grant(count: count) }
+        // What is left is reserved for other claims.
+        let next = available - count + 1
+        let wait = max(node.wait(next), cluster?.wait(next) ?? 0, throttled?.wait(next) ?? 0)
+        let bounds = Self.retryMilliseconds
+        return Grant(count: count, retryAt: now + min(max(wait, bounds.lowerBound), bounds.upperBound))
+    }
+
+    /// Takes back the tokens that a claimant found no request for, and ends its claim.
+    mutating func refund(_ count: Int, from claimant: Int) {
+        let amount = TokenBucket.micro(count)
+        _ = (node.add(amount), cluster?.add(amount), throttled?.add(amount))
+        noteSent(-count)
+        claims.remove(claimant)
+    }
+
+    mutating func noteThrottled(_ destination: Destination, now: Int64) {
+        advance(now)
+        throttle.noteThrottled(destination)
+    }
+
+    /// Sets the share of the cluster ceiling. The cluster's burst is divided like its rate, and is at most one second
+    /// of that rate.
+    mutating func use(_ share: CeilingShare?, until end: Int64, now: Int64) {
+        advance(now)
+        leaseEnd = end
+        cluster = share.map { share in
+            TokenBucket(perSecond: share.perSecond, burst: min(burst * share.fraction, share.perSecond), at: now)
+                .holding(atMost: cluster?.level ?? TokenBucket.unit)
+        }
+    }
+
+    /// The recent rate with room to grow, plus the rate that would clear the backlog in a third of a second.
+    mutating func measureDemand(now: Int64) -> Double {
+        advance(now)
+        if now - recent.since >= Self.demandMilliseconds {
+            recent = (now, 0, Double(max(0, recent.sent)) * 1000 / Double(now - recent.since))
+        }
+        return min(1.25 * recent.perSecond + 3 * Double(claims.waiting), localPerSecond)
+    }
+
+    mutating func usage(now: Int64) -> BudgetUsage {
+        advance(now)
+        var usage = BudgetUsage()
+        usage.sharePerSecond = cluster.map { now < leaseEnd ? $0.perSecond : 0 }
+        usage.throttledPerSecond = throttle.perSecond
+        usage.limitPerSecond = min(localPerSecond, usage.sharePerSecond ?? .infinity)
+        (usage.usedPerSecond, usage.waiting) = (throttle.sentLastSecond, claims.waiting)
+        usage.slowdowns = throttle.slowdowns
+        return usage
+    }
+
+    private var localPerSecond: Double { min(node.perSecond, throttle.perSecond ?? .infinity) }
+
+    private mutating func noteSent(_ count: Int) {
+        recent.sent += count
+        throttle.noteSent(count)
+    }
+
+    private mutating func advance(_ now: Int64) {
+        node.refill(bootMilliseconds: now)
+        cluster?.refill(bootMilliseconds: now)
+        throttled?.refill(bootMilliseconds: now)
+        // Other nodes may have been given the share of an expired lease, and its burst with it.
+        if now >= leaseEnd { cluster = cluster?.holding(atMost: TokenBucket.unit) }
+        claims.expire(now: now)
+        guard throttle.advance(now: now, limit: node.perSecond) else { return }
+        throttled = throttle.perSecond.map { rate in
+            TokenBucket(perSecond: rate, burst: rate / 10, at: now).holding(atMost: throttled?.level ?? 0)
+        }
+    }
+}
+
+extension TokenBucket {
+    /// A full bucket. It holds at least one token plus 20 ms of its rate, or a sender that wakes late would lose rate.
+    fileprivate init(perSecond: Double, burst: Double, at now: Int64) {
+        self.init(
+            capacity: Int64(max(burst, 1 + perSecond / 50) * Double(Self.unit)),
+            rate: max(1, Int64((perSecond * 1000).rounded())), at: now)
+    }
+
+    fileprivate var perSecond: Double { Double(rate) / 1000 }
+}

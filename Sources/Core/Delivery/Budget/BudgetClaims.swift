@@ -1,0 +1,64 @@
+/// The outlets that wait for one app's budget, on all sending threads. Scarce tokens are reserved for them in turn, so
+/// an outlet with a large audience cannot take them all by asking first.
+struct BudgetClaims: Sendable {
+    /// What one outlet of one thread asks for.
+    struct Claim: Sendable {
+        let claimant: Int
+        /// The requests that its connections have room for.
+        var wanted: Int
+        /// All its requests that are ready.
+        var waiting: Int
+    }
+
+    private struct Entry: Sendable {
+        var claim: Claim
+        var reserved: Int = 0
+        var askedAt: Int64
+    }
+
+    /// A claim that is not renewed for this long is dropped, so a stalled thread holds no tokens.
+    private static let lifeMilliseconds: Int64 = 250
+
+    /// The entry that has waited longest for a token comes first.
+    private var entries: [Entry] = []
+
+    var waiting: Int { entries.reduce(0) { $0 + $1.claim.waiting } }
+
+    /// Returns how many of the available tokens the claim gets. The rest of it stays queued.
+    mutating func serve(_ claim: Claim, available: Int, now: Int64) -> Int {
+        if entries.isEmpty, available >= claim.wanted { return claim.wanted }
+        if let known = position(of: claim.claimant) {
+            (entries[known].claim, entries[known].askedAt) = (claim, now)
+        } else {
+            entries.append(Entry(claim: claim, askedAt: now))
+        }
+        reserve(entries.reduce(available) { $0 - $1.reserved })
+        guard let own = position(of: claim.claimant) else { return 0 }
+        let count = min(entries[own].reserved, claim.wanted, available)
+        entries[own].reserved = 0
+        entries[own].claim.wanted -= count
+        entries[own].claim.waiting -= count
+        if count == claim.wanted { entries.remove(at: own) }
+        return count
+    }
+
+    mutating func remove(_ claimant: Int) { entries.removeAll { $0.claim.claimant == claimant } }
+
+    mutating func expire(now: Int64) {
+        if !entries.isEmpty { entries.removeAll { now - $0.askedAt > Self.lifeMilliseconds } }
+    }
+
+    private func position(of claimant: Int) -> Int? { entries.firstIndex { $0.claim.claimant == claimant } }
+
+    private mutating func reserve(_ tokens: Int) {
+        var left = tokens
+        let portion = max(1, tokens / entries.count)
+        while left > 0, let next = entries.firstIndex(where: { $0.reserved < $0.claim.wanted }) {
+            var entry = entries.remove(at: next)
+            let count = min(portion, left, entry.claim.wanted - entry.reserved)
+            entry.reserved += count
+            left -= count
+            entries.append(entry)
+        }
+    }
+}

@@ -1,0 +1,90 @@
+/// The rate limits of a node's apps. Every request is charged here as it leaves, whatever caused it.
+///
+/// All sending threads of a node use one budget, through a `SendBudgetAccess`. Times are milliseconds since boot.
+package struct SendBudget: Sendable {
+    private let settings: AdmissionSettings
+    private var apps: [AppBudget] = []
+
+    /// Makes full budgets without cluster ceilings.
+    package init(_ settings: AdmissionSettings) { self.settings = settings }
+
+    /// Applies the shares that came with a lease. An app without a share has no cluster ceiling.
+    package mutating func use(_ lease: SendingLease, now: Int64) {
+        for share in lease.shares { _ = index(of: share.app, now) }
+        for app in apps.indices {
+            apps[app].use(lease.shares.first { $0.app == app }, until: lease.untilBootMilliseconds, now: now)
+        }
+    }
+
+    /// The requests per second that each app could use now, by app index.
+    package mutating func measureDemand(now: Int64) -> [Double] {
+        apps.indices.map { apps[$0].measureDemand(now: now) }
+    }
+
+    /// An app's limits and how much of them it uses.
+    package mutating func usage(of app: UInt16, now: Int64) -> BudgetUsage { self[app, now].usage(now: now) }
+
+    subscript(app: UInt16, now: Int64) -> AppBudget {
+        mutating get { apps[index(of: app, now)] }
+        _modify { yield &apps[index(of: app, now)] }
+    }
+
+    private mutating func index(of app: UInt16, _ now: Int64) -> Int {
+        while apps.count <= Int(app) { apps.append(AppBudget(settings.app(UInt16(apps.count)), now: now)) }
+        return Int(app)
+    }
+}
+
+/// Exclusive access to a node's `SendBudget`.
+package protocol SendBudgetAccess: AnyObject {
+    /// Runs `body` while no other thread uses the budget.
+    func withBudget<Result: Sendable>(_ body: (inout SendBudget) -> Result) -> Result
+}
+
+/// A `SendBudget` whose senders all run on one thread, as in the simulation.
+package final class UnlockedSendBudget: SendBudgetAccess {
+    private var budget: SendBudget
+
+    /// Makes full budgets.
+    package init(_ settings: AdmissionSettings) { budget = SendBudget(settings) }
+
+    /// Runs `body` with the budget.
+    package func withBudget<Result: Sendable>(_ body: (inout SendBudget) -> Result) -> Result { body(&budget) }
+}
+
+/// A node's part of an app's `cluster_per_second`.
+package struct CeilingShare: Hashable, Sendable {
+    /// The index of the app.
+    package let app: UInt16
+    /// The ceiling of the whole cluster.
+    package let clusterPerSecond: Double
+    /// The part that this node may use, from 0 to 1.
+    package let fraction: Double
+
+    /// Makes a share.
+    package init(app: UInt16, clusterPerSecond: Double, fraction: Double) {
+        (self.app, self.clusterPerSecond, self.fraction) = (app, clusterPerSecond, fraction)
+    }
+
+    /// The requests per second that this node may send.
+    package var perSecond: Double { clusterPerSecond * fraction }
+}
+
+/// One app's budget on one node.
+package struct BudgetUsage: Hashable, Sendable {
+    /// The node's share of the cluster ceiling; nil without a ceiling.
+    package var sharePerSecond: Double?
+    /// The reduced rate after 429 responses; nil if the rate is not reduced.
+    package var throttledPerSecond: Double?
+    /// The lowest of these two and `per_second`.
+    package var limitPerSecond: Double = 0
+    /// Requests in the last full second.
+    package var usedPerSecond: Int = 0
+    /// Requests that are ready and wait for the budget.
+    package var waiting: Int = 0
+    /// How often 429 responses have lowered the rate.
+    package var slowdowns: Int = 0
+
+    /// All zero.
+    package init() {}
+}

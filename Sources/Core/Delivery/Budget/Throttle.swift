@@ -1,0 +1,54 @@
+/// Lowers an app's rate while many destinations get 429, and raises it again when they stop.
+///
+/// It halves the measured rate, because the configured one may be far above what is sent. A few throttled destinations
+/// are left to the backoff of their lanes.
+struct Throttle: Sendable {
+    /// A second is congested if this many destinations got 429, in at least a tenth of its requests.
+    private static let destinationsMin: Int = 8
+    private static let perSecondMin: Double = 4
+    /// The limit is lifted after this many seconds without congestion.
+    private static let recoverySeconds: Int = 8
+
+    /// The reduced rate; nil if there is none.
+    private(set) var perSecond: Double?
+    private(set) var sentLastSecond: Int = 0
+    private(set) var slowdowns: Int = 0
+    private var secondBegan: Int64
+    private var sent: Int = 0
+    private var rejected: Int = 0
+    private var destinations: [Destination] = []
+    private var calmSeconds: Int = 0
+
+    init(now: Int64) { secondBegan = now }
+
+    mutating func noteSent(_ count: Int) { sent = max(0, sent + count) }
+
+    mutating func noteThrottled(_ destination: Destination) {
+        rejected += 1
+        guard destinations.count < Self.destinationsMin, !destinations.contains(destination) else { return }
+        destinations.append(destination)
+    }
+
+    /// Evaluates the seconds that have ended; returns false if none has. `limit` is the configured rate.
+    mutating func advance(now: Int64, limit: Double) -> Bool {
+        let seconds = (now - secondBegan) / 1000
+        guard seconds > 0 else { return false }
+        secondBegan += seconds * 1000
+        for _ in 0..<min(Int(seconds), Self.recoverySeconds + 1) { endSecond(limit: limit) }
+        return true
+    }
+
+    private mutating func endSecond(limit: Double) {
+        if destinations.count >= Self.destinationsMin, rejected * 10 >= sent {
+            perSecond = max(Self.perSecondMin, min(perSecond ?? limit, Double(max(sent, rejected))) / 2)
+            calmSeconds = 0
+            slowdowns += 1
+        } else if let rate = perSecond {
+            // The first steps are small, to stay near the rate that APNs has just accepted.
+            calmSeconds += 1
+            let raised = rate * (1 + Double(calmSeconds * calmSeconds) / 8)
+            perSecond = calmSeconds < Self.recoverySeconds && raised < limit ? raised : nil
+        }
+        (sentLastSecond, sent, rejected, destinations) = (sent, 0, 0, [])
+    }
+}

@@ -1,0 +1,20 @@
+package import Delivery
+internal import Loops
+
+/// The budget that all sending loops of a node draw on. A loop takes the lock once for a batch of requests.
+///
+/// Threads: any.
+package final class LockedSendBudget: SendBudgetAccess, Sendable {
+    private let budget: Lock<SendBudget>
+
+    init(perApp: Budget) {
+        var settings = AdmissionSettings()
+        settings.appDefault = perApp
+        budget = Lock(SendBudget(settings))
+    }
+
+    /// Runs `body` under the lock.
+    package func withBudget<Result: Sendable>(_ body: (inout SendBudget) -> Result) -> Result {
+        budget.withLock { body(&$0) }
+    }
+}

@@ -1,0 +1,93 @@
+import Testing
+import Wire
+
+@testable import Cluster
+@testable import Coordination
+@testable import Delivery
+
+/// Nodes share a `cluster_per_second` of 100, with a burst of 10.
+@Suite struct CeilingTests {
+    private static let all: [String] = ["n1", "n2", "n3"]
+    private var net: NodeNet = NodeNet(all, placedOnly: [0, Shard.registry])
+    /// The requests beyond the ceiling, in the worst period that ends now.
+    private var excess: Double = 0
+
+    init() throws {
+        for name in Self.all { limit(name) }
+        let hasLeases = net.until(30_000) { net in Self.all.allSatisfy(net.maySend) }
+        try #require(hasLeases)
+        net.delayMilliseconds = 10
+        net.advance(1_500)
+    }
+
+    private mutating func limit(_ name: String) {
+        var settings = AdmissionSettings()
+        settings.appDefault = Budget(capacity: 10, refillPerSecond: 1_000)
+        net.budgets[name] = UnlockedSendBudget(settings)
+        net.nodes[name]?.core.use([Ceiling(app: 0, name: "cricket", perSecond: 100)])
+    }
+
+    private func send(_ count: Int, from name: String) -> Int {
+        guard net.up.contains(name), net.maySend(name) else { return 0 }
+        let (claim, now) = (BudgetClaims.Claim(claimant: 0, wanted: count, waiting: count), net.now.bootMilliseconds)
+        return net.budgets[name]?.withBudget { $0[0, now].take(claim, now: now).count } ?? 0
+    }
+
+    /// Lets nodes send all they may, checks the ceiling throughout, and returns their requests in the last second.
+    private mutating func run(_ busy: [String], seconds: Int) -> [Int] {
+        var counts: [Int] = []
+        var worst: Double = 0
+        for step in 0..<seconds * 100 {
+            net.advance(10)
+            let sent = busy.map { send(1_000, from: $0) }
+            counts = step % 100 == 0 ? sent : zip(counts, sent).map(+)
+            excess = max(0, excess - 1.1) + Double(sent.reduce(0, +))
+            worst = max(worst, excess)
+        }
+        #expect(worst <= 10)
+        return counts
+    }
+
+    @Test mutating func sharesFollowDemandWithinTwoSeconds() {
+        #expect(run(Self.all, seconds: 2).allSatisfy { (30...36).contains($0) })
+        for name in Self.all {
+            _ = run([name], seconds: 2)
+            let now = net.now.bootMilliseconds
+            #expect(net.budgets[name]?.withBudget { $0.usage(of: 0, now: now).limitPerSecond } ?? 0 >= 90)
+            #expect(run([name], seconds: 1)[0] >= 90)
+        }
+        #expect(send(1, from: "n1") == 1, "an idle node needs no lease round for its first push")
+    }
+
+    @Test(arguments: [false, true]) mutating func itHoldsWhileCoordinatorAndMembersChange(isCutOff: Bool) throws {
+        let leader = try #require(net.coordinator)
+        _ = run([leader], seconds: 2)
+        if isCutOff { net.isolate(leader) } else { net.kill(leader) }
+        #expect(run(Self.all, seconds: 7).reduce(0, +) >= 90)
+        net.cut = []
+        for name in [leader, "n4"] {
+            net.start(name)
+            limit(name)
+        }
+        let counts = run(Self.all + ["n4"], seconds: 6)
+        #expect(counts.allSatisfy { (22...28).contains($0) }, "\(counts)")
+    }
+}
+
+/// Shares whose messages are late or come from an older release.
+@Suite struct HeldSharesTests {
+    private var shares: HeldShares = HeldShares()
+
+    init() { (shares.ceilings, shares.members) = ([Ceiling(app: 0, name: "a", perSecond: 100)], 4) }
+
+    @Test mutating func aLateGrantDoesNotBringBackAShareThatWasGivenUp() {
+        _ = shares.apply([BudgetShare(app: "a", parts: 0)], request: 2)
+        _ = shares.apply([BudgetShare(app: "a", parts: 900_000)], request: 1)
+        #expect(shares.current.map(\.perSecond) == [1.25])
+    }
+
+    @Test mutating func aLeaseWithoutSharesMeansEqualParts() {
+        _ = shares.apply([], request: 1)
+        #expect(shares.current.map(\.perSecond) == [25])
+    }
+}
