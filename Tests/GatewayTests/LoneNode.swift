@@ -245,6 +245,7 @@ extension GatewayMessage {
         case .pong: "pong"
         case .channel: "channel"
         case .registered: "registered"
+        case .devices(_, let document): String(decoding: document, as: UTF8.self)
         default: "\(self)"
         }
     }

@@ -14,6 +14,12 @@ extension Gateway {
         {
             effects.append(.overLimit(user: String(decoding: request.user, as: UTF8.self), limit))
         }
+        if case .devices(.updated(_, _, let refusals)) = reply,
+            let fault = refusals.first(where: { $0.fault.code == .producerLimit })?.fault,
+            let limit = CallerLimit(rawValue: fault.place)
+        {
+            effects.append(.overLimit(user: String(decoding: request.user, as: UTF8.self), limit))
+        }
         finish(request, GatewayMessage(reply, to: request))
     }
 

@@ -153,7 +153,8 @@ extension Gateway {
                 Ready(
                     sequence: hello.sequence, node: settings.node, software: settings.software,
                     cluster: settings.cluster, producer: session.user, role: role.rawValue,
-                    credit: backpressure.credit, capabilities: ["receipts", "tokens", "channels", "batch", "starts"])),
+                    credit: backpressure.credit,
+                    capabilities: ["receipts", "tokens", "channels", "batch", "starts", "devices"])),
             to: session.connection)
     }
 
@@ -195,7 +196,7 @@ extension Gateway {
         case .nodeStatus(let query) where !query.mayNeedAnother:
             effects.append(.document(query, for: session.connection))
         case .hello, .get, .status, .register, .unregister, .activity, .forget, .channel, .recover, .remove, .reload,
-            .nodeStatus:
+            .nodeStatus, .devices:
             self.request(request, session, core, now: now)
         }
     }
@@ -288,6 +289,7 @@ extension ProducerMessage {
     var dependsOnOrder: Bool {
         switch self {
         case .publish, .batch, .register, .unregister, .forget: true
+        case .devices(let request): !request.isReadOnly
         case .channel(let request): request.action == .create || request.action == .delete
         case .hello, .get, .status, .activity, .recover, .remove, .reload, .ping, .bye, .nodeStatus: false
         }

@@ -145,6 +145,7 @@ extension Gateway {
         case .register(let registration): carry(request, registration, isNew: true, app, call, core, now: now)
         case .unregister(let registration): carry(request, registration, isNew: false, app, call, core, now: now)
         case .channel(let channel): carry(request, channel, app, call, core, now: now)
+        case .devices(let devices): carry(devices: devices, app, call, core, now: now)
         case .recover, .remove: decide(request, call, core, now: now)
         case .reload(let reload):
             effects.append(.reload(origin: remember(reload.sequence, .reload, call), isTrial: reload.isTrial))
@@ -245,7 +246,7 @@ extension Gateway {
     }
 
     /// Passes a request to the local core, forwards it or refuses it, according to `way`.
-    private mutating func direct(
+    mutating func direct(
         _ request: ProducerMessage, _ kind: PendingRequest.Kind, _ call: Call, _ way: Routing,
         _ core: NodeCore, now: Moment, _ input: (UInt64) -> NodeInput
     ) {
@@ -347,6 +348,7 @@ extension ProducerMessage {
         case .register(let registration), .unregister(let registration):
             registration.target?.name.appBytes ?? Array(registration.app.utf8)[...]
         case .channel(let channel): Array(channel.app.utf8)[...]
+        case .devices(let request): Array(request.app.utf8)[...]
         case .publish(let publish): publish.target.name.appBytes
         case .recover, .remove, .reload, .hello, .batch, .ping, .bye, .nodeStatus: nil
         }

@@ -6,7 +6,8 @@ internal import Wire
 
 /// `carillon register` and `unregister`: tokens that follow an activity, and tokens of devices.
 enum RegisterCommands {
-    private static let token = CommandArgument("TOKEN", "The push token, hexadecimal; - reads it from standard input.")
+    private static let token = CommandArgument(
+        "TOKEN", "The push token, hexadecimal; - reads it from standard input.", optional: true)
     private static let options: [CommandOption] =
         [
             .text("app", "APP", "Section [app.NAME] of the configuration.").variable("CARILLON_APP").required(),
@@ -25,7 +26,10 @@ enum RegisterCommands {
             A new token of the same user and device replaces the old one. An update token gets the current state at \
             once. Registering a quarantined token again ends its quarantine.
             """,
-        arguments: [token], options: options + Program.askingOptions,
+        arguments: [token],
+        options: options + [
+            .path("file", "FILE", "Instead of TOKEN: NDJSON with an update token, user and device per line.")
+        ] + Program.askingOptions,
         examples: [
             CommandExample(
                 "carillon register 80c1e4d0 --app cricket --activity order/4711 --device phone-9",
@@ -39,6 +43,7 @@ enum RegisterCommands {
         ])
     static let unregister = Command(
         "unregister", "Remove a token from its activity or device.",
+        details: "Without TOKEN, removes the tokens of --user or --device.",
         arguments: [token],
         options: options + [
             .word(
@@ -53,12 +58,22 @@ enum RegisterCommands {
         ])
 
     static func register(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        if let path = invocation.text("file") {
+            guard invocation.argument("TOKEN") == nil, try kind(invocation) == .update else {
+                throw Fault(.badOptionValue, "only for update tokens, and not with TOKEN", at: "--file")
+            }
+            try invocation.refuse(["user", "device"], because: "cannot be used with --file")
+            let target = try activity(invocation)
+            return try FileUpload(path: path, app: target.name.app) { .tokens(target, $0) }.run(program, invocation)
+        }
+        guard invocation.argument("TOKEN") != nil else { throw Fault(.argumentMissing, "specify TOKEN or --file") }
         let registration = try registration(invocation)
         show(try program.ask(invocation) { client throws(Refusal) in try await client.register(registration) }, program)
         return .success
     }
 
     static func unregister(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        guard invocation.argument("TOKEN") != nil else { return try unregisterByOwner(program, invocation) }
         var asked = try registration(invocation)
         asked.reason = invocation.text("reason").flatMap(Registration.Reason.init(rawValue:))
         let registration = asked
@@ -68,13 +83,40 @@ enum RegisterCommands {
         return .success
     }
 
-    private static func registration(_ invocation: Invocation) throws(Fault) -> Registration {
+    private static func unregisterByOwner(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        let (kind, user) = (try kind(invocation), invocation.text("user") ?? "")
+        let device = invocation.origin("device") == .fallback ? nil : invocation.text("device")
+        guard !user.isEmpty || device != nil else { throw Fault(.argumentMissing, "specify TOKEN, --user or --device") }
+        if kind == .update {
+            let target = try activity(invocation)
+            let reason = invocation.text("reason").flatMap(Registration.Reason.init(rawValue:))
+            let result = try program.ask(invocation) { client throws(Refusal) in
+                try await client.removeTokens(activity: target, user: user, device: device, reason: reason)
+            }
+            show(result, program)
+        } else {
+            let (app, type) = (invocation.text("app") ?? "", invocation.text("attributes-type") ?? "")
+            let result = try program.ask(invocation) { client throws(Refusal) in
+                try await client.removeTokens(kind, app: app, user: user, device: device, attributesType: type)
+            }
+            DeviceCommands.show(result, program.console)
+        }
+        return .success
+    }
+
+    /// The kind of token. Refuses the options of other kinds.
+    private static func kind(_ invocation: Invocation) throws(Fault) -> Registration.TokenKind {
         let kind = invocation.text("kind").flatMap(Registration.TokenKind.init(rawValue:)) ?? .update
         if kind != .start { try invocation.refuse(["attributes-type"], because: "only with --kind start") }
         if kind != .update {
             let reason = invocation.command == unregister.name ? ["reason"] : []
             try invocation.refuse(["activity", "instance"] + reason, because: "only with --kind update")
         }
+        return kind
+    }
+
+    private static func registration(_ invocation: Invocation) throws(Fault) -> Registration {
+        let kind = try kind(invocation)
         var text = invocation.argument("TOKEN") ?? ""
         if text == "-" { text = try digits(ofInput: try CommandFiles.read("-", bytesMax: 4096).get()) }
         guard let token = PushToken(text) else {
@@ -95,6 +137,11 @@ enum RegisterCommands {
             return Registration(app: app, startToken: token, attributesType: type, user: user, device: device)
         case .ordinary: return Registration(app: app, ordinaryToken: token, user: user, device: device)
         }
+        return Registration(target: try activity(invocation), token: token, user: user, device: device)
+    }
+
+    private static func activity(_ invocation: Invocation) throws(Fault) -> Target {
+        let app = invocation.text("app") ?? ""
         guard let activity = invocation.text("activity") else {
             throw Fault(.argumentMissing, "required for an update token", at: "--activity")
         }
@@ -103,8 +150,7 @@ enum RegisterCommands {
             let target = Target(
                 app: app, kind: .activity, name: activity, instance: instance)
         else { throw Fault(.badOptionValue, "app names have 1 to 128 bytes, activity names 1 to 200") }
-        return Registration(
-            target: target, token: token, user: user, device: device)
+        return target
     }
 
     /// The one token of standard input. Apple prints tokens in groups of eight digits; longer words, or several lines,

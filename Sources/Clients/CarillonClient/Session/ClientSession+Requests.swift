@@ -15,6 +15,8 @@ struct ClientRequest: Sendable {
     var notBefore: Int64 = 0
     /// The latest retryable refusal.
     var refusal: Refusal?
+    /// The devices and tokens that it changes.
+    var footprint: DeviceOrder.Footprint?
 }
 
 extension ClientSession {
@@ -26,7 +28,8 @@ extension ClientSession {
         }
         let sequence = takeRequestNumber()
         let message = make(sequence)
-        requests[sequence] = ClientRequest(waiter: waiter, message: message, deadline: deadline)
+        requests[sequence] = ClientRequest(
+            waiter: waiter, message: message, deadline: deadline, footprint: DeviceOrder.Footprint(message))
         if case .forget(let forget) = message {
             gate.add(forget: sequence, of: forget.target.name) { waiting.all + held.waiting + pending.values }
         }
@@ -38,9 +41,11 @@ extension ClientSession {
         var sent = requests.values.reduce(0) { $0 + ($1.isSent ? 1 : 0) }
         guard sent < requests.count, sent < Self.requestsMax else { return }
         var earlier = EarlierChanges()
+        var order = DeviceOrder()
         for (sequence, request) in requests.sorted(by: { $0.key < $1.key }) {
             guard sent < Self.requestsMax else { return }
-            guard earlier.add(request.message), !request.isSent, request.notBefore <= now else { continue }
+            let isInOrder = order.add(request.footprint)
+            guard earlier.add(request.message), isInOrder, !request.isSent, request.notBefore <= now else { continue }
             if case .forget(let forget) = request.message, !gate.allows(forget: sequence, of: forget.target.name) {
                 continue
             }

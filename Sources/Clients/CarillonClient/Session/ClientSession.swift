@@ -256,7 +256,7 @@ final class ClientSession {
         case .bye:
             if case .leaving = phase { finish() }
         case .pong(let sequence, _) where sequence == asked: break
-        case .state, .outcome, .registered, .activity, .channel, .pong, .nodeStatus: answer(message)
+        case .state, .outcome, .registered, .activity, .channel, .pong, .nodeStatus, .devices: answer(message)
         }
     }
 

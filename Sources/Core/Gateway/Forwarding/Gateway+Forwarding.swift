@@ -76,6 +76,7 @@ extension Gateway {
         case .forget(let name): core.shard(of: name.target.name)
         case .register(let registration), .unregister(let registration):
             registration.target.map { core.shard(of: $0.name) } ?? Shard.registry
+        case .devices(let request): request.target.map { core.shard(of: $0.name) } ?? Shard.registry
         case .nodeStatus(let query): query.name.map { core.shard(of: $0) } ?? nil
         case .publish, .channel, .recover, .remove, .reload, .hello, .batch, .ping, .bye: nil
         }
@@ -230,6 +231,10 @@ extension Gateway {
             }
         case .recover, .remove: return settings.access.isAdmin(forwarded: user)
         case .forget(let forget): return mayUse(forget.target, user)
+        case .devices(let request):
+            if let target = request.target { return mayUse(target, user) }
+            let rights = settings.access.deviceRights(user: user, isAdmin: request.isFromAdmin, app: request.app)
+            return rights.refusal(of: request) == nil
         // The caller's own node has checked the role, which is not forwarded.
         case .nodeStatus(let query): return query.mayNeedAnother
         case .publish, .reload, .hello, .batch, .ping, .bye: return false

@@ -93,6 +93,15 @@ package struct AccessControl: CallerRights {
         allows(user, role, app, \.startedTopics, of: topic)
     }
 
+    /// What a producer or admin may do with the devices and topics of an app.
+    func deviceRights(user: String, isAdmin: Bool, app: String) -> DeviceRights {
+        if insecure { return DeviceRights(caller: user, users: [[]], topics: [[]]) }
+        guard let grant = isAdmin ? admins[user] : producers[user], grant.covers(app: app) else {
+            return DeviceRights(caller: user, users: [], topics: [])
+        }
+        return DeviceRights(caller: user, users: grant.devices, topics: grant.managedTopics)
+    }
+
     /// Whether an event of this user makes the channel that it is for.
     func makesChannels(user: String, role: Role?) -> Bool {
         role == .producer && producers[user]?.makesChannels == true

@@ -23,6 +23,7 @@ extension Gateway {
                 refusal(ofDevice: registration, session)
             }
         case .channel(let channel): refusal(of: channel, session)
+        case .devices(let request): refusal(ofDevices: request, session)
         // These need only the role's rights, which Ingest has checked.
         case .recover, .remove, .reload, .nodeStatus: nil
         case .hello, .publish, .batch, .ping, .bye: Nack(.unknownCommand, sequence: request.sequence)

@@ -178,6 +178,8 @@ package struct ProducerBook: Sendable {
             let limits = account.limits
             if connections > limits.httpRequests { return (.httpRequests, limits.httpRequests) }
             if bytes > limits.waitingBytes { return (.waitingBytes, limits.waitingBytes) }
+            // The body of a request that is already counted has grown.
+            if connections == 0 { return nil }
             return account.httpRequests.take(now: now) ? nil : (.requestsPerSecond, limits.requestsPerSecond)
         }
         guard let (limit, value) = reached else { return nil }

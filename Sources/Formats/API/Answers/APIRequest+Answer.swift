@@ -11,7 +11,7 @@ extension APIRequest {
             if route.takesEventID, nack.field == "id" { nack.field = "Idempotency-Key" }
             return HTTPAnswer(refusing: nack)
         case .state(let state): return HTTPAnswer(route.success, Self.body(message, payload: state.payload))
-        case .nodeStatus(_, let document): return HTTPAnswer(route.success, document)
+        case .nodeStatus(_, let document), .devices(_, let document): return HTTPAnswer(route.success, document)
         case .channel(let answer) where answer.action != .list && answer.action != .reconcile:
             return HTTPAnswer(route.success, Self.single(answer))
         default: return HTTPAnswer(route.success, Self.body(message))

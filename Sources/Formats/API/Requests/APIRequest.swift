@@ -161,7 +161,7 @@ public struct APIRequest: Sendable {
                     Refused(HTTPAnswer(refusing: .badField, "The event ID is not UTF-8", field: "Idempotency-Key")))
             }
             json.member("id", id)
-        case .members(let known):
+        case .members(let known), .records(let known):
             if let refusal = ObjectBody.copy(request.body, known, into: &json) { return .failure(Refused(refusal)) }
         }
         json.endObject()

@@ -67,6 +67,11 @@ public struct WorkBudget: Sendable {
         add(Self.itemCost + bytes, to: name, now: now)
     }
 
+    /// Charges an upload that failed. The charge is capped, so that one wrong file does not lock its producer out.
+    package mutating func chargeFailedUpload(bytes: Int, to name: String, now: Int64) {
+        add(Self.itemCost + min(bytes, 2 << 20), to: name, now: now)
+    }
+
     /// Charges a page of the console.
     public mutating func chargePage(to name: String, now: Int64) { add(Self.pageCost, to: name, now: now) }
 

@@ -67,7 +67,7 @@ enum Description {
     }
 
     /// The maximum lengths of path parameters; the default is 200.
-    private static let bytesMax: [String: Int64] = ["id": 64, "app": 128, "node": 64]
+    private static let bytesMax: [String: Int64] = ["id": 64, "app": 128, "node": 64, "topic": 128]
 
     private static func parameters(_ route: Route) -> [JSONValue] {
         var all: [JSONValue] = []
@@ -101,6 +101,8 @@ enum Description {
         case .integer(let range):
             ["type": "integer", "minimum": .integer(range.lowerBound), "maximum": .integer(range.upperBound)]
         case .flag: ["type": "boolean"]
+        case .array(let element): ["type": "array", "items": schema(element)]
+        case .object(let members): object(members)
         case .word(let words): ["type": "string", "enum": .array(words.map { .string($0) })]
         }
     }
@@ -129,7 +131,20 @@ enum Description {
         case .members(let members): content("application/json", object(members))
         case .source: content("text/plain", ["type": "string", "description": "Swift source."])
         case .lines: batch
+        case .records(let members): records(object(members))
         }
+    }
+
+    private static func records(_ record: JSONValue) -> JSONValue {
+        let many: JSONValue = ["type": "array", "items": record]
+        return [
+            "required": true,
+            "description": "Objects succeed or fail independently: check `refused` and `errors` in the response.",
+            "content": [
+                "application/json": ["schema": ["oneOf": .array([record, many])]],
+                "application/x-ndjson": ["schema": ["type": "string", "description": "One object per line."]],
+            ],
+        ]
     }
 
     private static var batch: JSONValue {

@@ -3,7 +3,7 @@ internal import LiveActivity
 
 /// A member that a caller may name: in the query, in a JSON body or in a line. The names and meanings are those of the
 /// producer protocol, whose decoder checks the values.
-struct Member: Sendable {
+struct Member: Sendable, Hashable {
     /// What the value is.
     enum Kind: Sendable, Hashable {
         /// At most so many bytes.
@@ -11,6 +11,9 @@ struct Member: Sendable {
         case integer(ClosedRange<Int64>)
         case flag
         case word([String])
+        /// Only in a body.
+        indirect case array(Kind)
+        case object([Member])
     }
 
     let name: String
@@ -38,6 +41,7 @@ struct Member: Sendable {
     /// Writes a query value as a member of the request's header. Returns a refusal if it has the wrong type.
     func write(_ value: String, into json: inout JSONWriter) -> HTTPAnswer? {
         switch kind {
+        case .array, .object: return HTTPAnswer(refusing: .badField, "`\(name)` belongs in the body", field: name)
         case .text: json.member(name, value)
         case .integer:
             guard let number = Int64(value) else {

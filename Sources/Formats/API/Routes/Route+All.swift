@@ -51,7 +51,7 @@ extension Route {
     ]
 
     /// All routes, in the order of the OpenAPI document.
-    static let all: [Route] = events + channels + activities + administration + others
+    static let all: [Route] = events + channels + activities + devices + administration + others
 
     private static let events: [Route] = [
         Route(
@@ -100,18 +100,21 @@ extension Route {
             .lint, body: .payload),
         Route(.delete, activity + "/state", "Delete the state and tokens of an activity", .command("forget")),
         Route(
-            .post, activity + "/tokens", "Register an update token", .command("register"),
-            body: .members(tokenMembers)),
+            .post, activity + "/tokens", "Register one update token, or many", .command("register"),
+            body: .records(tokenMembers)),
         Route(
-            .post, activity + "/tokens/remove", "Remove an update token", .command("unregister"),
+            .post, activity + "/tokens/remove", "Remove update tokens by token, user or device", .command("unregister"),
             body: .members(
-                tokenMembers + [.word("reason", ["dismissed", "ended"], "The activity state that the app reports.")])),
+                removal(tokenMembers) + [
+                    .word("reason", ["dismissed", "ended"], "The activity state that the app reports.")
+                ])),
         Route(
             .post, app + "/devices/tokens", "Register a device token", .command("register"),
             body: .members(deviceMembers)),
         Route(
-            .post, app + "/devices/tokens/remove", "Remove a device token", .command("unregister"),
-            body: .members(deviceMembers)),
+            .post, app + "/devices/tokens/remove", "Remove device tokens by token, user or device",
+            .command("unregister"),
+            body: .members(removal(deviceMembers))),
     ]
 
     private static let channelID = Member.text("channel_id", 256, "Apple's ID of the channel, base64.", required: true)

@@ -3,7 +3,7 @@ extension Route {
     /// A route with the values of its path parameters.
     typealias Match = (route: Route, members: [(name: String, value: String)])
 
-    private static let parametersWithSlashes: Set<String> = ["channel", "activity", "id"]
+    private static let parametersWithSlashes: Set<String> = ["channel", "activity", "id", "topic"]
     /// A name of 200 bytes and an ID of 64 cannot make more segments.
     private static let segmentsMax: Int = 140
     private static let longestFirst: [Route] = all.sorted { $0.parts.count > $1.parts.count }

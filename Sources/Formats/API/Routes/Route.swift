@@ -14,6 +14,8 @@ struct Route: Sendable {
         case payload
         /// A JSON object with these members.
         case members([Member])
+        /// One JSON object with these members, or many as NDJSON or an array.
+        case records([Member])
         /// JSON objects, one a line: an event each.
         case lines
         /// Swift source.
@@ -101,6 +103,7 @@ struct Route: Sendable {
         case .none: 0
         case .payload, .source: 32_768
         case .members: 4_096
+        case .records: 64 << 20
         case .lines: 1_048_576
         }
     }

@@ -30,6 +30,8 @@ public enum GatewayMessage: Hashable, Sendable {
     case bye(sequence: Int64)
     /// The document that was asked for, a JSON object in frame 2.
     case nodeStatus(sequence: Int64, document: [UInt8])
+    /// The response to a request about devices, a JSON object in frame 2.
+    case devices(sequence: Int64, document: [UInt8])
 
     /// The number of the request that this answers; nil for what comes unasked.
     public var sequence: Int64? {
@@ -43,6 +45,7 @@ public enum GatewayMessage: Hashable, Sendable {
         case .registered(let message): message.sequence
         case .activity(let message): message.sequence
         case .channel(let message): message.sequence
+        case .devices(let sequence, _): sequence
         case .pong(let sequence, _), .bye(let sequence), .nodeStatus(let sequence, _): sequence
         }
     }
@@ -54,7 +57,7 @@ extension GatewayMessage {
         let tag = ProducerProtocol.tag
         switch self {
         case .state(let message): return [tag, message.header(), message.payload]
-        case .nodeStatus(_, let document): return [tag, header(), document]
+        case .nodeStatus(_, let document), .devices(_, let document): return [tag, header(), document]
         default: return [tag, header()]
         }
     }
@@ -74,6 +77,7 @@ extension GatewayMessage {
         case .credit(let credit): return Self.header("credit") { $0.integer("credit", Int64(credit)) }
         case .bye(let sequence): return Self.header("bye") { $0.integer("seq", sequence) }
         case .nodeStatus(let sequence, _): return Self.header("node-status") { $0.integer("seq", sequence) }
+        case .devices(let sequence, _): return Self.header("devices") { $0.integer("seq", sequence) }
         case .outcome(let sequence, let outcome):
             return Self.header("outcome") {
                 $0.integer("seq", sequence)
@@ -131,6 +135,9 @@ extension GatewayMessage {
             var state = try RecordState(&header)
             state.payload = try body(frames, ProducerProtocol.payloadBytesMax)
             return .state(state)
+        case "devices":
+            let sequence = try header.requireSequence()
+            return .devices(sequence: sequence, document: try body(frames, ProducerProtocol.documentBytesMax))
         case "node-status":
             let sequence = try header.requireSequence()
             return .nodeStatus(sequence: sequence, document: try body(frames, ProducerProtocol.documentBytesMax))

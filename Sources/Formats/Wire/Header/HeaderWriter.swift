@@ -5,11 +5,16 @@
 struct HeaderWriter {
     private(set) var bytes: [UInt8]
 
-    /// Begins with `{"command":"…"`.
-    init(command: StaticString, capacity: Int = 160) {
+    /// Begins an object without a command.
+    init(capacity: Int) {
         bytes = []
         bytes.reserveCapacity(capacity)
         bytes.append(UInt8(ascii: "{"))
+    }
+
+    /// Begins with `{"command":"…"`.
+    init(command: StaticString, capacity: Int = 160) {
+        self.init(capacity: capacity)
         quoted("command")
         bytes.append(UInt8(ascii: ":"))
         quoted(command)
@@ -53,8 +58,8 @@ struct HeaderWriter {
         if !value.isEmpty { string(name, value.utf8) }
     }
 
-    mutating func strings(_ name: StaticString, _ values: [String]) {
-        guard !values.isEmpty else { return }
+    mutating func strings(_ name: StaticString, _ values: [String], omitsEmpty: Bool = true) {
+        guard !values.isEmpty || !omitsEmpty else { return }
         begin(name)
         bytes.append(UInt8(ascii: "["))
         for (index, value) in values.enumerated() {

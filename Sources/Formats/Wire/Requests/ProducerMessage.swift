@@ -34,6 +34,8 @@ public enum ProducerMessage: Hashable, Sendable {
     case remove(MemberRemoval)
     /// Admin: asks the node to read its configuration again.
     case reload(Reload)
+    /// Changes or lists devices and topics, or registers many update tokens.
+    indirect case devices(DeviceRequest)
 
     /// The request's sequence number.
     public var sequence: Int64 {
@@ -51,6 +53,7 @@ public enum ProducerMessage: Hashable, Sendable {
         case .recover(let message): message.sequence
         case .remove(let message): message.sequence
         case .reload(let message): message.sequence
+        case .devices(let message): message.sequence
         case .ping(let sequence), .bye(let sequence): sequence
         }
     }
@@ -84,6 +87,7 @@ extension ProducerMessage {
     ) throws(WireFault) -> ProducerMessage {
         if command.elementsEqual("publish".utf8) { return .publish(try publish(&header, frames)) }
         if command.elementsEqual("batch".utf8) { return .batch(try Batch(&header, frames)) }
+        if command.elementsEqual("devices".utf8) { return .devices(try DeviceRequest(&header, frames)) }
         guard frames.count <= ProducerProtocol.framesMax else {
             throw WireFault(.malformed, "unexpected frame count \(frames.count)")
         }
@@ -94,7 +98,9 @@ extension ProducerMessage {
         case "activity": return .activity(try ActivityQuery(&header))
         case "forget": return .forget(try Forget(&header))
         case "register": return .register(try Registration(&header))
-        case "unregister": return .unregister(try Registration(&header))
+        case "unregister":
+            if let request = try DeviceRequest(unregistering: &header) { return .devices(request) }
+            return .unregister(try Registration(&header))
         case "channel": return .channel(try ChannelRequest(&header))
         case "ping": return .ping(sequence: try header.requireSequence())
         case "bye": return .bye(sequence: try header.requireSequence())
@@ -142,6 +148,7 @@ extension ProducerMessage {
         case .recover(let message): return [tag, message.header()]
         case .remove(let message): return [tag, message.header()]
         case .reload(let message): return [tag, message.header()]
+        case .devices(let message): return [tag] + message.frames
         }
     }
 

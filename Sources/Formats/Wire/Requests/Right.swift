@@ -21,7 +21,7 @@ extension ProducerMessage {
         case .recover, .remove, .reload: .administer
         case .channel(let request):
             [.reconcile, .discard, .restore].contains(request.action) ? .administer : .publish
-        case .publish, .get, .status, .register, .unregister, .activity, .forget: .publish
+        case .publish, .get, .status, .register, .unregister, .activity, .forget, .devices: .publish
         }
     }
 }

@@ -29,6 +29,8 @@ public final class HTTPExchange {
     /// Whether the request counts against its caller's limits. Only such a request protects its connection from
     /// eviction; otherwise one caller could occupy every connection with requests that it never finishes.
     var isCharged = false
+    /// Called with the size that a body is about to reach. It returns a refusal if there is no room.
+    var reserve: ((Int) -> HTTPAnswer?)?
     private unowned let server: HTTPServer
     private let pointer: OpaquePointer
     private let connection: HTTPConnection?
@@ -59,7 +61,7 @@ public final class HTTPExchange {
         set { connection?.isKnown = newValue }
     }
 
-    private func field(_ name: String) -> String? {
+    func field(_ name: String) -> String? {
         guard var value = crl_http_field(pointer, name).map({ String(cString: $0) }) else { return nil }
         // libmicrohttpd before 1.0 keeps trailing whitespace, which is not part of the value.
         while value.last == " " || value.last == "\t" { value.removeLast() }
@@ -130,12 +132,15 @@ public final class HTTPExchange {
     /// while sending would not see the refusal.
     private func read(_ bytes: UnsafeRawBufferPointer) -> Bool {
         if refusal == nil, request.body.count + bytes.count > bytesMax { refuseLength() }
+        if refusal == nil, let answer = reserve?(request.body.count + bytes.count) {
+            (refusal, request.body) = (answer, [])
+        }
         guard refusal != nil else {
             request.body.append(contentsOf: bytes)
             return true
         }
         unwantedBytes += bytes.count
-        return unwantedBytes <= Self.unwantedBytesMax
+        return unwantedBytes <= Self.unwantedBytesMax + (reserve == nil ? 0 : bytesMax)
     }
 
     private func send(_ answer: HTTPAnswer) -> Bool {

@@ -9,7 +9,9 @@ final class APICall {
     let owner: AccessTokens.Owner?
     /// The bytes charged to the caller's account for the body.
     var bytes: Int
-    let deadline: Int64
+    var deadline: Int64
+    /// Takes the place of `items` for many devices or update tokens.
+    var upload: BulkUpload?
     var items: [APIRequest.Item] = []
     var answers: [HTTPAnswer?] = []
     /// Answers that are missing.
@@ -29,6 +31,7 @@ final class APICall {
 
     /// The combined answer. Items without an answer are reported as timed out.
     var answer: HTTPAnswer {
+        if let upload { return upload.answer }
         let answers = answers.map { $0 ?? HTTPAnswer(refusing: .noAnswer) }
         if call.hasLines { return call.answer(Array(zip(items, answers)).map { (item: $0, answer: $1) }) }
         return answers.first ?? HTTPAnswer(refusing: .noAnswer)

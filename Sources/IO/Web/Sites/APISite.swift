@@ -132,21 +132,40 @@ final class APISite: HTTPHandler {
         if let refusal = overspent(owner.name) { return .refuse(refusal) }
         var size = call.bodyBytesMax
         if case .bytes(let announced) = exchange.bodyLength { size = min(announced, size) }
-        var account = accounts[owner.name] ?? Account()
-        account.connections += 1
+        // An upload of unknown size is charged as it arrives: most are far below the limit.
+        if call.takesRecords, exchange.bodyLength == .untold || size == call.bodyBytesMax { size = 0 }
+        if let refusal = charge(owner.name, requests: 1, bytes: size) { return .refuse(refusal) }
+        let work = APICall(call, owner, bytes: size)
+        exchange.isCharged = true
+        exchange.note = work
+        if call.takesRecords {
+            exchange.reserve = { [unowned self] in reserve($0, for: work) }
+        }
+        return .read(bytesMax: call.bodyBytesMax)
+    }
+
+    /// Raises the charge for a body to `size`, or returns the refusal.
+    private func reserve(_ size: Int, for work: APICall) -> HTTPAnswer? {
+        guard size > work.bytes, let name = work.owner?.name else { return nil }
+        if let refusal = charge(name, requests: 0, bytes: size - work.bytes) { return refusal }
+        work.bytes = size
+        return nil
+    }
+
+    private func charge(_ name: String, requests: Int, bytes size: Int) -> HTTPAnswer? {
+        var account = accounts[name] ?? Account()
+        account.connections += requests
         account.bytes += size
-        if let limit = node.limitReached(owner.name, account.connections, account.bytes) {
-            return .refuse(HTTPAnswer(refusing: limit.code, limit.detail, field: limit.place, retryMilliseconds: 1000))
+        if let limit = node.limitReached(name, requests == 0 ? 0 : account.connections, account.bytes) {
+            return HTTPAnswer(refusing: limit.code, limit.detail, field: limit.place, retryMilliseconds: 1000)
         }
         guard bytes + size <= Self.bytesMax else {
             let text = "The node has reached the fixed limit of \(Self.bytesMax >> 20) MiB of request bodies"
-            return .refuse(HTTPAnswer(refusing: .overloaded, text, retryMilliseconds: 1000))
+            return HTTPAnswer(refusing: .overloaded, text, retryMilliseconds: 1000)
         }
-        accounts[owner.name] = account
+        accounts[name] = account
         bytes += size
-        exchange.isCharged = true
-        exchange.note = APICall(call, owner, bytes: size)
-        return .read(bytesMax: call.bodyBytesMax)
+        return nil
     }
 
     /// Counts and returns the refusal of a caller who has used up its budget of work.
@@ -174,6 +193,11 @@ final class APISite: HTTPHandler {
             return refusal
         }
         if let refusal = decodeBody(of: exchange, work) { return refusal }
+        if work.call.takesRecords {
+            let type = exchange.field("content-type") ?? ""
+            work.upload = BulkUpload(work.call, body: exchange.request.body, contentType: type)
+            if work.upload != nil { return advanceUpload(exchange, work) }
+        }
         let now = Clock.wallMilliseconds()
         let order = work.call.order(exchange.request, first: lastNumber + 1, nowMilliseconds: now)
         if let name = work.owner?.name {
@@ -209,8 +233,12 @@ final class APISite: HTTPHandler {
         do throws(Fault) {
             try exchange.decodeBody()
         } catch {
-            budget.chargeUndecodable(bytes: work.call.bodyBytesMax, to: name, now: arrivals.turnBegan)
+            budget.chargeUndecodable(bytes: min(work.call.bodyBytesMax, 4 << 20), to: name, now: arrivals.turnBegan)
             return HTTPAnswer(refusing: error.code, error.detail)
+        }
+        if work.call.takesRecords, let refusal = reserve(exchange.request.body.count, for: work) {
+            budget.chargeFailedUpload(bytes: exchange.request.body.count, to: name, now: arrivals.turnBegan)
+            return refusal
         }
         let growth = max(0, exchange.request.body.count - work.bytes)
         work.bytes += growth
@@ -261,6 +289,27 @@ final class APISite: HTTPHandler {
         return nil
     }
 
+    /// Passes the next batches of an upload to the core. Returns the response once it is finished.
+    private func advanceUpload(_ exchange: HTTPExchange, _ work: APICall) -> HTTPAnswer? {
+        guard let owner = work.owner else { return HTTPAnswer(refusing: .internalTrouble) }
+        let caller = DoorCaller(owner: owner, address: exchange.address, sinceMilliseconds: arrivals.earliest)
+        work.deadline = arrivals.turnBegan + APICall.patienceMilliseconds
+        while let message = work.upload?.next(sequence: lastNumber + 1) {
+            lastNumber += 1
+            if node.asked.post([.message(message, caller)]) {
+                waiting[lastNumber] = exchange
+            } else {
+                work.upload?.take(.nack(Nack(.overloaded, sequence: lastNumber, retryMilliseconds: 1000)))
+            }
+        }
+        guard work.upload?.isFinished == true else { return nil }
+        let answer = work.answer
+        if (400..<500).contains(answer.status) {
+            budget.chargeFailedUpload(bytes: work.bytes, to: owner.name, now: arrivals.turnBegan)
+        }
+        return answer
+    }
+
     func end(_ exchange: HTTPExchange) {
         if let visit = exchange.note as? ConsoleSite.Visit { console.end(exchange, visit) }
         guard let work = exchange.note as? APICall else { return }
@@ -278,6 +327,7 @@ final class APISite: HTTPHandler {
     }
 
     private func forget(_ work: APICall) {
+        for number in work.upload?.awaited ?? [] { waiting[number] = nil }
         for index in work.answers.indices where work.answers[index] == nil {
             waiting[work.first + Int64(index)] = nil
         }
@@ -294,6 +344,11 @@ final class APISite: HTTPHandler {
         if ConsoleSite.asked(number) { return console.take(message, number) }
         if ChangesSite.asked(number) { return changes.take(message, number) }
         guard let exchange = waiting.removeValue(forKey: number), let work = exchange.note as? APICall else { return }
+        if work.upload != nil {
+            work.upload?.take(message)
+            if let answer = advanceUpload(exchange, work) { exchange.answer(answer) }
+            return
+        }
         work.answers[Int(number - work.first)] = work.call.answer(message)
         if case .nack(let nack) = message {
             budget.charge(

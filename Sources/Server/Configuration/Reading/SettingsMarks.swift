@@ -6,7 +6,8 @@ extension Settings {
         // A setting that is added later may count only when it is set, or neighbouring versions would disagree.
         let rights = producers.map { producer in
             let scopes = [producer.apps, producer.prefixes, producer.devices, producer.starts]
-            return ("producer.\(producer.name)", Self.mark(scopes + [["\(producer.makesChannels)"]]))
+            let topics: [[String]] = producer.topics.map { [["topics"] + $0] } ?? []
+            return ("producer.\(producer.name)", Self.mark(scopes + [["\(producer.makesChannels)"]] + topics))
         }
         return apps.map { app in
             let said = [

@@ -34,7 +34,7 @@ extension SectionDescription {
             example: "scores",
             values: [
                 "apps": .list(["cricket"]), "prefixes": .list(["match/"]), "devices": .list([""]),
-                "starts": .list([""]),
+                "starts": .list([""]), "topics": .list([""]),
             ]),
         .named(
             "admin", AdminSettings.self, "Rights of the admin with certificate or token NAME.", example: "ops",

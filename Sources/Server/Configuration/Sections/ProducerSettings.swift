@@ -10,6 +10,8 @@ public struct ProducerSettings: Sendable, Hashable {
     public var devices: [String] = []
     /// Prefixes of the user IDs on whose devices it may start activities; an empty prefix allows all.
     public var starts: [String] = []
+    /// Prefixes of the topics it may use. If nil, `devices` and `starts` extend to all topics if they allow all users.
+    public var topics: [String]?
     /// Whether publishing to an unknown channel creates that channel.
     public var makesChannels = false
     /// The producer's resource limits on each node.
@@ -20,6 +22,19 @@ public struct ProducerSettings: Sendable, Hashable {
 }
 
 extension ProducerSettings: NamedSection {
+    private static let topicsField: Field<Self> = Field(
+        name: "topics", type: .list(of: .prefix, optional: true),
+        meaning: """
+            Topic prefixes that this producer may make devices follow, list and start. A start reaches all devices of \
+            the topic, whatever `starts` says. "" allows all topics; an empty list allows none. If the setting is \
+            absent, "" in `devices` allows following and listing all topics, and "" in `starts` allows starting them.
+            """, required: false
+    ) { producer, value in
+        if case .list(let prefixes) = value { producer.topics = prefixes }
+    } get: {
+        .list($0.topics ?? ($0.devices.contains("") || $0.starts.contains("") ? [""] : []))
+    }
+
     static let fields: [Field<Self>] = [
         .list(
             "apps", \.apps, of: .appName, "Apps that this producer may publish to; \"*\" allows all.", required: true),
@@ -39,6 +54,7 @@ extension ProducerSettings: NamedSection {
             User ID prefixes for which this producer may start activities, which shows an alert. "" allows all users, \
             and devices without a user; an empty list allows none.
             """, optional: true),
+        topicsField,
         .boolean(
             "makes_channels", \.makesChannels,
             """

@@ -32,6 +32,7 @@ extension ProducerMessage {
         case .activity(let query): ("activity show", query.target.text)
         case .register(let registration): ("register", registration.text)
         case .unregister(let registration): ("unregister", registration.text)
+        case .devices(let request): (request.command, request.target?.text ?? request.app)
         case .forget(let forget): ("forget", forget.target.text)
         case .channel(let request):
             ("channel \(request.action.rawValue)", "\(request.app)/channel/\(request.channel)\(request.channelID)")
@@ -46,6 +47,19 @@ extension ProducerMessage {
 extension Target {
     /// As `carillon shards --key` takes it.
     fileprivate var text: String { "\(name.app)/\(name.kind.name)/\(name.name)" }
+}
+
+extension DeviceRequest {
+    fileprivate var command: String {
+        switch action {
+        case .update: "device add"
+        case .tokens: "register"
+        case .remove: "device remove"
+        case .list: "device list"
+        case .topic: "topic show"
+        case .removeUpdateTokens, .removeDeviceTokens: "unregister"
+        }
+    }
 }
 
 extension Registration {

@@ -114,7 +114,7 @@ extension GatewaySettings {
             (
                 $0.name,
                 AccessControl.Grant(
-                    apps: $0.apps, prefixes: $0.prefixes, devices: $0.devices, starts: $0.starts,
+                    apps: $0.apps, prefixes: $0.prefixes, devices: $0.devices, starts: $0.starts, topics: $0.topics,
                     makesChannels: $0.makesChannels)
             )
         }

@@ -92,14 +92,18 @@ final class ProducerListener {
         guard batch.waitsMore, batch.budget.hasRoom else { return false }
         // The process may have been stopped in the middle of this turn.
         gateway.noteTime(Moment.now())
+        var lines = 0
         let count = port.receive(budget: IngestBudget.step) { message in
             gateway.nanoseconds = Clock.monotonicNanoseconds()
             let connection = Connection(number: message.connection, route: message.identity)
-            gateway.take(ProducerMessage.decode(message.frames), from: connection, core, now: now) {
+            let request = ProducerMessage.decode(message.frames)
+            if case .success(let request) = request { lines += request.lineCount }
+            gateway.take(request, from: connection, core, now: now) {
                 visitor(message, batch.allowed)
             }
         }
-        batch.budget.spend(count)
+        // Whole steps, because the budget reads the clock only between them.
+        batch.budget.spend(count + lines - lines % IngestBudget.step)
         batch.waitsMore = count == IngestBudget.step
         return true
     }

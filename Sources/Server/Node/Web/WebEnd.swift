@@ -60,7 +60,7 @@ final class WebEnd {
         guard budget.taken == 0 || budget.hasRoom, let (message, caller) = waiting.removeFirst() else { return false }
         // The process may have been stopped in the middle of this turn.
         if budget.isBetweenSteps { gateway.noteTime(Moment.now()) }
-        budget.spend(1)
+        budget.spend(max(1, message.lineCount))
         let connection = connection(of: caller) { gateway.hasSession($0) }
         gateway.nanoseconds = Clock.monotonicNanoseconds()
         let visitor = Visitor(

@@ -1,0 +1,171 @@
+internal import CarillonClient
+internal import Codes
+internal import LiveActivity
+internal import Terminal
+internal import Wire
+
+/// `carillon device add`, `list` and `remove`, and `carillon topic show`.
+enum DeviceCommands {
+    private static let app: CommandOption = .text("app", "APP", "App name, as in [app.NAME].")
+        .variable("CARILLON_APP").required()
+    private static let identity: [CommandOption] = [
+        .text("user", "ID", "Your ID for the user."),
+        .text("device", "ID", "Your ID for the device. Without --user, a device that has no user."),
+    ]
+    private static let profile: [CommandOption] = [
+        .text("os-version", "VERSION", "The iOS version, such as 18.2."),
+        .text("language", "TAG", "The language, such as de or pt-BR."),
+        .text("topic", "NAME", "A topic to follow.").repeatable(),
+        .text("remove-topic", "NAME", "A topic to stop following.").repeatable(),
+        .flag("replace-topics", "Stop following all topics that --topic does not name."),
+        .text("start-token", "TOKEN", "The push-to-start token, hexadecimal."),
+        .text("attributes-type", "NAME", "The type that the push-to-start token starts. Defaults to all types."),
+        .text("ordinary-token", "TOKEN", "The token for ordinary notifications, hexadecimal."),
+    ]
+    private static let file: CommandOption = .path(
+        "file", "FILE", "NDJSON with one device per line; - is standard input.")
+    private static let paging: [CommandOption] = [
+        .text("topic", "NAME", "Only devices that follow this topic."),
+        .integer("limit", 1...1_000_000, "The most devices to list.").fallback("100"),
+        .text("cursor", "CURSOR", "Continue a previous listing."),
+    ]
+    private static let end: CommandOption = .flag(
+        "end", "End and dismiss the activities that have update tokens there.")
+    private static let channelNote: String =
+        "Only the app can end an activity that uses a channel: call Activity.end when the user signs out."
+
+    static let add: Command = Command(
+        "device add", "Register or change a device, or load many from a file.",
+        details: """
+            Only the given fields change. A file has the fields of POST devices. Its valid lines are kept; if any line \
+            is refused, the command names it and exits with status 65.
+            """,
+        options: [[app], identity, profile, [file], Program.askingOptions].flatMap { $0 },
+        examples: [
+            CommandExample(
+                "carillon device add --app cricket --user u1 --device d1 --os-version 18.2 --topic team.red",
+                "Makes a device follow a topic."),
+            CommandExample("carillon device add --app cricket --file devices.ndjson", "Loads a file of any size."),
+        ])
+    static let list: Command = Command(
+        "device list", "List devices by user or topic.",
+        options: [[app], identity, paging, Program.askingOptions].flatMap { $0 },
+        examples: [
+            CommandExample("carillon device list --app cricket --user u1", "Lists a user's devices."),
+            CommandExample("carillon device list --app cricket --topic team.red -o json", "Lists a topic's devices."),
+        ])
+    static let remove: Command = Command(
+        "device remove", "Sign out a device, or all devices of a user.",
+        details: "Removes the profile, topics and tokens. " + channelNote,
+        options: [[app], identity, [end], Program.askingOptions].flatMap { $0 },
+        examples: [
+            CommandExample("carillon device remove --app cricket --user u1 --device d1 --end", "Signs out one phone."),
+            CommandExample("carillon device remove --app cricket --user u1", "Removes all devices of a user."),
+        ])
+    static let topic: Command = Command(
+        "topic show", "Show how many devices follow a topic.", arguments: [CommandArgument("TOPIC", "The topic.")],
+        options: [app] + Program.askingOptions,
+        examples: [
+            CommandExample("carillon topic show team.red --app cricket", "Shows the topic's size."),
+            CommandExample("carillon topic show team.red --app cricket -o json", "Prints it as JSON."),
+        ])
+
+    static func add(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        let app = invocation.text("app") ?? ""
+        if let path = invocation.text("file") {
+            try invocation.refuse((identity + profile).map(\.name), because: "cannot be used with --file")
+            return try FileUpload(path: path, app: app) { .update($0) }.run(program, invocation)
+        }
+        guard let name = invocation.text("device") else { throw Fault(.argumentMissing, "specify --device or --file") }
+        let (topics, replaces) = (invocation.all("topic"), invocation.flag("replace-topics"))
+        let device = DeviceRegistration(
+            user: invocation.text("user") ?? "", device: name, osVersion: invocation.text("os-version"),
+            language: invocation.text("language"), topics: replaces ? topics : nil, addTopics: replaces ? [] : topics,
+            removeTopics: invocation.all("remove-topic"), startToken: try token("start-token", invocation),
+            attributesType: invocation.text("attributes-type") ?? "",
+            ordinaryToken: try token("ordinary-token", invocation))
+        let result = try program.ask(invocation) { client throws(Refusal) in
+            try await client.register(devices: [device], app: app)
+        }
+        if let error = result.errors.first { throw error.fault }
+        FileUpload.show(result, program.console)
+        return .success
+    }
+
+    private static func token(_ option: String, _ invocation: Invocation) throws(Fault) -> PushToken? {
+        guard let text = invocation.text(option) else { return nil }
+        guard let token = PushToken(text) else {
+            throw Fault(
+                .badOptionValue, "expected an even number of hexadecimal digits, at most 512", at: "--" + option)
+        }
+        return token
+    }
+
+    static func list(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        let pages: [DeviceList] = try program.ask(invocation) { client throws(Refusal) in
+            var pages: [DeviceList] = []
+            var (left, cursor) = (invocation.integer("limit") ?? 100, invocation.text("cursor"))
+            repeat {
+                let page = try await client.devices(
+                    app: invocation.text("app") ?? "", user: invocation.text("user") ?? "",
+                    device: invocation.text("device") ?? "", topic: invocation.text("topic") ?? "", cursor: cursor,
+                    limit: min(left, DeviceRequest.pageMax))
+                pages.append(page)
+                (left, cursor) = (left - page.devices.count, page.next)
+            } while left > 0 && cursor != nil
+            return pages
+        }
+        var table = Table(["USER", "DEVICE", "IOS", "LANGUAGE", "TOPICS", "TOKENS"].map { Table.Column.text($0) })
+        for device in pages.flatMap(\.devices) {
+            let tokens = device.tokens.map {
+                "\($0.kind) \($0.token)" + ($0.quarantine.isEmpty ? "" : " (\($0.quarantine))")
+            }
+            let lists: [String] = [device.topics, tokens].map { $0.joined(separator: ", ") }
+            let texts: [String] = [device.user, device.device, device.osVersion, device.language] + lists
+            table.append(texts.map { Table.Cell($0.isEmpty ? "-" : Printable.text($0)) })
+        }
+        let (total, next) = (pages.last?.total ?? 0, pages.last?.next)
+        let entries: [JSONValue] = pages.flatMap { $0.json["devices"]?.array ?? [] }
+        program.console.show(
+            table,
+            json: [
+                "devices": .array(entries), "total": .count(total),
+                "next": next.map(JSONValue.string) ?? JSONValue.null,
+            ])
+        if let next, program.console.format != .json {
+            program.console.say("\(entries.count) of \(total) devices. For more, add --cursor \(Printable.text(next)).")
+        }
+        return .success
+    }
+
+    static func remove(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        let (user, device) = (invocation.text("user") ?? "", invocation.text("device"))
+        guard !user.isEmpty || device != nil else { throw Fault(.argumentMissing, "specify --user, --device or both") }
+        let removed = try program.ask(invocation) { client throws(Refusal) in
+            try await client.removeDevices(
+                app: invocation.text("app") ?? "", user: user, device: device, end: invocation.flag("end"))
+        }
+        show(removed, program.console)
+        if removed.devices == 0, user.isEmpty { program.console.say("If the device has a user, add --user.") }
+        program.console.say(channelNote)
+        return .success
+    }
+
+    static func show(_ removed: RemovedDevices, _ console: Console) {
+        let cells: [Table.Cell] = [Table.Cell("\(removed.devices)"), Table.Cell("\(removed.tokens)")]
+        console.show(Table([.number("DEVICES"), .number("TOKENS REMOVED")]).with([cells]), json: removed.json)
+    }
+
+    static func topic(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        let topic = invocation.argument("TOPIC") ?? ""
+        let size = try program.ask(invocation) { client throws(Refusal) in
+            try await client.topicSize(topic, app: invocation.text("app") ?? "")
+        }
+        program.console.show(
+            Table([.text("TOPIC"), .number("DEVICES")]).with([
+                [Table.Cell(Printable.text(topic)), Table.Cell("\(size)")]
+            ]),
+            json: ["topic": .string(topic), "size": .count(size)])
+        return .success
+    }
+}

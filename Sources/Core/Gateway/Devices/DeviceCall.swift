@@ -1,0 +1,140 @@
+import Activities
+import Codes
+import Delivery
+import LiveActivity
+import Wire
+
+/// Translates one `devices` request into an input for the core, and the core's reply into its response.
+final class DeviceCall {
+    private let request: DeviceRequest
+    private let app: UInt16
+    private let limits: CallerLimits
+    private let rights: DeviceRights
+    private var result: BulkResult = BulkResult()
+    /// The line of each item that the core was given.
+    private var lineNumbers: [Int] = []
+
+    init(_ request: DeviceRequest, app: UInt16, _ rights: DeviceRights, _ limits: CallerLimits) {
+        (self.request, self.app, self.rights, self.limits) = (request, app, rights, limits)
+    }
+
+    var isReadOnly: Bool { request.isReadOnly }
+
+    /// Parses the lines, if there are any. Call it once, on the owner.
+    func input(origin: UInt64) -> OwnerInput {
+        let name = DeviceName(app: app, user: Array(request.user.utf8), device: Array(request.device.utf8))
+        var query = DeviceQuery(app: app)
+        let operation: DeviceInput.Operation
+        switch request.action {
+        case .tokens(let target, let lines):
+            return .registerAll(
+                origin: origin, key: target.name, tokens(in: lines, like: tokenless(origin, target, name)))
+        case .removeUpdateTokens(let target, let reason):
+            return .unregister(tokenless(origin, target, name), end: reason.map(ActivityEnd.init))
+        case .update(let lines): operation = .update(updates(in: lines))
+        case .remove(let ends): operation = .signOut(name, ends: ends)
+        case .removeDeviceTokens(let kind, let type):
+            operation = .removeTokens(
+                name, kind: kind == .start ? .startToken : .ordinaryToken, attributesType: Array(type.utf8))
+        case .list(let topic, let cursor, let limit):
+            (query.user, query.device) = (name.user, name.device)
+            (query.topic, query.cursor, query.limit) = (Array(topic.utf8), cursor, limit)
+            operation = .list(query)
+        case .topic(let topic):
+            (query.topic, query.limit) = (Array(topic.utf8), 0)
+            operation = .list(query)
+        }
+        var input = DeviceInput(origin: origin, operation)
+        (input.producer, input.tokensMax, input.topicScope) = (
+            Array(rights.caller.utf8), limits.deviceTokens, rights.topics
+        )
+        return .devices(input)
+    }
+
+    private func tokenless(_ origin: UInt64, _ target: Target, _ name: DeviceName) -> RegisterInput {
+        var input = RegisterInput(
+            origin: origin, key: target.name, instance: target.instance,
+            destination: Destination(kind: .token, app: app, address: []), user: name.user, device: name.device)
+        (input.producer, input.namesMax, input.tokensMax) = (
+            Array(rights.caller.utf8), limits.names, limits.updateTokens
+        )
+        return input
+    }
+
+    private func tokens(in lines: JSONLines, like template: RegisterInput) -> [RegisterInput] {
+        var inputs: [RegisterInput] = []
+        inputs.reserveCapacity(lines.count)
+        parse(lines) { number, bytes throws(WireFault) in
+            let line = try TokenLine(bytes)
+            var input = template
+            (input.user, input.device, input.instance) = (line.user, line.device, line.instance ?? template.instance)
+            input.destination = Destination(kind: .token, app: app, address: line.digits)
+            inputs.append(input)
+            lineNumbers.append(number)
+        }
+        return inputs
+    }
+
+    private func updates(in lines: JSONLines) -> [DeviceUpdate] {
+        var updates: [DeviceUpdate] = []
+        updates.reserveCapacity(lines.count)
+        parse(lines) { number, bytes throws(WireFault) in
+            let line = try DeviceLine(bytes)
+            if let fault = rights.refusal(of: line) { return result.refuse(line: number, fault) }
+            var update = DeviceUpdate(name: DeviceName(app: app, user: line.user, device: line.device))
+            (update.osVersion, update.language, update.topics) = (line.osVersion, line.language, line.topics)
+            (update.addedTopics, update.removedTopics) = (line.addedTopics, line.removedTopics)
+            update.tokens = line.tokens.map {
+                let destination = Destination(
+                    kind: $0.isStart ? .startToken : .ordinaryToken, app: app, address: $0.digits)
+                return DeviceUpdate.Token(destination, attributesType: $0.attributesType)
+            }
+            updates.append(update)
+            lineNumbers.append(number)
+        }
+        return updates
+    }
+
+    private func parse(_ lines: JSONLines, _ body: (Int, [UInt8]) throws(WireFault) -> Void) {
+        for index in 0..<lines.count {
+            guard let line = lines[index] else { continue }
+            do { try body(index + 1, line) } catch { result.refuse(line: index + 1, error.fault) }
+        }
+    }
+
+    func response(to answer: DeviceAnswer) -> GatewayMessage {
+        GatewayMessage(devices: document(of: answer), sequence: request.sequence)
+    }
+
+    private func document(of answer: DeviceAnswer) -> JSONValue {
+        switch answer {
+        case .updated(let accepted, let created, let refusals):
+            (result.accepted, result.created) = (accepted, created)
+            for refusal in refusals { result.refuse(line: lineNumbers[refusal.index], refusal.fault) }
+            return result.json
+        case .removed(let devices, let tokens): return RemovedDevices(devices: devices, tokens: tokens).json
+        case .page(let page):
+            if case .topic(let topic) = request.action { return ["topic": .string(topic), "size": .count(page.total)] }
+            let next: JSONValue = page.next.map { JSONValue.string(String($0)) } ?? JSONValue.null
+            return ["devices": .array(page.devices.map(entry)), "total": .count(page.total), "next": next]
+        }
+    }
+
+    private func entry(_ device: DeviceSummary) -> JSONValue {
+        func text(_ bytes: [UInt8]) -> JSONValue { .string(String(decoding: bytes, as: UTF8.self)) }
+        let tokens: [JSONValue] = device.tokens.map { token in
+            [
+                "kind": .string(token.destination.kind == .startToken ? "start" : "ordinary"),
+                "token": .string(PushToken(token.destination.address)?.description ?? "…"),
+                "attributes_type": text(token.attributesType),
+                "registered_at_ms": .integer(token.registeredAtMilliseconds),
+                "quarantine": .string(token.fault?.name ?? ""),
+            ]
+        }
+        return [
+            "user": text(device.name.user), "device": text(device.name.device), "os_version": text(device.osVersion),
+            "language": text(device.language), "topics": .array(device.topics.filter(rights.covers).map(text)),
+            "tokens": .array(tokens),
+        ]
+    }
+}

@@ -1,0 +1,50 @@
+import Codes
+import Wire
+
+/// What one caller may do with the devices and topics of one app.
+struct DeviceRights {
+    let caller: String
+    /// Prefixes of user IDs.
+    let users: [[UInt8]]
+    /// Prefixes of topics.
+    let topics: [[UInt8]]
+
+    func covers(topic: [UInt8]) -> Bool { topics.contains { topic.starts(with: $0) } }
+
+    /// Checks the header of a request to the device registry. The lines are checked when they are parsed.
+    func refusal(of request: DeviceRequest) -> Fault? {
+        let user = Array(request.user.utf8)
+        switch request.action {
+        case .update: return users.isEmpty ? refusal(user: []) : nil
+        case .topic(let topic): return refusal(topic: Array(topic.utf8), field: "topic")
+        case .list(let topic, _, _) where !topic.isEmpty:
+            // The registry hides the devices of other users.
+            let isWholeTopic = user.isEmpty && request.device.isEmpty && !users.isEmpty
+            return refusal(topic: Array(topic.utf8), field: "topic") ?? (isWholeTopic ? nil : refusal(user: user))
+        case .list, .remove, .removeDeviceTokens, .tokens, .removeUpdateTokens: return refusal(user: user)
+        }
+    }
+
+    func refusal(of line: DeviceLine) -> Fault? {
+        refusal(user: line.user) ?? refusal(topics: line.topics ?? [], field: "topics")
+            ?? refusal(topics: line.addedTopics, field: "add_topics")
+            ?? refusal(topics: line.removedTopics, field: "remove_topics")
+    }
+
+    private func refusal(user: [UInt8]) -> Fault? {
+        if users.contains(where: { user.starts(with: $0) }) { return nil }
+        let whose = user.isEmpty ? "all users" : "this user"
+        return Fault(
+            .notAllowed, "\(caller) may not manage the devices of \(whose): check `devices` and `apps`", at: "user")
+    }
+
+    private func refusal(topics: [[UInt8]], field: String) -> Fault? {
+        topics.first { !covers(topic: $0) }.flatMap { refusal(topic: $0, field: field) }
+    }
+
+    private func refusal(topic: [UInt8], field: String) -> Fault? {
+        if covers(topic: topic) { return nil }
+        let name = String(decoding: topic, as: UTF8.self)
+        return Fault(.notAllowed, "\(caller) may not use the topic \(name): check `topics` and `apps`", at: field)
+    }
+}

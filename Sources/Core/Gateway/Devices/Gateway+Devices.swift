@@ -1,0 +1,36 @@
+import Activities
+import Cluster
+import Codes
+import Delivery
+import Wire
+
+/// Routes requests about devices, topics and batches of update tokens. A batch is forwarded as one request.
+extension Gateway {
+    mutating func carry(devices request: DeviceRequest, _ app: UInt16, _ call: Call, _ core: NodeCore, now: Moment) {
+        var request = request
+        if case .session(let serial) = call.caller { request.isFromAdmin = sessions[serial]?.role == .admin }
+        let rights = settings.access.deviceRights(
+            user: String(decoding: call.user, as: UTF8.self), isAdmin: request.isFromAdmin, app: request.app)
+        let state = DeviceCall(request, app: app, rights, limits(of: call.user))
+        let way = request.target.map { core.route($0.name, now: now) } ?? core.routeRegistry(now: now)
+        // An older owner would only say that it does not know the command.
+        if case .node = way, !core.owner.isClusterUpgraded {
+            let detail = "Devices and topics need every node to be upgraded; finish the rolling upgrade"
+            let nack = Nack(.overloaded, sequence: request.sequence, detail: detail)
+            return finish(pending(request.sequence, .devices(state), call), .nack(nack))
+        }
+        direct(.devices(request), .devices(state), call, way, core, now: now) { .request(state.input(origin: $0)) }
+    }
+
+    /// Why a session may not make this request; nil if it may.
+    func refusal(ofDevices request: DeviceRequest, _ session: Session) -> Nack? {
+        guard let app = appIndex(Array(request.app.utf8)[...]) else {
+            return Nack(unknownApp: request.app, sequence: request.sequence)
+        }
+        if let target = request.target { return refusal(of: target.name, app, session, request.sequence) }
+        let rights = settings.access.deviceRights(user: session.user, isAdmin: session.role == .admin, app: request.app)
+        return rights.refusal(of: request).map {
+            Nack($0.code, sequence: request.sequence, detail: $0.detail, field: $0.place)
+        }
+    }
+}

@@ -1,0 +1,93 @@
+internal import Codes
+internal import LiveActivity
+package import Wire
+
+/// A request body with many devices or update tokens. It goes to the core in batches, a few at a time, so that other
+/// callers do not wait behind it.
+package struct BulkUpload: Sendable {
+    private static let batchesInFlight: Int = 4
+
+    private let app: String
+    /// The activity of update tokens; nil for devices.
+    private let activity: Target?
+    private var rest: ArraySlice<UInt8>
+    private var splitter: RecordSplitter = RecordSplitter()
+    private var upcoming: RecordSplitter.Batch?
+    /// The line numbers of each unanswered batch, by sequence number.
+    private var inFlight: [Int64: [Int]] = [:]
+    private var result: BulkResult = BulkResult()
+    /// The earliest batch that was refused as a whole. It ends the upload.
+    private var failure: (line: Int, nack: Nack)?
+
+    /// Nil if the request is not an upload, as with a single update token, or if its path or query is invalid.
+    package init?(_ call: APIRequest, body: [UInt8], contentType: String) {
+        guard call.takesRecords, call.query.isEmpty, let app = call.members.first?.value else { return nil }
+        (self.app, rest) = (app, body[...])
+        let name = call.members.first { $0.name == "activity" }?.value
+        guard !(app + (name ?? "")).utf8.contains(where: { $0 < 0x20 || $0 == 0x7F }),
+            let target = Target(app: app, kind: .activity, name: name ?? app)
+        else { return nil }
+        activity = name == nil ? nil : target
+        upcoming = splitter.next(from: &rest, isLast: true)
+        let isNDJSON = contentType.lowercased().prefix { $0 != ";" }.hasSuffix("ndjson")
+        guard activity == nil || isNDJSON || splitter.isArray || upcoming?.numbers.first != upcoming?.numbers.last
+        else { return nil }
+    }
+
+    package var isFinished: Bool { inFlight.isEmpty && (upcoming == nil || failure != nil) }
+    /// The sequence numbers of the unanswered batches.
+    package var awaited: [Int64] { Array(inFlight.keys) }
+
+    /// The next batch, if one may be sent now.
+    package mutating func next(sequence: Int64) -> ProducerMessage? {
+        guard failure == nil, inFlight.count < Self.batchesInFlight, let batch = upcoming else { return nil }
+        inFlight[sequence] = batch.numbers
+        upcoming = splitter.next(from: &rest, isLast: true)
+        let action: DeviceRequest.Action = activity.map { .tokens($0, batch.lines) } ?? .update(batch.lines)
+        return .devices(DeviceRequest(sequence: sequence, app: app, action))
+    }
+
+    /// Takes the response to a batch.
+    package mutating func take(_ message: GatewayMessage) {
+        guard let sequence = message.sequence, let numbers = inFlight.removeValue(forKey: sequence) else { return }
+        if let document = message.devicesDocument { return result.add(BulkResult(document), numbers: numbers) }
+        guard let line = numbers.first, line < failure?.line ?? .max else { return }
+        if case .nack(let nack) = message { failure = (line, nack) } else { failure = (line, Self.timeout) }
+    }
+
+    private static let timeout: Nack = Nack(.noAnswer, sequence: nil, retryMilliseconds: 1000)
+
+    /// The response. Unanswered batches count as timed out.
+    package var answer: HTTPAnswer {
+        if let line = (inFlight.values.map(\.first) + [failure?.line]).compactMap({ $0 }).min() {
+            var nack = failure?.nack ?? Self.timeout
+            guard result.accepted + result.refused > 0 else { return HTTPAnswer(refusing: nack) }
+            nack.text += " The lines before line \(line) were processed. Send the rest, or the whole body, again."
+            return problem(nack, extra: [.init("resume_line", .count(line))])
+        }
+        guard result.accepted == 0, result.refused > 0 || !splitter.isArray else {
+            return HTTPAnswer(200, Array(result.json.line.utf8))
+        }
+        guard let first = result.errors.first else {
+            return HTTPAnswer(refusing: .malformed, "The body is empty; send one JSON object per line")
+        }
+        let place = result.refused == 1 ? "" : "All \(result.refused) lines were refused. Line \(first.line): "
+        return problem(
+            Nack(first.fault.code, sequence: nil, detail: place + first.fault.detail, field: first.fault.place))
+    }
+
+    /// Problem details that also have the fields of the result.
+    private func problem(_ nack: Nack, extra: [JSONValue.Member] = []) -> HTTPAnswer {
+        var answer = HTTPAnswer(refusing: nack)
+        answer.body[answer.body.count - 1] = UInt8(ascii: ",")
+        answer.body += JSONValue.object(extra + (result.json.object ?? [])).line.utf8.dropFirst()
+        return answer
+    }
+}
+
+extension APIRequest {
+    /// Whether the body may be a `BulkUpload`.
+    package var takesRecords: Bool {
+        if case .records = route.body { true } else { false }
+    }
+}

@@ -1,0 +1,51 @@
+/// The routes for devices and topics.
+extension Route {
+    private static let base: String = "/v1/apps/{app}"
+    private static let user: Member = .text("user", 128, "Your ID for the user.")
+    private static let device: Member = .text("device", 128, "Your ID for the device, unique for its user.")
+    private static let type: Member = .text(
+        "attributes_type", 128, "The type that the push-to-start token starts. Default: all types.")
+
+    private static let tokenEntry: [Member] = [
+        Member(name: "kind", kind: .word(["start", "ordinary"]), meaning: "The kind of token.", isRequired: true),
+        .text("token", 512, "The token, in hexadecimal digits.", required: true), type,
+    ]
+
+    private static let profile: [Member] = [
+        user, .text("device", 128, device.meaning, required: true),
+        .text("os_version", 32, "The iOS version, such as 18.2. An empty string clears it."),
+        .text("language", 64, "A language tag, such as de or pt-BR. An empty string clears it."),
+        Member(name: "topics", kind: .array(.text(128)), meaning: "Replaces the topics that the device follows."),
+        Member(name: "add_topics", kind: .array(.text(128)), meaning: "Topics to follow as well."),
+        Member(name: "remove_topics", kind: .array(.text(128)), meaning: "Topics to stop following."),
+        .text("start_token", 512, "The push-to-start token, in hexadecimal digits."), type,
+        .text("ordinary_token", 512, "The token for ordinary notifications, in hexadecimal digits."),
+        Member(name: "tokens", kind: .array(.object(tokenEntry)), meaning: "Several tokens to register."),
+    ]
+
+    static let devices: [Route] = [
+        Route(
+            .post, base + "/devices", "Create or change devices; only the given fields change",
+            .command("devices", ["action": "update"]), body: .records(profile)),
+        Route(
+            .post, base + "/devices/remove", "Sign out a device, or all devices of a user",
+            .command("devices", ["action": "remove"]),
+            body: .members([
+                user, device,
+                .flag("end", "End the activities that have update tokens. Only the app can end one on a channel."),
+            ])),
+        Route(
+            .get, base + "/devices", "List devices", .command("devices", ["action": "list"]),
+            query: [
+                user, device, .text("topic", 128, "Only devices that follow this topic."),
+                .text("cursor", 20, "The `next` of the previous page."),
+                .integer("limit", 1...1000, "The page size. Default: 100."),
+            ]),
+        Route(.get, base + "/topics/{topic}", "Get the size of a topic", .command("devices", ["action": "topic"])),
+    ]
+
+    /// The fields of a removal, which needs only one of a token, a user and a device.
+    static func removal(_ members: [Member]) -> [Member] {
+        members.map { Member(name: $0.name, kind: $0.kind, meaning: $0.meaning, isRequired: $0.name == "kind") }
+    }
+}

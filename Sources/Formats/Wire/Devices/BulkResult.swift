@@ -1,0 +1,84 @@
+public import Codes
+package import LiveActivity
+
+/// The result of registering many devices or update tokens. Each succeeds or fails independently.
+public struct BulkResult: Hashable, Sendable {
+    /// An item that was refused and changed nothing.
+    public struct Failure: Hashable, Sendable {
+        /// The item's line or position, counted from 1.
+        public var line: Int
+        /// The reason; its `place` is the invalid field or the limit.
+        public var fault: Fault
+    }
+
+    /// The most entries in `errors`.
+    public static let errorsMax: Int = 1_000
+
+    /// How many items are stored.
+    public package(set) var accepted: Int = 0
+    /// How many devices or update tokens are new.
+    public package(set) var created: Int = 0
+    /// How many items were refused.
+    public private(set) var refused: Int = 0
+    /// The first refused items, in order.
+    public private(set) var errors: [Failure] = []
+
+    package init() {}
+
+    package mutating func refuse(line: Int, _ fault: Fault) {
+        refused += 1
+        errors.insert(Failure(line: line, fault: fault), at: errors.lastIndex { $0.line <= line }.map { $0 + 1 } ?? 0)
+        if errors.count > Self.errorsMax { errors.removeLast() }
+    }
+
+    /// Adds the result of a batch whose lines have these numbers in the whole input.
+    package mutating func add(_ batch: BulkResult, numbers: [Int]) {
+        accepted += batch.accepted
+        created += batch.created
+        for error in batch.errors where numbers.indices.contains(error.line - 1) {
+            refuse(line: numbers[error.line - 1], error.fault)
+        }
+    }
+
+    package var json: JSONValue {
+        let entries: [JSONValue] = errors.map { error in
+            let fault = error.fault
+            return [
+                "line": .count(error.line), "code": .string(fault.code.id), "slug": .string(fault.code.slug),
+                "field": .string(fault.place),
+                "detail": .string(fault.detail.isEmpty ? fault.code.meaning : fault.detail),
+            ]
+        }
+        return [
+            "accepted": .count(accepted), "created": .count(created), "refused": .count(refused),
+            "errors": .array(entries),
+        ]
+    }
+
+    package init(_ json: JSONValue) {
+        (accepted, created) = (json.number("accepted"), json.number("created"))
+        for entry in json["errors"]?.array ?? [] {
+            let code = Code.named(entry.word("code")) ?? .malformed
+            refuse(line: entry.number("line"), Fault(code, entry.word("detail"), at: entry.word("field")))
+        }
+    }
+}
+
+extension JSONValue {
+    func number(_ name: String) -> Int { Int(UInt32(clamping: self[name]?.integer ?? 0)) }
+    func word(_ name: String) -> String { self[name]?.string ?? "" }
+}
+
+extension GatewayMessage {
+    package init(devices json: JSONValue, sequence: Int64) {
+        var writer = JSONWriter()
+        writer.value(json)
+        self = .devices(sequence: sequence, document: writer.bytes)
+    }
+
+    /// The parsed document of a `devices` response.
+    package var devicesDocument: JSONValue? {
+        guard case .devices(_, let document) = self else { return nil }
+        return try? JSONValue(parsing: document.span, limits: JSONLimits(bytesMax: ProducerProtocol.documentBytesMax))
+    }
+}

@@ -1,0 +1,109 @@
+import Codes
+
+/// A parsed line of a device batch. A nil field stays as it is, and an empty one is cleared.
+package struct DeviceLine: Hashable, Sendable {
+    package struct Token: Hashable, Sendable {
+        package var isStart: Bool
+        package var digits: [UInt8]
+        package var attributesType: [UInt8] = []
+    }
+
+    private static let names: [String] = [
+        "user", "device", "os_version", "language", "topics", "add_topics", "remove_topics", "start_token",
+        "attributes_type", "ordinary_token", "tokens",
+    ]
+
+    package private(set) var user: [UInt8] = []
+    package private(set) var device: [UInt8] = []
+    package private(set) var osVersion: [UInt8]?
+    package private(set) var language: [UInt8]?
+    package private(set) var topics: [[UInt8]]?
+    package private(set) var addedTopics: [[UInt8]] = []
+    package private(set) var removedTopics: [[UInt8]] = []
+    package private(set) var tokens: [Token] = []
+
+    package init(_ line: [UInt8]) throws(WireFault) {
+        var start = Token(isStart: true, digits: [])
+        try LineField.each(in: line) { field throws(WireFault) in
+            switch field {
+            case "user": user = try field.subject()
+            case "device": device = try field.subject()
+            case "os_version": osVersion = try Self.version(field)
+            case "language": language = try Self.languageTag(field)
+            case "topics": topics = try field.list(Self.topic)
+            case "start_token": start.digits = try field.token()
+            case "attributes_type": start.attributesType = try field.text(0...ProducerProtocol.attributesTypeBytesMax)
+            case "ordinary_token": tokens.append(Token(isStart: false, digits: try field.token()))
+            case "add_topics": addedTopics = try field.list(Self.topic)
+            case "remove_topics": removedTopics = try field.list(Self.topic)
+            case "tokens": tokens += try field.list(Self.token)
+            case "token", "kind": throw field.fault("is not a device field: use `start_token` or `ordinary_token`")
+            default: throw field.unknown(among: Self.names)
+            }
+        }
+        guard !device.isEmpty else { throw WireFault(.badField, "`device` is required", field: "device") }
+        if !start.digits.isEmpty { tokens.append(start) }
+    }
+
+    private static func topic(_ field: LineField) throws(WireFault) -> [UInt8] {
+        try field.text(1...DeviceRequest.topicBytesMax)
+    }
+
+    private static func version(_ field: LineField) throws(WireFault) -> [UInt8] {
+        let text = try field.text(0...32, allowsDecimal: true)
+        let major = text.firstIndex(of: 0x2E) ?? text.count
+        guard text.isEmpty || (1...2).contains(major), text.allSatisfy({ $0 == 0x2E || (0x30...0x39).contains($0) })
+        else { throw field.fault("is '\(String(decoding: text, as: UTF8.self))', but must be like 18, 18.2 or 18.2.1") }
+        return text
+    }
+
+    private static func languageTag(_ field: LineField) throws(WireFault) -> [UInt8] {
+        var text = try field.text(0...64)
+        // Locale identifiers can end in options, as in en_US@rg=dezzzz.
+        if let options = text.firstIndex(of: UInt8(ascii: "@")) { text.removeSubrange(options...) }
+        for byte in text where !(0x61...0x7A).contains(byte | 0x20) && !"-_0123456789".utf8.contains(byte) {
+            throw field.fault("must be a language tag such as de or pt-BR")
+        }
+        return text
+    }
+
+    private static func token(_ element: LineField) throws(WireFault) -> Token {
+        var token = Token(isStart: true, digits: [])
+        var kind: [UInt8] = []
+        try element.each { field throws(WireFault) in
+            switch field {
+            case "kind": kind = try field.subject()
+            case "token": token.digits = try field.token()
+            case "attributes_type": token.attributesType = try field.text(0...ProducerProtocol.attributesTypeBytesMax)
+            default: throw field.unknown(among: ["kind", "token", "attributes_type"])
+            }
+        }
+        guard !token.digits.isEmpty else { throw element.fault("needs a `token` in each entry") }
+        if kind.elementsEqual("ordinary".utf8) { return Token(isStart: false, digits: token.digits) }
+        guard kind.elementsEqual("start".utf8) else { throw element.fault("needs the `kind` start or ordinary") }
+        return token
+    }
+}
+
+/// A parsed line of a batch of update tokens.
+package struct TokenLine: Hashable, Sendable {
+    package private(set) var digits: [UInt8] = []
+    package private(set) var user: [UInt8] = []
+    package private(set) var device: [UInt8] = []
+    package private(set) var instance: UInt32?
+
+    package init(_ line: [UInt8]) throws(WireFault) {
+        try LineField.each(in: line) { field throws(WireFault) in
+            switch field {
+            case "token": digits = try field.token()
+            case "user": user = try field.subject()
+            case "device": device = try field.subject()
+            case "instance":
+                instance = (try? field.subject()).flatMap { UInt32(String(decoding: $0, as: UTF8.self)) }
+                if instance ?? 0 == 0 { throw field.fault("must be an integer from 1 to \(UInt32.max)") }
+            default: throw field.unknown(among: ["token", "user", "device", "instance"])
+            }
+        }
+        guard !digits.isEmpty else { throw WireFault(.badField, "`token` is required", field: "token") }
+    }
+}

@@ -1,0 +1,76 @@
+package import LiveActivity
+
+/// One page of devices. A page can be short or empty without being the last.
+public struct DeviceList: Hashable, Sendable {
+    /// A push-to-start or ordinary token.
+    public struct Token: Hashable, Sendable {
+        /// `start` or `ordinary`.
+        public let kind: String
+        /// The first and last digits.
+        public let token: String
+        /// Empty for an ordinary token, and for a push-to-start token that serves all types.
+        public let attributesType: String
+        /// When it was last registered, in milliseconds since 1970.
+        public let registeredAtMilliseconds: Int64
+        /// Why APNs refuses the token; empty if it does not.
+        public let quarantine: String
+    }
+
+    /// A registered device. Unknown values are empty.
+    public struct Entry: Hashable, Sendable {
+        /// Your ID for the user.
+        public let user: String
+        /// Your ID for the device.
+        public let device: String
+        /// The iOS version.
+        public let osVersion: String
+        /// The language tag.
+        public let language: String
+        /// The topics that the device follows and the caller may see.
+        public let topics: [String]
+        /// The device's tokens, abbreviated.
+        public let tokens: [Token]
+    }
+
+    /// The devices of this page.
+    public let devices: [Entry]
+    /// How many devices match, including those of users that the caller may not see.
+    public let total: Int
+    /// The cursor of the next page; nil on the last.
+    public let next: String?
+    /// The document as the node sent it.
+    package let json: JSONValue
+
+    package init(_ json: JSONValue) {
+        (self.json, total, next) = (json, json.number("total"), json["next"]?.string)
+        devices = (json["devices"]?.array ?? []).map { entry in
+            let tokens: [Token] = (entry["tokens"]?.array ?? []).map {
+                Token(
+                    kind: $0.word("kind"), token: $0.word("token"), attributesType: $0.word("attributes_type"),
+                    registeredAtMilliseconds: $0["registered_at_ms"]?.integer ?? 0, quarantine: $0.word("quarantine"))
+            }
+            return Entry(
+                user: entry.word("user"), device: entry.word("device"), osVersion: entry.word("os_version"),
+                language: entry.word("language"), topics: (entry["topics"]?.array ?? []).compactMap(\.string),
+                tokens: tokens)
+        }
+    }
+}
+
+/// What a sign-out or token removal took out of the device registry.
+public struct RemovedDevices: Hashable, Sendable {
+    /// How many registered devices were affected.
+    public let devices: Int
+    /// How many push-to-start and ordinary tokens they lost. Update tokens are not counted.
+    public let tokens: Int
+
+    package init(devices: Int, tokens: Int) { (self.devices, self.tokens) = (devices, tokens) }
+
+    package init(_ json: JSONValue) {
+        self.init(devices: json.number("devices"), tokens: json.number("tokens_removed"))
+    }
+
+    package var json: JSONValue {
+        ["devices": .count(devices), "tokens_removed": .count(tokens), "changed": .bool(devices + tokens > 0)]
+    }
+}

@@ -1,0 +1,151 @@
+/// `devices`: a request about devices, topics or many update tokens. It also represents `unregister` without a token.
+public struct DeviceRequest: Hashable, Sendable {
+    package enum Action: Hashable, Sendable {
+        /// Creates or changes a device for each line.
+        case update(JSONLines)
+        /// Registers an update token for each line.
+        case tokens(Target, JSONLines)
+        case remove(ends: Bool)
+        case list(topic: String, cursor: UInt64, limit: Int)
+        case topic(String)
+        case removeUpdateTokens(Target, Registration.Reason?)
+        case removeDeviceTokens(Registration.TokenKind, attributesType: String)
+    }
+
+    package static let pageMax: Int = 1_000
+    package static let topicBytesMax: Int = 128
+
+    package var sequence: Int64
+    package var app: String
+    package var action: Action
+    /// The user and device to remove or list; either may be empty.
+    package var user: String
+    package var device: String
+    /// Set by the node that authenticated the caller, so that the owner checks the lines against the right section.
+    package var isFromAdmin: Bool = false
+
+    package init(sequence: Int64 = 0, app: String, _ action: Action, user: String = "", device: String = "") {
+        (self.sequence, self.app, self.action, self.user, self.device) = (sequence, app, action, user, device)
+    }
+
+    /// The activity whose owner responds; nil if the owner of the device registry does.
+    package var target: Target? {
+        switch action {
+        case .tokens(let target, _), .removeUpdateTokens(let target, _): target
+        case .update, .remove, .list, .topic, .removeDeviceTokens: nil
+        }
+    }
+
+    package var lines: JSONLines? {
+        switch action {
+        case .update(let lines), .tokens(_, let lines): lines
+        case .remove, .list, .topic, .removeUpdateTokens, .removeDeviceTokens: nil
+        }
+    }
+
+    package var isReadOnly: Bool {
+        switch action {
+        case .list, .topic: true
+        case .update, .tokens, .remove, .removeUpdateTokens, .removeDeviceTokens: false
+        }
+    }
+}
+
+extension DeviceRequest {
+    private enum Word: String, CaseIterable {
+        case update, tokens, remove, list, topic
+    }
+
+    init(_ header: inout HeaderReader, _ frames: [[UInt8]]) throws(WireFault) {
+        sequence = try header.requireSequence()
+        app = try header.requireText("app", limit: Key.appBytesMax)
+        (user, device) = (try header.subject("user"), try header.subject("device"))
+        isFromAdmin = try header.flag("from_admin")
+        switch try header.requireWord("action", Word.self) {
+        case .update: action = .update(try JSONLines(frames: frames[2...], sequence: sequence))
+        case .tokens:
+            action = .tokens(try Self.activity(&header), try JSONLines(frames: frames[2...], sequence: sequence))
+        case .remove:
+            guard !(user + device).isEmpty else { throw header.fault("user", "specify a user, a device or both") }
+            action = .remove(ends: try header.flag("end"))
+        case .list:
+            let topic = try header.name("topic", limit: Self.topicBytesMax) ?? []
+            let text = try header.text("cursor")
+            guard let cursor = text.isEmpty ? 0 : UInt64(text) else {
+                throw header.fault("cursor", "must be the `next` of the previous page")
+            }
+            let limit = try header.integer("limit", in: 1...Int64(Self.pageMax)) ?? 100
+            action = .list(topic: String(decoding: topic, as: UTF8.self), cursor: cursor, limit: Int(limit))
+        case .topic: action = .topic(try header.requireText("topic", limit: Self.topicBytesMax))
+        }
+        if lines != nil, !(user + device).isEmpty { throw header.fault("user", "put the user and device in each line") }
+    }
+
+    /// Reads an `unregister`; nil if it has a token.
+    init?(unregistering header: inout HeaderReader) throws(WireFault) {
+        sequence = try header.requireSequence()
+        guard try header.name("token", limit: ProducerProtocol.tokenDigitsMax) == nil else { return nil }
+        app = try header.requireText("app", limit: Key.appBytesMax)
+        (user, device) = (try header.subject("user"), try header.subject("device"))
+        guard !(user + device).isEmpty else { throw header.fault("token", "specify a token, a user or a device") }
+        isFromAdmin = try header.flag("from_admin")
+        let kind = try header.text("kind").isEmpty ? .update : header.requireWord("kind", Registration.TokenKind.self)
+        if kind == .update {
+            let reason =
+                try header.text("reason").isEmpty ? nil : header.requireWord("reason", Registration.Reason.self)
+            action = .removeUpdateTokens(try Self.activity(&header), reason)
+        } else {
+            let type = try header.text("attributes_type", limit: ProducerProtocol.attributesTypeBytesMax)
+            action = .removeDeviceTokens(kind, attributesType: kind == .start ? type : "")
+        }
+    }
+
+    private static func activity(_ header: inout HeaderReader) throws(WireFault) -> Target {
+        _ = try header.requireName("activity", limit: Key.nameBytesMax)
+        return try Target(&header)
+    }
+
+    /// The header, followed by the frames of the lines.
+    var frames: [[UInt8]] {
+        var header = HeaderWriter(command: word == nil ? "unregister" : "devices")
+        header.integer("seq", sequence)
+        header.text("action", word?.rawValue ?? "")
+        if let target { target.write(&header) } else { header.string("app", app) }
+        header.text("user", user)
+        header.text("device", device)
+        header.flag("from_admin", isFromAdmin)
+        switch action {
+        case .update, .tokens: break
+        case .remove(let ends): header.flag("end", ends)
+        case .list(let topic, let cursor, let limit):
+            header.text("topic", topic)
+            header.text("cursor", cursor == 0 ? "" : String(cursor))
+            header.integer("limit", Int64(limit))
+        case .topic(let topic): header.string("topic", topic)
+        case .removeUpdateTokens(_, let reason): header.text("reason", reason?.rawValue ?? "")
+        case .removeDeviceTokens(let kind, let type):
+            header.string("kind", kind.rawValue)
+            header.text("attributes_type", type)
+        }
+        header.finish()
+        return [header.bytes] + (lines?.frames ?? [])
+    }
+
+    private var word: Word? {
+        switch action {
+        case .update: .update
+        case .tokens: .tokens
+        case .remove: .remove
+        case .list: .list
+        case .topic: .topic
+        case .removeUpdateTokens, .removeDeviceTokens: nil
+        }
+    }
+}
+
+extension ProducerMessage {
+    /// How many lines of devices or update tokens the request carries.
+    package var lineCount: Int {
+        if case .devices(let request) = self { request.lines?.count ?? 0 } else { 0 }
+    }
+}

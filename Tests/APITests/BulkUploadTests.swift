@@ -1,0 +1,60 @@
+import API
+import Codes
+import LiveActivity
+import Testing
+import Wire
+
+/// How a large body becomes batches, and their responses become one.
+@Suite struct BulkUploadTests {
+    private func upload(_ path: String, _ body: String, type: String = "") throws -> BulkUpload? {
+        let call = try APIRequest.find(method: "POST", target: "/v1/apps/a/" + path).get()
+        return BulkUpload(call, body: Array(body.utf8), contentType: type)
+    }
+
+    /// A response that refuses the first line of a batch.
+    private func response(_ sequence: Int64, accepted: Int) -> GatewayMessage {
+        var result = BulkResult()
+        result.accepted = accepted
+        result.refuse(line: 1, Fault(.notAllowed, "no", at: "user"))
+        return GatewayMessage(devices: result.json, sequence: sequence)
+    }
+
+    private func json(_ answer: HTTPAnswer) throws -> JSONValue { try JSONValue(parsing: answer.body.span) }
+
+    @Test func aFewBatchesAreInFlightAndErrorsNameTheirLines() throws {
+        var upload = try #require(try upload("devices", String(repeating: "{}\n\n", count: 4_500)))
+        let sizes: [Int?] = (1...5).map { upload.next(sequence: $0)?.lineCount }
+        #expect(sizes == [1000, 1000, 1000, 1000, nil])
+        for sequence: Int64 in [2, 1, 4, 3] { upload.take(response(sequence, accepted: 999)) }
+        #expect(!upload.isFinished)
+        #expect(upload.next(sequence: 5)?.lineCount == 500)
+        upload.take(response(5, accepted: 499))
+        let result = BulkResult(try json(upload.answer))
+        #expect(upload.isFinished && upload.answer.status == 200 && result.accepted == 4_495)
+        #expect(result.errors.map(\.line) == [1, 2001, 4001, 6001, 8001])
+    }
+
+    @Test func aRefusedBatchEndsTheUploadAndSaysWhereToResume() throws {
+        var upload = try #require(try upload("devices", String(repeating: "{}\n", count: 3_000)))
+        for sequence: Int64 in 1...2 { _ = upload.next(sequence: sequence) }
+        upload.take(.nack(Nack(.shardMoves, sequence: 2, retryMilliseconds: 100)))
+        upload.take(response(1, accepted: 999))
+        #expect(upload.next(sequence: 3) == nil)
+        #expect(upload.isFinished && upload.answer.status == 503)
+        #expect(try json(upload.answer)["resume_line"]?.integer == 1001)
+    }
+
+    @Test func withoutAnAcceptedLineTheRequestFails() throws {
+        #expect(try upload("devices", "\n")?.answer.status == 400)
+        var one = try #require(try upload("devices", "{}"))
+        _ = one.next(sequence: 1)
+        one.take(response(1, accepted: 0))
+        #expect(one.answer.status == 403)
+    }
+
+    @Test func aSingleUpdateTokenKeepsItsResponse() throws {
+        #expect(try upload("activities/m/tokens", "{\n}\n") == nil)
+        #expect(try upload("activities/m/tokens", "{}", type: "application/x-ndjson; charset=utf-8") != nil)
+        for body in ["[{}]", "{}\n{}"] { #expect(try upload("activities/m/tokens", body) != nil) }
+    }
+}
