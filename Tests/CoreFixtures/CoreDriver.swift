@@ -199,3 +199,8 @@ extension PushItem {
     /// The event whose payload it carries, as `CoreDriver.event` makes it.
     package var eventName: String { String(decoding: payload.dropFirst().dropLast(), as: UTF8.self) }
 }
+
+/// A failed expectation reflects on its operands, which would never end among an owner's shared parts.
+extension CoreDriver: CustomReflectable {
+    package var customMirror: Mirror { Mirror(self, children: ["now": now]) }
+}

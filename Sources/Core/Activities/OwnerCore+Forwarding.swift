@@ -106,8 +106,8 @@ extension OwnerCore {
 
     // MARK: PushToStart
 
-    package var startsPendingCount: Int { starts.startsPendingCount }
-    package var shardsWithStarts: [UInt16] { starts.shardsWithStarts }
+    package var startsPendingCount: Int { starts.records.awaitedCount }
+    package var shardsWithStarts: [UInt16] { starts.sender.shards }
 
     // MARK: SendScheduler
 

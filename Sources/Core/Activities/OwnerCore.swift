@@ -48,15 +48,14 @@ package final class OwnerCore {
         registry = DeviceRegistry(context: context, outbox: outbox, shards: shards, buffer: buffer, unread: unread)
         tokens = UpdateTokens(context: context, buffer: buffer, registry: registry)
         let monitor = DeliveryMonitor(context: context, shards: shards, keys: keys, tokens: tokens)
-        starts = PushToStart(
-            context: context, outbox: outbox, shards: shards, buffer: buffer, keys: keys, registry: registry,
-            tokens: tokens)
-        scheduler = SendScheduler(context: context, access: access, registry: registry, admission: admission)
+        scheduler = SendScheduler(context: context, access: access, admission: admission)
         settler = Settler(
-            context: context, outbox: outbox, buffer: buffer, tokens: tokens, monitor: monitor, starts: starts,
-            scheduler: scheduler)
+            context: context, outbox: outbox, buffer: buffer, tokens: tokens, monitor: monitor, scheduler: scheduler)
+        starts = PushToStart(
+            context: context, outbox: outbox, shards: shards, buffer: buffer, keys: keys, access: access,
+            registry: registry, tokens: tokens, monitor: monitor, scheduler: scheduler, settler: settler)
         let conflation = Conflation(context: context, outbox: outbox, buffer: buffer, settler: settler)
-        let deduplication = Deduplication(context: context, shards: shards)
+        let deduplication = Deduplication(context: context, shards: shards, starts: starts.records)
         dispatcher = Dispatcher(
             context: context, outbox: outbox, shards: shards, buffer: buffer, keys: keys, access: access,
             monitor: monitor, starts: starts, scheduler: scheduler, settler: settler, conflation: conflation)
@@ -136,13 +135,12 @@ package final class OwnerCore {
         handoff.endTurn()
         rejections.tryTokens()
         registrar.signOuts.endTurn()
-        scheduler.resumeStartsAwaitingDevices { settler.review($0) }
+        starts.reconciler.followRegistry()
         dispatcher.releaseDue()
         if dispatcher.mayRelease { settler.settleExpired() }
         retention.forgetUnused()
         retention.withdrawForgotten()
-        if dispatcher.mayRelease { starts.offerFallbacksAgain() }
-        starts.watchStarts()
+        starts.endTurn(mayRelease: dispatcher.mayRelease)
         keys.repeatLostChannels()
         retention.deleteRemains()
         registry.endTurn()
@@ -159,7 +157,7 @@ package final class OwnerCore {
         let next = min(
             dispatcher.mayRelease ? scheduler.admission.nextDeadline ?? .max : .max, retention.remainsDeadline ?? .max,
             buffer.settlementDeadline, registrar.signOuts.ends.deadline,
-            scheduler.devicesDeadline)
+            dispatcher.mayRelease ? starts.reconciler.deadline : .max, starts.records.flushAt)
         return next == .max ? nil : next
     }
 
@@ -168,6 +166,7 @@ package final class OwnerCore {
         let doubted = keys.channels.watch.doubtedChannels(of: key)
         let wasDeleted = entry == nil && keys.channels[key]?.state == .deleting
         keys.setChannel(key, to: entry)
+        starts.channels.channelChanged(key, isRevised: isRevised)
         if wasDeleted { shards.noteDeletedChannel(key) }
         guard let name = keys.names[key] else { return }
         // A new channel of this name has other followers, and begins afresh.

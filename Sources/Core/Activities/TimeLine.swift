@@ -55,6 +55,13 @@ struct TimeLine<Named> {
         }
     }
 
+    /// Removes and returns the first entry if its time has come.
+    mutating func takeDue(_ milliseconds: Int64) -> Named? {
+        guard let first, first.milliseconds <= milliseconds else { return nil }
+        removeFirst()
+        return first.name
+    }
+
     private func earlierChild(of place: Int) -> Int? {
         let left = 2 * place + 1
         guard left < entries.count else { return nil }

@@ -85,7 +85,7 @@ import Testing
         if restarts { driver.restart() }
         driver.wait(milliseconds: Self.hour)
         driver.wait(milliseconds: 5_000)
-        #expect(driver.core.counters.startsOverdue == 1 && driver.core.starts.startHistory.counts.isEmpty)
+        #expect(driver.core.counters.startsOverdue == 1 && driver.core.starts.limits.history.counts.isEmpty)
     }
 
     @Test(arguments: [false, true]) func anEndUnderAFastClockFreesItsIDsLikeOthers(restarts: Bool) {

@@ -22,7 +22,7 @@ import Testing
         #expect(offers(&driver, seconds: 3).map(\.event) == [.start])
     }
 
-    @Test func aScheduledEndWaitsWhileAStartHasNoPlace() {
+    @Test func aScheduledEndIsAcceptedBesideAStartAndAnEarlierEnd() {
         var driver = CoreDriver()
         driver.registerStart("phone", "s1")
         driver.register("t")
@@ -30,7 +30,7 @@ import Testing
         driver.publishDurably(CoreDriver.start("s"))
         let later = driver.now.wallMilliseconds + 600_000
         let out = driver.publishDurably(CoreDriver.event("e2", CoreDriver.activity(), .end, notBefore: later))
-        #expect(out.refusals == ["overloaded"])
+        #expect(out.acknowledgements.count == 1 && driver.starts() == ["phone sending"])
     }
 
     @Test func aStartInItsLaneKeepsItsPlaceAgainstAnImportantUpdate() throws {

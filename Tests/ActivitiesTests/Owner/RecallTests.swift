@@ -11,7 +11,7 @@ import Testing
         var driver = CoreDriver()
         let phone = driver.registerStart("phone", "s1")
         let offer = try #require((driver.publishDurably(CoreDriver.start("s")) + driver.commit()).offers.first)
-        driver.report(offer.item, phone, isInLane ? .deferred(reason: "503") : .stale)
+        driver.report(offer.item, phone, isInLane ? .deferred(reason: "503") : .overloaded)
         let input = DeviceTokenInput(
             origin: driver.origin(), name: CoreDriver.name("phone"), destination: phone, attributesType: CoreDriver.type
         )
@@ -21,9 +21,11 @@ import Testing
             out = driver.report(offer.item, phone, .superseded)
         }
         out += driver.wait(milliseconds: 2_000) + driver.wait(milliseconds: 20_000)
-        #expect(out.offers.isEmpty && out.receipts.map(\.outcome) == [.failed(reason: "followers-left")])
         #expect(
-            driver.core.startCounts(of: CoreDriver.activity())["refused"] == 1 && !driver.core.starts.table.isSending)
+            out.offers.isEmpty
+                && out.receipts.map(\.outcome) == [.failed(reason: isInLane ? "followers-left" : "no-start-token")])
+        #expect(
+            driver.starts() == [isInLane ? "phone refused" : "phone no-start-token"] && !driver.core.starts.isSending)
     }
 
     @Test func anOfferThatWaitsForItsBatchIsWithdrawnWithItsName() {
@@ -55,7 +57,7 @@ import Testing
             driver.publishDurably(CoreDriver.start("s", device: "phone", fallback: true)).offers.first)
         driver.report(offer.item, token, .deferred(reason: "503"))
         #expect((driver.send(.unregisterDevice(input)) + driver.commit()).offers.map(\.item.isRecall) == [true])
-        #expect(driver.core.starts.fallbacks.isEmpty)
+        #expect(driver.core.starts.fallbacks.inFlight.isEmpty)
     }
 
     @Test func theStartOfAnInstanceThatHasEndedIsRecalledAndNotTakenForTheNext() throws {

@@ -64,13 +64,13 @@ import Wire
         #expect(out.offers.count == (isRegistered ? 1 : 0) && out.outcomes == (isRegistered ? [] : ["s failed"]))
     }
 
-    @Test func aStartDoesNotWaitForTheCopyWhileAPhoneRunsTheActivity() {
+    @Test func aStartThatWaitsForTheCopyHoldsUpNoUpdate() {
         var reader = OwnerDriver()
         reader.adopt([reader.shard(key)])
         reader.core.devicesKnownUntil = .min
         reader.send(.register(RegisterInput(origin: 1, key: key, destination: CoreDriver.token("phone"))))
-        let out = reader.publish(CoreDriver.start("s")) + reader.commitAll()
-        #expect((out + reader.wait(milliseconds: 200) + reader.commitAll()).outcomes.count == 1)
+        reader.publish(CoreDriver.start("s"))
+        #expect((reader.publish(CoreDriver.event("u")) + reader.commitAll()).offered == ["u"])
     }
 
     @Test func wholeRegistryReplacesWhatWasKnown() {

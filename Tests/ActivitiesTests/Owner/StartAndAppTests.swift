@@ -58,7 +58,7 @@ import Wire
         var driver = CoreDriver()
         let phone = driver.registerStart("phone", "s1")
         let start = try #require(driver.publishDurably(CoreDriver.start("s")).offers.first).item
-        driver.report(start, phone, isInLane ? .deferred(reason: "503") : .stale)
+        driver.report(start, phone, isInLane ? .deferred(reason: "503") : .overloaded)
         var out = register(&driver)
         if isInLane { out += driver.report(start, phone, .superseded) }
         out += driver.wait(milliseconds: 5_000)
@@ -82,30 +82,17 @@ import Wire
         #expect(register(&driver, instance: isNamed ? 2 : nil).offers.map(\.item.isRecall) == (isNamed ? [true] : []))
     }
 
-    @Test func aStartAfterOneThatReachedNobodyIsToldWhatToDo() throws {
-        func refusal(_ driver: inout CoreDriver) -> String? {
-            for case .refused(let fault, _) in driver.publishDurably(CoreDriver.start("again")).replies {
-                return fault.detail
-            }
-            return nil
-        }
-        let (nobody, started) = (
-            "an earlier event began this activity, but no device was started; end it, then start again",
-            "the activity is already running; send an update, or end it first"
-        )
-        var tokenless = CoreDriver()
-        tokenless.publishDurably(CoreDriver.start("s"))
-        #expect(refusal(&tokenless) == nobody)
-        register(&tokenless)
-        #expect(refusal(&tokenless) == started)
-        let dead = LaneReport.Outcome.gone(status: 410, reason: "Unregistered", sinceMilliseconds: nil)
-        for (outcome, text) in [(dead, nobody), (.accepted, started), (.unknown, started)] {
+    @Test func aStartIsRepeatedOnlyWhereTheFirstHasCertainlyFailed() throws {
+        let refusal = LaneReport.Outcome.failed(status: 400, reason: "BadPayload")
+        for outcome in [refusal, .accepted, .unknown] {
             var driver = CoreDriver()
             let phone = driver.registerStart("phone", "s1")
             let start = try #require(driver.publishDurably(CoreDriver.start("s")).offers.first).item
-            #expect(refusal(&driver) == started)
+            #expect(driver.publishDurably(CoreDriver.start("early")).refusals == ["superseded"])
             driver.report(start, phone, outcome)
-            #expect(refusal(&driver) == text)
+            driver.wait(milliseconds: 100)
+            let out = driver.publishDurably(CoreDriver.start("again"))
+            #expect([out.offers.count, out.refusals.count] == (outcome == refusal ? [1, 0] : [0, 1]))
         }
     }
 

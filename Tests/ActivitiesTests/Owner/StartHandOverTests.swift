@@ -34,7 +34,7 @@ import Testing
         out += driver.wait(milliseconds: 2_000)
         #expect(out.offers.isEmpty && out.receipts.isEmpty && isQuiet(driver))
         #expect(offersOfNextOwner(&driver) == [[phone]])
-        #expect(driver.core.starts.startHistory.times.all.map(\.value.count) == [1])
+        #expect(driver.core.starts.limits.history.times.all.map(\.value.count) == [1])
     }
 
     @Test(arguments: [false, true]) func aShardKnowsTheDevicesWhoseTimesLeaveWithIt(restarts: Bool) {
@@ -43,22 +43,20 @@ import Testing
         driver.publishDurably(CoreDriver.start("s"))
         if restarts { driver.restart() }
         let shard = driver.core.shard(of: CoreDriver.activity())
-        #expect(driver.core.starts.startHistory.times.count == 1)
+        #expect(driver.core.starts.limits.history.times.count == 1)
         driver.core.relinquish([shard])
-        #expect(driver.core.starts.startHistory.times.isEmpty && driver.core.starts.startHistory.counts.isEmpty)
+        #expect(driver.core.starts.limits.history.times.isEmpty && driver.core.starts.limits.history.counts.isEmpty)
     }
 
-    @Test func aStartThatWasGivenBackBeforeHoldsTheShardUntilItsRowsAreCommitted() throws {
+    @Test func aStartThatIsGivenBackHoldsTheShardUntilItsRowsAreCommitted() throws {
         var driver = CoreDriver()
         let phone = driver.registerStart("phone", "s1")
         let start = try #require(driver.publishDurably(CoreDriver.start("s")).offers.first).item
-        driver.report(start, phone, .overloaded)
+        driver.send(.report([LaneReport(start, to: phone, .overloaded)]))
         driver.core.pause(driver.core.shard(of: CoreDriver.activity()))
-        #expect(!isQuiet(driver))
-        driver.endTurn()
-        #expect(!isQuiet(driver))
+        let before = isQuiet(driver)
         driver.commit()
-        #expect(isQuiet(driver))
+        #expect([before, isQuiet(driver)] == [false, true])
         #expect(offersOfNextOwner(&driver) == [[phone]])
     }
 
@@ -82,15 +80,14 @@ import Testing
         #expect(offersOfNextOwner(&driver).isEmpty)
     }
 
-    @Test func aStartThatHasBegunOnOneDeviceIsFinishedHere() throws {
+    @Test func aStartThatHasBegunOnOneDeviceIsFinishedByTheNextOwner() throws {
         var driver = CoreDriver()
         let (phone, pad) = (driver.registerStart("phone", "s1"), driver.registerStart("pad", "s2"))
         let start = try #require(driver.publishDurably(CoreDriver.start("s")).offers.first).item
         _ = pause(&driver)
         driver.report(start, phone, .accepted)
-        let out = driver.report(start, pad, .superseded)
-        #expect(!isQuiet(driver))
-        #expect((out + driver.wait(milliseconds: 2_000)).offers.map(\.destinations) == [[pad]])
+        driver.report(start, pad, .superseded)
+        #expect(offersOfNextOwner(&driver) == [[pad]])
     }
 
     @Test func aFallbackThatFoundNoRoomIsFinishedHere() throws {

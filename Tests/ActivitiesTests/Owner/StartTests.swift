@@ -52,7 +52,6 @@ import Wire
         driver.registerStart("phone", "s1")
         #expect(driver.publish(CoreDriver.start("s")).offers.isEmpty)
         #expect(driver.uncommitted.flatMap(\.writes).contains { $0.kind == StoredKind.start.rawValue })
-        #expect(driver.uncommitted.flatMap(\.writes).contains { $0.kind == StoredKind.intent.rawValue })
         #expect(driver.commit().offers.count == 1)
     }
 
@@ -73,9 +72,7 @@ import Wire
         #expect(driver.starts() == ["phone joined"])
     }
 
-    /// There is one place beside the newest, and the end of the instance before has it: an update that came now would
-    /// be all that is left of the start.
-    @Test func anUpdateWaitsWhileAStartHasNoPlace() {
+    @Test func anUpdateMayFollowAStartWhileThePreviousEndIsUnanswered() {
         var driver = CoreDriver()
         let phone = driver.registerStart("phone", "s1")
         driver.register("t1")
@@ -84,13 +81,7 @@ import Wire
             driver.publishDurably(CoreDriver.event("e", .end)).offers
             + driver.wait(milliseconds: 1_500).offers
         #expect(end.map(\.item.event) == [.end])
-        driver.publishDurably(CoreDriver.start("s"))
-        let early = driver.publish(CoreDriver.event("2"))
-        #expect(early.refusals == ["overloaded"])
-        let start = driver.wait(milliseconds: 3_000).offers
-        #expect(start.map(\.destinations) == [[phone]])
-        #expect(driver.publish(CoreDriver.event("2")).refusals == ["overloaded"], "its lane may give it back")
-        for offer in start { driver.report(offer.item, phone, .accepted) }
+        #expect(driver.publishDurably(CoreDriver.start("s")).offers.map(\.destinations) == [[phone]])
         #expect(driver.publishDurably(CoreDriver.event("2")).refusals.isEmpty)
     }
 

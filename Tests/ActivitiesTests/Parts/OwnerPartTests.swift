@@ -75,29 +75,22 @@ import Wire
         #expect(outbox.effects.writes.map(\.value) == [nil])
     }
 
-    @Test func pushToStartChoosesTheUsersDevice() {
-        let registry = makeRegistry()
-        addStartToken(to: registry)
-        let starts = PushToStart(
-            context: context, outbox: outbox, shards: shards, buffer: buffer, keys: keys, registry: registry,
-            tokens: UpdateTokens(context: context, buffer: buffer))
-        let start = accept(CoreDriver.start("a"))
-        #expect(starts.chooseDevices(for: start, of: name) == nil)
-        #expect(start.devices.map(\.destination) == [CoreDriver.startToken("s")])
+    @Test func ledgerTellsUsersAndDevicesApart() {
+        var ledger = StartLedger(app: 0, instance: 1)
+        let names = [DeviceName(app: 0, user: [1, 2], device: [3]), DeviceName(app: 0, user: [1], device: [2, 3])]
+        for name in names { name.withParts { ledger.append(user: $0, device: $1, .init(state: .sending)) } }
+        #expect(names.map(ledger.place) == [0, 1] && ledger.map(\.name) == names)
     }
 
-    @Test func schedulerHoldsAStartUntilTheRegistryIsKnown() {
+    @Test func schedulerHoldsAnEventUntilItIsDue() {
         let scheduler = SendScheduler(
-            context: context, access: RightsCheck(context: context), registry: makeRegistry(),
-            admission: AdmissionSettings())
+            context: context, access: RightsCheck(context: context), admission: AdmissionSettings())
         var due: [UInt64] = []
-        context.knowsDevices = false
-        accept(CoreDriver.start("a"))
+        accept(CoreDriver.event("a", notBefore: CoreDriver.start + 500))
         scheduler.requestTurn(name)
         scheduler.takeDue(into: &due)
         #expect(due.isEmpty)
-        context.knowsDevices = true
-        scheduler.resumeStartsAwaitingDevices(scheduler.requestTurn)
+        context.now = context.now.advanced(byMilliseconds: 500)
         scheduler.takeDue(into: &due)
         #expect(due == [name.tickets.first])
     }
@@ -111,7 +104,8 @@ import Wire
     }
 
     @Test func deduplicationRecognizesOnlyAKnownID() throws {
-        let deduplication = Deduplication(context: context, shards: shards)
+        let deduplication = Deduplication(
+            context: context, shards: shards, starts: StartRecords(context: context, shards: shards, buffer: buffer))
         accept(CoreDriver.event("a"))
         #expect(try deduplication.repeated(CoreDriver.event("a"), name)?.get().isRepeated == true)
         #expect(deduplication.repeated(CoreDriver.event("b"), name) == nil)

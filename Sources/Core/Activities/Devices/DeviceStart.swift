@@ -24,6 +24,8 @@ package enum StartState: UInt8, Hashable, Sendable {
     case ended = 10
     /// No update token came in time.
     case overdue = 11
+    /// A lane gave the start back unsent, and it will be offered again. Stored only in pages.
+    case wanted = 12
 
     /// The state's name in the protocol and on the command line.
     package var name: String {
@@ -39,6 +41,7 @@ package enum StartState: UInt8, Hashable, Sendable {
         case .dismissed: "dismissed"
         case .ended: "ended"
         case .overdue: "overdue"
+        case .wanted: "wanted"
         }
     }
 
@@ -46,6 +49,8 @@ package enum StartState: UInt8, Hashable, Sendable {
     var awaitsToken: Bool { self == .pending || self == .unknown }
     /// Whether the start certainly created no activity on the device.
     var hasFailed: Bool { self == .refused || self == .limited || self == .tokenless }
+
+    var mayBeStarted: Bool { self == .wanted || hasFailed }
 }
 
 /// The start of one instance of an activity on one device: there is never a second.
@@ -55,8 +60,4 @@ struct DeviceStart: Hashable, Sendable {
     var state: StartState
     var sinceMilliseconds: Int64
     var reason = ""
-    /// The push-to-start token used; nil if the start was not sent, and after a restart.
-    var destination: Destination?
-    /// Empty if the start was not sent, and after a restart.
-    var attributesType: [UInt8] = []
 }

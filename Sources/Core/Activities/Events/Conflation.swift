@@ -19,10 +19,6 @@ final class Conflation {
     /// Moves or drops the record that is about to be replaced. Returns a stamp that the new record may reuse, if any.
     func makeWay(_ name: Name, for next: PublishInput) -> Int64? {
         guard let old = name.newest else { return nil }
-        // An instance that ends before its start has left is not started.
-        if next.endsAtOnce(now), let beside = name.beside, beside.isStart, !beside.isReleased {
-            settler.dropBeside(name)
-        }
         var freed = next.waits(now) ? nil : endStanding(name)
         let alertStamp = name.beside.flatMap { $0.yieldsPlace ? $0.unusedStamp : nil }
         if let alert = name.beside, next.replacesAlert(alert, now) {

@@ -1,15 +1,19 @@
 import Codes
 import CoreTypes
 import Delivery
+import LiveActivity
+import Wire
 
 /// Recognizes an event that its producer has sent before.
 final class Deduplication {
     private let context: OwnerContext
     private let shards: OwnedShards
+    private let starts: StartRecords
 
-    init(context: OwnerContext, shards: OwnedShards) {
+    init(context: OwnerContext, shards: OwnedShards, starts: StartRecords) {
         self.context = context
         self.shards = shards
+        self.starts = starts
     }
 
     private var now: Moment { context.now }
@@ -17,15 +21,33 @@ final class Deduplication {
     /// Promise 8: a repeated event ID is acknowledged and nothing is sent again. The same ID with a different
     /// payload is refused, because acknowledging it would silently drop a new state.
     func repeated(_ event: PublishInput, _ name: Name) -> Result<Acknowledgement, Fault>? {
-        guard context.mutant != .repeatsForgotten, let known = name.earlierEvent(withIDOf: event, now: now)
-        else { return nil }
+        guard context.mutant != .repeatsForgotten else { return nil }
+        let start = event.event == .start ? earlierStart(withIDOf: event, name) : nil
+        guard let known = start.map(entry) ?? name.earlierEvent(withIDOf: event, now: now) else { return nil }
         guard known.content == RecentEvents.content(of: event.payload, event.layout) else {
             return .failure(Fault(.reusedID))
+        }
+        if let start, let targets = event.targets ?? event.audience.map(StartTargets.init),
+            !targets.isSame(as: start.targets)
+        {
+            return .failure(Fault(.reusedID, "an earlier start with this ID has another audience; use a new ID"))
         }
         let (epoch, copies) = (shards[name.shard].epoch, shards[name.shard].copies)
         return .success(
             Acknowledgement(
                 eventID: event.eventID, version: Version(epoch: epoch, sequence: known.sequence),
                 instance: known.instance, copies: copies, isRepeated: true, outcome: known.outcome))
+    }
+
+    private func earlierStart(withIDOf event: PublishInput, _ name: Name) -> StartRequest? {
+        guard event.instance ?? name.instance == name.instance, !name.mayReuseIDs(event, now: now) else { return nil }
+        return starts[name]?.requests[EventID.mark(of: event.eventID)]
+    }
+
+    private func entry(of start: StartRequest) -> RecentEvents.Entry {
+        let record = start.sending.record
+        return RecentEvents.Entry(
+            sequence: record.version.sequence, instance: record.instance, outcome: start.outcome,
+            content: RecentEvents.content(of: Array(record.payload), record.layout))
     }
 }

@@ -52,10 +52,13 @@ final class Dispatcher {
 
     func releaseDue() {
         guard mayRelease else { return }
+        starts.reconciler.takeTurns()
         var due = released
         released = []
         scheduler.takeDue(into: &due)
-        for ticket in due { if let name = keys.names[ticket: ticket] { takeTurn(name) } }
+        for ticket in due {
+            if let name = keys.names[ticket: ticket] { takeTurn(name) } else { starts.reconciler.release(ticket) }
+        }
         due.removeAll(keepingCapacity: true)
         released = due
     }
@@ -103,7 +106,7 @@ final class Dispatcher {
         defer { settler.review(name) }
         settler.settleWhatIsOver(name)
         guard !withhold(name) else { return }
-        let waiting = releases && !scheduler.waitsForDevices(name) ? name.waiting : nil
+        let waiting = releases ? name.waiting : nil
         if let waiting, waiting === name.beside { return release(waiting, of: name) }
         let releasesNewest = waiting?.isDue(now: now) == true
         if releasesNewest {
@@ -117,16 +120,13 @@ final class Dispatcher {
 
     /// Offers a record to its whole audience, for the first time.
     private func release(_ sending: Sending, of name: Name) {
-        let count = name.audience(of: sending).count
+        let count = name.followers.count(of: sending.record.instance)
         let isBulk = count > Self.smallAudienceMax
         // A large audience takes seconds to send to, so it needs the whole life of a stamp.
         if isBulk, sending.record.stampSeconds < now.wallSeconds - 1 { sending.isTooOld = true }
         // Without an audience the stamp may stay stale, which saves a take-over from rewriting every such record.
-        if sending.isStart || count > 0 { refreshStamp(sending, of: name) }
-        // No lane will report on a start without devices, so settle it here.
-        if sending.isStart, let outcome = starts.chooseDevices(for: sending, of: name) {
-            settler.conclude(sending, of: name, outcome)
-        }
+        if count > 0 { refreshStamp(sending, of: name) }
+        if sending.isEnd, sending === name.newest { starts.noteEnd(of: name) }
         guard !sending.isSettled else { return }
         let followers = name.release(sending, now: now)
         offer(sending, of: name, to: isBulk ? followers.furthestBehindFirst : followers)
@@ -152,6 +152,7 @@ final class Dispatcher {
         var counts: Bool
         /// Bad tokens then affect only the producer that brought them, and no phones that were served before.
         var registrant: UInt32
+        var isChannel: Bool
     }
 
     /// Hands a version to the lanes once it and its intent are durable. While there are two records, each gets an
@@ -167,11 +168,11 @@ final class Dispatcher {
         for follower in followers {
             let treatment = Treatment(
                 isQuiet: follower.sent >= sending.born, counts: sending.counts(follower),
-                registrant: follower.registrant)
+                registrant: follower.registrant, isChannel: follower.destination.kind == .channel)
             if let known = groups.firstIndex(where: { $0.treatment == treatment }) {
                 groups[known].destinations.append(follower.destination)
             } else {
-                groups.append((treatment, [follower.destination]))
+                groups.insert((treatment, [follower.destination]), at: treatment.isChannel ? 0 : groups.count)
             }
             if treatment.counts { sending.inLanes += 1 } else { sending.wentToOthers = true }
             follower.noteOffer(of: sending, number: name.offerCount, sharing: &flight)
@@ -186,15 +187,17 @@ final class Dispatcher {
         batch = name.queueOffer(after: batch)
         var item = PushItem(
             sending, of: name, payload: Array(sending.record.payload), layout: sending.record.layout,
+            stamp: sending.record.stampSeconds,
             storedSeconds: context.settings.storedSeconds)
-        item.isBulk = followers.count > Self.smallAudienceMax
-        if sending.isStart {
-            item.collapseID = SipHash.hash(name.key.with(instance: sending.record.instance).bytes[...], seed: (0, 0))
-        }
+        let expiration = item.expirationSeconds
         if context.mutant == .expiryNotPassedOn { item.expiresAtMilliseconds = nil }
         if context.settings.traces { item.traceMark = traceRelease(sending, of: name) }
         for (treatment, destinations) in groups {
             (item.quiet, item.registrant) = (treatment.isQuiet, treatment.registrant)
+            item.isBulk = followers.count > Self.smallAudienceMax && !treatment.isChannel
+            let own = treatment.isChannel && !name.isChannel ? name.followers.channel(destinations[0]) : nil
+            item.expirationSeconds =
+                own.flatMap { $0 as? ChannelFollower }?.account.scope == .channelUnstored ? 0 : expiration
             item.offer = Offer(event: sending.born, number: name.offerCount, counts: treatment.counts)
             buffer.after(name.shard, batch, .offer(item, destinations))
             item.traceMark = 0

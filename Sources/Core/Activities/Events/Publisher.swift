@@ -48,8 +48,9 @@ final class Publisher {
         let key = event.key.base
         let name = keys.names[key]
         if let name, let known = deduplication.repeated(event, name) {
-            guard case .success(let answer) = known else {
-                return outbox.refuse(event.origin, .reusedID, at: "id")
+            let answer: Acknowledgement
+            do { answer = try known.get() } catch {
+                return outbox.refuse(event.origin, error.code, error.detail, at: "id")
             }
             outbox.counters.repeated += 1
             guard !buffer.storeIsFailing else { return outbox.refuseNotStored(event.origin) }
@@ -133,10 +134,7 @@ final class Publisher {
         if let audience = event.audience, !audience.isShort {
             return .failure(Fault(.badField, "has more than \(DeviceName.bytesMax) bytes", at: "attributes-type"))
         }
-        if event.event == .start, shards.hasReached(event.startsMax, starts.startCount(of: event.producer, name)) {
-            let detail = "this node holds the producer's maximum of start records (update_tokens = \(event.startsMax))"
-            return .failure(Fault(.producerLimit, detail, at: "update_tokens"))
-        }
+        if event.event == .start, let fault = starts.limitFault(for: event, name) { return .failure(fault) }
         return instance(for: event, name)
     }
 
@@ -150,14 +148,7 @@ final class Publisher {
         switch name.chooseInstance(for: event) {
         case .refused(let fault): return .failure(fault)
         case .startedAlready:
-            if starts.wasDismissed(name, event) { return .failure(Fault(.dismissed)) }
-            guard starts.reachedNobody(name) else {
-                return .failure(Fault(.superseded, "the activity is already running; send an update, or end it first"))
-            }
-            return .failure(
-                Fault(
-                    .superseded,
-                    "an earlier event began this activity, but no device was started; end it, then start again"))
+            return starts.refusal(toAdd: event, to: name).map { .failure($0) } ?? .success(name.instance)
         case .first(let instance): return .success(instance)
         case .next(let instance), .running(let instance):
             let lack = name.lackOfPlace(for: event, beginsInstance: instance != name.instance, now: now)
@@ -166,34 +157,18 @@ final class Publisher {
     }
 
     private func accept(_ event: PublishInput, _ name: Name, instance: UInt32) -> Acknowledgement {
-        let isNext = instance != name.instance && name.newest != nil
-        if isNext {
-            retention.forgetOldQuarantined(name)
-            retention.forgetStarts(name)
-        }
-        access.endHold(of: name)
-        settler.settleWhatIsOver(name)
-        let (beside, newest) = (name.beside.flatMap(ifUrgent), name.newest.flatMap(ifUrgent))
-        let stamp = dispatcher.nextStamp(name, unused: conflation.makeWay(name, for: event))
-        let replacesUrgent = beside != nil && beside !== name.beside || newest != nil && newest !== name.beside
-        let priority = replacesUrgent && !event.waits(now) ? 10 : event.priority
-        outbox.counters.accepted += 1
-        starts.noteCreator(name, event.producer)
-        if isNext { name.closeInstance(nextTicket: keys.makeTicket(for: name), now: now) }
+        let addsAudience = event.audience != nil && name.newest != nil && instance == name.instance
         let (epoch, copies) = (shards[name.shard].epoch, shards[name.shard].copies)
-        let sending = name.accept(event, instance: instance, epoch: epoch, stamp: stamp, priority: priority, now: now)
+        let sending =
+            addsAudience
+            ? name.makeEvent(
+                event, instance: instance, epoch: epoch, stamp: name.lastStamp, priority: event.priority, now: now)
+            : replaceState(with: event, name, instance: instance)
         sending.firstBatch = buffer.batchNumber
-        // The name remembers no more events than these, so it cannot follow more either.
-        if name.unsettled.count > RecentEvents.countMax,
-            let oldest = name.unsettled.first(where: { $0 !== name.beside })
-        {
-            outbox.counters.followingDropped += 1
-            settler.conclude(oldest, of: name, .unknown)
-        }
-        buffer.touchRecord(name)
+        outbox.counters.accepted += 1
         if context.mutant != .eventIsNoUse { retention.noteUse(name, notBefore: event.notBeforeMilliseconds) }
-        monitor.noteUnsent(name, since: now.bootMilliseconds)
-        scheduler.requestTurn(name)
+        if sending.isPushToStart { starts.add(sending, event, to: name) }
+        if sending.isEnd { starts.noteEnd(of: name) }
         var answer = Acknowledgement(
             eventID: event.eventID, version: sending.record.version, instance: instance, copies: copies,
             isRepeated: false, outcome: .accepted)
@@ -203,6 +178,35 @@ final class Publisher {
             outbox.emit(.stage(id, .accepted(sending.record, ticket: name.tickets.first)))
         }
         return answer
+    }
+
+    /// Makes the event the newest record.
+    private func replaceState(with event: PublishInput, _ name: Name, instance: UInt32) -> Sending {
+        let isNext = instance != name.instance && name.newest != nil
+        if isNext { retention.forgetOldQuarantined(name) }
+        if isNext || name.newest == nil { retention.forgetStarts(name, before: instance) }
+        if name.newest?.isPushToStart == true { starts.preserveStart(of: name) }
+        access.endHold(of: name)
+        settler.settleWhatIsOver(name)
+        let (beside, newest) = (name.beside.flatMap(ifUrgent), name.newest.flatMap(ifUrgent))
+        let stamp = dispatcher.nextStamp(name, unused: conflation.makeWay(name, for: event))
+        let replacesUrgent = beside != nil && beside !== name.beside || newest != nil && newest !== name.beside
+        let priority = replacesUrgent && !event.waits(now) ? 10 : event.priority
+        starts.noteCreator(name, event.producer)
+        if isNext { name.closeInstance(nextTicket: keys.makeTicket(for: name), now: now) }
+        let epoch = shards[name.shard].epoch
+        let sending = name.accept(event, instance: instance, epoch: epoch, stamp: stamp, priority: priority, now: now)
+        // The name remembers no more events than these, so it cannot follow more either.
+        if name.unsettled.count > RecentEvents.countMax,
+            let oldest = name.unsettled.first(where: { $0 !== name.beside && !$0.isPushToStart })
+        {
+            outbox.counters.followingDropped += 1
+            settler.conclude(oldest, of: name, .unknown)
+        }
+        buffer.touchRecord(name)
+        monitor.noteUnsent(name, since: now.bootMilliseconds)
+        scheduler.requestTurn(name)
+        return sending
     }
 
     private func ifUrgent(_ sending: Sending) -> Sending? { sending.passesOnPriority(now: now) ? sending : nil }

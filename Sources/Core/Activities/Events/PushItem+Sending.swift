@@ -3,19 +3,20 @@ import LiveActivity
 
 extension PushItem {
     /// The push for an event. APNs may store it for `storedSeconds` unless the event has an expiry.
-    init(_ sending: Sending, of name: Name, payload: [UInt8], layout: PayloadLayout, storedSeconds: Int64) {
+    init(_ sending: Sending, of name: Name, payload: [UInt8], layout: PayloadLayout, stamp: Int64, storedSeconds: Int64)
+    {
         self.init(
-            ticket: sending.ticket, sequence: sending.sequence, stampSeconds: sending.record.stampSeconds,
+            ticket: sending.ticket, sequence: sending.sequence, stampSeconds: stamp,
             event: sending.record.event, important: sending.keepsPlace, quiet: false,
-            priority: sending.record.priority, expirationSeconds: Self.expiration(of: sending, name, storedSeconds),
+            priority: sending.record.priority,
+            expirationSeconds: Self.expiration(of: sending, name, stamp, storedSeconds),
             expiresAtMilliseconds: sending.record.expiresAtMilliseconds, payload: payload, layout: layout)
     }
 
     /// `apns-expiration`: 0 on a channel that stores nothing, because APNs refuses anything else there (Docs/APNs.md
     /// 3.2).
-    private static func expiration(of sending: Sending, _ name: Name, _ storedSeconds: Int64) -> Int64 {
+    private static func expiration(of sending: Sending, _ name: Name, _ stamp: Int64, _ storedSeconds: Int64) -> Int64 {
         if name.account.scope == .channelUnstored || sending.record.flags.contains(.unstored) { return 0 }
-        let stamp = sending.record.stampSeconds
         guard let expiry = sending.record.expiresAtMilliseconds else { return stamp + storedSeconds }
         return min(max(1, (expiry + 999) / 1000), stamp + Self.storedSecondsMax)
     }

@@ -42,9 +42,10 @@ final class ReportHandler {
         if rejections.disputeDeath(report, name) { report.outcome = .stale }
         let token = report.destination.kind == .token ? tokens.active[report.destination, likelyOf: name] : nil
         if report.outcome == .accepted { rejections.noteServed(report.destination, token) }
-        guard report.destination.kind != .ordinaryToken else {
+        guard report.destination.kind == .token || report.destination.kind == .channel else {
             rejections.noteDeath(report, name)
-            return starts.settleFallback(report)
+            let isStart = report.destination.kind == .startToken
+            return isStart ? starts.reconciler.settle(report) : starts.fallbacks.settle(report)
         }
         let follower = follower(of: report, token, name)
         if name.isReplayRecalled(report, from: follower, now: now) {
@@ -54,7 +55,6 @@ final class ReportHandler {
         let sending = name.take(report, from: follower, now: now)
         if let follower { noteAnswer(report, of: follower, name) }
         rejections.noteDeath(report, name)
-        if let follower, let sending, sending.isStart { starts.noteStart(report, on: follower, sending, name) }
         if let sending, !sending.isSettled {
             advance(sending, by: report, name)
         } else {
@@ -71,8 +71,7 @@ final class ReportHandler {
             switch report.destination.kind {
             case .channel: name.followers.channel(report.destination)
             case .token: token.flatMap { $0.name === name ? $0 : nil }
-            case .startToken, .ordinaryToken:
-                name.sending(born: report.offer.event)?.devices.first { $0.destination == report.destination }
+            case .startToken, .ordinaryToken: nil
             }
         return follower.flatMap { $0.since < report.offer.number ? $0 : nil }
     }
@@ -80,7 +79,7 @@ final class ReportHandler {
     /// What a report means for its event, whose tally has counted it already.
     private func advance(_ sending: Sending, by report: LaneReport, _ name: Name) {
         switch report.outcome {
-        case .deferred(let reason) where report.offer.counts: noteDeferred(sending, reason, name)
+        case .deferred(let reason) where report.offer.counts: settler.noteDeferred(sending, reason, name)
         case .failed(let status, let reason) where report.offer.counts && sending.tally.failed == 1:
             outbox.emit(.notice(.refused(app: report.destination.app, status: status, reason: reason)))
         // Otherwise an event that found only tokens that were replaced since would not count as sent.
@@ -90,15 +89,6 @@ final class ReportHandler {
         default: break
         }
         if name.maySettle(sending) { settler.conclude(sending, of: name, sending.outcome) }
-    }
-
-    private func noteDeferred(_ sending: Sending, _ reason: String, _ name: Name) {
-        let isKnown = sending.isDeferred
-        sending.deferral = reason
-        // Only the first is noted: thousands of tokens would push all other events out of the trace.
-        guard !isKnown else { return }
-        if context.settings.traces { outbox.emit(.stage(TraceID(sending, of: name), .retried(reason: reason))) }
-        if sending.wantsReceipts { outbox.emit(.receipt(name.receipt(for: sending, .deferred))) }
     }
 
     /// What an answer means for the follower's row and for the name's status, whether or not it counts for a receipt.

@@ -13,6 +13,7 @@ final class RightsCheck {
     private(set) var rightsSince = Int64.min
     /// Names with an event held back because its producer lacks the right to publish it, and when the hold began.
     private var withheld: [Name: Int64] = [:]
+    private var withheldStarts: [ObjectIdentifier: (producer: [UInt8], since: Int64)] = [:]
 
     private let context: OwnerContext
 
@@ -32,13 +33,33 @@ final class RightsCheck {
             name: name.stem.ownNameBytes)
     }
 
-    func mayLeave(_ record: Record, _ name: Name) -> Bool {
-        guard let rights, !record.producer.isEmpty else { return true }
-        guard mayPublish(name, record.producer) else { return false }
-        guard record.event == .start, let audience = StartAudience(packed: record.audience) else { return true }
-        return rights.allowsForwarded(
-            user: String(decoding: record.producer, as: UTF8.self),
-            app: context.settings.apps[Int(name.account.app)], startsFor: audience.user)
+    func mayLeave(_ record: Record, _ name: Name) -> Bool { mayPublish(name, record.producer) }
+
+    /// Begins or continues the hold of a start whose producer may no longer start all of its audience. Returns when
+    /// the hold began, in milliseconds since boot; nil if the start may go.
+    func hold(_ start: StartRequest) -> Int64? {
+        guard start.sending.acceptedHereAt ?? .min <= rightsSince, !mayStart(start) else {
+            endHold(of: start)
+            return nil
+        }
+        let since = withheldStarts[ObjectIdentifier(start)]?.since ?? now.bootMilliseconds
+        withheldStarts[ObjectIdentifier(start)] = (start.sending.record.producer, since)
+        return since
+    }
+
+    func endHold(of start: StartRequest) {
+        if !withheldStarts.isEmpty { withheldStarts[ObjectIdentifier(start)] = nil }
+    }
+
+    private func mayStart(_ start: StartRequest) -> Bool {
+        let producer = start.sending.record.producer
+        guard let rights, !producer.isEmpty else { return true }
+        let (user, app) = (
+            String(decoding: producer, as: UTF8.self), context.settings.apps[Int(start.name.account.app)]
+        )
+        return mayPublish(start.name, producer)
+            && start.targets.recipients.allSatisfy { rights.allowsForwarded(user: user, app: app, startsFor: $0.user) }
+            && start.targets.topics.allSatisfy { rights.allowsForwarded(user: user, app: app, startsTopic: $0) }
     }
 
     /// Whether an event of the name is being held back.
@@ -47,8 +68,10 @@ final class RightsCheck {
     /// The events that have been held back for longer than this, by producer.
     func withheldEvents(longerThan milliseconds: Int64, now: Moment) -> [WithheldEvents] {
         var found: [[UInt8]: (names: Int, since: Int64)] = [:]
-        for (name, since) in withheld where now.bootMilliseconds - since > milliseconds {
-            guard let producer = name.waiting?.record.producer else { continue }
+        let holds = withheld.compactMap { name, since in
+            name.waiting.map { (producer: $0.record.producer, since: since) }
+        }
+        for (producer, since) in holds + withheldStarts.values where now.bootMilliseconds - since > milliseconds {
             let known = found[producer] ?? (0, since)
             found[producer] = (known.names + 1, min(known.since, since))
         }

@@ -11,19 +11,17 @@ final class Settler {
     private let buffer: WriteBuffer
     private let tokens: UpdateTokens
     private let monitor: DeliveryMonitor
-    private let starts: PushToStart
     private let scheduler: SendScheduler
 
     init(
         context: OwnerContext, outbox: OwnerOutbox, buffer: WriteBuffer, tokens: UpdateTokens, monitor: DeliveryMonitor,
-        starts: PushToStart, scheduler: SendScheduler
+        scheduler: SendScheduler
     ) {
         self.context = context
         self.outbox = outbox
         self.buffer = buffer
         self.tokens = tokens
         self.monitor = monitor
-        self.starts = starts
         self.scheduler = scheduler
     }
 
@@ -77,15 +75,15 @@ final class Settler {
     }
 
     private func settleIfOver(_ sending: Sending, of name: Name) {
+        guard !sending.isPushToStart else { return }
         if name.maySettle(sending) { conclude(sending, of: name, sending.outcome) }
         if sending.isExpired(now: now) { giveUp(sending, of: name, as: .expired) }
     }
 
     /// Offers an event to nobody any more. It is settled once the lanes have reported on the offers that they have.
     func giveUp(_ sending: Sending, of name: Name, as outcome: EventOutcome) {
-        guard !sending.isSettled else { return }
+        guard !sending.isSettled, !sending.isPushToStart else { return }
         guard !sending.isUnoffered, !sending.isDeserted else { return conclude(sending, of: name, outcome) }
-        if sending.isStart { starts.giveUpStarts(of: sending, name, as: outcome) }
         sending.giveUpWaiting(as: outcome)
         if sending.isAnswered { conclude(sending, of: name, sending.outcome) }
     }
@@ -109,6 +107,13 @@ final class Settler {
         monitor.noteOutcome(name, sending.sequence, found, isRefusal: sending.tally.failed > 0)
         if outcome == .apnsAccepted { monitor.notePartialMiss(name, sending) }
         buffer.touchSettlement(name)
+        announce(outcome, of: sending, name)
+        // The devices go on waiting for the event that replaces this one, whatever its producer is told.
+        monitor.noteSettled(sending, of: name, found == .superseded ? found : outcome)
+    }
+
+    /// Emits an event's receipt and the end of its trace.
+    func announce(_ outcome: EventOutcome, of sending: Sending, _ name: Name) {
         if sending.wantsReceipts, context.mutant != .receiptWithheld || outcome != .superseded {
             let told = context.mutant == .receiptUntrue && sending !== name.newest ? .superseded : outcome
             let receipt = OwnerEffect.receipt(name.receipt(for: sending, told))
@@ -120,8 +125,15 @@ final class Settler {
             }
         }
         if context.settings.traces { outbox.emit(.stage(TraceID(sending, of: name), .settled(outcome))) }
-        // The devices go on waiting for the event that replaces this one, whatever its producer is told.
-        monitor.noteSettled(sending, of: name, found == .superseded ? found : outcome)
+    }
+
+    func noteDeferred(_ sending: Sending, _ reason: String, _ name: Name) {
+        let isKnown = sending.isDeferred
+        sending.deferral = reason
+        // Only the first is noted: thousands of tokens would push all other events out of the trace.
+        guard !isKnown else { return }
+        if context.settings.traces { outbox.emit(.stage(TraceID(sending, of: name), .retried(reason: reason))) }
+        if sending.wantsReceipts { outbox.emit(.receipt(name.receipt(for: sending, .deferred))) }
     }
 
     func watchExpiry(of name: Name) { expiries.watch(name) }

@@ -105,9 +105,10 @@ final class KeyStore {
 
     /// Tells the coordinator that APNs does not know a channel, if the key still uses it.
     func reportLostChannel(_ channel: Destination, of name: Name) {
-        guard name.followers.channel(channel) != nil else { return }
-        channels.watch.noteDoubted(channel, of: name.key, now: now.bootMilliseconds)
-        outbox.emit(.channelLost(name.key))
+        guard let follower = name.followers.channel(channel) else { return }
+        let key = (follower as? ChannelFollower)?.key ?? name.key
+        channels.watch.noteDoubted(channel, of: key, now: now.bootMilliseconds)
+        outbox.emit(.channelLost(key))
     }
 
     /// Repeats the reports that the coordinator has not acted on.

@@ -19,6 +19,7 @@ struct Remains {
     var tokens = Tokens.none
     var quarantined: [Destination] = []
     var starts: [DeviceStart] = []
+    var startRows: [StartRowKey] = []
     /// The reply to send once all rows are deleted.
     var answer: (origin: UInt64, reply: Reply)?
 
@@ -34,7 +35,8 @@ struct Remains {
         switch tokens {
         case .none: nil
         // Once the name is forgotten or has moved away, its tokens are no longer for this deletion to remove.
-        case .instance(let instance): name?.isUsed == true ? name?.followers.of(instance).last?.destination : nil
+        case .instance(let instance):
+            name?.isUsed == true ? name?.followers.tokens(of: instance).last?.destination : nil
         case .all: name?.followers.lastToken?.destination
         }
     }

@@ -60,6 +60,7 @@ final class Retention {
     /// Drops a name from the tables; later reports on it are ignored. Its shard's list, its tokens and its rows are
     /// left to the caller.
     func vacate(_ name: Name) {
+        starts.unload(name)
         scheduler.remove(name)
         monitor.remove(name)
         settler.unwatchExpiry(of: name)
@@ -128,21 +129,22 @@ final class Retention {
     /// Forgets a name, and gives its open events their receipts. `unoffered` is the outcome of those that went to
     /// nobody. `answer` is sent once all its rows are deleted.
     func forget(_ name: Name, unoffered: EventOutcome, answer: (origin: UInt64, reply: Reply)? = nil) {
-        let receipts = name.unsettled.filter(\.wantsReceipts).map { sending in
+        let receipts = starts.unsettledEvents(of: name).filter(\.wantsReceipts).map { sending in
             let outcome = sending.isUnoffered ? unoffered : sending.tally.accepted > 0 ? .apnsAccepted : .unknown
             return name.receipt(for: sending, name.allowingForLostAnswers(outcome, of: sending))
         }
         outbox.counters.forgotten += 1
         shards.keepStamp(name, now: now)
         // Fallback alerts are not kept by name, and may outlast the starts of their instance.
-        let mayHaveFallbacks = !starts.fallbacks.isEmpty && (starts.table[name] != nil || name.instance > 1)
-        if name.hasOffersUnderWay || mayHaveFallbacks { withdrawOffers(of: name) }
+        let mayHaveFallbacks = !starts.fallbacks.inFlight.isEmpty && (starts.records[name] != nil || name.instance > 1)
+        if name.hasOffersUnderWay || mayHaveFallbacks || starts.sender.isSending(for: name) { withdrawOffers(of: name) }
         for kind in [StoredKind.record, .beside, .intent, .settlement] { buffer.writeNamed(name, kind, nil) }
         shards.remove(name)
         var rest = Remains(of: name)
         rest.tokens = .all
         rest.quarantined = tokens.unlistQuarantined(of: name)
-        rest.starts = starts.take(name)
+        if let plan = starts.records[name] { starts.delete(plan, into: &rest) }
+        starts.channels.forget(name)
         rest.answer = answer
         vacate(name)
         scheduleDeletion(rest)
@@ -163,14 +165,15 @@ final class Retention {
         guard !forgottenTickets.isEmpty else { return }
         outbox.emit(.withdraw(tickets: forgottenTickets))
         forgottenTickets = []
-        starts.dropUnservedFallbacks()
+        starts.fallbacks.dropUnserved()
     }
 
     /// Drops the previous instance's starts when a new instance begins.
-    func forgetStarts(_ name: Name) {
-        guard starts.table[name] != nil else { return }
+    func forgetStarts(_ name: Name, before instance: UInt32) {
+        guard let plan = starts.records[name], plan.instance != instance else { return }
         var rest = Remains(of: name)
-        rest.starts = starts.take(name)
+        starts.reconciler.close(plan)
+        starts.delete(plan, into: &rest)
         scheduleDeletion(rest)
     }
 
@@ -205,8 +208,10 @@ final class Retention {
 
     /// Deletes the rows now, if they are few, or in turns to come.
     func scheduleDeletion(_ rest: Remains) {
-        starts.countUndeleted(rest.starts.count, of: rest.creator)
-        guard deletions.allowsAtOnce(rest.starts.count + rest.quarantined.count + rest.tokenCount) else {
+        starts.records.countUndeleted(rest.starts.count, of: rest.creator)
+        guard
+            deletions.allowsAtOnce(rest.starts.count + rest.startRows.count + rest.quarantined.count + rest.tokenCount)
+        else {
             return deletions.append(rest)
         }
         var rest = rest
@@ -226,12 +231,16 @@ final class Retention {
 
     /// Deletes up to `left` rows. Returns whether that was all.
     @discardableResult private func delete(_ rest: inout Remains, _ left: inout Int) -> Bool {
-        let living = keys.name(stored: rest.rowKey, in: rest.shard)
+        let plan = keys.name(stored: rest.rowKey, in: rest.shard).flatMap { starts.records[$0] }
+        while left > 0, let key = rest.startRows.popLast() {
+            left -= 1
+            buffer.write(rest.shard, .startPlan, key.bytes, nil)
+        }
         while left > 0, let start = rest.starts.popLast() {
             left -= 1
-            starts.countUndeleted(-1, of: rest.creator)
+            starts.records.countUndeleted(-1, of: rest.creator)
             // The name has begun again, and the row is that of its new start.
-            if let living, starts.table[living]?.place(of: start.name) != nil { continue }
+            if let plan, let place = plan.ledger.place(of: start.name), place < plan.pages.firstPlace { continue }
             buffer.write(rest.shard, .start, DeviceRows.startKey(rest.rowKey, start.name), nil)
         }
         while left > 0, let destination = rest.quarantined.popLast() {
@@ -255,7 +264,7 @@ final class Retention {
                 deletions.append(rest)
                 continue
             }
-            starts.countUndeleted(-rest.starts.count, of: rest.creator)
+            starts.records.countUndeleted(-rest.starts.count, of: rest.creator)
             if let answer = rest.answer { outbox.refuseMoved(answer.origin) }
             guard let name = rest.name, case .all = rest.tokens else { continue }
             tokens.unload(forgotten: name, quarantined: rest.quarantined)

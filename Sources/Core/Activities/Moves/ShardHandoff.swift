@@ -58,25 +58,25 @@ final class ShardHandoff {
             }
             for name in dropped { letGo(name, &tickets, &receipts) }
             tokens.uncount(shard: number)
-            starts.unloadHistory(of: number)
+            starts.limits.unload(number)
         }
         guard !gone.isEmpty else { return }
         tell(receipts)
         buffer.dropWrites(of: gone)
-        starts.dropUnservedFallbacks()
+        starts.fallbacks.dropUnserved()
+        starts.channels.unloadMoved()
         retention.letGoOfRemains()
         if !tickets.isEmpty { outbox.emit(.withdraw(tickets: tickets)) }
     }
 
     private func letGo(_ name: Name, _ tickets: inout [UInt64], _ receipts: inout LastReceipts) {
-        for sending in name.unsettled where sending.wantsReceipts {
+        for sending in starts.unsettledEvents(of: name) where sending.wantsReceipts {
             guard shards.isAcknowledged(sending.origin, sending.firstBatch, in: name.shard) else { continue }
             let isFollowed = sending.isStart || !name.audience(of: sending).isEmpty
             receipts.add(name.receipt(for: sending, .accepted), isFollowed: isFollowed)
         }
         tickets += name.ticketsInLanes
         tokens.unload(name)
-        _ = starts.take(name)
         retention.vacate(name)
     }
 
@@ -97,14 +97,16 @@ final class ShardHandoff {
         guard shards.owns(shard) else { return false }
         shards.pause(shard)
         buffer.hurrySettlements()
-        return recallRecords(of: shard)
+        starts.records.flushSoon()
+        starts.sender.recall(in: shard)
+        return recallRecords(of: shard) || starts.sender.isSending(in: shard)
     }
 
     /// Whether nothing of the shard waits for copies, for an answer of APNs, or to be written or deleted, and no
     /// start, recalled record or fallback alert is unfinished.
     func isQuiet(_ shard: UInt16) -> Bool {
         guard shards.owns(shard) else { return true }
-        guard buffer.heldCount(of: shard) == 0, !retention.isDeleting(in: shard), !starts.fallbacks.hasAny(of: shard)
+        guard buffer.heldCount(of: shard) == 0, !retention.isDeleting(in: shard), starts.isQuiet(shard)
         else {
             return false
         }
@@ -122,7 +124,7 @@ final class ShardHandoff {
     // MARK: Putting records back
 
     // What becomes of released records when their shard is handed over. If a record may have left, the next owner drops
-    // its alert, and drops a start or the record beside the newest altogether. So those that have certainly not arrived
+    // its alert, and drops the record beside the newest altogether. So those that have certainly not arrived
     // are put back as if they had never been released.
 
     /// Whether an alert or important event of the shard is on its way, which a hand-over now could cut short.
@@ -133,6 +135,7 @@ final class ShardHandoff {
     /// Whether a lane has yet to give back a record for putting back. It does so at once, unless a request is out.
     func awaitsRecalled(in shard: UInt16) -> Bool {
         guard shards.owns(shard) else { return false }
+        if starts.sender.isSending(in: shard) { return true }
         return shards[shard].names.contains {
             $0.unsettled.contains { $0.isRecalled && !$0.isPassedOn && $0.inLanes > 0 }
         }
@@ -175,18 +178,17 @@ final class ShardHandoff {
         guard shards[name.shard].isPaused else { return }
         while let sending = name.recordToPutBack {
             recall(sending, of: name, from: name.audience(of: sending))
-            guard sending.inLanes == 0, context.mutant != .startNotPutBack || !sending.isStart else { return }
+            guard sending.inLanes == 0 else { return }
             takeBackRelease(of: sending, name)
         }
     }
 
     private func takeBackRelease(of sending: Sending, _ name: Name) {
-        if sending.isStart { starts.removeStartsUnderWay(name) }
         name.takeBackRelease(of: sending, now: now)
         buffer.writeNamed(name, .intent, SmallRows.encodeIntent(born: name.intended))
         shards.notePutBack(in: name.shard, batch: buffer.batchNumber)
         guard sending === name.beside else { return }
-        // An end waits for nothing that APNs has put off, and an instance that ends before its start is not started.
+        // An end waits for nothing that APNs has put off.
         let isEnded = name.isEndedByNewest(sending) && name.newest?.isDue(now: now) == true
         if isEnded { settler.dropBeside(name) } else { buffer.writeBeside(name) }
     }
@@ -291,19 +293,19 @@ extension Name {
     func isReplayRecalled(_ report: LaneReport, from follower: Follower?, now: Moment) -> Bool {
         guard report.outcome == .unknown, let follower, follower.awaits(report.offer), let sending = follower.underWay
         else { return false }
-        return sending.isRecalled && !sending.isStart && isWanted(sending, by: follower, now: now)
+        return sending.isRecalled && isWanted(sending, by: follower, now: now)
     }
 
     fileprivate var isSendingFragile: Bool {
         unsettled.contains { $0.isFragile && $0.tally.outstanding > 0 && $0 !== recordToPutBack }
     }
 
-    /// The released start or put-off record that has reached no device, unless a later record has been offered since.
+    /// The put-off record that has reached no device, unless a later record has been offered since.
     var recordToPutBack: Sending? {
         unsettled.first {
             ($0 === newest || $0 === beside) && intended <= $0.born && $0.tally.outstanding > 0
                 && $0.tally.accepted == 0 && $0.tally.unknown == 0 && !$0.mayHaveArrived
-                && ($0.isStart || isPutOffForOnlyFollower($0))
+                && isPutOffForOnlyFollower($0)
         }
     }
 
@@ -318,7 +320,7 @@ extension Name {
     }
 
     fileprivate func takeBackRelease(of sending: Sending, now: Moment) {
-        (sending.release, sending.tally, sending.devices) = (nil, Tally(), [])
+        (sending.release, sending.tally) = (nil, Tally())
         sending.isStored = sending === beside
         intended = min(intended, sending.born - 1)
         takeOwed(nil, now: now)

@@ -123,20 +123,14 @@ final class ShardLoader {
                 staged.behind.append((shard, place))
                 if let row = UnrungRow(bytes: value) { staged.unrung[shard, default: [:]][place] = row }
             }
-        case .start:
-            guard let row = DeviceRows.decodeStart(key: key, value: value) else { return Fault.unreadable(kind, value) }
-            staged.starts.append((shard, row.activity, row.start))
-        case .startTimes:
-            guard let (name, times) = DeviceRows.decodeTimes(shard, key: key, value: value, apps: context.appIndex)
-            else {
-                return Fault.unreadable(kind, value)
-            }
-            staged.startTimes.append((name, times))
+        case .start, .startTimes, .startPlan, .activityChannel:
+            return staged.addStartRow(kind, key, value, in: shard, apps: context.appIndex)
+                ? nil : .unreadable(kind, value)
         case .deviceToken, .deviceProfile, .signOut:
             guard shard == Shard.registry else { return Fault.unreadable(kind, value) }
             if context.mutant == .registryForgotten { return nil }
             return registry.observe(stored)
-        case .startPlan, .activityChannel, .channel, .node, .charter, .consensus, .logEntry, .logSnapshot, .shardState:
+        case .channel, .node, .charter, .consensus, .logEntry, .logSnapshot, .shardState:
             return Fault(.rowUnknown, "kind \(kind)")
         }
         return nil
@@ -170,6 +164,9 @@ final class ShardLoader {
             registry.finishLoading()
             registry.beginSearchForUnused()
         }
+        let orphans = starts.loader.load(rows, &summary)
+        for row in rows.startTimes { starts.limits.load(row.times, of: row.name) }
+        for (shard, key, row) in rows.channels { starts.channels.load(row, of: key, in: shard) }
         for adoption in adoptions where shards.owns(adoption.shard) {
             for name in shards[adoption.shard].names where Int(name.account.app) >= firstApp {
                 summary.tokens += name.followers.tokenCount
@@ -182,9 +179,8 @@ final class ShardLoader {
             }
         }
         let isWhole = summary.rowsUnreadable == 0 && !adoptions.contains(where: \.isPartial)
-        if isWhole { removeObsoleteBehindRows(rows) }
-        let (count, orphans) = starts.resumeStarts(rows, isWhole: isWhole)
-        summary.starts = count
+        guard isWhole else { return }
+        removeObsoleteBehindRows(rows)
         for rest in orphans { retention.scheduleDeletion(rest) }
     }
 
@@ -278,17 +274,15 @@ final class ShardLoader {
     ) {
         guard let newest = name.newest else { return }
         summary.records += 1
+        starts.loader.loadFromRecords(of: name)
+        if let plan = starts.records[name] {
+            starts.loader.retire(plan, before: adoption.isPartial ? .max : retiresBefore)
+        }
         if adoption.isPartial || newest.record.acceptedAtMilliseconds < retiresBefore { retire(name) }
         if context.mutant == .noReassertion { giveUpLoaded(name) }
         if context.mutant != .timesForgotten, name.isStillToCome(now: now) {
             newest.dueAtMilliseconds = newest.record.notBeforeMilliseconds ?? .min
             name.beside?.stands = name.beside?.record.event == .update
-        }
-        if newest.isStart, name.hasIntent(for: newest), name.recent.isPending(newest.sequence),
-            context.mutant != .startSentAgain
-        {
-            summary.startsUnknown += 1
-            giveUpLoaded(name, keepsBeside: true)
         }
         let older = name.loadedAlertBeside
         let isPassedOn = older.map { !handoff.tokensUnrung(by: $0, of: name, unrung).isEmpty } ?? false
@@ -345,8 +339,8 @@ final class ShardLoader {
     }
 
     /// Settles a pending newest event as `unknown` instead of sending it again.
-    private func giveUpLoaded(_ name: Name, keepsBeside: Bool = false) {
-        if !keepsBeside { clearLoadedBeside(name) }
+    private func giveUpLoaded(_ name: Name) {
+        clearLoadedBeside(name)
         guard let sequence = name.newest?.sequence, name.recent.isPending(sequence) else { return }
         name.recent.settle(sequence, .unknown)
         buffer.touchSettlement(name)
@@ -421,24 +415,12 @@ final class ShardLoader {
         switch StoredKind(rawValue: kind) {
         case .beside?, .intent?, .settlement?: name = key
         case .start?: name = DeviceRows.decodeStart(key: key, value: value)?.activity
+        case .startPlan?: name = StartRowKey(key)?.activity
         default: name = nil
         }
         guard let name, let app = Key(nameBytes: name)?.app else { return false }
         return context.appIndex[app] == nil
     }
-}
-
-/// Rows that can be applied only after all records are loaded, each with the shard it came from.
-struct StagedRows: Sendable {
-    var besides: [(shard: UInt16, key: [UInt8], record: Record)] = []
-    var intents: [(shard: UInt16, key: [UInt8], born: UInt64)] = []
-    var settlements: [(shard: UInt16, key: [UInt8], outcomes: [(sequence: UInt64, outcome: EventOutcome)])] = []
-    var tokens: [(shard: UInt16, destination: Destination, row: TokenRow)] = []
-    var behind: [(shard: UInt16, destination: Destination)] = []
-    var unrung: [UInt16: [Destination: UnrungRow]] = [:]
-    var doubts: [Destination: TokenDoubt] = [:]
-    var starts: [(shard: UInt16, activity: [UInt8], start: DeviceStart)] = []
-    var startTimes: [(name: DeviceName, times: [StartTime])] = []
 }
 
 extension RecoverySummary {

@@ -1,6 +1,6 @@
 import Delivery
 
-/// One destination of a name, and how far it has come: a channel, an update token, or a device that a start goes to.
+/// One destination of a name, and how far it has come: a channel or an update token.
 /// Events are named by `Sending.born`, which grows within a name.
 ///
 /// Every token is one, so the fields are ordered to leave no padding (`InstanceSizeTests`).
@@ -32,7 +32,7 @@ class Follower {
     var registrant: UInt32 = 0
     /// The follower's index among the tokens of its instance.
     var position: Int32 = 0
-    /// The instance whose records it gets; nil for a channel, which gets those of every instance, and for a device.
+    /// The instance whose records it gets; nil for the channel of a channel's name, which gets those of every instance.
     let instance: UInt32?
     /// Whether `flight` counts in `Sending.heldFollowers`.
     private var holds = false
@@ -53,8 +53,7 @@ class Follower {
 
     /// Whether the record is meant for this follower at all.
     func follows(_ sending: Sending) -> Bool {
-        guard !sending.isStart else { return sending.devices.contains { $0 === self } }
-        return destination.kind != .startToken && (instance == nil || instance == sending.record.instance)
+        !sending.isStart && (instance == nil || instance == sending.record.instance)
     }
 
     /// Whether it has not had the record, and would not go back to an older state by getting it.

@@ -16,14 +16,25 @@ struct Followers {
     private static let groupsMax = 8
 
     /// The name's channel, and after it those that it had before and that devices may still follow. Empty while the
-    /// channel is not in use.
+    /// channel is not in use. An activity has the channels that were created for its instances.
     var channels: [Follower] = []
     private var groups: [Group] = []
 
-    /// The channels, or the tokens of an instance.
-    func of(_ instance: UInt32) -> [Follower] { group(of: instance).map { groups[$0].tokens } ?? channels }
+    /// The channels and tokens that get the records of an instance.
+    func of(_ instance: UInt32) -> [Follower] {
+        guard let first = channels.first else { return tokens(of: instance) }
+        return first.instance == nil ? channels : channels.filter { $0.instance == instance } + tokens(of: instance)
+    }
 
-    var all: [Follower] { groups.count == 1 ? groups[0].tokens : channels + groups.flatMap(\.tokens) }
+    func count(of instance: UInt32) -> Int {
+        channels.count { $0.instance ?? instance == instance } + tokenCount(of: instance)
+    }
+
+    func tokens(of instance: UInt32) -> [Follower] { group(of: instance).map { groups[$0].tokens } ?? [] }
+
+    var all: [Follower] {
+        groups.count == 1 && channels.isEmpty ? groups[0].tokens : channels + groups.flatMap(\.tokens)
+    }
 
     func channel(_ destination: Destination) -> Follower? { channels.first { $0.destination == destination } }
 

@@ -31,12 +31,12 @@ extension Name {
     /// Whether followers get nothing newer until their lanes have delivered the older record. A lane has only one place
     /// to wait in, so the newer record would replace it.
     func holdsBack(_ older: Sending) -> Bool {
-        older.keepsPlace && !older.isStart && !isApart(older) && !isEndedByNewest(older)
+        older.keepsPlace && !isApart(older) && !isEndedByNewest(older)
     }
 
     /// The followers that a record is meant for.
     func audience(of sending: Sending) -> [Follower] {
-        sending.isStart ? sending.devices : followers.of(sending.record.instance)
+        sending.isStart ? [] : followers.of(sending.record.instance)
     }
 
     // MARK: Joining and leaving
@@ -125,11 +125,9 @@ extension Name {
     /// How many followers cannot take the newest record yet.
     var heldCount: Int { beside.map { holdsBack($0) ? Int($0.heldFollowers) : 0 } ?? 0 }
 
-    /// How many followers could take a record now. A start's devices are looked up only at its release. A user has few,
-    /// so they count as one.
+    /// How many followers could take a record now.
     private func takerCount(of sending: Sending) -> Int {
-        if sending.isStart { return 1 }
-        let count = isChannel ? followers.channels.count : followers.tokenCount(of: sending.record.instance)
+        let count = followers.count(of: sending.record.instance)
         return sending === newest ? max(0, count - heldCount) : count
     }
 

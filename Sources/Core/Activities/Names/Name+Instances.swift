@@ -55,9 +55,14 @@ extension Name {
     /// earlier one, such as "goal-1" in the next match.
     func earlierEvent(withIDOf event: PublishInput, now: Moment) -> RecentEvents.Entry? {
         guard let known = recent.find(id: event.eventID, instance: event.instance) else { return nil }
-        if event.mayBeginInstance, hasEnded, repetitionLeft(now: now) == 0 { return nil }
+        if mayReuseIDs(event, now: now) { return nil }
         if event.instance == nil, known.instance < instance, now.bootMilliseconds >= formerRepeatsUntil { return nil }
         return known
+    }
+
+    /// Whether the event begins a new instance so long after the end that it cannot be a repeat.
+    func mayReuseIDs(_ event: PublishInput, now: Moment) -> Bool {
+        event.mayBeginInstance && hasEnded && repetitionLeft(now: now) == 0
     }
 
     /// How much of `repetitionMilliseconds` is left after the end that is the newest record.
@@ -84,11 +89,6 @@ extension Name {
         return asked == newest || hasEnded && asked > newest && asked - 1 == newest
     }
 
-    /// Whether a start of the instance may still choose its devices: it waits, or the instance has had no event.
-    func mayYetStart(_ asked: UInt32) -> Bool {
-        asked > (newest?.record.instance ?? 0) || unsettled.contains { $0.isStart && !$0.isReleased }
-    }
-
     /// Before the first event, the name's instance is the highest that a token has registered for.
     func noteToken(of registered: UInt32) {
         if newest == nil { instance = max(instance, registered) }
@@ -98,7 +98,7 @@ extension Name {
     var tokenCount: Int { followers.tokenCount(of: instance) }
 
     /// The tokens that follow the newest instance.
-    var tokens: [Follower] { isChannel ? [] : followers.of(instance) }
+    var tokens: [Follower] { followers.tokens(of: instance) }
 }
 
 extension PublishInput {

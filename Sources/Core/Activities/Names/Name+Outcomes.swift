@@ -6,7 +6,7 @@ extension Name {
     /// Whether an event can be settled. If all its followers have left, a token that came later may yet take it.
     func maySettle(_ sending: Sending) -> Bool {
         guard sending.isAnswered else { return false }
-        guard sending.areAllGone, sending === newest || sending === beside, !sending.isStart
+        guard sending.areAllGone, sending === newest || sending === beside
         else { return true }
         return !followers.hasTokensBehind(sending.record.instance)
     }
@@ -26,7 +26,6 @@ extension Name {
     func settle(_ sending: Sending, _ outcome: EventOutcome) {
         sending.isSettled = true
         sending.isSettledExpired = outcome == .expired
-        sending.devices = []
         if !sending.isReleased { sending.markReleased(as: 0, to: 0) }
         recent.settle(sending.sequence, outcome)
         unsettled.remove(sending)
@@ -65,9 +64,9 @@ extension Name {
     /// Whether a lane may have any offer of the name, also one that counts for no receipt.
     var hasOffersUnderWay: Bool { awaitsReports || followers.all.contains { $0.underWay != nil } }
 
-    /// The start or recalled record that a lane has given back, and that is yet to be offered again.
+    /// The recalled record that a lane has given back, and that is yet to be offered again.
     var owedBeforeHandOver: Sending? {
-        owed.isEmpty ? nil : unsettled.first { ($0.isStart || $0.isRecalled && !$0.isPassedOn) && $0.waitingCount > 0 }
+        owed.isEmpty ? nil : unsettled.first { $0.isRecalled && !$0.isPassedOn && $0.waitingCount > 0 }
     }
 
     // MARK: The unsent mark

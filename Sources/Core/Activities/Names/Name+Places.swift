@@ -34,11 +34,10 @@ extension Name {
         return end.heldFollowers > 0 && !hasEnded || owed.contains { next(for: $0, now: now) === end }
     }
 
-    /// Whether the record in the place has yet to be handed to a lane for some follower. A start counts until APNs has
-    /// answered: its lane may give it back, and no newer record could stand in for it.
+    /// Whether the record in the place has yet to be handed to a lane for some follower.
     private func holdsUnsent(now: Moment) -> Bool {
         guard let beside, !beside.isExpired(now: now) else { return false }
-        return beside.isUnsent || beside.isStart && beside.inLanes > 0
+        return beside.isUnsent
     }
 
     /// What becomes of the newest record when another event arrives.
@@ -50,7 +49,7 @@ extension Name {
         case stands
     }
 
-    /// An important record, a start and an end are kept. The older one keeps the place until lanes have it, but yields
+    /// An important record and an end are kept. The older one keeps the place until lanes have it, but yields
     /// to an end, which keeps it until all its tokens have it. An alert is kept too, unless one of those has the slot
     /// or a newer alert arrives.
     func fateOfNewest(before next: PublishInput, now: Moment) -> Fate {
@@ -58,12 +57,10 @@ extension Name {
         // Only a new instance can follow an end, so an end that is scheduled for later is kept and sent early.
         guard old.isReleased || old.isDue(now: now) || old.isEnd else { return .replaced }
         let stands = next.waits(now) && old.record.event == .update
-        // A start must reach the devices before the updates that follow it, unless the end comes first.
-        let isCancelled = old.isStart && next.endsAtOnce(now) && !old.isReleased
-        guard stands || old.keepsPlace && !isCancelled && isAwaited(old) else { return .replaced }
+        guard stands || old.keepsPlace && isAwaited(old) else { return .replaced }
         if old.yieldsPlace, !stands, next.replacesAlert(old, now) || beside?.isImportant == true { return .replaced }
         if let beside, !beside.yieldsPlace {
-            let takesPlace = old.isEnd || !holdsUnsent(now: now) && (stands || old.isUnsent || old.isStart)
+            let takesPlace = old.isEnd || !holdsUnsent(now: now) && (stands || old.isUnsent)
             guard takesPlace, !holdsEnd(now: now) else { return .replaced }
         }
         return stands ? .stands : .kept
@@ -92,11 +89,6 @@ extension Name {
         guard let beside, !beside.yieldsPlace, let newest else { return nil }
         if beginsInstance {
             return holdsEnd(now: now) && isAwaited(newest) ? "the ends of two instances are still being sent" : nil
-        }
-        if !event.endsAtOnce(now), newest.isStart, isAwaited(newest), !newest.record.audience.isEmpty,
-            holdsEnd(now: now) || holdsUnsent(now: now)
-        {
-            return "the start is waiting until the end of the previous instance is sent"
         }
         if event.waits(now), newest.record.event == .update, newest.isDue(now: now), !beside.stands,
             holdsEnd(now: now) || isAwaited(beside) && !beside.isExpired(now: now)

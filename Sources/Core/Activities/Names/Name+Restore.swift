@@ -63,7 +63,7 @@ extension Name {
     /// Takes up the loaded records that have no outcome. Other events without one become `unknown`, since they may
     /// have been sent. Returns whether there were any of those.
     func resumeEvents(mutant: Mutant? = nil) -> Bool {
-        for case let sending? in [beside, newest] {
+        for case let sending? in [beside, newest] where !sending.isPushToStart {
             if isLoadedSettled(sending) {
                 (sending.isSettled, sending.release) = (true, 0)
                 sending.isSettledExpired = recent.outcome(ofSequence: sending.sequence) == .expired

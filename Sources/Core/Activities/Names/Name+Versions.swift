@@ -6,6 +6,21 @@ extension Name {
     func accept(_ event: PublishInput, instance: UInt32, epoch: UInt64, stamp: Int64, priority: UInt8, now: Moment)
         -> Sending
     {
+        let sending = makeEvent(event, instance: instance, epoch: epoch, stamp: stamp, priority: priority, now: now)
+        let wasOwed = newest?.isReleased == true
+        self.instance = instance
+        newest = sending
+        unsettled.append(sending)
+        let content = RecentEvents.content(of: event.payload, event.layout)
+        recent.append(id: event.eventID, content: content, sequence: sending.sequence, instance: instance)
+        if wasOwed { takeOwed(nil, now: now) }
+        return sending
+    }
+
+    /// Gives an event the name's next version.
+    func makeEvent(
+        _ event: PublishInput, instance: UInt32, epoch: UInt64, stamp: Int64, priority: UInt8, now: Moment
+    ) -> Sending {
         let lastRevision = instance == self.instance ? newest?.record.revision : nil
         let version = nextVersion(stamp: stamp, epoch: epoch)
         var flags: RecordFields.Flags = event.keepsAlert ? .keepsAlert : []
@@ -18,15 +33,7 @@ extension Name {
             eventID: event.eventID, producer: event.producer, audience: event.audience?.packed ?? [],
             layout: event.layout,
             payload: event.payload)
-        let sending = Sending(Record(fields), of: event, ticket: tickets.current, now: now)
-        let wasOwed = newest?.isReleased == true
-        self.instance = instance
-        newest = sending
-        unsettled.append(sending)
-        let content = RecentEvents.content(of: event.payload, event.layout)
-        recent.append(id: event.eventID, content: content, sequence: version.sequence, instance: instance)
-        if wasOwed { takeOwed(nil, now: now) }
-        return sending
+        return Sending(Record(fields), of: event, ticket: tickets.current, now: now)
     }
 
     /// Gives a record a fresh stamp, which makes it a new version of the same event (rule S2).

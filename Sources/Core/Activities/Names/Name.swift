@@ -123,8 +123,6 @@ final class Name {
     /// Drops the name's records. Its tokens stay until their rows are deleted, which may take many turns.
     func vacate() {
         isUsed = false
-        // A start and its devices refer to each other while it is under way.
-        for sending in unsettled { sending.devices = [] }
         (newest, beside, unsettled, owed, asked) = (nil, nil, UnsettledEvents(), [], nil)
         // Queues may hold a vacated name for hours, and it must not hold its last payload.
         stem.unshare()

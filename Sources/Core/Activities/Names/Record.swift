@@ -61,6 +61,7 @@ package struct Record: Hashable, Sendable {
     /// The packed `StartAudience` of an activity's start; empty for other events.
     var audience: [UInt8] { tailCount == 0 ? [] : Array(bytes[counted(at: tailPlace.lowerBound)]) }
 
+    var hasAudience: Bool { tailCount > 0 }
     /// The positions of the stamp and the alert in the payload.
     package var layout: PayloadLayout {
         var layout = PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace)

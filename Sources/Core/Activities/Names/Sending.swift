@@ -7,7 +7,6 @@ import LiveActivity
 final class Sending {
     /// Fields that only starts, scheduled and troubled events use, allocated on demand.
     private final class Rare {
-        var devices: [Follower] = []
         var startsMax: Int?
         var dueAtMilliseconds = Int64.min
         var deferral = ""
@@ -68,6 +67,7 @@ final class Sending {
         wantsReceipts = event.wantsReceipts
         dueAtMilliseconds = self.record.notBeforeMilliseconds ?? .min
         if event.event == .start { madeRare().startsMax = event.startsMax }
+        if isPushToStart { markReleased(as: 0, to: 0) }
     }
 
     /// A record that was loaded from a row. A former owner may have sent it.
@@ -78,21 +78,24 @@ final class Sending {
         acceptedHereAt = nil
         origin = nil
         wantsReceipts = true
+        if isPushToStart { markReleased(as: 0, to: 0) }
     }
 
     /// Numbers the event within its name. Unlike its version, this survives a fresh stamp.
     var born: UInt64 { record.born }
     var sequence: UInt64 { record.version.sequence }
     var isStart: Bool { record.event == .start }
+    /// Whether `PushToStart` sends and settles it. To its name it counts as released from the beginning.
+    var isPushToStart: Bool { record.hasAudience }
     var isEnd: Bool { record.event == .end }
     /// Whether it is a start, an end, or marked as important. These may use the reserve of the budgets.
     var isImportant: Bool { record.important || record.event != .update }
     /// Whether a plain update may not conflate it away.
-    var keepsPlace: Bool { isImportant || record.flags.contains(.keepsAlert) }
+    var keepsPlace: Bool { isImportant && !isStart || record.flags.contains(.keepsAlert) }
     /// Whether only its alert earns it the second slot, which it then gives up to any record that needs it.
     var yieldsPlace: Bool { record.flags.contains(.keepsAlert) && !stands }
     /// Whether followers that it has not reached lose something if another owner has to finish it.
-    var isFragile: Bool { record.layout.hasAlert || keepsPlace }
+    var isFragile: Bool { !isStart && (record.layout.hasAlert || keepsPlace) }
     /// Whether it leaves only after an intent is stored, so that a record without one was never sent.
     var needsIntent: Bool { isStart || record.layout.hasAlert }
     var isReleased: Bool { release != nil }
@@ -131,12 +134,6 @@ final class Sending {
     var dueAtMilliseconds: Int64 {
         get { rare?.dueAtMilliseconds ?? .min }
         set { (newValue == .min ? rare : madeRare())?.dueAtMilliseconds = newValue }
-    }
-
-    /// The devices of a start, which goes to them and not to the name's followers.
-    var devices: [Follower] {
-        get { rare?.devices ?? [] }
-        set { (newValue.isEmpty ? rare : madeRare())?.devices = newValue }
     }
 
     /// `PublishInput.startsMax` of a start; nil if the record was loaded from a row.

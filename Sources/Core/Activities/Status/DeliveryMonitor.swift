@@ -149,7 +149,8 @@ final class DeliveryMonitor {
         guard outcome.isMiss, sequence >= (misses[name]?.sequence ?? 0) else { return }
         if name.recent.hasAccepted(where: { $0 >= sequence }) { return }
         // Tokens die whenever users close activities, and then no phone shows anything wrong.
-        guard isRefusal || outcome.blamesSettings || name.tokenCount > 0 || name.isChannel else {
+        guard isRefusal || outcome.blamesSettings || name.followers.count(of: name.instance) > 0 || name.isChannel
+        else {
             return noteTokenless(name)
         }
         misses.add(Miss(sequence: sequence, outcome: outcome, at: now.wallMilliseconds), of: name)

@@ -59,8 +59,7 @@ final class KeyInspector {
     func lateStates(longerThan milliseconds: Int64, now: Moment) -> [LateStates] {
         var found: [UInt16: LateStates] = [:]
         let limit = now.bootMilliseconds &- milliseconds
-        for entry in monitor.lacking(before: limit, atMost: Self.lateMax, now: now) where !access.isWithheld(entry.name)
-        {
+        for entry in monitor.lacking(before: limit, atMost: Self.lateMax, now: now) where delay(entry.name) != .rights {
             let app = entry.name.account.app
             var late = found[app] ?? LateStates(app: app, example: entry.name.key)
             let age = now.bootMilliseconds &- entry.milliseconds
@@ -127,7 +126,7 @@ final class KeyInspector {
     /// Counts a name's starts by `StartState.name`. In addition, `updated` counts starts for whose update token APNs
     /// has accepted a state, `counted` the starts scanned, and `known` all starts.
     func startCounts(of key: Key) -> [String: Int] {
-        guard let name = keys.names[key], let all = starts.table[name]?.all else { return [:] }
+        guard let name = keys.names[key], let all = starts.records[name]?.ledger, !all.isEmpty else { return [:] }
         var counts = ["known": all.count, "counted": min(all.count, Self.lookMax)]
         for start in all.suffix(Self.lookMax) {
             counts[start.state.name, default: 0] += 1
@@ -147,7 +146,7 @@ final class KeyInspector {
         guard let name = keys.names[key] else { return ([], nil) }
         let held: [Destination] = tokens.quarantine.destinations(of: name)
         let used: [Follower] = name.tokens
-        let started: [DeviceStart] = starts.table[name]?.all ?? []
+        let started: StartLedger = ledger(of: name)
         let total: Int = held.count + used.count + started.count
         var place = min(max(0, first), total)
         let end = min(total, place + Self.lookMax)
@@ -184,7 +183,7 @@ final class KeyInspector {
                 ($0.mark, $1.instance, $1.outcome)
             },
             activity: activity(name), channelID: keys.channels[key.base]?.channelID,
-            allowance: scheduler.admission.allowance(of: name.tickets.first, name.account, now: now))
+            allowance: scheduler.admission.allowance(of: name.tickets.first, name.budgetAccount, now: now))
     }
 
     func nameRow(_ name: Name, _ now: Moment) -> NameRow {
@@ -206,10 +205,13 @@ final class KeyInspector {
         let shard = shards[name.shard]
         if shard.isPaused { return .move }
         if name.lacksChannel { return .channel }
+        if let start = starts.records[name]?.anchor, start.sending === name.newest {
+            if case .timer(let delay) = start.wait { return delay }
+            if case .budget = start.wait { return .budget(.app) }
+        }
         guard name.waiting == nil else {
-            // Admit does not know the reasons of these two waits.
+            // Admit does not know the reason of this wait.
             if access.isWithheld(name) { return .rights }
-            if name.waiting?.isDue(now: now) == true, scheduler.waitsForDevices(name) { return .devices }
             if context.lanesAreFull { return .lanes }
             return scheduler.admission.deferral(of: name.tickets.first).map { .budget($0) } ?? .turn
         }
@@ -230,15 +232,19 @@ final class KeyInspector {
         buffer.answerAfterWrites(name.shard, origin, .activity(activity(name)))
     }
 
+    private func ledger(of name: Name) -> StartLedger {
+        starts.records[name]?.ledger ?? StartLedger(app: name.account.app, instance: name.instance)
+    }
+
     /// The tokens and starts of a name's newest instance.
     private func activity(_ name: Name) -> ActivityAnswer {
         ActivityAnswer(
             key: name.instanceKey, event: name.newest?.record.event,
             tokenCount: name.tokenCount,
             tokens: Array(views(name).prefix(ActivityAnswer.entriesMax)),
-            starts: (starts.table[name]?.all ?? []).suffix(ActivityAnswer.entriesMax).map {
+            starts: ledger(of: name).suffix(ActivityAnswer.entriesMax).map {
                 ActivityStart($0)
-            })
+            }, funnel: starts.records[name]?.funnel)
     }
 
     /// Whether the key's latest event is a start whose `input-push-channel` gets no broadcasts from this cluster.
@@ -266,7 +272,7 @@ final class KeyInspector {
             destination in
             tokens.quarantine[destination].map { ActivityToken(destination, $0.row) }
         }
-        for start in (starts.table[name]?.all ?? []).suffix(ActivityAnswer.entriesMax) {
+        for start in ledger(of: name).suffix(ActivityAnswer.entriesMax) {
             views += registry.table.tokens(of: start.name).map { token in
                 ActivityToken(token, of: start.name)
             }
@@ -294,7 +300,10 @@ final class KeyInspector {
     }
 
     func status(_ origin: UInt64, _ eventID: [UInt8], _ key: Key?, _ instance: UInt32?) {
-        guard let name = find(eventID, key), let answer = name.status(of: eventID, instance: instance) else {
+        guard let name = find(eventID, key),
+            let answer = starts.records[name]?.status(of: eventID, instance: instance)
+                ?? name.status(of: eventID, instance: instance)
+        else {
             return refuseUnknown(
                 origin, key, "no such event among the last 16 of its key")
         }

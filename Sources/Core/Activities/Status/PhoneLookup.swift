@@ -55,8 +55,16 @@ final class PhoneLookup {
             return DeviceName(app: entry.destination.app, user: owner.user, device: owner.device)
         }
         var started: [(name: Name, start: DeviceStart)] = []
-        for (name, list) in starts.table.lists.last(Self.phoneLookMax + 1) where started.count <= Self.phoneLookMax {
-            started += list.all.suffix(Self.phoneLookMax + 1 - started.count).map { (name, $0) }
+        for (name, plan) in starts.records.plans.last(Self.phoneLookMax + 1) where started.count <= Self.phoneLookMax {
+            started += plan.ledger.suffix(Self.phoneLookMax + 1 - started.count).map { (name, $0) }
+        }
+        // The devices that were found by an index are looked up in large audiences too.
+        if started.count > Self.phoneLookMax {
+            started.removeAll { devices.contains($0.start.name) }
+            for (name, plan) in starts.records.plans.last(Self.phoneLookMax) {
+                let own = devices.filter { $0.app == plan.ledger.app }
+                started += own.compactMap(plan.ledger.place).map { (name, plan.ledger[$0]) }
+            }
         }
         var search = PhoneSearch(text: text)
         let registered: [DeviceName] = registry.table.someDevices(Self.phoneLookMax)
@@ -65,11 +73,11 @@ final class PhoneLookup {
         // Quarantined tokens come first, since they are the likely reason for the query.
         var rows: [PhoneRow] = []
         for (token, owner) in zip(held, heldOwners) where rows.count <= Self.phonesMax {
-            guard search.matches(token: owner, starts: starts.table[token.value.name]) else { continue }
+            guard search.matches(token: owner, starts: starts.records[token.value.name]?.ledger) else { continue }
             rows.append(row(token.key, token.value, now))
         }
         for (entry, owner) in zip(inUse.entries, owners) where rows.count <= Self.phonesMax {
-            if search.matches(token: owner, starts: starts.table[entry.name]) { rows.append(row(entry, now)) }
+            if search.matches(token: owner, starts: starts.records[entry.name]?.ledger) { rows.append(row(entry, now)) }
         }
         for (name, start) in started where rows.count <= Self.phonesMax && search.matches(start.name) {
             rows.append(PhoneRow(app: start.name.app, name: inspector.nameRow(name, now), start: ActivityStart(start)))

@@ -29,12 +29,12 @@ struct PhoneSearch {
     }
 
     /// Whether an update token that was registered under `owner` counts. `starts` are those of its activity.
-    func matches(token owner: DeviceName, starts: @autoclosure () -> StartList?) -> Bool {
+    func matches(token owner: DeviceName, starts: @autoclosure () -> StartLedger?) -> Bool {
         if matches(owner) { return true }
         guard owner.user.isEmpty, !devices.isEmpty else { return false }
         if uniqueDevices.contains(owner) { return true }
-        guard let starts = starts(), !starts.all.isEmpty else { return false }
-        guard owner.isNamed else { return starts.all.allSatisfy { matches($0.name) } }
+        guard let starts = starts(), !starts.isEmpty else { return false }
+        guard owner.isNamed else { return starts.allSatisfy { matches($0.name) } }
         return devices.prefix(DeviceTable.devicesPerUserMax).contains {
             owner.mayMean($0) && starts.place(of: $0) != nil
         }

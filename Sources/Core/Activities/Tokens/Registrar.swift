@@ -52,7 +52,7 @@ final class Registrar {
             context: context, shards: shards, buffer: buffer, registry: registry, tokens: tokens, settler: settler)
         devices = DeviceRequests(
             context: context, outbox: outbox, shards: shards, buffer: buffer, access: access, registry: registry
-        ) { starts.recallStarts(from: $0, changed: settler.review) }
+        ) { starts.recallStarts(from: $0) }
     }
 
     private var now: Moment { context.now }
@@ -78,7 +78,7 @@ final class Registrar {
         let written = deleted.isEmpty ? [] : rows.filter(\.hasValue)
         defer {
             for former in deleted where registry.hasLost(former, written: written.lazy.map(\.key)) {
-                starts.recallStarts(from: former.token, changed: settler.review)
+                starts.recallStarts(from: former.token)
             }
         }
         for row in rows {

@@ -1,0 +1,23 @@
+import Delivery
+import Wire
+
+/// A channel that subscribes to one instance of an activity (`ActivityChannels`).
+final class ChannelFollower: Follower {
+    /// The channel's name in the catalog.
+    let key: Key
+    let account: Account
+
+    init(_ destination: Destination, key: Key, account: Account, instance: UInt32, since: UInt64) {
+        self.key = key
+        self.account = account
+        super.init(destination, instance: instance, since: since)
+    }
+}
+
+extension Name {
+    /// The budgets that the name's events are charged to. An activity with a channel is paced like that channel.
+    var budgetAccount: Account {
+        guard !isChannel, !followers.channels.isEmpty else { return account }
+        return (followers.channels.first { $0.instance == instance } as? ChannelFollower)?.account ?? account
+    }
+}

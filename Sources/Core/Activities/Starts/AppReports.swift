@@ -1,0 +1,83 @@
+import Delivery
+
+/// Records what an app says about an activity on its device: its update token, its dismissal or its end.
+final class AppReports {
+    private let context: OwnerContext
+    private let outbox: OwnerOutbox
+    private let shards: OwnedShards
+    private let registry: DeviceRegistry
+    private let tokens: UpdateTokens
+    private let records: StartRecords
+    private let limits: StartLimits
+    private let sender: StartSender
+
+    init(
+        context: OwnerContext, outbox: OwnerOutbox, shards: OwnedShards, registry: DeviceRegistry, tokens: UpdateTokens,
+        records: StartRecords, limits: StartLimits, sender: StartSender
+    ) {
+        self.context = context
+        self.outbox = outbox
+        self.shards = shards
+        self.registry = registry
+        self.tokens = tokens
+        self.records = records
+        self.limits = limits
+        self.sender = sender
+    }
+
+    /// The update token has come. If it is certainly of this instance, a start that has not arrived yet would begin a
+    /// second activity, so it is recalled.
+    func noteToken(_ token: TokenEntry, of instance: UInt32, _ input: RegisterInput) {
+        guard input.deviceName.isNamed else { return }
+        let (plan, isCertain) = (records[token.name], input.instance != nil || instance == 1)
+        if input.instance != nil, instance > 1 { token.forestallsStart = true }
+        guard let plan, plan.instance == instance, let place = plan.place(meantBy: input.deviceName) else { return }
+        let state = plan.ledger.status(at: place).state
+        guard state.awaitsToken || state == .overdue || isCertain && state == .wanted || state == .sending else {
+            return
+        }
+        records.set(.joined, adding: .tokenReported, at: place, in: plan)
+        if state == .sending, isCertain { recall(place, in: plan) }
+    }
+
+    /// `known` is the owner of the token just removed; nil if the token was unknown.
+    func noteEnd(_ end: ActivityEnd, of name: Name, _ input: RegisterInput, _ known: TokenOwner?) {
+        // An app may report a dismissal hours after the end, so an unknown token need not be of the newest instance.
+        guard (known?.instance ?? input.instance ?? 1) == name.instance else { return }
+        var device = input.deviceName
+        if let known, !known.device.isEmpty {
+            device.device = known.device
+            if !known.user.isEmpty { device.user = known.user }
+        }
+        guard device.isNamed, device.isShort, end == .dismissed || records[name] != nil else { return }
+        let plan = records.plan(of: name)
+        guard plan.instance == name.instance else { return }
+        defer { records.flush(plan) }
+        if let place = plan.place(meantBy: device) {
+            if plan.ledger.status(at: place).state == .sending { recall(place, in: plan) }
+            return records.set(end == .dismissed ? .dismissed : .ended, at: place, in: plan)
+        }
+        guard end == .dismissed else { return }
+        guard limits.hasRoom(in: plan), mayAddDismissal(name, input, hadToken: known != nil) else {
+            return outbox.counters.startsDropped += 1
+        }
+        records.put(StartLedger.Status(state: .dismissed), of: device, at: nil, in: plan)
+    }
+
+    private func recall(_ place: Int, in plan: StartPlan) {
+        for token in registry.table.tokens(of: plan.ledger.device(at: place)) {
+            for request in sender.recall(from: token.destination, in: plan) { request.sending.foundRunning = true }
+        }
+    }
+
+    /// Bounds dismissals, which are kept as long as the name. One that replaces a token counts against the token limit.
+    /// Those of unknown devices have their own limit, because a producer could invent any number.
+    private func mayAddDismissal(_ name: Name, _ input: RegisterInput, hadToken: Bool) -> Bool {
+        guard !shards.hasReached(input.tokensMax, records.countsByCreator[name.creator]) else { return false }
+        let count = records.dismissalsByCreator[name.creator]
+        guard hadToken || registry.table.profile(of: input.deviceName) != nil else {
+            return count < context.settings.unknownDeviceDismissalsMax
+        }
+        return !shards.hasReached(input.tokensMax, tokens.tokenCount(of: name.creator) + count)
+    }
+}

@@ -1,0 +1,58 @@
+import Delivery
+
+/// Goes through the devices of a start, a bounded piece at a time. It may return a device twice; the ledger decides.
+struct AudienceWalk {
+    private var recipient: Int = 0
+    private var topic: Int = 0
+    private var cursor: TopicCursor = TopicCursor()
+    private var isThrough: Bool = false
+    /// Devices of the first pass that their lanes have given back.
+    private var retries: FIFO<DeviceName> = FIFO()
+    private var latecomers: FIFO<DeviceName> = FIFO()
+    private(set) var hasBegun: Bool = false
+
+    /// Whether devices other than latecomers are left.
+    var isInPass: Bool { !isThrough || !retries.isEmpty }
+    var hasMore: Bool { isInPass || !latecomers.isEmpty }
+
+    mutating func retry(_ device: DeviceName) { retries.append(device) }
+
+    mutating func addLatecomer(_ device: DeviceName) { if hasBegun { latecomers.append(device) } }
+
+    /// Returns about `count` devices at most. Latecomers come after the pass, and never together with others.
+    mutating func next(_ count: Int, of targets: StartTargets, app: UInt16, in table: DeviceTable) -> [DeviceName] {
+        hasBegun = true
+        guard isInPass else { return Self.take(count, from: &latecomers, targets, table) }
+        var found = Self.take(count, from: &retries, targets, table)
+        while found.count < count, recipient < targets.recipients.count {
+            found += table.devices(of: targets.recipients[recipient], app: app)
+            recipient += 1
+        }
+        while found.count < count, topic < targets.topics.count {
+            found += table.devices(
+                following: targets.topics[topic], app: app, cursor: &cursor, atMost: count - found.count)
+            guard cursor.isFinished else { break }
+            (topic, cursor) = (topic + 1, TopicCursor())
+        }
+        isThrough = recipient == targets.recipients.count && topic == targets.topics.count
+        return found
+    }
+
+    /// Leaves out devices that have left the audience while they waited.
+    private static func take(
+        _ count: Int, from queue: inout FIFO<DeviceName>, _ targets: StartTargets, _ table: DeviceTable
+    ) -> [DeviceName] {
+        (0..<min(count, queue.count)).compactMap { _ in queue.removeFirst() }.filter { name in
+            targets.topics.isEmpty || table.profile(of: name)?.topics.contains(where: targets.topics.contains) == true
+                || targets.recipients.contains {
+                    $0.user == name.user && ($0.device.isEmpty || $0.device == name.device)
+                }
+        }
+    }
+}
+
+extension DeviceTable {
+    func devices(of recipient: StartTargets.Recipient, app: UInt16) -> [DeviceName] {
+        devices(of: StartAudience(user: recipient.user, device: recipient.device, attributesType: []), app: app)
+    }
+}

@@ -1,0 +1,91 @@
+import Delivery
+import LiveActivity
+import Wire
+
+/// Builds the pushes of a start at the moment they are sent: the request's attributes and alert, the activity's newest
+/// state, and a channel or a token for each device.
+struct StartComposer {
+    /// What devices must have in common to share a push.
+    struct Variant: Hashable {
+        var subscription: StartPayload.Subscription
+        /// An index into the request's translated alerts.
+        var alert: Int?
+        var registrant: UInt32
+    }
+
+    /// The first iOS version with channels and `input-push-token`.
+    private static let channelsSince: UInt8 = 18
+
+    private let request: StartRequest
+    private let update: Sending?
+    private let channel: [UInt8]?
+    private let languages: [[UInt8]]
+    private let stamp: Int64
+    private let storedSeconds: Int64
+
+    /// `update` is the event whose state the start carries; nil for its own.
+    init(_ request: StartRequest, update: Sending?, storedSeconds: Int64, now: Moment) {
+        let name = request.name
+        (self.request, self.update, self.storedSeconds) = (request, update, storedSeconds)
+        let own = request.wantsChannel ? name.followers.channels.first { $0.instance == name.instance } : nil
+        channel = own?.destination.address
+        languages = request.targets.alerts.map(\.language)
+        // The timestamp stays below every one that a later event can get. So a start uses none up, however long its
+        // audience takes, and phones accept the update that follows.
+        let lowestFree = name.beside?.unusedStamp ?? name.newest?.unusedStamp ?? name.lastStamp + 1
+        stamp = max(now.wallSeconds, lowestFree) - 1
+    }
+
+    func variant(for device: StartCandidate, token: DeviceToken) -> Variant {
+        let alert = languages.isEmpty ? nil : StartPayload.bestLanguage(for: device.language, among: languages)
+        var variant = Variant(subscription: .unchanged, alert: alert, registrant: token.registrant)
+        guard !request.choosesSubscription, device.osMajor ?? .max >= Self.channelsSince else { return variant }
+        variant.subscription = if let channel, device.osMajor != nil { .channel(channel) } else { .token }
+        return variant
+    }
+
+    /// Returns the push, the event whose state it carries, and whether it subscribes to a channel. If attributes and
+    /// newest state are too large together, the start keeps its own state, and the newest follows as an update.
+    func start(_ variant: Variant) -> (item: PushItem, state: UInt64, isOnChannel: Bool) {
+        let record = request.sending.record
+        let merged = update.flatMap { payload(variant, update: Array($0.record.payload)) }
+        let built = merged ?? payload(variant, update: nil)
+        var item = item(built?.bytes ?? Array(record.payload), built?.layout ?? record.layout, variant)
+        item.collapseID = SipHash.hash(request.name.key.with(instance: record.instance).bytes[...], seed: (0, 0))
+        let state = (merged == nil ? nil : update?.born) ?? record.born
+        if let newest = request.name.newest, !newest.isStart, newest.record.stampSeconds <= stamp,
+            newest.born != state || !newest.isReleased
+        {
+            newest.isTooOld = true
+        }
+        guard case .channel = variant.subscription else { return (item, state, request.options.followsChannel) }
+        return (item, state, built != nil)
+    }
+
+    /// The ordinary notification that stands in for the start; nil if the start has no alert.
+    func fallback(_ variant: Variant) -> PushItem? {
+        let plain = Variant(subscription: .unchanged, alert: variant.alert, registrant: variant.registrant)
+        let start = payload(plain, update: nil)?.bytes ?? Array(request.sending.record.payload)
+        guard let payload = FallbackPayload(start: start) else { return nil }
+        var item = item(payload.bytes, payload.layout, variant)
+        // No newer event will replace a fallback, so it needs an expiry to end its lane's retries.
+        item.expiresAtMilliseconds = item.expiresAtMilliseconds ?? (stamp + storedSeconds) * 1000
+        return item
+    }
+
+    /// Nil if the published payload is to be used as it is.
+    private func payload(_ variant: Variant, update: [UInt8]?) -> StartPayload? {
+        guard update != nil || variant.alert != nil || variant.subscription != .unchanged else { return nil }
+        return StartPayload(
+            start: Array(request.sending.record.payload), update: update,
+            alert: variant.alert.map { request.targets.alerts[$0].json }, subscription: variant.subscription)
+    }
+
+    private func item(_ payload: [UInt8], _ layout: PayloadLayout, _ variant: Variant) -> PushItem {
+        var item = PushItem(
+            request.sending, of: request.name, payload: payload, layout: layout, stamp: stamp,
+            storedSeconds: storedSeconds)
+        (item.ticket, item.registrant, item.important) = (request.name.tickets.current, variant.registrant, true)
+        return item
+    }
+}

@@ -1,0 +1,98 @@
+import CoreTypes
+import Delivery
+
+/// The limits on starts: for a device in an hour, and on the records of an activity and of a producer.
+final class StartLimits {
+    private static let hourMilliseconds: Int64 = 3_600_000
+
+    /// Topic starts are not in it, since it costs a row for each device. Their ledgers are asked instead.
+    private(set) var history: StartHistory = StartHistory()
+    private let context: OwnerContext
+    private let shards: OwnedShards
+    private let buffer: WriteBuffer
+    private let registry: DeviceRegistry
+    private let records: StartRecords
+    private let index: AudienceIndex
+
+    init(
+        context: OwnerContext, shards: OwnedShards, buffer: WriteBuffer, registry: DeviceRegistry,
+        records: StartRecords, index: AudienceIndex
+    ) {
+        self.context = context
+        self.shards = shards
+        self.buffer = buffer
+        self.registry = registry
+        self.records = records
+        self.index = index
+    }
+
+    private var now: Moment { context.now }
+
+    /// Whether a producer has `most` records on the activities of the name's creator, or as many starts in this hour.
+    func hasReached(_ most: Int, producer: [UInt8], _ name: Name?) -> Bool {
+        let sent = history.count(of: StartTime.number(of: producer))
+        return shards.hasReached(most, max(records.countsByCreator[name?.creator ?? producer], sent))
+    }
+
+    /// Whether the activity may have another record that no topic start adds.
+    func hasRoom(in plan: StartPlan) -> Bool {
+        let most = context.settings.startsPerActivityMax
+        return plan.ledger.count < most
+            || plan.ledger.totals.reduce(0) { $0 + ($1.status.marks.contains(.ofTopic) ? 0 : $1.count) } < most
+    }
+
+    /// Whether the device has reached its hourly limit. Starts are counted for each producer, so that one cannot use
+    /// up another's allowance, and on each owner.
+    func isLimited(_ device: DeviceName, _ producer: UInt32) -> Bool {
+        let most = min(context.settings.startsPerDeviceHourMax, DeviceRows.timesMax)
+        let left = most - history.count(of: producer, on: device, now: now)
+        guard left > 0, left <= index.topicRequestCount else { return left <= 0 }
+        let followed = index.requests(followedBy: device, in: registry.table)
+        guard left <= followed.count else { return false }
+        let started = followed.filter { request in
+            guard request.name.payer == producer || request.name.creator.isEmpty,
+                let status = request.plan.ledger.place(of: device).map(request.plan.ledger.status)
+            else { return false }
+            return status.marks.contains([.sent, .ofTopic])
+                && now.isWithin(Self.hourMilliseconds, ofStored: status.since)
+        }
+        return Set(started.map(\.name)).count >= left
+    }
+
+    func count(_ device: DeviceName, _ producer: UInt32, for request: StartRequest) {
+        guard !request.hasTopics else { return }
+        let shard = request.name.shard
+        dropOldTimes(device)
+        history.add(
+            StartTime(shard: shard, milliseconds: now.wallMilliseconds, producer: producer), of: device, now: now)
+        writeTimes(shard, device)
+    }
+
+    /// Takes back the count of a start that was not sent after all.
+    func uncount(_ device: DeviceName, for request: StartRequest) {
+        let shard = request.name.shard
+        if !request.hasTopics, history.removeLast(of: device, in: shard) { writeTimes(shard, device) }
+    }
+
+    func load(_ times: [StartTime], of device: DeviceName) {
+        for time in times { history.add(time, of: device, now: now) }
+    }
+
+    func unload(_ shard: UInt16) { history.letGo(of: shard) }
+
+    func dropOldTimes() {
+        while let device = history.takeDue(now: now) { dropOldTimes(device) }
+    }
+
+    private func dropOldTimes(_ device: DeviceName) {
+        for shard in history.dropOld(of: device, now: now) { writeTimes(shard, device) }
+    }
+
+    /// A shard's row holds the times of its own starts.
+    private func writeTimes(_ shard: UInt16, _ device: DeviceName) {
+        let times = history.times(of: device, in: shard)
+        buffer.write(
+            shard, .startTimes, DeviceRows.timesKey(device, app: context.settings.apps[Int(device.app)]),
+            times.isEmpty ? nil : DeviceRows.timesValue(times))
+    }
+}

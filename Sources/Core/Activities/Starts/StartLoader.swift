@@ -1,0 +1,181 @@
+import Codes
+import CoreTypes
+import Delivery
+import Wire
+
+/// Rebuilds start plans from a shard's rows. A start that was being sent becomes `unknown` and is not repeated. Every
+/// request then goes through its audience again, and finds the devices that have no record.
+final class StartLoader {
+    /// The rows of one activity.
+    private struct Rows {
+        let shard: UInt16
+        var starts: [DeviceStart] = []
+        var parts: [(key: StartRowKey, value: [UInt8])] = []
+    }
+
+    private let context: OwnerContext
+    private let outbox: OwnerOutbox
+    private let buffer: WriteBuffer
+    private let keys: KeyStore
+    private let records: StartRecords
+    private let overdue: OverdueStarts
+    private let reconciler: StartReconciler
+
+    init(
+        context: OwnerContext, outbox: OwnerOutbox, buffer: WriteBuffer, keys: KeyStore, records: StartRecords,
+        overdue: OverdueStarts, reconciler: StartReconciler
+    ) {
+        self.context = context
+        self.outbox = outbox
+        self.buffer = buffer
+        self.keys = keys
+        self.records = records
+        self.overdue = overdue
+        self.reconciler = reconciler
+    }
+
+    /// Loads the plans, and returns the rows that a former owner had not finished deleting.
+    func load(_ staged: StagedRows, _ summary: inout RecoverySummary) -> [Remains] {
+        var activities: LargeMap<[UInt8], Rows> = LargeMap()
+        for row in staged.starts {
+            activities.change(row.activity, from: Rows(shard: row.shard)) { $0.starts.append(row.start) }
+        }
+        for row in staged.startPlans {
+            activities.change(row.key.activity, from: Rows(shard: row.shard)) { $0.parts.append((row.key, row.value)) }
+        }
+        return activities.all.compactMap { activity, rows in
+            let name = keys.name(stored: activity, in: rows.shard)
+            let id = name?.newest == nil ? nil : rows.parts.first { $0.key.part == .anchor }?.key.plan
+            var rest = Remains(rowKey: activity, shard: rows.shard)
+            rest.starts = rows.starts.filter { $0.instance != name?.instance }
+            rest.startRows = rows.parts.map(\.key).filter { $0.plan != id }
+            if let name { load(rows, into: records.plan(of: name, id: id), &summary) }
+            return rest.starts.isEmpty && rest.startRows.isEmpty ? nil : rest
+        }
+    }
+
+    /// Takes over a start that is stored only as one of the name's records, as in 0.2.
+    func loadFromRecords(of name: Name) {
+        let beside = name.beside?.isPushToStart == true ? name.beside.take() : nil
+        guard let sending = name.newest?.isPushToStart == true ? name.newest : beside else { return }
+        var request: StartRequest?
+        if sending.record.instance == name.instance, records[name]?.anchor == nil {
+            let outcome = name.recent.outcome(ofSequence: sending.sequence) ?? .accepted
+            request = open(sending, nil, outcome, in: records.plan(of: name), isAnchor: true)
+        }
+        guard beside != nil else { return }
+        guard let request, sending === beside else { return buffer.writeNamed(name, .beside, nil) }
+        request.storage = .besideRecord
+        records.store(request)
+    }
+
+    /// Closes the requests for good that were accepted before `time`. Their records may be incomplete, so going
+    /// through their audience again could start a device twice.
+    func retire(_ plan: StartPlan, before time: Int64) {
+        for (_, request) in plan.requests.all where request.sending.record.acceptedAtMilliseconds < time {
+            guard !request.sending.isRetired else { continue }
+            request.sending.expire()
+            reconciler.stop(request, as: .expired)
+            if !request.outcome.isFinal {
+                request.outcome = .unknown
+                plan.name.settle(request.sending, .unknown)
+                buffer.touchSettlement(plan.name)
+            }
+            records.leaveBesideRow(request)
+            records.store(request)
+        }
+    }
+
+    private func load(_ rows: Rows, into plan: StartPlan, _ summary: inout RecoverySummary) {
+        for start in rows.starts.filter({ $0.instance == plan.instance }).sorted(by: Self.isEarlier) {
+            start.name.withParts { plan.ledger.append(user: $0, device: $1, Self.status(of: start)) }
+        }
+        let parts = rows.parts.filter { $0.key.plan == plan.id }.sorted { $0.key.number < $1.key.number }
+        let (names, states) = (parts.filter { $0.key.part == .names }, parts.filter { $0.key.part == .states })
+        var isWhole = names.count == states.count
+        for (number, (names, states)) in zip(UInt64(0)..., zip(names, states)) where isWhole {
+            isWhole = names.key.number == number && states.key.number == number
+            isWhole = isWhole && loadPage(number, names: names.value, states: states.value, into: plan)
+        }
+        records.count(plan, 1)
+        summary.starts += plan.ledger.count
+        for place in plan.ledger.indices {
+            if plan.ledger.status(at: place).state == .sending {
+                records.set(context.mutant == .startSentAgain ? .wanted : .unknown, at: place, in: plan)
+                summary.startsUnknown += 1
+            }
+            overdue.watch(place, in: plan, attributesType: [])
+        }
+        for (key, value) in parts where key.part == .anchor || key.part == .request {
+            isWhole = loadRequest(value, into: plan, isAnchor: key.part == .anchor) && isWhole
+        }
+        guard !isWhole else { return }
+        summary.rowsUnreadable += 1
+        outbox.emit(.notice(.rowLeftOut(shard: rows.shard, Fault.unreadable(.startPlan, []))))
+        retire(plan, before: .max)
+    }
+
+    private func loadPage(_ number: UInt64, names: [UInt8], states: [UInt8], into plan: StartPlan) -> Bool {
+        guard let places = StartPageRows.decodeNames(names), let states = StartPageRows.decodeStates(states),
+            places.count == states.count
+        else { return false }
+        plan.pages.load(number: number, places: plan.ledger.count..<plan.ledger.count + places.count)
+        names.withUnsafeBytes { bytes in
+            for (place, status) in zip(places, states) {
+                plan.ledger.append(
+                    user: UnsafeRawBufferPointer(rebasing: bytes[place.user]),
+                    device: UnsafeRawBufferPointer(rebasing: bytes[place.device]), status)
+            }
+        }
+        return true
+    }
+
+    private func loadRequest(_ value: [UInt8], into plan: StartPlan, isAnchor: Bool) -> Bool {
+        guard let row = StartRequestRow(value), let record = row.record, record.instance == plan.instance else {
+            return false
+        }
+        let sending = plan.name.sending(born: record.born) ?? Sending(loaded: record, ticket: plan.name.tickets.current)
+        if record.expiresAtMilliseconds != sending.record.expiresAtMilliseconds { sending.expire() }
+        guard let request = open(sending, row.targets, row.outcome, in: plan, isAnchor: isAnchor) else { return false }
+        (request.storage, request.channelsMax) = (.ownRow, row.channelsMax)
+        return true
+    }
+
+    private func open(
+        _ sending: Sending, _ targets: StartTargets?, _ outcome: EventOutcome, in plan: StartPlan, isAnchor: Bool
+    ) -> StartRequest? {
+        guard let options = StartAudience(packed: sending.record.audience) else { return nil }
+        let (name, request) = (plan.name, StartRequest(sending, options: options, targets: targets, in: plan))
+        if isAnchor { plan.anchor = request }
+        (request.outcome, sending.isSettled) = (outcome, outcome.isFinal)
+        sending.mayHaveArrived = plan.ledger.totals.contains { $0.status.marks.contains(.sent) }
+        if !outcome.isFinal, name.recent.isPending(sending.sequence) { name.unsettled.append(sending) }
+        name.lastSequence = max(name.lastSequence, sending.sequence)
+        name.lifetime.noteUse(stored: request.dueAt)
+        reconciler.open(request)
+        return request
+    }
+
+    /// A record's own row has no marks, so they follow from its state.
+    private static func status(of start: DeviceStart) -> StartLedger.Status {
+        let marks: StartLedger.Marks =
+            switch start.state {
+            case .sending, .unknown: .sent
+            case .pending, .overdue, .dismissed, .ended: [.sent, .accepted]
+            case .joined: [.sent, .accepted, .tokenReported]
+            case .channel: [.sent, .accepted, .onChannel]
+            case .refused, .limited, .tokenless: .hadFallback
+            case .wanted: []
+            }
+        return StartLedger.Status(
+            state: start.state, marks: marks, reason: start.reason, since: start.sinceMilliseconds)
+    }
+
+    private static func isEarlier(_ left: DeviceStart, _ right: DeviceStart) -> Bool {
+        guard left.sinceMilliseconds == right.sinceMilliseconds else {
+            return left.sinceMilliseconds < right.sinceMilliseconds
+        }
+        return (left.name.user + [0] + left.name.device).lexicographicallyPrecedes(
+            right.name.user + [0] + right.name.device)
+    }
+}

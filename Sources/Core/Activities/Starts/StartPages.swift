@@ -1,0 +1,52 @@
+/// Divides a ledger's records into rows, and tracks which rows have to be written.
+///
+/// The first records have a row each, in the format of 0.2. All later ones lie in pages. A page has two rows: its
+/// device names, which are written once, and their states, which are small and rewritten.
+struct StartPages {
+    struct Page {
+        let number: UInt64
+        fileprivate(set) var places: Range<Int>
+        fileprivate(set) var hasNewNames: Bool = false
+        fileprivate var isDirty: Bool = false
+    }
+
+    static let recordsMax: Int = 256
+    /// A written page takes more records only while it is this small, because each addition rewrites its names.
+    private static let reopenedMax: Int = 16
+
+    private(set) var all: [Page] = []
+    private var dirty: [Int] = []
+
+    /// The records before this place have their own rows.
+    var firstPlace: Int { all.first?.places.lowerBound ?? .max }
+    var isDirty: Bool { !dirty.isEmpty }
+
+    mutating func load(number: UInt64, places: Range<Int>) { all.append(Page(number: number, places: places)) }
+
+    /// Puts the ledger's last record into a page. The caller then touches it.
+    mutating func append(_ place: Int) {
+        let hasRoom = all.last.map { $0.places.count < ($0.hasNewNames ? Self.recordsMax : Self.reopenedMax) } ?? false
+        if !hasRoom { load(number: all.last.map { $0.number &+ 1 } ?? 0, places: place..<place) }
+        let last = all.count - 1
+        all[last].places = all[last].places.lowerBound..<place + 1
+        all[last].hasNewNames = true
+    }
+
+    /// Notes that the record at `place` has changed.
+    mutating func touch(_ place: Int) {
+        var (low, high) = (0, all.count - 1)
+        while low < high {
+            let middle = (low + high) / 2
+            if all[middle].places.upperBound <= place { low = middle + 1 } else { high = middle }
+        }
+        if !all[low].isDirty { dirty.append(low) }
+        all[low].isDirty = true
+    }
+
+    mutating func takeDirty() -> [Page] {
+        let taken = dirty.map { all[$0] }
+        for page in dirty { all[page] = Page(number: all[page].number, places: all[page].places) }
+        dirty = []
+        return taken
+    }
+}

@@ -1,0 +1,86 @@
+import Delivery
+import Wire
+
+/// The desired state of one activity instance: who should be started (`requests`), and who has been (`ledger`).
+final class StartPlan {
+    /// A start that a lane has.
+    struct Attempt {
+        let request: StartRequest
+        let place: Int
+        let offer: UInt64
+        /// When it was offered, in milliseconds since boot.
+        let offeredAt: Int64
+        /// `Sending.born` of the event whose state it carries.
+        let state: UInt64
+        /// Whether it is no longer wanted, because its token was removed or the device has the activity already.
+        var isObsolete: Bool = false
+    }
+
+    let name: Name
+    /// Distinguishes the plan's rows from those that an earlier activity of the same name has left.
+    let id: UInt64
+    var ledger: StartLedger
+    var pages: StartPages = StartPages()
+    /// By `EventID.mark`. A plan and its requests hold each other until `StartRecords` removes the plan.
+    var requests: LargeMap<UInt64, StartRequest> = LargeMap()
+    /// The first request. The plan's other rows are valid only while its row exists, so one deletion voids them all.
+    var anchor: StartRequest?
+    var attempts: LargeMap<Destination, Attempt> = LargeMap()
+    /// Identifies the attempts to the lanes.
+    var ticket: UInt64 = 0
+    /// False once the next instance has begun, or the activity is forgotten or has moved.
+    var isCurrent: Bool = true
+    /// Whether a device subscribed to the activity's channel after a broadcast that its start did not include.
+    var hasMissedBroadcast: Bool = false
+
+    init(name: Name, instance: UInt32, id: UInt64) {
+        self.name = name
+        self.id = id
+        ledger = StartLedger(app: name.account.app, instance: instance)
+    }
+
+    var instance: UInt32 { ledger.instance }
+
+    func hasEnded(now: Moment) -> Bool { !isCurrent || name.hasEnded && name.newest?.isDue(now: now) == true }
+
+    /// The record that a registration means. One without a user is looked for only among the first records, since
+    /// device names need not be unique in a large audience.
+    func place(meantBy device: DeviceName) -> Int? {
+        if let place = ledger.place(of: device) { return place }
+        guard device.user.isEmpty else { return nil }
+        return ledger.indices.prefix(DeviceTable.devicesPerUserMax).first { place in
+            ledger.withName(at: place) { $1.elementsEqual(device.device) }
+        }
+    }
+
+    /// The answer to `status`; nil if no request has this event ID.
+    func status(of eventID: [UInt8], instance asked: UInt32?) -> StatusAnswer? {
+        guard asked ?? instance == instance, let request = requests[EventID.mark(of: eventID)] else { return nil }
+        let isDeferred = !request.outcome.isFinal && request.sending.isDeferred
+        return StatusAnswer(
+            eventID: eventID, key: name.instanceKey, sequence: request.sending.sequence,
+            outcome: isDeferred ? .deferred : request.outcome, tally: request.sending.tally)
+    }
+
+    var funnel: StartFunnel? {
+        guard anchor != nil || ledger.totals.contains(where: { $0.status.state != .dismissed }) else { return nil }
+        var funnel = StartFunnel()
+        funnel.targeted = ledger.count
+        for (status, count) in ledger.totals {
+            let (state, marks) = (status.state, status.marks)
+            if marks.contains(.sent) { funnel.sent += count }
+            if marks.contains(.accepted) { funnel.accepted += count }
+            if marks.contains([.accepted, .onChannel]) { funnel.onChannel += count }
+            if marks.contains(.tokenReported) { funnel.tokenReported += count }
+            if state == .dismissed { funnel.dismissed += count }
+            if state == .unknown || state == .overdue && !marks.contains(.accepted) { funnel.unknown += count }
+            if state.hasFailed {
+                funnel.failed[status.reason.isEmpty ? state.name : status.reason, default: 0] += count
+            }
+        }
+        funnel.isInProgress = !attempts.isEmpty || requests.all.contains { !$0.value.outcome.isFinal }
+        funnel.topics = Set(requests.all.flatMap(\.value.targets.topics)).sorted { $0.lexicographicallyPrecedes($1) }
+        funnel.channelID = name.followers.channels.first { $0.instance == instance }?.destination.address
+        return funnel
+    }
+}

@@ -1,0 +1,216 @@
+import CoreTypes
+import Delivery
+import LiveActivity
+
+/// Offers starts to the lanes, records what the lanes report, and recalls starts that are no longer wanted.
+final class StartSender {
+    /// Larger chunks queue apart in the lanes, so that they do not delay small activities.
+    private static let smallChunkMax: Int = 100
+
+    /// The plans with starts in the lanes, by ticket.
+    private var busy: LargeMap<UInt64, StartPlan> = LargeMap()
+    private let context: OwnerContext
+    private let outbox: OwnerOutbox
+    private let buffer: WriteBuffer
+    private let access: RightsCheck
+    private let records: StartRecords
+    private let limits: StartLimits
+    private let overdue: OverdueStarts
+    private let fallbacks: FallbackSender
+
+    init(
+        context: OwnerContext, outbox: OwnerOutbox, buffer: WriteBuffer, access: RightsCheck, records: StartRecords,
+        limits: StartLimits, overdue: OverdueStarts, fallbacks: FallbackSender
+    ) {
+        self.context = context
+        self.outbox = outbox
+        self.buffer = buffer
+        self.access = access
+        self.records = records
+        self.limits = limits
+        self.overdue = overdue
+        self.fallbacks = fallbacks
+    }
+
+    private var now: Moment { context.now }
+
+    var isSending: Bool { !busy.isEmpty }
+    var shards: [UInt16] { Set(busy.all.map(\.value.name.shard)).sorted() }
+
+    func isSending(in shard: UInt16) -> Bool { busy.all.contains { $0.value.name.shard == shard } }
+    func isSending(for name: Name) -> Bool { isSending && name.tickets.all.contains(where: busy.contains) }
+
+    /// The offers wait until the devices' records are committed, so no start is sent without its record.
+    func send(_ choices: [StartSelector.Choice], of request: StartRequest, counts: Bool) {
+        let (plan, name, sending) = (request.plan, request.name, request.sending)
+        let composer = StartComposer(
+            request, update: newestUpdate(of: name), storedSeconds: context.settings.storedSeconds, now: now)
+        var groups: LargeMap<StartComposer.Variant, [StartSelector.Choice]> = LargeMap()
+        for choice in choices {
+            // The token has moved to this device while the same phone is being started under its former name.
+            guard !plan.attempts.contains(choice.token.destination) else {
+                records.set(.unknown, at: choice.place, in: plan)
+                continue
+            }
+            groups.change(composer.variant(for: choice.device, token: choice.token), from: []) { $0.append(choice) }
+        }
+        name.offerCount += 1
+        var offers: [OwnerEffect] = []
+        for (variant, group) in groups.all {
+            let built = composer.start(variant)
+            var item = built.item
+            item.offer = Offer(event: sending.born, number: name.offerCount, counts: counts)
+            item.isBulk = choices.count > Self.smallChunkMax || plan.attempts.count > Self.smallChunkMax
+            if context.settings.traces, counts, sending.tally.offered == 0 {
+                outbox.emit(.stage(TraceID(sending, of: name), .admitted))
+                item.traceMark = sending.record.eventMark
+            }
+            begin(group, of: request, item, state: built.state, isOnChannel: built.isOnChannel)
+            offers.append(.offer(item, group.map(\.token.destination)))
+        }
+        records.flush(plan)
+        if !offers.isEmpty { name.queueOffer(after: buffer.batchNumber) }
+        for offer in offers { buffer.afterWrites(name.shard, offer) }
+    }
+
+    private func newestUpdate(of name: Name) -> Sending? {
+        guard let state = name.newest?.isDue(now: now) == true ? name.newest : name.standing,
+            state.record.event == .update, !state.isExpired(now: now),
+            state.isReleased || access.mayLeave(state.record, name)
+        else { return nil }
+        return state
+    }
+
+    private func begin(
+        _ group: [StartSelector.Choice], of request: StartRequest, _ item: PushItem, state: UInt64, isOnChannel: Bool
+    ) {
+        let plan = request.plan
+        plan.ticket = item.ticket
+        busy.updateValue(plan, forKey: item.ticket)
+        if state != request.sending.born { plan.name.sending(born: state)?.wentToOthers = true }
+        for choice in group {
+            records.set(.sending, adding: isOnChannel ? [.sent, .onChannel] : .sent, at: choice.place, in: plan)
+            let attempt = StartPlan.Attempt(
+                request: request, place: choice.place, offer: item.offer.number, offeredAt: now.bootMilliseconds,
+                state: state)
+            plan.attempts.updateValue(attempt, forKey: choice.token.destination)
+            request.window.take()
+        }
+        if item.offer.counts {
+            request.sending.tally.offered += UInt32(group.count)
+            request.sending.inLanes += UInt32(group.count)
+        }
+        outbox.counters.offered += UInt64(group.count)
+        outbox.counters.startsSent += UInt64(group.count)
+        guard !isOnChannel else { return }
+        outbox.counters.startsByType.sent(group.count, app: plan.ledger.app, request.options.attributesType, now: now)
+    }
+
+    // MARK: Reports
+
+    /// Applies a lane's report. Returns its request; nil if the report is about no start that is in flight.
+    func settle(_ report: LaneReport) -> StartRequest? {
+        guard let plan = busy[report.ticket] else { return nil }
+        guard report.isFinal else { return plan.attempts[report.destination]?.request }
+        guard
+            let attempt = plan.attempts.removeValue(forKey: report.destination, if: { $0.offer == report.offer.number })
+        else { return nil }
+        if plan.attempts.isEmpty {
+            busy.removeValue(forKey: report.ticket)
+            plan.attempts = LargeMap()
+        }
+        var report = report
+        if report.mayHaveArrived, report.outcome != .accepted { report.outcome = .unknown }
+        attempt.request.window.giveBack(after: now.bootMilliseconds - attempt.offeredAt)
+        if report.offer.counts { tally(report, attempt) }
+        if plan.isCurrent { record(report, attempt) }
+        return attempt.request
+    }
+
+    private func tally(_ report: LaneReport, _ attempt: StartPlan.Attempt) {
+        let sending = attempt.request.sending
+        sending.inLanes -= 1
+        if !report.isGivenBack {
+            sending.count(report.outcome)
+        } else if attempt.isObsolete {
+            sending.tally.gone += 1
+        } else if let closure = attempt.request.closure {
+            sending.count(closure == .expired ? .expired : .superseded)
+        } else {
+            sending.tally.offered -= 1
+        }
+        guard case .failed(let status, let reason) = report.outcome, sending.tally.failed == 1 else { return }
+        outbox.emit(.notice(.refused(app: report.destination.app, status: status, reason: reason)))
+    }
+
+    private func record(_ report: LaneReport, _ attempt: StartPlan.Attempt) {
+        let (request, plan) = (attempt.request, attempt.request.plan)
+        let former = plan.ledger.status(at: attempt.place)
+        var status = former
+        var needsFallback = false
+        switch report.outcome {
+        case .accepted:
+            status.marks.insert(.accepted)
+            status.state = status.marks.contains(.onChannel) ? .channel : .pending
+            if status.state == .channel, let current = plan.name.current, current.born != attempt.state {
+                plan.hasMissedBroadcast = plan.hasMissedBroadcast || current.isReleased
+            }
+        case .unknown, .deferred:
+            (status.state, needsFallback) = (.unknown, context.mutant == .fallbackAfterLostAnswer)
+        case .failed(_, let reason), .gone(_, let reason, _):
+            (status.state, status.reason, needsFallback) = (.refused, reason, !attempt.isObsolete)
+        case .expired, .superseded, .stale, .overloaded:
+            if context.mutant == .startNotPutBack, report.outcome == .superseded { return }
+            status.marks.subtract([.sent, .onChannel])
+            (status.state, status.reason) = takeBack(attempt, report)
+        }
+        // The app may have reported a token or a dismissal before APNs responded.
+        if former.state != .sending { (status.state, status.reason, needsFallback) = (former.state, "", false) }
+        records.set(status, at: attempt.place, in: plan)
+        if status.state == .wanted { records.flushSoon() }
+        overdue.watch(attempt.place, in: plan, attributesType: request.options.attributesType)
+        if needsFallback, report.offer.counts { fallbacks.add(attempt.place, of: request) }
+    }
+
+    /// Handles a start that has certainly not arrived.
+    private func takeBack(_ attempt: StartPlan.Attempt, _ report: LaneReport) -> (StartState, reason: String) {
+        let request = attempt.request
+        let device = request.plan.ledger.device(at: attempt.place)
+        limits.uncount(device, for: request)
+        if attempt.isObsolete { return (.refused, "unregistered") }
+        guard report.outcome != .expired, request.closure == nil else { return (.refused, "expired") }
+        if report.offer.counts { request.walk.retry(device) } else { request.walk.addLatecomer(device) }
+        return (.wanted, "")
+    }
+
+    // MARK: Recalls
+
+    /// Recalls the starts for a token, of all activities unless `plan` is given. Returns their requests.
+    @discardableResult func recall(from token: Destination, in plan: StartPlan? = nil) -> [StartRequest] {
+        (plan.map { [$0] } ?? busy.all.map(\.value)).compactMap { plan in
+            guard let attempt = plan.attempts[token] else { return nil }
+            plan.attempts.change(token) { $0.isObsolete = true }
+            buffer.afterWrites(plan.name.shard, .offer(PushItem(recalling: plan.ticket, upTo: attempt.offer), [token]))
+            return attempt.request
+        }
+    }
+
+    /// The lanes hear of it at once, and again after the writes that its offers may still wait for.
+    func recall(_ plan: StartPlan) {
+        guard !plan.attempts.isEmpty else { return }
+        let item = PushItem(recalling: plan.ticket, upTo: plan.name.offerCount)
+        let recall = OwnerEffect.offer(item, plan.attempts.all.map(\.key))
+        if buffer.heldCount(of: plan.name.shard) > 0 { buffer.afterWrites(plan.name.shard, recall) }
+        outbox.emit(recall)
+    }
+
+    func recall(in shard: UInt16) {
+        for (_, plan) in busy.all where plan.name.shard == shard { recall(plan) }
+    }
+
+    /// Forgets the attempts of a name whose offers are withdrawn from the lanes.
+    func abandon(_ name: Name) {
+        guard isSending else { return }
+        for ticket in name.tickets.all { busy.removeValue(forKey: ticket)?.attempts = LargeMap() }
+    }
+}

@@ -1,0 +1,24 @@
+/// Limits how many starts of one request are in flight. They are stored as `sending` first, so a crash turns exactly
+/// these into `unknown`. The window grows while APNs keeps up, to about 1.5% of a large audience.
+struct StartWindow {
+    private static let sizeMin: Int = 128
+    private static let chunkMax: Int = 1_024
+    /// A slower response means that starts queue in the lanes, in milliseconds.
+    private static let slowMilliseconds: Int64 = 2_000
+
+    private var size: Int = 1_024
+    private var sizeMax: Int = 2_048
+    private var used: Int = 0
+
+    /// How many starts may be sent now. It is 0 until there is room for a chunk that is worth a write.
+    var room: Int { size - used >= min(Self.chunkMax, size / 4) ? min(Self.chunkMax, size - used) : 0 }
+
+    mutating func fit(audience count: Int) { sizeMax = max(2_048, min(16_384, count / 64)) }
+
+    mutating func take() { used += 1 }
+
+    mutating func giveBack(after milliseconds: Int64) {
+        used -= 1
+        size = max(Self.sizeMin, min(sizeMax, size + (milliseconds < Self.slowMilliseconds ? 1 : -1)))
+    }
+}

@@ -1,0 +1,67 @@
+import CoreFixtures
+import CoreTypes
+import Delivery
+import LiveActivity
+import Testing
+import Wire
+
+@testable import Activities
+
+/// The channel that is created for a topic start.
+@Suite struct ActivityChannelTests {
+    private var stadium = Stadium()
+
+    init() { stadium.add([Stadium.fan("new"), Stadium.fan("old", os: "17.5"), Stadium.fan("unknown", os: "")]) }
+
+    private func started(with text: String) -> [String] { stadium.starts.filter { $0.has(text) }.map(\.address) }
+
+    @Test(arguments: [false, true]) mutating func onePublishReachesChannelAndTokens(crashes: Bool) throws {
+        stadium.publish(Stadium.start())
+        stadium.run()
+        #expect(started(with: #""input-push-channel":"Q0g=""#) == ["new"])
+        #expect(started(with: "input-push-token") == ["unknown"] && stadium.starts.count == 3)
+        stadium.reportToken(of: "old")
+        if crashes { stadium.crash() }
+        stadium.publish(Stadium.event("goal"))
+        stadium.run()
+        let goals = stadium.arrived.filter { $0.has("state-goal") }
+        #expect(goals.map(\.address) == ["Q0g=", "told"] && goals.allSatisfy { $0.item.expirationSeconds > 0 })
+        #expect(stadium.effects.receipts.last?.tally.accepted == 2)
+    }
+
+    @Test mutating func withoutAChannelAllUseTokens() {
+        stadium.createsChannels = false
+        stadium.publish(Stadium.start())
+        stadium.wait(10_000)
+        stadium.run()
+        #expect(started(with: "input-push-token") == ["new", "unknown"] && stadium.starts.count == 3)
+    }
+
+    @Test mutating func aBroadcastThatOvertookAStartIsRepeatedQuietly() throws {
+        stadium.publish(Stadium.start())
+        stadium.wait(5_000)
+        stadium.publish(Stadium.event("goal"))
+        stadium.inLanes.reverse()
+        stadium.run()
+        let broadcasts = stadium.arrived.filter { $0.destination.kind == .channel }
+        #expect(broadcasts.map(\.item.quiet) == [false, true])
+        #expect(try #require(broadcasts.first).item.stampSeconds > #require(stadium.starts.first).item.stampSeconds)
+    }
+
+    @Test(arguments: [false, true]) mutating func isDeletedEightHoursAfterTheEnd(isForgotten: Bool) throws {
+        stadium.publish(Stadium.start())
+        stadium.run()
+        stadium.publish(Stadium.event("over", .end))
+        stadium.run()
+        #expect(stadium.arrived.last?.item.event == .end)
+        if isForgotten { stadium.send(.forget(origin: 1, key: CoreDriver.activity())) }
+        stadium.crash()
+        stadium.publish(Stadium.event("next", .update))
+        stadium.wait(8 * 3_600_000 - 10_000)
+        #expect(stadium.unwantedChannels.isEmpty && !stadium.inLanes.contains { $0.has("state-next") })
+        stadium.wait(10_000)
+        stadium.send(.channelChanged(key: try #require(stadium.unwantedChannels.first), nil))
+        stadium.wait(60_000)
+        #expect(!stadium.driver.disk.keys.contains { $0.kind == StoredKind.activityChannel.rawValue })
+    }
+}
