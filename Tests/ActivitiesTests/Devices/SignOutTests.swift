@@ -1,0 +1,128 @@
+import CoreFixtures
+import CoreTypes
+import Delivery
+import LiveActivity
+import Testing
+import Wire
+
+@testable import Activities
+
+/// Sign-outs and account switches reach update tokens on a node that does not own the registry.
+@Suite struct SignOutTests {
+    private let key: Key = CoreDriver.activity()
+    private var registry: OwnerDriver = OwnerDriver()
+    private var node: OwnerDriver = OwnerDriver()
+    private var lastStamp: Int64 = 0
+
+    private var storedTokens: Int { node.rows(of: node.shard(key)).count { $0.kind == StoredKind.token.rawValue } }
+
+    init() {
+        registry.adopt([Shard.registry])
+        node.adopt([node.shard(key)])
+        let names = ["u1/phone", "u1/pad", "u2/phone", "/phone"]
+        change(.updating(names.map { DeviceUpdate($0, token: "s-\($0)", topics: ["a"]) }))
+        node.send(.registerAll(origin: 1, key: key, names.map { input($0, token: $0) }))
+        #expect(node.commitAll().replies == [.devices(.updated(accepted: 4, created: 4, refused: []))])
+        #expect(publish(1).count == 4)
+    }
+
+    private func input(_ device: String, token: String) -> RegisterInput {
+        let name = DeviceName(device)
+        return RegisterInput(
+            origin: 1, key: key, destination: CoreDriver.token(token), user: name.user, device: name.device)
+    }
+
+    /// Changes the registry, and returns what the other node does then.
+    @discardableResult private mutating func change(_ input: OwnerInput) -> [OwnerEffect] {
+        registry.now = node.now
+        node.core.observe(registry: (registry.send(input) + registry.commitAll()).writes.map(\.content))
+        return node.endTurn() + node.commitAll()
+    }
+
+    /// Returns the tokens that get the update.
+    private mutating func publish(_ score: Int, notBefore: Int64? = nil) -> [String] {
+        var event = CoreDriver.event("\(score)", notBefore: notBefore)
+        event.payload = Array(#"{"aps":{"event":"update","alert":"Goal","content-state":{"n":\#(score)}}}"#.utf8)
+        let out = node.publish(event) + node.commitAll() + node.wait(milliseconds: 2_000) + node.commitAll()
+        for offer in out.offers {
+            lastStamp = offer.item.stampSeconds
+            node.report(offer, .accepted)
+        }
+        node.commitAll()
+        return addresses(out)
+    }
+
+    private func addresses(_ effects: [OwnerEffect]) -> [String] {
+        effects.offers.flatMap(\.destinations).map { String(decoding: $0.address, as: UTF8.self) }.sorted()
+    }
+
+    @Test(arguments: [false, true]) mutating func thePhoneGetsOneEndAndThenNothing(isSwitch: Bool) throws {
+        #expect(publish(2, notBefore: node.now.wallMilliseconds + 60_000).isEmpty)
+        let move = DeviceUpdate("u3/phone", token: "s-u1/phone")
+        let out = change(isSwitch ? .updating([move]) : .signingOut("u1/phone", ends: true))
+        try #require(addresses(out) == ["u1/phone"])
+        let end = out.offers[0]
+        let date = node.now.wallMilliseconds / 1_000 - 3_600
+        let expected = #"{"aps":{"event":"end","dismissal-date":\#(date),"content-state":{"n":1}}}"#
+        #expect(end.item.payload == Array(expected.utf8) && end.item.stampSeconds > lastStamp)
+        node.report(end, .accepted)
+        #expect(publish(3) == ["/phone", "u1/pad", "u2/phone"])
+        #expect(storedTokens == 3)
+    }
+
+    @Test mutating func aUserSignsOutEverywhereAndMaySignInAgain() {
+        #expect(change(.signingOut("u1/", ends: false)).offers.isEmpty)
+        #expect(node.core.deviceTokenCount == 2 && storedTokens == 2)
+        node.send(.register(input("u1/phone", token: "new")))
+        node.commitAll()
+        node.adopt([node.shard(key)], epoch: 2)
+        #expect(Set(publish(2)) == ["/phone", "new", "u2/phone"])
+    }
+
+    @Test mutating func signingInIsNoSwitch() {
+        #expect(change(.updating([DeviceUpdate("u3/phone", token: "s-/phone")])).offers.isEmpty)
+        #expect(publish(2).count == 4)
+    }
+
+    @Test(arguments: [false, true]) mutating func theNextOwnerSendsTheEnd(wasOffered: Bool) {
+        if !wasOffered { node.relinquish([node.shard(key)]) }
+        change(.signingOut("u1/phone", ends: true))
+        let out = node.adopt([node.shard(key)], epoch: 2, isReassertion: true) + node.commitAll()
+        let later = node.wait(milliseconds: 2_000) + node.commitAll()
+        let offers = (out + later).offers.filter { $0.destinations.contains(CoreDriver.token("u1/phone")) }
+        #expect(offers.map(\.item.event) == [.end])
+    }
+
+    @Test mutating func anEndWaitsForTheLeaseAndIsRetriedWithAFreshTimestamp() throws {
+        node.core.maySend = false
+        #expect(change(.signingOut("/phone", ends: true)).offers.isEmpty)
+        node.core.maySend = true
+        let first = node.wait(milliseconds: 1_000)
+        node.report(try #require(first.offers.first), .stale)
+        let again = node.wait(milliseconds: 11_000)
+        #expect(again.offers.map(\.item.stampSeconds) == [node.now.wallMilliseconds / 1_000])
+    }
+
+    @Test mutating func aSignOutRecallsAStartAndExpires() {
+        let other = CoreDriver.activity("other")
+        node.adopt([node.shard(other)])
+        node.publish(CoreDriver.start("s", device: "phone", key: other))
+        #expect(addresses(node.commitAll()) == ["s-u1/phone"])
+        #expect(change(.signingOut("u1/phone", ends: false)).offers.map(\.item.isRecall) == [true])
+        let deleted = registry.wait(milliseconds: 13 * 3_600_000).writes.filter { $0.value == nil }
+        #expect(deleted.map(\.kind) == [StoredKind.signOut.rawValue])
+    }
+
+    @Test(arguments: [("u1/phone", 3), ("u1/", 2)]) mutating func unregisteringNeedsNoToken(name: String, left: Int) {
+        let out = node.send(.unregister(input(name, token: ""), end: nil)) + node.commitAll()
+        #expect(out.replies == [.unregistered(wasKnown: true, instance: 1, tokens: left)])
+    }
+
+    @Test func aCardOnAChannelReportsItsDismissal() {
+        var driver = CoreDriver()
+        driver.registerStart("phone", "s")
+        _ = driver.deliver(driver.publishDurably(CoreDriver.start("s", channel: true, instance: 2)), seconds: 0)
+        driver.send(.unregister(input("u1/phone", token: ""), end: .dismissed))
+        #expect(driver.starts() == ["phone dismissed"])
+    }
+}
